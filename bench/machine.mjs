@@ -81,7 +81,9 @@ class Mesh {
   }
 
   broadcast(bytes) {
-    this.#nodes[0].input(this.#now, (it) => it.channelSend('bench', null, bytes, 0));
+    this.#nodes[0].input(this.#now, (it) =>
+      it.channelSend({ channel: 'bench', to: null, data: bytes, epoch: 0 }),
+    );
     this.#collect(0);
     this.#deliver();
   }
@@ -106,7 +108,7 @@ class Mesh {
   #collect(from) {
     for (const effect of this.#nodes[from].drain()) {
       if (effect.type === 'send') this.#queue.push(from, Number(effect.peer), effect.bytes);
-      else if (effect.event.type === 'violation') throw new Error(effect.event.detail);
+      else if (effect.type === 'violation') throw new Error(effect.detail);
     }
   }
 

@@ -1,4 +1,4 @@
-import { encode } from '../../packages/core/dist/machine/wire/codec.js';
+import { encode } from '../../packages/core/dist/machine/wire/message.js';
 
 /** Of so many nodes the peers talk beside themselves. */
 const STRANGERS = 100;

@@ -1,7 +1,7 @@
 import { byRank } from '../../packages/core/dist/machine/election/by-rank/by-rank.js';
 import { oldestNode } from '../../packages/core/dist/machine/election/strategy.js';
 import { Machine } from '../../packages/core/dist/machine/machine.js';
-import { decode, encode } from '../../packages/core/dist/machine/wire/codec.js';
+import { decode, encode } from '../../packages/core/dist/machine/wire/message.js';
 import { Conversation } from './conversation.mjs';
 
 const PEERS = 8;
@@ -63,7 +63,7 @@ export class MachineTarget {
     if (this.#dice.once(this.#refused.has(this.#peer) ? 5 : 2_000)) this.#link(this.#peer);
     this.#machine.input(this.#now, (it) => it.receive(String(this.#peer), bytes));
     const effects = this.#effects();
-    const isViolation = ({ type, event }) => type === 'event' && event.type === 'violation';
+    const isViolation = ({ type }) => type === 'violation';
     const answers = effects.filter(({ type }) => type === 'send').length;
     this.#answersMax = Math.max(this.#answersMax, answers);
     return effects.some(isViolation) ? null : this.#talk.types[bytes[1]];

@@ -24,7 +24,7 @@ beforeAll(() => {
 const LAYERS = [
   /^wire\//,
   /^links\//,
-  /^(context|effect|election-view|input|member|options|outbox)\.ts$/,
+  /^(context|effect|input|member|options)\.ts$/,
   /^members\//,
   /^election\/[^/]+$/,
   /^election\//,

@@ -5,20 +5,19 @@
  */
 export type {
   ChangeReason,
-  ChangeRefusal,
   FailureCode,
   LeaveReason,
   NodeState,
   TermEndReason,
 } from './machine/effect.ts';
-export type { VoterRole } from './machine/election/election.ts';
+export type { Voter, VoterConfig } from './machine/election/by-vote/voter-config.ts';
+export type { ChangeRefusal, VoterRole } from './machine/election/by-vote/voting.ts';
 export {
   type Candidate,
   highestId,
   oldestNode,
   type Strategy,
 } from './machine/election/strategy.ts';
-export type { Voter, VoterConfig } from './machine/election/voter-config.ts';
 export type { Member } from './machine/member.ts';
 export type { Detection } from './machine/options.ts';
 export { join } from './mesh/join.ts';

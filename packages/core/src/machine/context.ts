@@ -1,36 +1,41 @@
-import type { ElectionView } from './election-view.ts';
-import { Links } from './links/links.ts';
+import type { Effect } from './effect.ts';
 import type { NodeOptions } from './options.ts';
-import { Outbox } from './outbox.ts';
 import { isPlausibleEpoch } from './wire/epoch.ts';
 
-/** Every part of a machine gets this object: it holds the options, the time, the links, and the outbox. */
-export class Context {
+/** What the machine has in place of a clock, timers and I/O. */
+export interface Context {
   readonly options: NodeOptions;
-  readonly outbox = new Outbox();
-  readonly links = new Links();
-  /** For the layers below the election. The machine sets it before the first input. */
-  election!: ElectionView;
+  /** The option `detection.heartbeatIntervalMs`, by which most rules count. */
+  readonly intervalMs: number;
+  /** What the host is to do after this input, in order. */
+  readonly effects: Effect[];
   /** Time of the current input. */
   now: number;
-  /** Whether this node has met the cluster, or knows that it is alone (E9). */
-  isSettled = false;
   /** When a part of the machine has something to do next. */
   dueAt: number;
+}
 
-  constructor(options: NodeOptions) {
-    this.options = options;
-    this.now = options.now;
-    this.dueAt = options.now;
-  }
+/** Makes the machine poll all its parts at `at` or sooner: at once, if no time is given. */
+export function wake(context: Context, at = context.now): void {
+  context.dueAt = Math.min(context.dueAt, at);
+}
 
-  /** Makes the machine poll all its parts at `at` or sooner: at once, if no time is given. */
-  wake(at = this.now): void {
-    this.dueAt = Math.min(this.dueAt, at);
-  }
+/** Whether this time has come. If it has not, the machine polls again when it has. */
+export function isDue(context: Context, at: number): boolean {
+  if (context.now < at) wake(context, at);
+  return context.now >= at;
+}
 
-  /** Whether to believe an epoch that comes from outside (E11). */
-  isPlausible(epoch: number): boolean {
-    return isPlausibleEpoch(epoch, this.options.wallNow + this.now - this.options.now);
-  }
+export function emit(context: Context, effect: Effect): void {
+  context.effects.push(effect);
+}
+
+/** Reports that input over the link `peer` broke a rule. */
+export function violation(context: Context, peer: string, rule: string, detail: string): void {
+  emit(context, { type: 'violation', peer, rule, detail });
+}
+
+/** Whether to believe an epoch that comes from outside (E11). */
+export function isPlausible({ options, now }: Context, epoch: number): boolean {
+  return isPlausibleEpoch(epoch, options.wallNow + now - options.now);
 }

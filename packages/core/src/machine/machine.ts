@@ -1,20 +1,28 @@
-import { Context } from './context.ts';
-import type { Effect, FailureCode, NodeState } from './effect.ts';
-import type { Elect, Election, Voting } from './election/election.ts';
-import { Inbox } from './inbox.ts';
+import { emit, isDue, isPlausible, violation, wake } from './context.ts';
+import type { Effect, Failure, NodeState } from './effect.ts';
+import type { Elect, Election } from './election/election.ts';
 import type { Hint, Lifecycle, LinkDownReason } from './input.ts';
-import { createLink } from './links/links.ts';
+import { bestLink, closeLink, createLink, type Link } from './links/links.ts';
 import type { Member } from './member.ts';
-import { createMembers, type Members } from './members/members.ts';
-import type { Redeliver } from './members/redelivery.ts';
+import { type Outgoing, sendData, takeData } from './members/channels.ts';
+import { beginAmnesty, isAmnesty, pollDetector, takeHint, unlinked } from './members/detector.ts';
+import { hasMetAll, pollHello, pollNews } from './members/gossip.ts';
+import { open, takePing } from './members/inbox.ts';
+import { beginLeave, pollLeave } from './members/leave.ts';
+import { merge } from './members/merge.ts';
+import { pingNow, pollPing } from './members/pinger.ts';
+import type { Redeliver, Redelivery } from './members/redelivery.ts';
+import { isDuplicate, isOutnumbered } from './members/refusals.ts';
+import { announce, changeSelf, entryOf, membersOf } from './members/roster.ts';
+import { createView, epochOf, type View } from './members/view.ts';
 import type { NodeOptions } from './options.ts';
+import type { Message } from './wire/message.ts';
 import type { MemberRecord } from './wire/record.ts';
 
-/** Options of a {@link Machine}. */
 export interface MachineOptions extends NodeOptions {
   /** How the cluster agrees on its leader. */
   readonly elect: Elect;
-  /** @defaultValue what a link loses is not sent again */
+  /** Only `combine()` gives it, since members then may have several links. */
   readonly redeliver?: Redeliver | undefined;
 }
 
@@ -24,151 +32,207 @@ export interface MachineOptions extends NodeOptions {
  * `nextDeadline()`. Total: no remote input throws; it shows as a `violation` event.
  */
 export class Machine {
-  readonly #context: Context;
-  readonly #members: Members;
   readonly election: Election;
-  readonly #inbox: Inbox;
+  readonly #view: View;
+  readonly #redelivery: Redelivery | undefined;
   #state: NodeState = 'joining';
   #isFrozen = false;
+  /** Discovery has answered, and all peers that it named are linked. */
+  #isDiscovered = false;
 
-  constructor({ elect, redeliver, ...options }: MachineOptions) {
-    const context = new Context(options);
-    this.#context = context;
-    const members = createMembers(context, redeliver);
-    this.#members = members;
-    this.election = elect({ context, members });
-    context.election = this.election;
-    this.#inbox = new Inbox(context, members, this.election);
+  constructor(options: MachineOptions) {
+    this.#view = createView(options);
+    this.#redelivery = options.redeliver?.(this.#view);
+    this.election = options.elect(this.#view);
   }
 
-  /**
-   * Every input comes through here: `act` calls the methods below. The machine notes the time before, and does
-   * whatever is due afterwards. `lateMs`: how late the input is, if it is a timer.
-   */
+  // The story of one input.
+
+  /** Every input comes through here: `act` calls the methods below. `lateMs`: how late it is, if it is a timer. */
   input(now: number, act: (machine: this) => void, lateMs?: number): void {
     if (this.#isOver) return;
-    this.#context.now = now;
-    const gapMs = this.#members.stall.input(now, lateMs);
+    const view = this.#view;
+    view.now = now;
+    const gapMs = view.stall.input(now, lateMs);
     if (gapMs > 0) this.#stalled(gapMs);
     act(this);
-    this.#settleUp(now);
+    this.#report();
+    // Any answer may end the time after a stall in which nobody is judged (M9).
+    if (isAmnesty(view)) wake(view);
+    for (let turn = 0; now >= view.dueAt && !this.#isOver; turn++) {
+      // The machine does the rest a millisecond later, so that the event loop has a turn in between.
+      if (turn === TURNS_MAX) view.dueAt = now + 1;
+      else this.#poll(view);
+    }
   }
 
-  /** The time of `nextDeadline()` has come. */
+  #stalled(gapMs: number): void {
+    const view = this.#view;
+    beginAmnesty(view, gapMs);
+    this.election.stalled(gapMs);
+    // Others may hold this node dead by now: it comes back as a new incarnation (M9).
+    if (gapMs > view.options.detection.suspicionMs) changeSelf(view, {});
+  }
+
+  /** Hands the election what the members have found out. */
+  #report(): void {
+    const view = this.#view;
+    for (const claim of view.claims.splice(0)) this.election.claimed(...claim);
+    if (view.change) this.election.rosterChanged(view.change);
+    view.change = null;
+  }
+
+  /** Lets every part do what is due, from the links up to the election. Each says when it is due next. */
+  #poll(view: View): void {
+    const { options, now } = view;
+    view.dueAt = now + view.intervalMs;
+    this.#pollRefusals(view);
+    for (const link of view.links.values()) {
+      pollHello(view, link);
+      pollPing(view, link);
+    }
+    pollNews(view);
+    this.#redelivery?.poll();
+    pollDetector(view);
+    this.#report();
+    view.isSettled ||=
+      (this.#isDiscovered && hasMetAll(view)) || isDue(view, options.now + options.joinGraceMs);
+    // Even a node that is cut off is `joined` first, which is what its application waits for.
+    const isIsolated = view.isIsolated && this.#state !== 'joining';
+    if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
+    this.election.poll(now);
+    if (pollLeave(view)) this.#enter('left');
+  }
+
+  /** A node on the smaller side of those that refuse each other does not lead (M18, E12). */
+  #pollRefusals(view: View): void {
+    const isBarred = isOutnumbered(view);
+    this.election.bar('outnumbered', isBarred);
+    if (!isBarred || !isDuplicate(view)) return;
+    this.election.leave();
+    this.#enter('failed', { code: 'duplicate-id', message: 'another living node uses this id' });
+  }
+
+  #enter(state: NodeState, error?: Failure): void {
+    const previous = this.#state;
+    if (previous === state || this.#isOver) return;
+    this.#state = state;
+    emit(this.#view, { type: 'statechange', state, previous, error });
+  }
+
+  drain(): Effect[] {
+    return this.#view.effects.splice(0);
+  }
+
+  /** When the host must call `advance`; `Infinity` after the end, and in a frozen page that does not leave. */
+  nextDeadline(): number {
+    return this.#isOver || (this.#isFrozen && !this.#view.leave) ? Infinity : this.#view.dueAt;
+  }
+
   advance(now: number): void {
-    this.input(now, () => undefined, now - this.#context.dueAt);
+    this.input(now, () => undefined, now - this.#view.dueAt);
   }
 
   // Reports of the transport and the host.
 
+  receive(peer: string, bytes: Uint8Array): void {
+    const link = this.#view.links.get(peer);
+    const arrival = link && open(this.#view, bytes, link);
+    // The sender may be a leader that this node had given up.
+    this.#report();
+    if (arrival) this.#take(this.#view, ...arrival);
+  }
+
+  #take(view: View, message: Message, from: string, link: Link): void {
+    const { type } = message;
+    // A node that is no member can only ping, and become one by its record (M8).
+    const sender = entryOf(view, from);
+    if (type === 'records') merge(view, message.records, from, link);
+    else if (type === 'ping' || type === 'pong') {
+      if (type === 'pong' && sender) this.#redelivery?.answered(message.sequence, sender);
+      if (link.instance === from) takePing(view, message, link);
+    } else if (type === 'hello' || type === 'relay') {
+      violation(view, link.peer, 'M11', `"${type}" inside a relay`);
+    } else if (sender && type === 'channel') takeData(view, message, sender, link);
+    else if (sender && type !== 'channel') this.election.receive(message, sender.record, link);
+  }
+
   linkUp(peer: string, cost = 1): void {
-    const { now, options, outbox, links } = this.#context;
-    if (links.size >= LINKS_MAX) {
-      return outbox.violation(peer, 'M11', `more than ${LINKS_MAX} links`);
-    }
-    links.close(peer);
+    const view = this.#view;
+    const { links, now, options } = view;
+    if (links.size >= LINKS_MAX)
+      return violation(view, peer, 'M11', `more than ${LINKS_MAX} links`);
+    const link = createLink(peer, cost, now);
     // Spread, so that many links that come up together are not pinged together for ever.
-    const spreadMs = options.random() * options.detection.heartbeatIntervalMs;
-    links.open(createLink(peer, cost, now, now + spreadMs));
-    this.#context.wake();
+    link.pingAt += options.random() * view.intervalMs;
+    closeLink(view, peer);
+    links.set(peer, link);
+    wake(view);
   }
 
   linkDown(peer: string, why: LinkDownReason): void {
-    const link = this.#context.links.close(peer);
-    if (link?.instance) this.#members.detector.unlinked(link.instance, why === 'closed');
-    this.#context.wake();
-  }
-
-  receive(peer: string, bytes: Uint8Array): void {
-    const link = this.#context.links.get(peer);
-    if (link) this.#inbox.receive(bytes, link);
+    unlinked(this.#view, closeLink(this.#view, peer), why === 'closed');
+    wake(this.#view);
   }
 
   hint(peer: string, kind: Hint): void {
-    const { detector, pinger, roster } = this.#members;
-    const entry = roster.get(this.#context.links.get(peer)?.instance ?? '');
-    if (!entry) return;
-    // It has released its liveness lock, so it is certainly dead (B1).
-    if (kind === 'gone') roster.remove(entry, 'gone');
-    else if (kind === 'unreachable') pinger.hurry(entry);
-    else detector.witnessed(entry, kind);
-    this.#context.wake();
+    const entry = entryOf(this.#view, this.#view.links.get(peer)?.instance);
+    if (entry) takeHint(this.#view, entry, kind);
+    wake(this.#view);
   }
 
   /** Discovery has answered; `pending` of the peers that it named are still being linked. */
   discovery(pending: number): void {
-    this.#members.gossip.pending = pending;
-    this.#context.wake();
+    this.#isDiscovered = pending === 0;
+    wake(this.#view);
   }
 
   lifecycle(kind: Lifecycle): void {
-    if (kind === 'freeze') {
-      this.#isFrozen = true;
-      this.election.bar('frozen', true);
-    }
-    if (kind === 'resume' || kind === 'pageshow') {
-      this.#isFrozen = false;
-      // Even after a short pause, messages that came during it may still wait in the queue (M9).
-      this.#stalled(0);
-      this.election.bar('frozen', false);
-    }
-    if (kind === 'online') this.#members.pinger.hurry();
-    if (kind === 'pagehide') {
+    if (kind === 'online') pingNow(this.#view);
+    else if (kind === 'hidden' || kind === 'visible') {
+      if (kind !== this.#view.self.member.visibility) this.#describe({ hidden: kind === 'hidden' });
+    } else if (kind === 'pagehide') {
       // The page goes away for good: its goodbye goes out within this very task, and nothing after it.
       this.leave();
       this.#enter('left');
+    } else {
+      this.#isFrozen = kind === 'freeze';
+      // Even after a short pause, messages that came during it may still wait in the queue (M9).
+      if (!this.#isFrozen) this.#stalled(0);
+      this.election.bar('frozen', this.#isFrozen);
     }
-    if (kind === 'hidden' || kind === 'visible') {
-      const hidden = kind === 'hidden';
-      if (this.#members.roster.self.record.hidden !== hidden) this.#describe({ hidden });
-    }
-    this.#context.wake();
+    wake(this.#view);
   }
 
   // Requests of the application, beside those that go to the election.
 
   /** Announces the leave; the state is `left` when all have acknowledged it, or after 1 s (M7). */
   leave(): void {
-    const { leave } = this.#members;
-    if (leave.hasBegun) return;
+    if (this.#view.leave) return;
     this.election.leave();
-    leave.begin();
-  }
-
-  /** A resource has refused this node's term, having seen the epoch `high` (X2). */
-  fenced(high: number): void {
-    // No leader can have reached an epoch that this node does not believe, so the term goes on (E11).
-    const consequence = 'a fence has refused work, and refuses all work of this cluster';
-    if (this.believes(high, consequence)) this.election.fenced(high);
+    beginLeave(this.#view);
   }
 
   setMeta(meta: unknown): void {
     this.#describe({ meta: JSON.stringify(meta) ?? '' });
   }
 
-  /** `to`: a member's id, or `null` for everybody. `epoch` 0 = not stamped. False: no route. */
-  channelSend(channel: string, to: string | null, data: Uint8Array, epoch: number): boolean {
-    return this.#members.channels.send(channel, to, data, epoch);
+  #describe(patch: Partial<MemberRecord>): void {
+    changeSelf(this.#view, patch);
+    announce(this.#view, this.#view.self.instance, 'memberupdate');
+  }
+
+  /** False: no route. */
+  channelSend(message: Outgoing): boolean {
+    return sendData(this.#view, message, this.#redelivery);
   }
 
   /** Whether a cluster can have reached an epoch from the application; if not, a fault says so (E11). */
   believes(epoch: number, consequence: string): boolean {
-    if (this.#context.isPlausible(epoch)) return true;
+    if (isPlausible(this.#view, epoch)) return true;
     const message = `no cluster can have reached epoch ${epoch}: ${consequence}`;
-    this.#context.outbox.emit({ type: 'fault', code: 'epoch-out-of-reach', message });
+    emit(this.#view, { type: 'fault', code: 'epoch-out-of-reach', message });
     return false;
-  }
-
-  // Outputs.
-
-  /** When the host must call `advance`; `Infinity` after the end, and in a frozen page that does not leave. */
-  nextDeadline(): number {
-    const isAtRest = this.#isOver || (this.#isFrozen && !this.#members.leave.hasBegun);
-    return isAtRest ? Number.POSITIVE_INFINITY : this.#context.dueAt;
-  }
-
-  drain(): Effect[] {
-    return this.#context.outbox.drain();
   }
 
   // Reads.
@@ -177,9 +241,8 @@ export class Machine {
     return this.#state;
   }
 
-  /** Sorted by id, frozen, and the same array until something changes. */
   get members(): readonly Member[] {
-    return this.#members.roster.members;
+    return membersOf(this.#view);
   }
 
   get leader(): Member | null {
@@ -187,97 +250,18 @@ export class Machine {
   }
 
   get epoch(): number {
-    return this.election.current.epoch;
+    return epochOf(this.#view);
   }
 
-  /** The voters and this node's role; `undefined` in an election without votes. */
-  get voting(): Voting | undefined {
-    return this.election.voting;
-  }
-
-  /** Whether this node leads at `now`; false after a stall, even before the next input shows the stall. */
-  leads(now: number): boolean {
-    return this.election.leads(now) && !this.#isOver && !this.#members.stall.isOverdue(now);
-  }
-
-  /** Until when this node probably leads, even if it hears nothing more; 0 when it does not lead. */
+  /** Until when this node probably leads; 0 when it does not, also after a stall that no input has shown yet. */
   validUntil(now: number): number {
-    return this.leads(now) ? this.election.validUntil(now) : 0;
+    return this.#view.stall.isOverdue(now) ? 0 : this.election.validUntil(now);
   }
 
   /** Round trip to a member in ms, when measured. */
   rtt(id: string): number | undefined {
-    const entry = this.#members.roster.byId(id);
-    if (!entry) return undefined;
-    return this.#context.links.best(entry.record.instance)?.pings.rttMs ?? entry.detour.pings.rttMs;
-  }
-
-  #settleUp(now: number): void {
-    const context = this.#context;
-    // Any answer may end the time after a stall in which nobody is judged (M9).
-    if (this.#members.detector.isAmnesty) context.wake();
-    for (let turn = 0; now >= context.dueAt && !this.#isOver; turn++) {
-      // The machine does the rest a millisecond later, so that the event loop has a turn in between.
-      if (turn === TURNS_MAX) context.dueAt = now + 1;
-      else this.#poll(now);
-    }
-  }
-
-  /** Lets every part do what is due, from the links up to the election. Each calls `wake` for what it has to do next. */
-  #poll(now: number): void {
-    const context = this.#context;
-    context.dueAt = now + context.options.detection.heartbeatIntervalMs;
-    this.#judgeRefusals();
-    this.#members.poll(now);
-    this.#pollState(now);
-    this.election.poll(now);
-    if (this.#members.leave.isOver(now)) this.#enter('left');
-  }
-
-  /** A node on the smaller side of those that refuse each other does not lead (M1, E12). */
-  #judgeRefusals(): void {
-    const { isOutnumbered, isDuplicate } = this.#members.refusals;
-    this.election.bar('outnumbered', isOutnumbered);
-    if (!isOutnumbered || !isDuplicate) return;
-    this.election.leave();
-    this.#enter('failed', { code: 'duplicate-id', message: 'another living node uses this id' });
-  }
-
-  #stalled(gapMs: number): void {
-    this.#members.detector.stalled(gapMs);
-    this.election.stalled(gapMs);
-    // Others may hold this node dead by now: it comes back as a new incarnation (M9).
-    if (gapMs > this.#context.options.detection.suspicionMs) this.#members.roster.changeSelf({});
-    this.#context.wake();
-  }
-
-  /** Changes what this node's record says of it. */
-  #describe(patch: Partial<MemberRecord>): void {
-    const { roster } = this.#members;
-    roster.changeSelf(patch);
-    roster.refresh(roster.self, 'memberupdate');
-  }
-
-  // From joining to the end.
-
-  /** Judges whether this node has met the cluster, and after that whether it is cut off from it. */
-  #pollState(now: number): void {
-    const context = this.#context;
-    const { detector, gossip } = this.#members;
-    const settlesAt = context.isSettled ? now : gossip.settlesAt(now);
-    if (now < settlesAt) return context.wake(settlesAt);
-    context.isSettled = true;
-    // Even a node that is cut off is `joined` first, which is what its application waits for.
-    const isIsolated = detector.isIsolated && this.#state !== 'joining';
-    this.#enter(isIsolated ? 'isolated' : 'joined');
-  }
-
-  #enter(state: NodeState, error?: { code: FailureCode; message: string }): void {
-    const previous = this.#state;
-    if (previous === state || this.#isOver) return;
-    this.#state = state;
-    const change = { type: 'statechange', state, previous } as const;
-    this.#context.outbox.emit(error ? { ...change, error } : change);
+    const entry = this.#view.living.get(id);
+    return entry && (bestLink(this.#view, entry.instance)?.rttMs ?? entry.detour.rttMs);
   }
 
   get #isOver(): boolean {
@@ -287,5 +271,5 @@ export class Machine {
 
 /** No browser keeps more connections than this (Chromium stops at 500). */
 const LINKS_MAX = 512;
-/** After one input the machine polls its parts so often at most, and does the rest a millisecond later. */
+/** After one input the machine polls its parts so often at most. */
 const TURNS_MAX = 8;

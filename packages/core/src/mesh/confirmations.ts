@@ -34,7 +34,7 @@ export class Confirmations {
     this.#driver.input(() => election.ask());
     // A term that is in doubt, or between two leases, may still be confirmed.
     while (election.isInTerm && machine.epoch === epoch && host.now() < since + CONFIRM_MS) {
-      if (machine.leads(host.now()) && election.isConfirmed(since)) return true;
+      if (machine.validUntil(host.now()) > 0 && election.isConfirmed(since)) return true;
       await this.#driver.nextInput;
     }
     return false;

@@ -28,7 +28,7 @@ export abstract class Driver {
   #hasThrown = false;
   #isTelling = false;
   #isStopped = false;
-  #timerAt = Number.POSITIVE_INFINITY;
+  #timerAt = Infinity;
   #cancelTimer: () => void = nothing;
 
   constructor(host: Host, machine: Machine, transport: Transport) {
@@ -85,10 +85,8 @@ export abstract class Driver {
   #queue(effect: Effect): void {
     if (effect.type === 'send') this.#sends.push(effect);
     else if (effect.type === 'store') this.store(effect);
-    else {
-      const isOfTerm = ['termstart', 'termend'].includes(effect.event.type);
-      (isOfTerm ? this.#terms : this.#events).push(effect.event);
-    }
+    else if (effect.type === 'termstart' || effect.type === 'termend') this.#terms.push(effect);
+    else this.#events.push(effect);
   }
 
   #tellTerms(): void {
@@ -146,7 +144,7 @@ export abstract class Driver {
   #disarm(): void {
     this.#cancelTimer();
     this.#cancelTimer = nothing;
-    this.#timerAt = Number.POSITIVE_INFINITY;
+    this.#timerAt = Infinity;
   }
 
   #fire(): void {

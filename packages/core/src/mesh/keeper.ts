@@ -1,4 +1,4 @@
-import type { StorageProblem } from '../machine/election/election.ts';
+import type { StorageProblem } from '../machine/election/by-vote/voting.ts';
 import { DoyenError } from '../runtime/error.ts';
 import type { Host } from '../runtime/host.ts';
 import { abortable } from '../runtime/promise.ts';

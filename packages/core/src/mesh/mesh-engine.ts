@@ -1,6 +1,8 @@
 import type { MachineEvent, NodeState } from '../machine/effect.ts';
+import type { Voting } from '../machine/election/by-vote/voting.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Member } from '../machine/member.ts';
+import type { Outgoing } from '../machine/members/channels.ts';
 import {
   type Engine,
   type EngineListener,
@@ -76,7 +78,9 @@ export class MeshEngine extends Driver implements Engine {
   }
 
   fenced(high: number): void {
-    this.input((machine) => machine.fenced(high));
+    // No leader can have reached an epoch that this node does not believe, so the term goes on (E11).
+    const consequence = 'a fence has refused work, and refuses all work of this cluster';
+    this.input((machine) => machine.believes(high, consequence) && machine.election.fenced(high));
   }
 
   confirm(): Promise<boolean> {
@@ -91,10 +95,10 @@ export class MeshEngine extends Driver implements Engine {
     this.input((machine) => machine.setMeta(meta));
   }
 
-  send({ channel, to, data, epoch }: OutgoingMessage): SendResult {
+  send(message: OutgoingMessage): SendResult {
     let isRouted = false;
     const result = this.input((machine) => {
-      isRouted = machine.channelSend(channel, to, data as Uint8Array, epoch);
+      isRouted = machine.channelSend(message as Outgoing);
     });
     return isRouted ? result : 'dropped';
   }
@@ -116,7 +120,7 @@ export class MeshEngine extends Driver implements Engine {
   }
 
   get evidence(): unknown {
-    return this.machine.voting?.evidence;
+    return (this.machine.election as Partial<Voting>).evidence;
   }
 
   validUntil(): number {

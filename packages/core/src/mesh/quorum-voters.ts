@@ -1,12 +1,11 @@
-import type { ChangeRefusal } from '../machine/effect.ts';
-import type { VoterRole, VotersChange } from '../machine/election/election.ts';
-import type { VoterConfig } from '../machine/election/voter-config.ts';
+import type { VoterConfig } from '../machine/election/by-vote/voter-config.ts';
+import type { ChangeRefusal, VoterRole, VotersChange } from '../machine/election/by-vote/voting.ts';
 import { checkValue, NAME } from '../option-check.ts';
 import { hasEnded } from '../runtime/engine.ts';
 import { DoyenError } from '../runtime/error.ts';
 import { leftError } from '../runtime/leadership.ts';
 import type { Driver } from './driver.ts';
-import { Voters } from './voters.ts';
+import { Voters, votingOf } from './voters.ts';
 
 /** A change of the voters failed; `rule` says why. Nothing has changed, except perhaps with `lost`. */
 export class VotersRefusedError extends DoyenError {
@@ -33,18 +32,18 @@ export class QuorumVoters extends Voters {
   }
 
   override get config(): VoterConfig | null {
-    return this.#driver.machine.voting?.config ?? null;
+    return votingOf(this.#driver.machine).config;
   }
 
   override get role(): VoterRole {
-    return this.#driver.machine.voting?.role ?? 'observer';
+    return votingOf(this.#driver.machine).role;
   }
 
   protected override async change(change: VotersChange): Promise<void> {
     checkValue('id', change.id, NAME);
     if (hasEnded(this.#driver.machine.state)) throw leftError();
     const refusal = await new Promise<ChangeRefusal | null>((done) => {
-      this.#driver.input(({ voting }) => voting?.changeVoters(change, done));
+      this.#driver.input((machine) => votingOf(machine).changeVoters(change, done));
     });
     if (refusal) throw new VotersRefusedError(refusal, change);
   }

@@ -1,8 +1,8 @@
 import { QuorumElection } from '../machine/election/by-vote/by-vote.ts';
 import type { QuorumOptions, QuorumSettings } from '../machine/election/by-vote/settings.ts';
+import { VOTERS_MAX } from '../machine/election/by-vote/voter-config.ts';
 import type { Elect } from '../machine/election/election.ts';
 import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
-import { VOTERS_MAX } from '../machine/election/voter-config.ts';
 import { compareText } from '../machine/wire/record.ts';
 import {
   ANYTHING,

@@ -1,6 +1,7 @@
 import type { StoreEffect } from '../machine/effect.ts';
 import type { Driver } from './driver.ts';
 import { type Keeper, problemOf } from './keeper.ts';
+import { votingOf } from './voters.ts';
 
 /** Keeps the record that a voter must never forget in the application's store (Q1). */
 export class VoterStorage {
@@ -16,7 +17,7 @@ export class VoterStorage {
   async restore(freshId: string): Promise<void> {
     try {
       const bytes = await this.#keeper.read();
-      this.#driver.input(({ voting }) => voting?.restore(bytes, freshId));
+      this.#driver.input((machine) => votingOf(machine).restore(bytes, freshId));
     } catch (error) {
       this.#failed(error);
     }
@@ -25,7 +26,7 @@ export class VoterStorage {
   async write({ ticket, bytes }: StoreEffect): Promise<void> {
     try {
       await this.#keeper.write(bytes);
-      this.#driver.input(({ voting }) => voting?.stored(ticket));
+      this.#driver.input((machine) => votingOf(machine).stored(ticket));
     } catch (error) {
       this.#failed(error);
     }
@@ -34,6 +35,6 @@ export class VoterStorage {
   #failed(error: unknown): void {
     const problem = problemOf(error);
     const message = error instanceof Error ? error.message : String(error);
-    this.#driver.input(({ voting }) => voting?.storageFailed(problem, message));
+    this.#driver.input((machine) => votingOf(machine).storageFailed(problem, message));
   }
 }

@@ -1,5 +1,6 @@
-import type { VoterRole, VotersChange } from '../machine/election/election.ts';
-import type { VoterConfig } from '../machine/election/voter-config.ts';
+import type { VoterConfig } from '../machine/election/by-vote/voter-config.ts';
+import type { VoterRole, VotersChange, Voting } from '../machine/election/by-vote/voting.ts';
+import type { Machine } from '../machine/machine.ts';
 import { checkValue, NAME } from '../option-check.ts';
 import { TypedEventTarget } from '../runtime/event.ts';
 
@@ -60,3 +61,6 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
     throw new TypeError('only quorum() has voters');
   }
 }
+
+/** The election of a machine that `quorum()` has made. */
+export const votingOf = ({ election }: Machine): Voting => election as Machine['election'] & Voting;

@@ -32,8 +32,8 @@ export function combine(...transports: readonly Transport[]): Transport {
 
 class CombinedTransport implements Transport {
   readonly timer?: NonNullable<Transport['timer']>;
-  readonly redeliver: Redeliver = (context, parts) => {
-    this.#redelivery = new Redelivery(context, parts);
+  readonly redeliver: Redeliver = (view) => {
+    this.#redelivery = new Redelivery(view);
     return this.#redelivery;
   };
   readonly #transports: readonly Transport[];

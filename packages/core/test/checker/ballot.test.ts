@@ -10,8 +10,8 @@ import {
 } from '../../src/machine/election/by-vote/ballot.ts';
 import type { VoteMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
 import { Campaign } from '../../src/machine/election/by-vote/campaign.ts';
+import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import { blankRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import type { Voter, VoterConfig } from '../../src/machine/election/voter-config.ts';
 
 describe('a config', () => {
   it('Q9: who takes one enters the epoch that it was written in, and stands above it', () => {

@@ -1,5 +1,5 @@
 import { BALLOT_RULES, type BallotRules } from '../../src/machine/election/by-vote/ballot.ts';
-import { majorityOf } from '../../src/machine/election/voter-config.ts';
+import { majorityOf } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { WorldOptions } from './bounds.ts';
 
 /** A rule that is taken away. */

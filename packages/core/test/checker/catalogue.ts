@@ -1,5 +1,9 @@
 import { type BallotRules, refusalOf } from '../../src/machine/election/by-vote/ballot.ts';
-import { differenceOf, isSameVoter, type Voter } from '../../src/machine/election/voter-config.ts';
+import {
+  differenceOf,
+  isSameVoter,
+  type Voter,
+} from '../../src/machine/election/by-vote/voter-config.ts';
 import { breachOf } from './disk.ts';
 import { Interner } from './interner.ts';
 import type { Packet } from './packet.ts';

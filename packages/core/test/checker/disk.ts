@@ -1,5 +1,5 @@
+import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { Stander, VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { compareConfigs } from '../../src/machine/election/voter-config.ts';
 
 /** What a disk must never do from one record to the next (Q1, Q3); `null` when it does not. */
 export function breachOf(before: VoterRecord, after: VoterRecord): string | null {

@@ -1,7 +1,7 @@
 import type { BallotEffect } from '../../src/machine/election/by-vote/ballot.ts';
 import type { AskMessage, BeatMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
+import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import type { Voter, VoterConfig } from '../../src/machine/election/voter-config.ts';
 
 export type Reply = Extract<BallotEffect, { type: 'reply' }>;
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { BALLOT_RULES } from '../../src/machine/election/by-vote/ballot.ts';
-import { compareConfigs } from '../../src/machine/election/voter-config.ts';
+import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { Packet } from './packet.ts';
 import { search } from './search.ts';
 import { outcomeOf, type VoterState } from './voter-state.ts';

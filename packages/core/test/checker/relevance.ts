@@ -3,7 +3,7 @@ import {
   isSameVoter,
   type Voter,
   type VoterConfig,
-} from '../../src/machine/election/voter-config.ts';
+} from '../../src/machine/election/by-vote/voter-config.ts';
 import type { Packet, Reply } from './packet.ts';
 import type { VoterState } from './voter-state.ts';
 

@@ -1,4 +1,4 @@
-import type { Voter, VoterConfig } from '../../src/machine/election/voter-config.ts';
+import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { Packet } from './packet.ts';
 import type { Finding, Step } from './search.ts';
 import type { Input, VoterState } from './voter-state.ts';

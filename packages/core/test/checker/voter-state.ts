@@ -18,8 +18,8 @@ import type {
   BeatMessage,
   VoteMessage,
 } from '../../src/machine/election/by-vote/ballot-message.ts';
+import { isSameVoter, type Voter } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { isSameVoter, type Voter } from '../../src/machine/election/voter-config.ts';
 import { hearsayOf, type Packet, packetsOf } from './packet.ts';
 
 /** One voter of the checked world: the shipped ballot, and its disk. */

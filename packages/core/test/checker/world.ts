@@ -1,6 +1,6 @@
 import { BALLOT_RULES, startBallot } from '../../src/machine/election/by-vote/ballot.ts';
+import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import { blankRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import type { Voter, VoterConfig } from '../../src/machine/election/voter-config.ts';
 import { BOUNDS, type Bounds, WATCHED, type Watch, type WorldOptions } from './bounds.ts';
 import { Catalogue, type Move } from './catalogue.ts';
 import { Histories, type History } from './history.ts';

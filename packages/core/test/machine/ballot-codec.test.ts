@@ -10,9 +10,9 @@ import type {
   BallotMessage,
   IntroduceMessage,
 } from '../../src/machine/election/by-vote/ballot-message.ts';
-import { VOTERS_MAX } from '../../src/machine/election/voter-config.ts';
-import { BALLOT_BYTES_MAX } from '../../src/machine/wire/codec.ts';
+import { VOTERS_MAX } from '../../src/machine/election/by-vote/voter-config.ts';
 import { CodecError } from '../../src/machine/wire/fields.ts';
+import { BALLOT_BYTES_MAX } from '../../src/machine/wire/message.ts';
 import { between, seededRandom } from '../../src/testing/sim-random.ts';
 import { SCHEDULES } from '../sim/schedules.ts';
 import { ballots } from './voter-arbitraries.ts';

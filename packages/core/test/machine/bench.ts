@@ -2,8 +2,8 @@ import type { Effect, MachineEvent } from '../../src/machine/effect.ts';
 import { byRank } from '../../src/machine/election/by-rank/by-rank.ts';
 import { oldestNode } from '../../src/machine/election/strategy.ts';
 import { Machine, type MachineOptions } from '../../src/machine/machine.ts';
-import { encode } from '../../src/machine/wire/codec.ts';
-import type { HelloMessage, Message, RecordsMessage } from '../../src/machine/wire/message.ts';
+import type { Message } from '../../src/machine/wire/message.ts';
+import { encode } from '../../src/machine/wire/message.ts';
 import type { MemberRecord } from '../../src/machine/wire/record.ts';
 
 /** A machine on its own, with links to peers that only say what a test lets them say. */
@@ -44,11 +44,11 @@ export function record(patch: Partial<MemberRecord> = {}): MemberRecord {
 }
 
 /** The `incarnation`-th word of the peer: it has claimed the lead in this epoch. */
-export function claim(claimed: number, incarnation = 2): RecordsMessage {
+export function claim(claimed: number, incarnation = 2): Message<'records'> {
   return { type: 'records', records: [record({ claimed, incarnation })] };
 }
 
-export function hello(patch: Partial<HelloMessage> = {}): HelloMessage {
+export function hello(patch: Partial<Message<'hello'>> = {}): Message<'hello'> {
   const self = patch.self ?? record();
   return {
     type: 'hello',
@@ -75,7 +75,11 @@ export function paired(options: Partial<MachineOptions> = {}): Machine {
 }
 
 export function events(effects: readonly Effect[]): MachineEvent[] {
-  return effects.flatMap((effect) => (effect.type === 'event' ? [effect.event] : []));
+  return effects.filter((effect) => effect.type !== 'send' && effect.type !== 'store');
+}
+
+export function leads(machine: Machine, now: number): boolean {
+  return machine.validUntil(now) > 0;
 }
 
 /** What a test compares to see that nothing has changed. */

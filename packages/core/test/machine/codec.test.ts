@@ -1,13 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  BIRTH_MAX,
-  CodecError,
-  decode,
-  encode,
-  STARTED_AT_MAX,
-} from '../../src/machine/wire/codec.ts';
+import { CodecError } from '../../src/machine/wire/fields.ts';
 import type { Message } from '../../src/machine/wire/message.ts';
+import { BIRTH_MAX, decode, encode, STARTED_AT_MAX } from '../../src/machine/wire/message.ts';
 import { CLAIM_REASONS, RECORD_STATUSES } from '../../src/machine/wire/record.ts';
 
 const name = fc.string({ minLength: 1, maxLength: 30, unit: 'grapheme' });

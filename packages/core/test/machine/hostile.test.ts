@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MEMBERS_MAX } from '../../src/machine/members/roster.ts';
-import { decode, encode } from '../../src/machine/wire/codec.ts';
+import { MEMBERS_MAX } from '../../src/machine/members/merge.ts';
 import { EPOCH_MAX, isPlausibleEpoch } from '../../src/machine/wire/epoch.ts';
-import { claim, events, hello, lone, paired, record, tell, view } from './bench.ts';
+import { decode, encode } from '../../src/machine/wire/message.ts';
+import { claim, events, hello, leads, lone, paired, record, tell, view } from './bench.ts';
 
 describe('hostile bytes', () => {
   it('M11: malformed bytes are a violation, change nothing and keep the link', () => {
@@ -81,7 +81,7 @@ describe('hostile claims', () => {
     const left = record({ status: 'left', incarnation: 2 });
     tell(machine, 'link', { type: 'records', records: [left] }, 220);
     machine.advance(1000);
-    expect(machine.leads(1000)).toBe(true);
+    expect(leads(machine, 1000)).toBe(true);
     const believer = paired({ wallNow: 1_800_000_000_000 });
     tell(believer, 'link', claim(machine.epoch), 1000);
     expect(believer.epoch).toBe(told + 1);
@@ -121,10 +121,10 @@ describe('hostile claims', () => {
     machine.input(210, (it) => it.discovery(0));
     machine.advance(400);
     const { epoch } = machine;
-    expect(machine.leads(400)).toBe(true);
+    expect(leads(machine, 400)).toBe(true);
     const forged = record({ id: 'me', instance: 'me-1', incarnation: 9, claimed: epoch + 3 });
     tell(machine, 'link', { type: 'records', records: [forged] }, 410);
-    expect(machine.leads(410)).toBe(true);
+    expect(leads(machine, 410)).toBe(true);
     expect(machine.epoch).toBe(epoch + 4);
   });
 
@@ -133,7 +133,7 @@ describe('hostile claims', () => {
     const left = record({ claimed: 5, incarnation: 2, status: 'left' });
     tell(machine, 'link', { type: 'records', records: [left] }, 210);
     machine.advance(3500);
-    expect(machine.leads(3500)).toBe(true);
+    expect(leads(machine, 3500)).toBe(true);
     expect(machine.epoch).toBe(6);
   });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decode } from '../../src/machine/wire/codec.ts';
+import { decode } from '../../src/machine/wire/message.ts';
 import { paired } from './bench.ts';
 
 it('B2: while its page is frozen a node wants no timer', () => {

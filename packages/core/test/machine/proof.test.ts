@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Machine } from '../../src/machine/machine.ts';
-import { decode } from '../../src/machine/wire/codec.ts';
+import { decode } from '../../src/machine/wire/message.ts';
 import type { MemberRecord } from '../../src/machine/wire/record.ts';
 import { events, hello, lone, record, tell } from './bench.ts';
 
@@ -85,8 +85,7 @@ describe('a leader that the signaling server has lost', () => {
       if (now === 3000) for (const id of away) machine.input(now, (it) => it.hint(id, 'away'));
       machine.advance(now);
       for (const effect of machine.drain()) {
-        if (effect.type === 'event' && effect.event.type === 'change' && now > 3000)
-          return now - 3000;
+        if (effect.type === 'change' && now > 3000) return now - 3000;
         if (effect.type !== 'send' || (now >= 3000 && silent.includes(effect.peer))) continue;
         const message = decode(effect.bytes);
         if (message.type === 'ping') tell(machine, effect.peer, { ...message, type: 'pong' }, now);

@@ -4,10 +4,10 @@ import {
   EVIDENCE_BYTES_MAX,
 } from '../../src/machine/election/by-vote/ballot-codec.ts';
 import type { BallotMessage, Denial } from '../../src/machine/election/by-vote/ballot-message.ts';
+import { sortVoters, VOTERS_MAX } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { sortVoters, VOTERS_MAX } from '../../src/machine/election/voter-config.ts';
-import { NAME_BYTES_MAX } from '../../src/machine/wire/codec.ts';
 import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
+import { NAME_BYTES_MAX } from '../../src/machine/wire/message.ts';
 import { compareText } from '../../src/machine/wire/record.ts';
 
 const byteLength = (text: string) => new TextEncoder().encode(text).length;

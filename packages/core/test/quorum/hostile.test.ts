@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeBallot } from '../../src/machine/election/by-vote/ballot-codec.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
-import { events, lone, view } from '../machine/bench.ts';
+import { votingOf } from '../../src/mesh/voters.ts';
+import { events, leads, lone, view } from '../machine/bench.ts';
 import { ballots } from '../machine/voter-arbitraries.ts';
 import {
   ack,
@@ -37,10 +38,10 @@ const ROLES: readonly [string, () => PollingStation][] = [
 describe('hostile ballots', () => {
   it('Q8: the voter of these tests is elected by one other vote, and leads', () => {
     const station = new PollingStation();
-    expect(station.machine.voting?.role).toBe('voter');
+    expect(votingOf(station.machine).role).toBe('voter');
     station.win();
     expect(station.machine.epoch).toBe(5);
-    expect(station.machine.leads(station.now)).toBe(true);
+    expect(leads(station.machine, station.now)).toBe(true);
     expect(station.violations()).toEqual([]);
   });
 
@@ -81,8 +82,8 @@ describe('hostile ballots', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
         const machine = lone({ elect, hasStore: true });
-        machine.input(0, ({ voting }) => voting?.restore(bytes, 'fresh'));
-        expect(machine.voting?.role).toBe('observer');
+        machine.input(0, (machine) => votingOf(machine).restore(bytes, 'fresh'));
+        expect(votingOf(machine).role).toBe('observer');
         const faults = events(machine.drain()).filter(({ type }) => type === 'fault');
         expect(faults).toMatchObject([{ code: 'storage-corrupt' }]);
       }),
@@ -203,7 +204,7 @@ describe('votes', () => {
     const config = { epoch: 4, version: 2, voters: [ME, YOU] };
     station.hear(ask(5, { config }));
     expect(station.replies('vote')).toMatchObject([{ denial: null }]);
-    expect(station.machine.voting?.config).toEqual(config);
+    expect(votingOf(station.machine).config).toEqual(config);
   });
 
   it('Q4: a trial moves nobody: nothing is written, and the vote is free afterwards', () => {
@@ -256,8 +257,8 @@ describe('votes', () => {
   it('Q11: evidence that cannot be compared is none, and the newest of the rest is the term’s', () => {
     const station = new PollingStation({}, { evidence: () => 3 });
     station.win('{"at":9}');
-    expect(station.machine.voting?.evidence).toBe(3);
-    expect(station.machine.leads(station.now)).toBe(true);
+    expect(votingOf(station.machine).evidence).toBe(3);
+    expect(leads(station.machine, station.now)).toBe(true);
   });
 
   it('M11, Q3: evidence that is no JSON is malformed', () => {
@@ -284,7 +285,7 @@ describe('higher epochs', () => {
     const station = leader();
     station.hear(message);
     expect(station.events).toContainEqual({ type: 'termend', epoch: 5, reason: 'higher-epoch' });
-    expect(station.machine.leads(station.now)).toBe(false);
+    expect(leads(station.machine, station.now)).toBe(false);
   });
 
   it('Q8: a beat of a higher epoch ends a candidacy too', () => {
@@ -294,14 +295,14 @@ describe('higher epochs', () => {
     station.hear(vote(5));
     station.run(100);
     expect(station.replies('beat')).toEqual([]);
-    expect(station.machine.leads(station.now)).toBe(false);
+    expect(leads(station.machine, station.now)).toBe(false);
   });
 
   it('Q4, Q8: a question of a higher epoch does not, while the leader is followed', () => {
     const station = leader();
     station.hear(ask(9, { config: { ...CONFIG, epoch: 5 } }));
     expect(station.replies('vote')).toMatchObject([{ denial: 'sticky', reached: 5 }]);
-    expect(station.machine.leads(station.now)).toBe(true);
+    expect(leads(station.machine, station.now)).toBe(true);
   });
 
   it('Q8: who is refused for another reason than a living leader is followed all the same', () => {
@@ -315,7 +316,7 @@ describe('higher epochs', () => {
     (stored) => {
       const station = new PollingStation(stored);
       expect(station.events).toContainEqual(expect.objectContaining({ code: 'storage-corrupt' }));
-      expect(station.machine.voting?.role).toBe('observer');
+      expect(votingOf(station.machine).role).toBe('observer');
       expect(station.writeCount).toBe(0);
     },
   );

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { votingOf } from '../../src/mesh/voters.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
 
 /** It leads in epoch 5, with the vote of `you`. */
@@ -9,7 +10,7 @@ function leader(): PollingStation {
   return station;
 }
 
-const leads = ({ machine, now }: PollingStation) => machine.leads(now);
+const leads = ({ machine, now }: PollingStation) => machine.validUntil(now) > 0;
 
 describe('one voter that stands', () => {
   it('Q4: whoever is asked by others all the time stands when its time has come', () => {
@@ -104,11 +105,13 @@ describe('one voter that leads', () => {
     const station = leader();
     expect(leads(station)).toBe(true);
     const refusals: unknown[] = [];
-    station.machine.input(station.now, ({ voting }) => {
-      voting?.changeVoters({ kind: 'remove', id: 'she' }, (refusal) => refusals.push(refusal));
+    station.machine.input(station.now, (machine) => {
+      votingOf(machine).changeVoters({ kind: 'remove', id: 'she' }, (refusal) =>
+        refusals.push(refusal),
+      );
     });
     station.run(1);
-    expect(station.machine.voting?.config?.voters.map(({ id }) => id)).toEqual(['me', 'you']);
+    expect(votingOf(station.machine).config?.voters.map(({ id }) => id)).toEqual(['me', 'you']);
     const sent = station.until('beat');
     expect(leads(station)).toBe(false);
     station.hear(ack(sent));

@@ -2,16 +2,17 @@ import type { Effect, MachineEvent } from '../../src/machine/effect.ts';
 import { decodeBallot, encodeBallot } from '../../src/machine/election/by-vote/ballot-codec.ts';
 import type { BallotMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
 import { encodeRecord } from '../../src/machine/election/by-vote/record-codec.ts';
+import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import type { Voter, VoterConfig } from '../../src/machine/election/voter-config.ts';
 import type { Machine } from '../../src/machine/machine.ts';
-import { decode, encode } from '../../src/machine/wire/codec.ts';
-import type { Message, TransferMessage } from '../../src/machine/wire/message.ts';
+import type { Message } from '../../src/machine/wire/message.ts';
+import { decode, encode } from '../../src/machine/wire/message.ts';
 import { type QuorumOptions, quorum } from '../../src/mesh/quorum.ts';
+import { votingOf } from '../../src/mesh/voters.ts';
 import { hello, lone, record } from '../machine/bench.ts';
 
 /** What voters say to each other. */
-type Word = BallotMessage | TransferMessage;
+type Word = BallotMessage | Message<'transfer'>;
 
 /**
  * The machine of one voter, `me` of `me`, `she` and `you`, and two others that say only what a test
@@ -29,7 +30,7 @@ export class PollingStation {
     const owner = { cluster: 'c', id: 'me' };
     this.machine = lone({ elect, hasStore: true });
     const bytes = encodeRecord({ ...RECORD, ...stored }, owner);
-    this.machine.input(0, ({ voting }) => voting?.restore(bytes, 'unused'));
+    this.machine.input(0, (machine) => votingOf(machine).restore(bytes, 'unused'));
     for (const id of ['she', 'you']) {
       this.machine.input(0, (it) => it.linkUp(id));
       const self = record({ id, instance: `${id}-1`, birth: 1 });
@@ -102,10 +103,9 @@ export class PollingStation {
   }
 
   #take(effect: Effect): void {
-    if (effect.type === 'event') this.events.push(effect.event);
-    else if (effect.type === 'store') {
+    if (effect.type === 'store') {
       this.writeCount += 1;
-      this.machine.input(this.#now, ({ voting }) => voting?.stored(effect.ticket));
+      this.machine.input(this.#now, (machine) => votingOf(machine).stored(effect.ticket));
     } else if (effect.type === 'send') {
       const message = decode(effect.bytes);
       if (message.type === 'ballot') this.said.push(decodeBallot(message.payload));
@@ -115,7 +115,7 @@ export class PollingStation {
           it.receive(effect.peer, encode({ ...message, type: 'pong' })),
         );
       }
-    }
+    } else this.events.push(effect);
   }
 }
 

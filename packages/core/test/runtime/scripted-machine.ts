@@ -1,6 +1,7 @@
 import type { Effect, MachineEvent, NodeState } from '../../src/machine/effect.ts';
 import type { Machine } from '../../src/machine/machine.ts';
 import type { Member } from '../../src/machine/member.ts';
+import type { Outgoing } from '../../src/machine/members/channels.ts';
 
 /** A machine that does what a test says, so that the runtime around it is tested alone. */
 export class ScriptedMachine {
@@ -39,7 +40,7 @@ export class ScriptedMachine {
   }
 
   emit(...events: MachineEvent[]): void {
-    for (const event of events) this.#effects.push({ type: 'event', event });
+    this.#effects.push(...events);
   }
 
   send(text: string, lane: 'control' | 'data' = 'control'): void {
@@ -76,10 +77,6 @@ export class ScriptedMachine {
     act(this);
   }
 
-  leads(): boolean {
-    return this.isLeading;
-  }
-
   validUntil(now: number): number {
     return this.isLeading ? now + this.validForMs : 0;
   }
@@ -108,7 +105,7 @@ export class ScriptedMachine {
     this.#input('leave');
   }
 
-  channelSend(channel: string, to: string | null, data: Uint8Array, epoch: number): boolean {
+  channelSend({ channel, to, data, epoch }: Outgoing): boolean {
     this.#input('channelSend', channel, to, data, epoch);
     return to !== 'nobody';
   }

@@ -22,10 +22,7 @@ export interface Strategy {
  * lowest id. The default.
  */
 export function oldestNode(): Strategy {
-  return {
-    name: 'oldest-node',
-    compare: (a, b) => age(a) - age(b) || compareText(a.id, b.id),
-  };
+  return { name: 'oldest-node', compare: (a, b) => age(a) - age(b) || compareText(a.id, b.id) };
 }
 
 /**
@@ -33,26 +30,14 @@ export function oldestNode(): Strategy {
  * `transfer()` keeps it.
  */
 export function highestId(): Strategy {
-  return {
-    name: 'highest-id',
-    preempts: true,
-    compare: (a, b) => compareText(b.id, a.id),
-  };
+  return { name: 'highest-id', preempts: true, compare: (a, b) => compareText(b.id, a.id) };
 }
 
-/**
- * Negative when `a` leads before `b`: first come members that have never given a lead up, then the others by
- * the epoch in which they last did so (E1).
- */
+/** Negative when `a` leads before `b`: by the epoch in which each last gave up a lead, then by rank (E1). */
 export function compareInQueue(a: Queued, b: Queued, strategy: Strategy): number {
   return a.yielded - b.yielded || strategy.compare(a, b);
 }
 
-/** A candidate, and the last epoch whose lead it gave up. */
-interface Queued extends Candidate {
-  readonly yielded: number;
-}
+type Queued = Candidate & { readonly yielded: number };
 
-function age(candidate: Candidate): number {
-  return candidate.startedAt === 0 ? Number.MAX_SAFE_INTEGER : candidate.startedAt;
-}
+const age = (candidate: Candidate): number => candidate.startedAt || 2 ** 53;

@@ -1,64 +1,45 @@
-import type { Context } from '../context.ts';
-import type { Router } from '../members/router.ts';
-
-interface Offer {
-  readonly instance: string;
-  readonly epoch: number;
-  readonly until: number;
-  toldAt: number;
-}
+import { emit, isDue, wake } from '../context.ts';
+import { post } from '../members/router.ts';
+import { epochOf, type View } from '../members/view.ts';
 
 /** The leader's offer of its lead to another member, repeated until that one leads (E13, Q10). */
 export class Transfer {
-  readonly #context: Context;
-  readonly #router: Router;
+  /** Instance of the member that is to take over. */
+  to: string | null = null;
+  readonly #view: View;
   readonly #timeoutMs: number;
-  #offer: Offer | null = null;
+  #until = 0;
+  #tellAt = 0;
 
-  constructor(context: Context, router: Router, timeoutMs: number) {
-    this.#context = context;
-    this.#router = router;
+  constructor(view: View, timeoutMs: number) {
+    this.#view = view;
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Instance of the member that is to take over. */
-  get to(): string | null {
-    return this.#offer?.instance ?? null;
-  }
-
-  /** Offers the lead of an epoch to an instance. An offer that replaces an open one keeps the end of that one. */
-  begin(instance: string, epoch: number): void {
-    const { now } = this.#context;
-    const until = this.#offer?.until ?? now + this.#timeoutMs;
-    this.#offer = { instance, epoch, until, toldAt: Number.NEGATIVE_INFINITY };
-    this.#context.wake();
-  }
-
-  /** Another member leads now. */
-  met(instance: string): void {
-    this.end(instance === this.to);
+  /** An offer that replaces an open one keeps the end of that one. */
+  begin(instance: string): void {
+    this.#tellAt = this.#view.now;
+    if (!this.to) this.#until = this.#tellAt + this.#timeoutMs;
+    this.to = instance;
+    wake(this.#view);
   }
 
   end(ok: boolean): void {
-    if (!this.#offer) return;
-    this.#offer = null;
-    this.#context.outbox.emit({ type: 'transferdone', ok });
+    if (this.to) emit(this.#view, { type: 'transferdone', ok });
+    this.to = null;
   }
 
   /** Repeats the offer when that is due. True when the target has not taken over in time: the transfer has failed. */
-  poll(now: number): boolean {
-    const offer = this.#offer;
-    if (!offer) return false;
-    if (now >= offer.until) {
-      this.end(false);
-      return true;
+  poll(): boolean {
+    const view = this.#view;
+    if (!this.to) return false;
+    if (isDue(view, this.#until)) this.end(false);
+    else if (isDue(view, this.#tellAt)) {
+      this.#tellAt = view.now + AGAIN_MS;
+      post(view, this.to, { type: 'transfer', epoch: epochOf(view) });
+      wake(view, this.#tellAt);
     }
-    if (now >= offer.toldAt + AGAIN_MS) {
-      offer.toldAt = now;
-      this.#router.post(offer.instance, { type: 'transfer', epoch: offer.epoch });
-    }
-    this.#context.wake(Math.min(offer.until, offer.toldAt + AGAIN_MS));
-    return false;
+    return !this.to;
   }
 }
 

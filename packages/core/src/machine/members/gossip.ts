@@ -1,183 +1,103 @@
-import type { Context } from '../context.ts';
-import type { Link, Refusal } from '../links/links.ts';
-import { Quota } from '../links/quota.ts';
-import { RECORDS_MAX } from '../wire/codec.ts';
-import type { HelloMessage } from '../wire/message.ts';
+// Spreads what members know of each other, until all have the same roster. It begins with the hellos on a link:
+// each end says who it is, by which rules it elects, and what it knows.
+import { violation, wake } from '../context.ts';
+import { bindLink, type Link } from '../links/links.ts';
+import * as wire from '../wire/message.ts';
 import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
-import type { Detector } from './detector.ts';
-import type { Leave } from './leave.ts';
-import type { Refusals } from './refusals.ts';
-import type { Roster } from './roster.ts';
-import type { Router } from './router.ts';
+import { merge } from './merge.ts';
+import { refuse, refuseDuplicate } from './refusals.ts';
+import { announce, changeSelf, digestOf, heard, leaderRecord, recordOf } from './roster.ts';
+import { broadcast, send } from './router.ts';
+import type { View } from './view.ts';
 
-interface GossipParts {
-  readonly roster: Roster;
-  readonly router: Router;
-  readonly detector: Detector;
-  readonly refusals: Refusals;
-  readonly leave: Leave;
+/** Repeats the hello until the other end has had it. */
+export function pollHello(view: View, link: Link): void {
+  if (link.known) return;
+  if (view.now >= link.helloAt) {
+    link.helloAt = view.now + view.intervalMs;
+    sendHello(view, link);
+  }
+  wake(view, link.helloAt);
 }
 
-/**
- * Spreads what members know of each other, until all have the same roster. It begins with the first exchange on a
- * link: each end says who it is, by which rules it elects, and what it knows.
- */
-export class Gossip {
-  readonly #context: Context;
-  readonly #parts: GossipParts;
-  /**
-   * This node sends its records to a few peers in each interval. These are enough, since peers pass on the news.
-   */
-  readonly #reconciled = new Quota(RECONCILED_MAX);
-  /** How many discovered peers are still being linked; `null` before the first answer of discovery. */
-  pending: number | null = null;
-
-  constructor(context: Context, parts: GossipParts) {
-    this.#context = context;
-    this.#parts = parts;
+export function takeHello(view: View, hello: wire.Message<'hello'>, link: Link): void {
+  const { self, records, known, fingerprint } = hello;
+  const { id, instance } = self;
+  const isFirst = link.instance === '';
+  if (isFirst && instance !== view.self.instance) bindLink(view, link, instance);
+  if (link.instance !== instance) {
+    return violation(view, link.peer, 'M1', `hello of instance ${instance}`);
   }
-
-  /** Repeats the hello until the other end has had it. */
-  greet(link: Link, now: number): void {
-    if (link.known) return;
-    if (now >= link.helloAt) {
-      link.helloAt = now + this.#context.options.detection.heartbeatIntervalMs;
-      this.#sendHello(link);
-    }
-    this.#context.wake(link.helloAt);
+  if (fingerprint !== view.options.fingerprint) return refuseElection(view, hello, link);
+  if (id === view.options.id) {
+    return refuseDuplicate(view, link, id, compareDuplicates(self, view.self.record) < 0);
   }
+  link.known ||= known;
+  merge(view, [...records, self], instance, link);
+  if (view.self.record.birth === 0) setBirth(view, isLed(records) ? records : []);
+  heard(view, instance);
+  announce(view, instance);
+  if (!known || isFirst) sendHello(view, link);
+}
 
-  receiveHello(hello: HelloMessage, link: Link): void {
-    const { options, outbox, links } = this.#context;
-    const { self, records } = hello;
-    const isFirst = link.instance === null;
-    if (isFirst && self.instance !== options.instance) links.bind(link, self.instance);
-    if (link.instance !== self.instance) {
-      return outbox.violation(link.peer, 'M1', `hello of instance ${self.instance}`);
-    }
-    const refusal = this.#refusalOf(hello);
-    if (refusal) return this.#parts.refusals.refuse(link, refusal);
-    link.known ||= hello.known;
-    this.receive([...records, self], self.instance, link);
-    this.#parts.roster.beBorn(isLed(records) ? records : []);
-    this.#parts.roster.heard(self.instance);
-    this.#parts.roster.relinked(self.instance);
-    if (!hello.known || isFirst) this.#sendHello(link);
-  }
+/** Whether this node knows the node behind each link. One that is new sends its record a moment after its hello. */
+export function hasMetAll(view: View): boolean {
+  return [...view.links.values()].every((link) => link.refused || recordOf(view, link.instance));
+}
 
-  /** When this node, which starts, has waited long enough for others: `now` if it has met all of them (E9). */
-  settlesAt(now: number): number {
-    const { options, links } = this.#context;
-    // A node that is new itself sends its record a moment after its hello.
-    const isMet = ({ refused, instance }: Link) =>
-      refused || this.#parts.roster.recordOf(instance ?? '');
-    const hasMetAll = this.pending === 0 && [...links.all()].every(isMet);
-    return hasMetAll ? now : options.now + options.joinGraceMs;
-  }
+/** Tells all members of a change of this node's own record. */
+export function pollNews(view: View): void {
+  if (!view.hasNews || view.self.record.birth === 0) return;
+  view.hasNews = false;
+  broadcast(view, wire.asMessage(view.self.record));
+}
 
-  /** Tells all members of a change of this node's own record. */
-  poll(): void {
-    const { record } = this.#parts.roster.self;
-    if (!this.#parts.roster.hasNews || record.birth === 0) return;
-    this.#parts.roster.hasNews = false;
-    this.#parts.router.broadcast({ type: 'records', records: [record] });
+/** Sends a peer with another roster the records that changed last, and more of them in each interval (M13). */
+export function reconcile(view: View, digest: number, link: Link): void {
+  if (digest === digestOf(view)) link.mismatches = 0;
+  else if (view.now >= link.recordsAt && view.reconciled.take(view.now, view.intervalMs)) {
+    link.recordsAt = view.now + view.intervalMs;
+    const rest = news(view, NEWEST_FACTOR ** ++link.mismatches);
+    while (rest.length > 0) send(view, link, wire.asMessage(...rest.splice(0, wire.RECORDS_MAX)));
   }
+}
 
-  /** Takes in records that `from` has sent over `link`, and answers wrong ones (M2, M8). */
-  receive(records: readonly MemberRecord[], from: string, link: Link): void {
-    const { roster } = this.#parts;
-    // The newest claim first, so that the application hears of no leader before it.
-    for (const record of [...records].sort((a, b) => b.claimed - a.claimed)) {
-      const { instance, claimed } = record;
-      if (!roster.believes(record, link, instance === from)) continue;
-      this.#take(record, from, link);
-      // This node may know nothing of the member, as another one uses that id, but it must not know better.
-      const known = roster.recordOf(instance) ?? record;
-      if (claimed > 0 && known.claimed === claimed) this.#context.election.claimed(record, link);
-    }
-  }
+/** So many records that changed last, that of the last leader, and this node's own, as a peer may hold it dead. */
+function news(view: View, count: number): MemberRecord[] {
+  const own = view.self.record;
+  const newest = [...view.known.values()].slice(-count).map(({ record }) => record);
+  return [...new Set([...newest, leaderRecord(view) ?? own, own])].filter(({ birth }) => birth > 0);
+}
 
-  #take(record: MemberRecord, from: string, link: Link): void {
-    const { roster, router, detector, refusals, leave } = this.#parts;
-    const { instance, status } = record;
-    const isOwnWord = instance === from;
-    if (instance === this.#context.options.instance) {
-      if (status === 'replaced') refusals.refusedBy(link);
-      if (status === 'left') leave.acknowledged(from);
-    }
-    if (isOwnWord && status === 'left') {
-      // Its own record tells the member that this node knows of the leave.
-      router.post(from, { type: 'records', records: [record] });
-      return detector.left(record, link);
-    }
-    const objection = roster.merge(record, link, isOwnWord);
-    const known = roster.recordOf(instance);
-    if (objection === 'outdated' && known) router.send(link, { type: 'records', records: [known] });
-    if (objection === 'disputed') detector.accuse(record, from);
-    if (objection === 'doubled') refusals.doubled(record, isOwnWord);
-  }
+function sendHello(view: View, link: Link): void {
+  const { fingerprint } = view.options;
+  const known = link.instance !== '';
+  const records = news(view, HELLO_RECORDS_MAX);
+  send(view, link, { type: 'hello', fingerprint, known, self: view.self.record, records });
+}
 
-  /**
-   * Sends a peer with another roster the records that changed last, and more of them each time the rosters
-   * still differ; at most once an interval.
-   */
-  reconcile(digest: number, link: Link): void {
-    const { now, options, outbox } = this.#context;
-    if (digest === this.#parts.roster.digest) {
-      link.mismatches = 0;
-      return;
-    }
-    const intervalMs = options.detection.heartbeatIntervalMs;
-    if (now < link.recordsSentAt + intervalMs || !this.#reconciled.take(now, intervalMs)) return;
-    link.recordsSentAt = now;
-    const records = this.#news(NEWEST_FACTOR ** ++link.mismatches);
-    for (let at = 0; at < records.length; at += RECORDS_MAX) {
-      outbox.send(link.peer, { type: 'records', records: records.slice(at, at + RECORDS_MAX) });
-    }
-  }
+/** At a tie the side that has a leader goes on, then the one whose election has the lower name (E12). */
+function refuseElection(view: View, hello: wire.Message<'hello'>, link: Link): void {
+  const own = view.options.fingerprint;
+  const isOtherLed = isLed([...hello.records, hello.self]);
+  const isAhead = isOtherLed === (view.claim !== null) ? hello.fingerprint < own : isOtherLed;
+  const message = `a node elects by "${hello.fingerprint}", and this one by "${own}"`;
+  refuse(view, link, { code: 'election-mismatch', isAhead }, message);
+}
 
-  /** So many records that changed last, that of the last leader, and this node's own, as a peer may hold it dead. */
-  #news(count: number): MemberRecord[] {
-    const { leaderRecord, self } = this.#parts.roster;
-    const records = [...this.#parts.roster.newest(count), leaderRecord ?? self.record, self.record];
-    return [...new Set(records)].filter(({ birth }) => birth > 0);
-  }
-
-  #sendHello(link: Link): void {
-    const { outbox, options } = this.#context;
-    outbox.send(link.peer, {
-      type: 'hello',
-      fingerprint: options.fingerprint,
-      known: link.instance !== null,
-      self: this.#parts.roster.self.record,
-      records: this.#news(HELLO_RECORDS_MAX),
-    });
-  }
-
-  /** Why the two ends cannot be members of one cluster, if so. */
-  #refusalOf({ fingerprint, self, records }: HelloMessage): Refusal | null {
-    const { options, election } = this.#context;
-    if (fingerprint !== options.fingerprint) {
-      const isOtherLed = isLed([...records, self]);
-      const isTie = isOtherLed === (election.current.claim !== null);
-      const isAhead = isTie ? fingerprint < options.fingerprint : isOtherLed;
-      const message = `a node elects by "${fingerprint}", and this one by "${options.fingerprint}"`;
-      return { code: 'election-mismatch', message, isAhead };
-    }
-    if (self.id !== options.id) return null;
-    const message = `id "${self.id}" is used by another node as well`;
-    const isAhead = compareDuplicates(self, this.#parts.roster.self.record) < 0;
-    return { code: 'duplicate-id', message, isAhead };
-  }
+/** This node has met its first peer (M1). It counts as started after all `elders`, whatever its clock says (E2). */
+function setBirth(view: View, elders: readonly MemberRecord[]): void {
+  const { startedAt } = view.self.record;
+  const newest = Math.max(...elders.map((elder) => elder.startedAt + 1), startedAt);
+  changeSelf(view, {
+    birth: Math.min(view.birthSeen + 1, wire.BIRTH_MAX),
+    startedAt: startedAt && Math.min(newest, wire.STARTED_AT_MAX),
+  });
 }
 
 /** Whether one of these members has claimed the lead of its cluster. */
-function isLed(records: readonly MemberRecord[]): boolean {
-  return records.some(({ claimed }) => claimed > 0);
-}
+const isLed = (records: readonly MemberRecord[]) => records.some(({ claimed }) => claimed > 0);
 
-/** This node sends its records to so many peers in one interval because their rosters differ. */
-const RECONCILED_MAX = 3;
 /** A peer gets so many records first, and so many times as many when its roster still differs after an interval. */
 const NEWEST_FACTOR = 8;
 /** A hello holds the whole roster of a small cluster; in a large one that would make joining quadratic. */

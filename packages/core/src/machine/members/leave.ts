@@ -1,59 +1,28 @@
-import type { Context } from '../context.ts';
-import type { Entry } from './entry.ts';
-import type { Roster } from './roster.ts';
-import type { Router } from './router.ts';
+// A node that leaves sends all members its record with the status `left`, until each has sent that back (M7).
+import { isDue, wake } from '../context.ts';
+import { asMessage } from '../wire/message.ts';
+import { others } from './roster.ts';
+import { broadcast } from './router.ts';
+import type { View } from './view.ts';
 
-/**
- * This node's leave. The node tells all members of it, and repeats that until all have acknowledged it (M7).
- */
-export class Leave {
-  readonly #context: Context;
-  readonly #roster: Roster;
-  readonly #router: Router;
-  readonly #acknowledged = new Set<string>();
-  hasBegun = false;
-  /** When the leave is over at the latest. */
-  #until = 0;
-  #tellAt = 0;
-
-  constructor(context: Context, roster: Roster, router: Router) {
-    this.#context = context;
-    this.#roster = roster;
-    this.#router = router;
-  }
-
-  begin(): void {
-    const { now } = this.#context;
-    this.hasBegun = true;
-    this.#until = now + LEAVE_MS;
-    this.poll(now);
-    this.#context.wake();
-  }
-
-  acknowledged(instance: string): void {
-    if (!this.hasBegun) return;
-    this.#acknowledged.add(instance);
-    this.#context.wake();
-  }
-
-  /** Whether all members have acknowledged the leave, or the time is up. */
-  isOver(now: number): boolean {
-    const hasAcknowledged = ({ record }: Entry) => this.#acknowledged.has(record.instance);
-    return this.hasBegun && (now >= this.#until || this.#roster.others().every(hasAcknowledged));
-  }
-
-  /** Tells all members that this node leaves, again and again. */
-  poll(now: number): void {
-    if (!this.hasBegun) return;
-    if (now >= this.#tellAt) {
-      this.#tellAt = now + LEAVE_AGAIN_MS;
-      const record = { ...this.#roster.self.record, status: 'left' } as const;
-      this.#router.broadcast({ type: 'records', records: [record] });
-    }
-    this.#context.wake(Math.min(this.#until, this.#tellAt));
-  }
+export function beginLeave(view: View): void {
+  view.leave = { until: view.now + LEAVE_MS, at: view.now, told: new Set() };
+  pollLeave(view);
+  wake(view);
 }
 
-/** After so long this node has left, also when some members have not acknowledged it (M7). */
+/** Repeats the leave when that is due. True when all members have acknowledged it, or the time is up. */
+export function pollLeave(view: View): boolean {
+  const { leave } = view;
+  if (!leave) return false;
+  if (view.now >= leave.at) {
+    leave.at = view.now + AGAIN_MS;
+    broadcast(view, asMessage({ ...view.self.record, status: 'left' }));
+  }
+  wake(view, leave.at);
+  return isDue(view, leave.until) || others(view).every(({ instance }) => leave.told.has(instance));
+}
+
+/** After so long this node has left, also when some members have not acknowledged it. */
 const LEAVE_MS = 1000;
-const LEAVE_AGAIN_MS = 250;
+const AGAIN_MS = 250;

@@ -1,106 +1,68 @@
-import type { Context } from '../context.ts';
-import type { Link } from '../links/links.ts';
-import type { PingMessage } from '../wire/message.ts';
-import type { Entry } from './entry.ts';
-import type { Roster } from './roster.ts';
-import type { Router } from './router.ts';
+// Pings the other members, over their links and over each other, and knows who has answered.
+import { wake } from '../context.ts';
+import { isAccepted, type Link, linksOf } from '../links/links.ts';
+import { dueAtOf, hurry, isPingDue, notePing, restartPings } from '../links/pings.ts';
+import { type Entry, isSuspect } from './entry.ts';
+import { announce, digestOf, entryOf, others } from './roster.ts';
+import { send } from './router.ts';
+import type { View } from './view.ts';
 
-/** Pings the other members, over their links and over each other, and knows who has answered. */
-export class Pinger {
-  readonly #context: Context;
-  readonly #roster: Roster;
-  readonly #router: Router;
-  #sequence = 0;
-
-  constructor(context: Context, roster: Roster, router: Router) {
-    this.#context = context;
-    this.#roster = roster;
-    this.#router = router;
-  }
-
-  /** Pings the other end of a link when that is due. */
-  poll(link: Link, now: number): void {
-    const { pings, instance } = link;
-    if (instance === null || link.refused) return;
-    if (now >= pings.dueAt) {
-      if (pings.poll(now)) {
-        pings.sent(++this.#sequence, now, this.#intervalOf(this.#roster.get(instance)));
-        this.#router.send(link, this.message('ping', this.#sequence));
-      }
-      this.#roster.relinked(instance);
+/** Pings the other end of a link when that is due. */
+export function pollPing(view: View, link: Link): void {
+  if (!isAccepted(link)) return;
+  if (view.now >= dueAtOf(link)) {
+    if (isPingDue(link, view.now)) {
+      const sequence = ++view.sequence;
+      notePing(link, { sequence, at: view.now }, intervalOf(view, entryOf(view, link.instance)));
+      send(view, link, { type: 'ping', sequence, digest: digestOf(view) });
     }
-    this.#context.wake(pings.dueAt);
+    announce(view, link.instance);
   }
-
-  /** Pings a member over other members as soon as its direct links begin to miss. */
-  pollDetour({ record, detour }: Entry, now: number): void {
-    const links = this.#context.links.of(record.instance);
-    const isAnswered = links.some(({ pings }) => pings.misses < DETOUR_AT_MISSES);
-    if (isAnswered) detour.pings.restart(now);
-    else this.poll(detour, now);
-  }
-
-  message(type: 'ping' | 'pong', sequence: number): PingMessage {
-    return { type, sequence, digest: this.#roster.digest };
-  }
-
-  /** Makes a ping due at once: on every way to one member, or on all links. */
-  hurry(entry?: Entry): void {
-    const links = entry ? this.#waysTo(entry) : this.#context.links.all();
-    for (const { pings } of links) pings.hurry(this.#context.now);
-    this.#context.wake();
-  }
-
-  /** Whether a member has answered a ping that this node sent at `since` or later, over any path. */
-  hasAnswered(entry: Entry, since: number): boolean {
-    return this.#waysTo(entry).some(({ pings }) => pings.answeredSentAt >= since);
-  }
-
-  /** Send time of the latest ping that any member answered; `now` when this node is the only member. */
-  answeredAt(now: number): number {
-    const others = this.#roster.others();
-    if (others.length === 0) return now;
-    const ways = others.flatMap((entry) => this.#waysTo(entry));
-    return Math.max(0, ...ways.map(({ pings }) => pings.answeredSentAt));
-  }
-
-  #waysTo({ record, detour }: Entry): readonly Link[] {
-    return [...this.#context.links.of(record.instance), detour];
-  }
-
-  /**
-   * How often this node pings a member: every interval if it is one of the member's watchers, or if anybody
-   * suspects the member, since each node judges for itself. It also pings instances that it holds dead, so that
-   * partitions heal by themselves (M8).
-   */
-  #intervalOf(entry: Entry | undefined): number {
-    if (!entry) return DEAD_PING_INTERVAL_MS;
-    const isWatched = entry.suspectedAt !== null || entry.accusers.size > 0 || this.watches(entry);
-    const { heartbeatIntervalMs } = this.#context.options.detection;
-    return isWatched ? heartbeatIntervalMs : UNWATCHED_PING_INTERVAL_MS;
-  }
-
-  /** Whether this node is one of a member's watchers, which tell all others when they suspect it (M13). */
-  watches(entry: Entry): boolean {
-    const isLeader = entry.record.instance === this.#context.election.current.claim?.instance;
-    // How many members stand between this node and the other one on the ring of all instances.
-    const distance = this.#roster.others().indexOf(entry);
-    return distance < (isLeader ? LEADER_WATCHERS_MAX : WATCHERS_MAX);
-  }
+  wake(view, dueAtOf(link));
 }
 
-/**
- * After so many misses on the direct links this node pings a member over others, too: early enough for an
- * answer before it would suspect the member.
- */
+/** Pings a member over other members as soon as its direct links begin to miss. */
+export function pollDetour(view: View, { instance, detour }: Entry): void {
+  const isAnswered = linksOf(view, instance).some(({ misses }) => misses < DETOUR_AT_MISSES);
+  if (isAnswered) restartPings(detour, view.now);
+  else pollPing(view, detour);
+}
+
+/** Makes a ping due at once: on every way to one member, or on all links. */
+export function pingNow(view: View, entry?: Entry): void {
+  for (const link of entry ? waysTo(view, entry) : view.links.values()) hurry(link, view.now);
+  wake(view);
+}
+
+/** When this node sent the latest ping that a member has answered, over any way. */
+export function answeredAt(view: View, entry: Entry): number {
+  return Math.max(...waysTo(view, entry).map((link) => link.answeredAt));
+}
+
+export function waysTo(view: View, { instance, detour }: Entry): Link[] {
+  return [...linksOf(view, instance), detour];
+}
+
+/** Whether this node is one of a member's watchers, which tell all others when they suspect it (M13). */
+export function watches(view: View, entry: Entry): boolean {
+  const isLeader = entry.instance === view.claim?.instance;
+  return others(view).indexOf(entry) < (isLeader ? LEADER_WATCHERS_MAX : WATCHERS_MAX);
+}
+
+function intervalOf(view: View, entry: Entry | undefined): number {
+  if (!entry) return DEAD_PING_INTERVAL_MS;
+  // If any node suspects the member, all watch it, since each one judges for itself.
+  const isWatched = isSuspect(entry) || entry.accusers.size > 0 || watches(view, entry);
+  return isWatched ? view.intervalMs : UNWATCHED_PING_INTERVAL_MS;
+}
+
+/** After so many direct misses this node pings over others, too: in time for an answer before it suspects. */
 const DETOUR_AT_MISSES = 2;
 /** So many members watch each one. Up to one more than this, everybody watches everybody. */
 const WATCHERS_MAX = 8;
 /** Users wait while the leader is silent, so more members watch it; still more would only load the leader. */
 const LEADER_WATCHERS_MAX = 32;
-/**
- * Between two pings to an instance that this node holds dead. A partition heals within this and a round trip.
- */
+/** This node also pings instances that it holds dead, so a partition heals within this and a round trip (M8). */
 const DEAD_PING_INTERVAL_MS = 2000;
 /** This node also pings members that only others watch, so that it does not rely on a dead link for long. */
 const UNWATCHED_PING_INTERVAL_MS = 10_000;

@@ -1,20 +1,14 @@
-import type { Context } from '../context.ts';
-import { isUsable, type Link } from '../links/links.ts';
-import { MISSES_MAX } from '../links/pings.ts';
-import { DATA_BYTES_MAX, encode } from '../wire/codec.ts';
+import { wake } from '../context.ts';
+import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
+import { hurry, MISSES_MAX, timeoutOf } from '../links/pings.ts';
+import { DATA_BYTES_MAX, encode } from '../wire/message.ts';
 import type { Entry } from './entry.ts';
-import type { Roster } from './roster.ts';
-import type { Router } from './router.ts';
-import type { Stall } from './stall.ts';
-
-interface RedeliveryParts {
-  readonly stall: Stall;
-  readonly roster: Roster;
-  readonly router: Router;
-}
+import { digestOf, entryOf } from './roster.ts';
+import { carry, routeTo } from './router.ts';
+import type { View } from './view.ts';
 
 /** Makes the {@link Redelivery} of one machine. */
-export type Redeliver = (context: Context, parts: RedeliveryParts) => Redelivery;
+export type Redeliver = (view: View) => Redelivery;
 
 /** The messages to one member that may not have arrived. */
 interface Backlog {
@@ -38,23 +32,20 @@ interface Backlog {
  * answers pings.
  */
 export class Redelivery {
-  readonly #context: Context;
-  readonly #parts: RedeliveryParts;
+  readonly #view: View;
   readonly #backlogs = new Map<Entry, Backlog>();
-  /** Counts the messages to all members, so that no late answer counts for a later message. */
-  #count = 0;
+  /** Numbers the messages to all members, so that no late answer counts for a later message. */
+  #count = SEQUENCE_MIN;
 
-  constructor(context: Context, parts: RedeliveryParts) {
-    this.#context = context;
-    this.#parts = parts;
+  constructor(view: View) {
+    this.#view = view;
   }
 
   /** This node is about to send a message over these links. */
-  keep(bytes: Uint8Array, instance: string, links: readonly Link[]): void {
-    const entry = this.#parts.roster.get(instance);
-    if (!entry || links.length === 0) return;
-    const backlog = this.#backlogs.get(entry) ?? this.#begin(entry);
-    this.#move(instance, backlog, links);
+  keep(bytes: Uint8Array, entry: Entry, links: Link[]): void {
+    const backlog = this.#backlogs.get(entry) ?? begin(this.#view);
+    this.#backlogs.set(entry, backlog);
+    move(this.#view, entry.instance, backlog, links);
     const isFull = backlog.messages.length >= KEPT_MAX;
     if (isFull || backlog.sizeBytes + bytes.length > KEPT_BYTES_MAX) return;
     backlog.messages.push({ number: ++this.#count, bytes });
@@ -70,89 +61,71 @@ export class Redelivery {
     }
   }
 
-  /** A member has answered a ping, either one of this class or one of the detector. */
-  answered(sequence: number, instance: string): void {
-    const entry = this.#parts.roster.get(instance);
-    const backlog = entry && this.#backlogs.get(entry);
+  /** A member has answered a ping, either one of this class or a heartbeat. */
+  answered(sequence: number, entry: Entry): void {
+    const backlog = this.#backlogs.get(entry);
     if (!backlog || sequence < SEQUENCE_MIN) return;
-    backlog.awaitedSince = Number.POSITIVE_INFINITY;
-    backlog.messages = backlog.messages.filter(({ number }) => number > sequence - SEQUENCE_MIN);
+    backlog.awaitedSince = Infinity;
+    backlog.messages = backlog.messages.filter(({ number }) => number > sequence);
     backlog.sizeBytes = backlog.messages.reduce((sum, { bytes }) => sum + bytes.length, 0);
   }
 
-  /** Does what is due. */
   poll(): void {
-    const { options } = this.#context;
-    const { roster, stall } = this.#parts;
+    const view = this.#view;
     // After so long a pause the others have evicted this node (M9).
-    if (stall.gapMs > options.detection.suspicionMs) this.#backlogs.clear();
+    if (view.stall.gapMs > view.options.detection.suspicionMs) this.#backlogs.clear();
     for (const [entry, backlog] of this.#backlogs) {
-      const { instance } = entry.record;
-      const isOver = backlog.messages.length === 0 || roster.get(instance) !== entry;
+      const isOver = backlog.messages.length === 0 || entryOf(view, entry.instance) !== entry;
       if (isOver) this.#backlogs.delete(entry);
-      else this.#pollOne(instance, backlog);
+      else pollBacklog(view, entry.instance, backlog, this.#count);
     }
-  }
-
-  #begin(entry: Entry): Backlog {
-    const askAt = this.#context.now + ASK_INTERVAL_MS;
-    const awaitedSince = Number.POSITIVE_INFINITY;
-    const backlog = { route: '', messages: [], sizeBytes: 0, askAt, awaitedSince };
-    this.#backlogs.set(entry, backlog);
-    this.#context.wake(askAt);
-    return backlog;
-  }
-
-  #pollOne(instance: string, backlog: Backlog): void {
-    const { now } = this.#context;
-    const { router } = this.#parts;
-    this.#doubt(instance, backlog);
-    const links = router.linksTo(instance);
-    // The next link that comes up wakes the machine.
-    if (links.length === 0) return;
-    this.#move(instance, backlog, links);
-    if (now >= backlog.askAt) this.#ask(instance, backlog, links);
-    this.#context.wake(backlog.askAt);
-  }
-
-  /**
-   * If the member has another link, this node leaves one that does not answer in time, until it answers a
-   * heartbeat. Otherwise three heartbeats would have to be missed first. With many bytes under way the node
-   * does wait for that, since the answer comes only after those bytes.
-   */
-  #doubt(instance: string, { awaitedSince, sizeBytes }: Backlog): void {
-    const { now, links } = this.#context;
-    const link = links.best(instance);
-    if (!link || now < awaitedSince + link.pings.timeoutMs || sizeBytes > DOUBTED_BYTES_MAX) return;
-    if (links.of(instance).filter(isUsable).length < 2) return;
-    link.pings.misses = MISSES_MAX;
-    link.pings.hurry(now);
-    this.#context.wake();
-  }
-
-  /** Sends all kept messages over these links, unless this node has done so already. */
-  #move(instance: string, backlog: Backlog, links: readonly Link[]): void {
-    const route = links.map(({ peer }) => peer).join();
-    if (backlog.route === route) return;
-    backlog.route = route;
-    backlog.awaitedSince = Number.POSITIVE_INFINITY;
-    const { router } = this.#parts;
-    for (const { bytes } of backlog.messages) router.carry(bytes, instance, links, 'data');
-  }
-
-  #ask(instance: string, backlog: Backlog, links: readonly Link[]): void {
-    const { now } = this.#context;
-    backlog.askAt = now + ASK_INTERVAL_MS;
-    backlog.awaitedSince = Math.min(backlog.awaitedSince, now);
-    const sequence = SEQUENCE_MIN + this.#count;
-    const ping = encode({ type: 'ping', sequence, digest: this.#parts.roster.digest });
-    this.#parts.router.carry(ping, instance, links, 'data');
   }
 }
 
+function begin(view: View): Backlog {
+  const askAt = view.now + ASK_INTERVAL_MS;
+  wake(view, askAt);
+  return { route: '', messages: [], sizeBytes: 0, askAt, awaitedSince: Infinity };
+}
+
+function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number): void {
+  doubt(view, to, backlog);
+  const links = routeTo(view, to);
+  // The next link that comes up wakes the machine.
+  if (links.length === 0) return;
+  move(view, to, backlog, links);
+  if (view.now >= backlog.askAt) {
+    backlog.askAt = view.now + ASK_INTERVAL_MS;
+    backlog.awaitedSince = Math.min(backlog.awaitedSince, view.now);
+    carry(view, encode({ type: 'ping', sequence, digest: digestOf(view) }), to, links, 'data');
+  }
+  wake(view, backlog.askAt);
+}
+
 /**
- * Pings of this class have numbers from here on; the detector counts its own from 1, and never gets so far.
+ * If the member has another link, this node leaves one that does not answer in time, until it answers a
+ * heartbeat. Otherwise three heartbeats would have to be missed first. With many bytes under way the node
+ * does wait for that, since the answer comes only after those bytes.
  */
+function doubt(view: View, to: string, { awaitedSince, sizeBytes }: Backlog): void {
+  const link = bestLink(view, to);
+  if (!link || view.now < awaitedSince + timeoutOf(link) || sizeBytes > DOUBTED_BYTES_MAX) return;
+  if (linksOf(view, to).filter(isUsable).length < 2) return;
+  link.misses = MISSES_MAX;
+  hurry(link, view.now);
+  wake(view);
+}
+
+/** Sends all kept messages over these links, unless this node has done so already. */
+function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
+  const route = links.map(({ peer }) => peer).join();
+  if (backlog.route === route) return;
+  backlog.route = route;
+  backlog.awaitedSince = Infinity;
+  for (const { bytes } of backlog.messages) carry(view, bytes, to, links, 'data');
+}
+
+/** These pings have numbers from here on; heartbeats count from 1, and never get so far. */
 const SEQUENCE_MIN = 2 ** 40;
 /** Ten small messages a second, while the application sends any. */
 const ASK_INTERVAL_MS = 100;

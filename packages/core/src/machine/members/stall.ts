@@ -8,8 +8,8 @@ export class Stall {
   #timerAt: number;
   /** Length of the gap before the latest input. */
   gapMs = 0;
-  /** When the last pause ended. Messages that came during it may still be queued. */
-  gapAt = Number.NEGATIVE_INFINITY;
+  /** Until then, messages that came during the last pause may still be queued. */
+  drainedAt = -Infinity;
   /** Since the last timer: the longest gap, and the sum of all gaps above `#limitMs`. */
   #widestMs = 0;
   #quietMs = 0;
@@ -43,7 +43,7 @@ export class Stall {
     if (gapMs > this.#limitMs) this.#quietMs += gapMs;
     if (lateMs !== undefined) this.#learnGrid(now, lateMs);
     const isStall = this.isOverdue(now);
-    if (gapMs > PAUSE_MS) this.gapAt = now;
+    if (gapMs > PAUSE_MS) this.drainedAt = now + DRAIN_MS;
     this.gapMs = gapMs;
     this.#inputAt = now;
     return isStall ? gapMs : 0;
@@ -69,6 +69,8 @@ export class Stall {
 const LIMIT_MIN_MS = 1000;
 /** After a longer gap something may wait in the queue. Timers of hidden tabs come once a second. */
 const PAUSE_MS = 1200;
+/** After a gap the event loop hands over all queued messages within this time. */
+const DRAIN_MS = 250;
 /** A timer that is later than this was throttled by the browser; a busy page delays it less. */
 const LATE_MS = 250;
 /** When all peers of a hidden page are on such grids too, gaps fill more than this share of its time. */

@@ -1,16 +1,27 @@
-/**
- * How long a suspicion lasts that `confirmations` of `expected` members confirm: from `maxMs` without any
- * down to `minMs` on a logarithmic curve (Lifeguard, Dadgar et al. 2018, §IV-B).
- */
-export function suspicionWindow(
-  confirmations: number,
-  expected: number,
-  minMs: number,
-  maxMs: number,
-): number {
-  const share = Math.log(confirmations + 1) / Math.log(expected + 1);
+import type { Entry } from './entry.ts';
+import { unsuspected } from './roster.ts';
+import type { View } from './view.ts';
+
+/** How long this node suspects a leader before it gives it up: the shorter, the more members confirm it (M16). */
+export function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
+  if (hint === 'away') return 0;
+  const { suspicionMs, leaderSuspicionMinMs } = view.options.detection;
+  const asked = unsuspected(view);
+  const isAlone = asked.length === 0;
+  if (view.isIsolated || (isAlone && hint === 'present')) return suspicionMs;
+  if (isAlone) return Math.min(Math.max(UNCONFIRMED_MS, leaderSuspicionMinMs), suspicionMs);
+  const expected = Math.min(CONFIRMATIONS_MAX, asked.length);
+  const given = asked.filter(({ instance }) => accusers.has(instance)).length;
+  return suspicionWindow(given, expected, leaderSuspicionMinMs, suspicionMs);
+}
+
+/** From `maxMs` without any confirmation down to `minMs` with all expected (Lifeguard, Dadgar et al. 2018, §IV-B). */
+export function suspicionWindow(given: number, expected: number, minMs: number, maxMs: number) {
+  const share = Math.log(given + 1) / Math.log(expected + 1);
   return Math.max(minMs, Math.floor(maxMs - (maxMs - minMs) * share));
 }
 
 /** More confirmations than this do not make a suspicion surer: their errors are correlated. */
-export const CONFIRMATIONS_MAX = 3;
+const CONFIRMATIONS_MAX = 3;
+/** For so long this node suspects a leader before it gives it up, when no other member can confirm. */
+const UNCONFIRMED_MS = 5000;

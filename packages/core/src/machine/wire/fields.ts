@@ -8,6 +8,10 @@ export interface Field<T> {
   read(): T;
 }
 
+type Fields<T> = { readonly [Name in keyof T]: Field<T[Name]> };
+/** The object that has a value for each of these fields. */
+export type Values<F> = { readonly [Name in keyof F]: F[Name] extends Field<infer T> ? T : never };
+
 // All messages share one cursor, since no function here is asynchronous.
 let bytes: Uint8Array = new Uint8Array(512);
 let at = 0;
@@ -45,8 +49,7 @@ function reserve(count: number): number {
     larger.set(bytes);
     bytes = larger;
   }
-  at += count;
-  return at - count;
+  return skip(count);
 }
 
 /** Goes past so many bytes; gives the place of the first. */
@@ -65,7 +68,7 @@ export const byte: Field<number> = {
 };
 
 /** A whole number, seven bits a byte, the lowest first. */
-export function uint(max = Number.MAX_SAFE_INTEGER): Field<number> {
+export function uint(max = 2 ** 53 - 1): Field<number> {
   return {
     write: (value) => {
       let rest = value;
@@ -77,8 +80,7 @@ export function uint(max = Number.MAX_SAFE_INTEGER): Field<number> {
       for (let unit = 1; ; unit *= 128) {
         const next = byte.read();
         value += (next & 127) * unit;
-        if (value > max || unit > Number.MAX_SAFE_INTEGER)
-          throw new CodecError(`number above ${max}`);
+        if (value > max || unit > 2 ** 53) throw new CodecError(`number above ${max}`);
         if (next < 128) return value;
       }
     },
@@ -94,18 +96,14 @@ export function data(bytesMax: number): Field<Uint8Array> {
       const start = reserve(value.length);
       bytes.set(value, start);
     },
-    read: () => {
-      const length = size.read();
-      const start = skip(length);
-      return bytes.slice(start, start + length);
-    },
+    read: () => bytes.slice(skip(size.read()), at),
   };
 }
 
 /** Text as UTF-16 code units, so ASCII takes a byte each. `check` throws, or gives false, for a text that is not allowed. */
-export function text(lengthMax: number, check: (text: string) => unknown = () => true) {
+export function text(lengthMax: number, check = (_text: string): unknown => true): Field<string> {
   const size = uint(lengthMax);
-  const field: Field<string> = {
+  return {
     write: (value) => {
       size.write(value.length);
       for (let index = 0; index < value.length; index++) codeUnit.write(value.charCodeAt(index));
@@ -117,7 +115,6 @@ export function text(lengthMax: number, check: (text: string) => unknown = () =>
       return value;
     },
   };
-  return field;
 }
 
 const codeUnit = /* @__PURE__ */ uint(0xffff);
@@ -140,16 +137,6 @@ export function oneOf<const T>(values: readonly T[], what = 'value'): Field<T> {
 
 export const flag = /* @__PURE__ */ oneOf<boolean>([false, true]);
 
-export function optional<T>(field: Field<T>): Field<T | null> {
-  return {
-    write: (value) => {
-      flag.write(value !== null);
-      if (value !== null) field.write(value);
-    },
-    read: () => (flag.read() ? field.read() : null),
-  };
-}
-
 export function list<T>(field: Field<T>, countMax: number): Field<readonly T[]> {
   const count = uint(countMax);
   return {
@@ -162,9 +149,9 @@ export function list<T>(field: Field<T>, countMax: number): Field<readonly T[]> 
 }
 
 /** An object whose fields travel in this order. */
-export function fields<T extends object>(parts: { readonly [Name in keyof T]: Field<T[Name]> }) {
+export function fields<T>(parts: Fields<T>): Field<T> {
   const names = Object.keys(parts) as (keyof T)[];
-  const field: Field<T> = {
+  return {
     write: (value) => {
       for (const name of names) parts[name].write(value[name]);
     },
@@ -174,33 +161,27 @@ export function fields<T extends object>(parts: { readonly [Name in keyof T]: Fi
       return value;
     },
   };
-  return field;
 }
-
-/** The interface in `M` that has this `type`; one interface may have several, as `PingMessage` does. */
-type OfType<M, Type> = M extends { readonly type: infer Own }
-  ? Type extends Own
-    ? M
-    : never
-  : never;
 
 /** Messages told apart by `type`, each with a version before it. */
 export function messages<M extends { readonly type: string }>(
   version: number,
-  kinds: { readonly [Type in M['type']]: Field<Omit<OfType<M, Type>, 'type'>> },
+  kinds: { readonly [One in M as One['type']]: Fields<Omit<One, 'type'>> },
 ): Field<M> {
-  const kind = oneOf(Object.keys(kinds) as M['type'][], 'type');
-  const fieldOf = (type: M['type']) => kinds[type] as Field<object>;
+  const types = Object.keys(kinds);
+  const kind = oneOf(types, 'type');
+  const bodies = Object.values<object>(kinds).map(fields<object>);
+  const bodyOf = (type: string) => bodies[types.indexOf(type)] as Field<M>;
   return {
     write: (message) => {
       byte.write(version);
       kind.write(message.type);
-      fieldOf(message.type).write(message);
+      bodyOf(message.type).write(message);
     },
     read: () => {
       if (byte.read() !== version) throw new CodecError('unknown version');
       const type = kind.read();
-      return Object.assign(fieldOf(type).read(), { type }) as unknown as M;
+      return Object.assign(bodyOf(type).read(), { type });
     },
   };
 }

@@ -1,81 +1,86 @@
-import type { MemberRecord } from './record.ts';
+import * as field from './fields.ts';
+import { CLAIM_REASONS, META_BYTES_MAX, type MemberRecord, RECORD_STATUSES } from './record.ts';
+
+/** Ids, instances, channel names and fingerprints. */
+export const NAME_BYTES_MAX = 128;
+/** Most records in one message; a larger roster goes in several. */
+export const RECORDS_MAX = 256;
+/** The largest application message, and therefore the largest relayed one, less its own header. */
+export const DATA_BYTES_MAX = 16 * 1024 * 1024;
+const PAYLOAD_BYTES_MAX = DATA_BYTES_MAX + 1024;
+/** A request for a vote with the largest configuration and evidence takes about half of it. */
+export const BALLOT_BYTES_MAX = 8 * 1024;
+/** An incarnation grows by one per stall or change: more than this is no honest count. */
+export const INCARNATION_MAX = 2 ** 32;
+/** A birth grows by one per member that ever met the cluster. */
+export const BIRTH_MAX = 2 ** 32;
+/** The last millisecond of ECMAScript time. */
+export const STARTED_AT_MAX = 8.64e15;
+/** The longest time for which a fence's refusal keeps a side from nominating anybody (X2). */
+export const FENCE_BACKOFF_MAX_MS = 160_000;
+/** Grows with every change that an older node cannot read. */
+const VERSION = 1;
+
+export const name = field.text(NAME_BYTES_MAX, Boolean);
+const count = field.uint();
+const record = field.fields<MemberRecord>({
+  id: name,
+  instance: name,
+  birth: field.uint(BIRTH_MAX),
+  incarnation: field.uint(INCARNATION_MAX),
+  startedAt: field.uint(STARTED_AT_MAX),
+  status: field.oneOf(RECORD_STATUSES),
+  candidate: field.flag,
+  hidden: field.flag,
+  claimed: count,
+  reason: field.oneOf(CLAIM_REASONS),
+  yielded: count,
+  meta: field.json(META_BYTES_MAX),
+});
+const records = field.list(record, RECORDS_MAX);
+
+/** All messages, with their fields in the order of their bytes. A type's number is its place here: only append. */
+const KINDS = {
+  /** Each end sends it first on a link, and repeats it until the other end has had it, which says so by `known`. */
+  hello: { fingerprint: name, known: field.flag, self: record, records },
+  /** It wants a pong with the same number. A receiver whose roster has another `digest` sends its records. */
+  ping: { sequence: count, digest: count },
+  pong: { sequence: count, digest: count },
+  /** What the sender knows of members. By the status `dead` it says that it does not hear one. */
+  records: { records },
+  /** The leader of `epoch` asks the receiver to take over. */
+  transfer: { epoch: count },
+  /** A message to a member without a direct link; instances name both ends. */
+  relay: {
+    origin: name,
+    target: name,
+    sequence: count,
+    /** How many more nodes may pass it on; 128 more in the data lane. */
+    hops: field.byte,
+    payload: field.data(PAYLOAD_BYTES_MAX),
+  },
+  /** Of the application. `epoch` is that of the sender's term; 0 = not stamped. */
+  channel: { channel: name, sequence: count, epoch: count, data: field.data(DATA_BYTES_MAX) },
+  /** A fence that has seen `epoch` refused the sender, which led: its side stands back (X2). */
+  fenced: { epoch: count, backoffMs: field.uint(FENCE_BACKOFF_MAX_MS) },
+  /** A message between voters, which only the election by vote reads. */
+  ballot: { payload: field.data(BALLOT_BYTES_MAX) },
+};
+type Kinds = typeof KINDS;
+
+/** A message of one of these types; of any, if none is named. docs/PROTOCOL.md says more of each. */
+export type Message<Type extends keyof Kinds = keyof Kinds> = {
+  [One in Type]: { readonly type: One } & field.Values<Kinds[One]>;
+}[Type];
 
 /** `control`: heartbeats and elections, which never wait behind application `data`. */
 export type Lane = 'control' | 'data';
 
-/** What travels between two nodes; `codec.ts` gives each its bytes, docs/PROTOCOL.md its meaning. */
-export type Message =
-  | HelloMessage
-  | PingMessage
-  | RecordsMessage
-  | TransferMessage
-  | FencedMessage
-  | BallotMessage
-  | RelayMessage
-  | ChannelMessage;
+const MESSAGE = field.messages<Message>(VERSION, KINDS);
 
-/** Each end sends it first on a link, and repeats it until the other end says that it has had it. */
-export interface HelloMessage {
-  readonly type: 'hello';
-  readonly fingerprint: string;
-  /** Whether the sender has had the receiver's hello on this link. */
-  readonly known: boolean;
-  readonly self: MemberRecord;
-  readonly records: readonly MemberRecord[];
-}
+export const encode = (message: Message): Uint8Array => field.toBytes(MESSAGE, message);
 
-/** A ping wants a pong with the same number. */
-export interface PingMessage {
-  readonly type: 'ping' | 'pong';
-  readonly sequence: number;
-  /** Of the sender's roster and its newest claim. A receiver with another one sends its own records. */
-  readonly digest: number;
-}
+/** Throws `CodecError` for anything but exactly one message; reads nothing outside of `bytes`. */
+export const decode = (bytes: Uint8Array): Message => field.fromBytes(MESSAGE, bytes);
 
-/**
- * The sender knows this of members. A record of its own with the status `left` says that it leaves; the receiver sends that
- * back. One of another member with the status `dead` says that the sender does not hear it.
- */
-export interface RecordsMessage {
-  readonly type: 'records';
-  readonly records: readonly MemberRecord[];
-}
-
-/** The leader of `epoch` asks the receiver to take over. */
-export interface TransferMessage {
-  readonly type: 'transfer';
-  readonly epoch: number;
-}
-
-/** A fence that has seen `epoch` refused the sender, which led: its side stands back (X2). */
-export interface FencedMessage {
-  readonly type: 'fenced';
-  readonly epoch: number;
-  readonly backoffMs: number;
-}
-
-/** A message between voters, which only the election by vote reads. */
-export interface BallotMessage {
-  readonly type: 'ballot';
-  readonly payload: Uint8Array;
-}
-
-/** A message to a member without a direct link; instances name both ends. */
-export interface RelayMessage {
-  readonly type: 'relay';
-  readonly origin: string;
-  readonly target: string;
-  readonly sequence: number;
-  /** How many more nodes may pass it on; 128 more in the data lane. */
-  readonly hops: number;
-  readonly payload: Uint8Array;
-}
-
-export interface ChannelMessage {
-  readonly type: 'channel';
-  readonly channel: string;
-  readonly sequence: number;
-  /** Epoch of the sender's term; 0 = not stamped. */
-  readonly epoch: number;
-  readonly data: Uint8Array;
-}
+export const asMessage = (...records: MemberRecord[]): Message => ({ type: 'records', records });

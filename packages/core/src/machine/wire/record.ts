@@ -1,7 +1,4 @@
-/**
- * What the cluster says of one instance of a member, as it travels. Only that instance raises its
- * incarnation.
- */
+/** What the cluster says of one instance of a member. Only that instance raises its incarnation. */
 export interface MemberRecord {
   readonly id: string;
   readonly instance: string;
@@ -9,7 +6,7 @@ export interface MemberRecord {
   readonly birth: number;
   readonly incarnation: number;
   readonly startedAt: number;
-  readonly status: RecordStatus;
+  readonly status: (typeof RECORD_STATUSES)[number];
   /** Whether it may lead. */
   readonly candidate: boolean;
   /** The last epoch in which it has claimed the lead; 0 for none. `(claimed, instance)` is unique. */
@@ -30,11 +27,8 @@ export const CLAIM_REASONS = ['elected', 'preempted', 'transferred'] as const;
 /** Largest `meta` of a member. */
 export const META_BYTES_MAX = 1024;
 
-/** `left` and `replaced` are final: no later word of the same instance revives it (M7). */
-export type RecordStatus = 'alive' | 'dead' | 'left' | 'replaced';
-
 /** Of two records with the same incarnation, the one whose status comes later here wins. */
-export const RECORD_STATUSES: readonly RecordStatus[] = ['alive', 'dead', 'left', 'replaced'];
+export const RECORD_STATUSES = ['alive', 'dead', 'left', 'replaced'] as const;
 
 /**
  * Total order of the records of one instance; the greater one is kept (M2). Final statuses come
@@ -51,10 +45,11 @@ export function compareRecords(a: MemberRecord, b: MemberRecord): number {
 }
 
 /** Text that does not depend on the order in which the fields were set. */
-function content({ instance, incarnation, status, ...others }: MemberRecord): string {
-  return JSON.stringify(Object.entries(others).sort());
+function content(record: MemberRecord): string {
+  return JSON.stringify(Object.entries(record).sort());
 }
 
+/** No later word of the same instance revives it (M7). */
 export function isFinal(record: MemberRecord): boolean {
   return record.status === 'left' || record.status === 'replaced';
 }

@@ -1,168 +1,150 @@
-import type { TermEndReason } from '../../effect.ts';
-import type { RosterChange } from '../../election-view.ts';
+import { emit, isDue, isPlausible, violation, wake } from '../../context.ts';
+import type { LeaveReason, TermEndReason } from '../../effect.ts';
 import type { Link } from '../../links/links.ts';
-import type { Entry } from '../../members/entry.ts';
-import type { FencedMessage } from '../../wire/message.ts';
+import { isAmnesty } from '../../members/detector.ts';
+import { type Entry, isSuspect } from '../../members/entry.ts';
+import { answeredAt, pingNow } from '../../members/pinger.ts';
+import { changeSelf, entryOf, others, unsuspected } from '../../members/roster.ts';
+import { broadcast, post } from '../../members/router.ts';
+import { epochOf, seeEpoch, type View } from '../../members/view.ts';
+import { asMessage, FENCE_BACKOFF_MAX_MS } from '../../wire/message.ts';
 import type { ClaimReason, MemberRecord } from '../../wire/record.ts';
-import { type Elect, Election, type ElectionHost, type OwnMessage } from '../election.ts';
-import { isAble } from '../eligibility.ts';
+import { isYielded } from '../current-claim.ts';
+import { Election, type ElectionMessage } from '../election.ts';
+import { bar, isAble, liftExpired } from '../eligibility.ts';
 import { compareInQueue, type Strategy } from '../strategy.ts';
-import { FenceBackoff } from './fence-backoff.ts';
 
 /** An election without votes, in which this rule says who ranks before whom. */
-export const byRank =
-  (strategy: Strategy): Elect =>
-  (host) =>
-    new RankElection(host, strategy);
+export const byRank = (strategy: Strategy) => (view: View) => new RankElection(view, strategy);
 
-/**
- * An election without votes: all members order the candidates alike, the first one claims the lead
- * when nobody leads, and of two claims the one with the higher epoch holds.
- */
-class RankElection extends Election {
+/** All members order the candidates alike, the first one claims the lead when nobody leads, and the higher epoch holds. */
+export class RankElection extends Election {
   readonly #strategy: Strategy;
-  readonly #fenceBackoff = new FenceBackoff();
-  /** Since when a stall keeps this node from saying that it leads (E8). */
+  /** Since when a stall keeps this node from saying that it leads (E15). */
   #doubtSince: number | null = null;
   /** Another member that has claimed the epoch in which this node leads (E6). */
-  #rival: string | null = null;
+  #rival: string | undefined;
   /** Until when this node gathers changes of the roster, to judge them together; `null` when there are none. */
   #gathersUntil: number | null = null;
+  /** When a fence last refused this leader, and how long its side then stood back at most. */
+  #fencedAt = -Infinity;
+  #backoffMs = 0;
 
-  constructor(host: ElectionHost, strategy: Strategy) {
-    super(host, TRANSFER_MS);
+  constructor(view: View, strategy: Strategy) {
+    super(view, TRANSFER_MS);
     this.#strategy = strategy;
   }
 
-  get isInTerm(): boolean {
-    return this.current.leader === this.members.roster.self;
-  }
-
-  leads(): boolean {
-    return this.isInTerm && this.#doubtSince === null;
-  }
-
-  /** Until when the other members probably keep this leader, even if they hear nothing more of it. */
+  /** The other members probably keep a leader for so long after any of them has answered it. */
   validUntil(now: number): number {
-    const { options } = this.context;
-    return this.members.pinger.answeredAt(now) + options.detection.leaderSuspicionMinMs;
+    const { view } = this;
+    if (!this.isInTerm || this.#doubtSince !== null) return 0;
+    const answers = others(view).map((entry) => answeredAt(view, entry));
+    const since = answers.length > 0 ? Math.max(0, ...answers) : now;
+    return since + view.options.detection.leaderSuspicionMinMs;
   }
 
-  /**
-   * All members that hear this leader stand back, until they meet another leader or the time is up (X2).
-   */
-  fenced(high: number): void {
-    const { now, options } = this.context;
-    const backoffMs = this.#fenceBackoff.refused(now, options.random());
-    this.members.router.broadcast({ type: 'fenced', epoch: high, backoffMs });
-    this.#standBack(high, backoffMs);
+  /** This side stands back: two sides that share a fence but not a network would else take it in turns (X4). */
+  fenced(epoch: number): void {
+    const { now, options } = this.view;
+    const isFirst = now > this.#fencedAt + FORGIVE_MS;
+    this.#fencedAt = now;
+    this.#backoffMs = isFirst ? BACKOFF_MS : Math.min(2 * this.#backoffMs, FENCE_BACKOFF_MAX_MS);
+    const backoffMs = Math.ceil(this.#backoffMs * (0.5 + options.random() / 2));
+    broadcast(this.view, { type: 'fenced', epoch, backoffMs });
+    this.#standBack(epoch, backoffMs);
   }
 
   ask(): void {
-    this.members.pinger.hurry();
+    pingNow(this.view);
   }
 
-  /**
-   * Whether most members have answered. Suspects count as members, so that a leader that is cut off from most
-   * of them is not confirmed.
-   */
+  /** Most members must answer. Suspects count, so that a leader that is cut off from most is not confirmed. */
   isConfirmed(since: number): boolean {
-    const { pinger, roster } = this.members;
-    const answered = roster.others().filter((entry) => pinger.hasAnswered(entry, since));
-    return 2 * (answered.length + 1) > roster.size;
+    const answered = others(this.view).filter((entry) => answeredAt(this.view, entry) >= since);
+    return 2 * (answered.length + 1) > this.view.living.size;
   }
 
-  /**
-   * This node stood still for `gapMs`. If other members can have given it up meanwhile, it gives up its lead,
-   * unless no other member could lead (E8).
-   */
+  /** If other members can have given this leader up meanwhile, and one of them may lead, it gives up (E8). */
   stalled(gapMs: number): void {
     if (!this.isInTerm) return;
-    const { now, options } = this.context;
-    const isShort = gapMs <= options.detection.leaderSuspicionMinMs;
-    if (isShort || !this.members.roster.others().some(isAble)) this.#doubtSince = now;
+    const isShort = gapMs <= this.view.options.detection.leaderSuspicionMinMs;
+    if (isShort || !others(this.view).some(isAble)) this.#doubtSince = this.view.now;
     else this.giveUp('stalled');
   }
 
-  override rosterChanged(cause: RosterChange): void {
-    super.rosterChanged(cause);
-    const { holder, isYielded } = this.current;
+  override rosterChanged(change: LeaveReason | 'update'): void {
+    super.rosterChanged(change);
     // When the leader has certainly gone or given up, this node looks for the next one at once.
-    const isCertain = isYielded || (!holder && (cause === 'leave' || cause === 'gone'));
-    this.#gather(isCertain ? 0 : BATCH_MS);
+    this.#gather(isYielded(this.view) || change === 'leave' || change === 'gone' ? 0 : BATCH_MS);
   }
 
-  poll(now: number): void {
-    if (this.current.pollLapse(now)) this.#gather(BATCH_MS);
-    this.#pollDoubt(now);
-    this.context.wake(this.eligibility.poll(now));
-    this.#pollLead(now);
-    this.offer.poll(now);
+  poll(): void {
+    if (this.current.poll()) this.#gather();
+    this.#pollDoubt(this.view);
+    liftExpired(this.view, this.bars);
+    this.#pollLead(this.view);
+    this.offer.poll();
   }
 
-  // Messages of other nodes.
-
-  receiveOwn(message: OwnMessage, from: string, link: Link): void {
-    if (message.type === 'transfer') this.#takeTransfer(message.epoch, from);
-    else if (message.type === 'fenced') this.#takeFenced(message, from, link);
-    else this.context.outbox.violation(link.peer, 'E12', 'a ballot, where nobody votes');
+  receive(message: ElectionMessage, { id, instance }: MemberRecord, { peer }: Link): void {
+    const { view } = this;
+    const isLeader = instance === view.claim?.instance;
+    if (message.type === 'ballot') violation(view, peer, 'E12', 'a ballot, where nobody votes');
+    else if (message.type === 'transfer') {
+      // A node that has slept may not lead yet. If the leader has not withdrawn the offer, it repeats it.
+      if (isLeader && message.epoch === epochOf(view) && this.#mayLead) this.#claim('transferred');
+    } else if (isLeader && isPlausible(view, message.epoch)) {
+      this.#standBack(message.epoch, message.backoffMs);
+    } else violation(view, peer, 'X2', `${id} says that a fence has seen epoch ${message.epoch}`);
   }
 
-  #takeTransfer(epoch: number, from: string): void {
-    const { claim } = this.current;
-    // A node that has slept ignores a waiting offer, as the leader may have withdrawn it; if not, the
-    // leader repeats it.
-    if (this.members.detector.isAmnesty || !this.#mayLead) return;
-    if (claim?.claimed === epoch && claim.instance === from) this.#claimLead('transferred');
-  }
-
-  #takeFenced({ epoch, backoffMs }: FencedMessage, from: string, link: Link): void {
-    if (from === this.current.claim?.instance && this.context.isPlausible(epoch))
-      return this.#standBack(epoch, backoffMs);
-    const detail = `${from} says that a fence has seen epoch ${epoch}, at ${this.current.epoch} here`;
-    this.context.outbox.violation(link.peer, 'X2', detail);
-  }
-
-  protected meetRival(rival: MemberRecord): void {
-    const { claim, epoch, leader } = this.current;
+  protected rival(record: MemberRecord): void {
+    const { view, current } = this;
     if (this.isInTerm) {
-      this.#rival = rival.instance;
-      this.context.wake();
+      this.#rival = record.instance;
+      wake(view);
+    } else if (current.leader) {
       // The leader may never meet the rival, and must claim the next epoch.
-    } else if (leader)
-      this.members.router.post(leader.record.instance, { type: 'records', records: [rival] });
-    // Nobody leads: all members keep the same of such claims, or they would correct each other for ever.
-    else if (rival.yielded >= epoch && rival.instance > (claim?.instance ?? ''))
-      this.current.enter(rival);
+      post(view, current.leader.instance, asMessage(record));
+    } else if (record.yielded >= epochOf(view) && record.instance > (view.claim?.instance ?? '')) {
+      // All members keep the same of such claims, or they would correct each other for ever.
+      current.enter(record, 'vacated');
+    }
   }
 
   protected override adopt(claim: MemberRecord): void {
     const { leader } = this.current;
     const isTransferred = this.offer.to === claim.instance;
-    if (this.isInTerm) this.#endTerm(isTransferred ? 'transferred' : 'higher-epoch');
-    if (isTransferred) this.members.roster.changeSelf({ yielded: this.current.epoch });
+    this.#endTerm(isTransferred ? 'transferred' : 'higher-epoch');
+    if (isTransferred) changeSelf(this.view, { yielded: epochOf(this.view) });
     // If this node suspects the old leader, others may have given it up and elected the new one.
-    super.adopt(claim, leader?.suspectedAt === null ? claim.reason : 'elected');
-    this.#gather(BATCH_MS);
+    super.adopt(claim, leader && !isSuspect(leader) ? claim.reason : 'elected');
+    this.#gather();
   }
 
-  // Claims.
+  protected giveUp(reason: TermEndReason): void {
+    if (!this.isInTerm) return;
+    this.#endTerm(reason);
+    this.current.giveUp(reason);
+    this.#gather();
+  }
 
-  /** Claims the lead when nobody leads and this node is first in the queue (E1). */
-  #pollLead(now: number): void {
-    const { awaitedUntil, claim, leader } = this.current;
-    if (this.leads() && this.#isContested) this.#claimLead(claim?.reason ?? 'elected');
-    if (this.#gathersUntil !== null && now < this.#gathersUntil)
-      return this.context.wake(this.#gathersUntil);
+  /** Claims the lead when nobody leads and this node is first in the queue (E3). */
+  #pollLead(view: View): void {
+    const { leader, awaitedUntil } = this.current;
+    const own = view.self.record;
+    if (this.isInTerm && this.#doubtSince === null && this.#isContested) this.#claim(own.reason);
+    if (!isDue(view, this.#gathersUntil ?? view.now)) return;
     this.#gathersUntil = null;
-    if (this.isInTerm || !this.#mayLead || this.members.detector.isAmnesty) return;
-    if ((leader && !this.#outranks(leader)) || !this.#isFirst) return;
-    if (!leader && now < awaitedUntil) return this.context.wake(awaitedUntil);
-    this.#claimLead(leader ? 'preempted' : 'elected');
+    if (this.isInTerm || !this.#mayLead || (leader && !this.#preempts(own, leader.record))) return;
+    const isBefore = (other: Entry) => compareInQueue(other.record, own, this.#strategy) < 0;
+    if (others(view).filter(isAble).some(isBefore)) return;
+    if (leader || isDue(view, awaitedUntil)) this.#claim(leader ? 'preempted' : 'elected');
   }
 
   get #mayLead(): boolean {
-    return this.context.isSettled && this.eligibility.isEligible;
+    return this.view.isSettled && this.bars.size === 0 && !isAmnesty(this.view);
   }
 
   /**
@@ -170,78 +152,52 @@ class RankElection extends Election {
    * was forged in its name. Of two leaders that live, only the better one does.
    */
   get #isContested(): boolean {
-    const { epoch, epochSeen } = this.current;
-    if (epochSeen > epoch) return true;
-    if (this.#rival === null) return false;
-    const { roster } = this.members;
-    const rival = roster.get(this.#rival)?.record;
-    return (
-      !rival || rival.yielded >= epoch || this.#strategy.compare(roster.self.record, rival) < 0
-    );
-  }
-
-  /** Whether no other member that could lead stands before this one in the queue (E1). */
-  get #isFirst(): boolean {
-    const { roster } = this.members;
-    const isBefore = (other: Entry) =>
-      isAble(other) && compareInQueue(other.record, roster.self.record, this.#strategy) < 0;
-    return !roster.others().some(isBefore);
+    const { view } = this;
+    if (view.epochSeen > epochOf(view)) return true;
+    const rival = entryOf(view, this.#rival)?.record;
+    if (!rival) return this.#rival !== undefined;
+    return rival.yielded >= epochOf(view) || this.#strategy.compare(view.self.record, rival) < 0;
   }
 
   /** Whether this node takes the lead from a living leader: not from one that was given it (E7). */
-  #outranks({ record }: Entry): boolean {
-    const own = this.members.roster.self.record;
-    const isOpen = this.#strategy.preempts && own.yielded === 0 && record.reason !== 'transferred';
-    return Boolean(isOpen) && this.#strategy.compare(own, record) < 0;
+  #preempts(own: MemberRecord, leader: MemberRecord): boolean | undefined {
+    const isOpen = own.yielded === 0 && leader.reason !== 'transferred';
+    return isOpen && this.#strategy.preempts && this.#strategy.compare(own, leader) < 0;
   }
 
-  #claimLead(reason: ClaimReason): void {
-    if (this.isInTerm) this.#endTerm('higher-epoch');
-    this.current.proclaim(this.current.epochSeen + 1, reason);
-  }
-
-  // The end of a term.
-
-  protected giveUp(reason: TermEndReason): void {
-    if (!this.isInTerm) return;
-    this.#endTerm(reason);
-    this.current.giveUp(reason);
-    this.#gather(BATCH_MS);
+  #claim(reason: ClaimReason): void {
+    this.#endTerm('higher-epoch');
+    this.current.claim(this.view.epochSeen + 1, reason);
   }
 
   #endTerm(reason: TermEndReason): void {
+    if (!this.isInTerm) return;
     this.#doubtSince = null;
-    this.#rival = null;
-    this.context.outbox.emit({ type: 'termend', epoch: this.current.epoch, reason });
+    this.#rival = undefined;
+    emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
     this.offer.end(reason === 'transferred');
   }
 
-  /** After a stall this node leads on once a member has answered, or there is none to ask (E8). */
-  #pollDoubt(now: number): void {
-    const { detector, pinger, roster } = this.members;
+  /** After a stall this node leads on once a member has answered, or there is none to ask (E15). */
+  #pollDoubt(view: View): void {
     const since = this.#doubtSince;
-    if (since === null || detector.isAmnesty) return;
-    const asked = roster.unsuspected();
-    const isAlone = asked.length === 0;
+    if (since === null || isAmnesty(view)) return;
+    const asked = unsuspected(view);
+    const isAnswered = asked.some((entry) => answeredAt(view, entry) >= since);
     // A claim of a member that came while this node stood still may wait in the queue.
-    const isOver = isAlone
-      ? now >= detector.drainedAt
-      : asked.some((entry) => pinger.hasAnswered(entry, since));
-    if (isOver) this.#doubtSince = null;
-    else if (isAlone) this.context.wake(detector.drainedAt);
+    if (asked.length > 0 ? isAnswered : isDue(view, view.stall.drainedAt)) this.#doubtSince = null;
   }
 
-  #standBack(high: number, backoffMs: number): void {
-    this.current.see(high);
-    this.eligibility.bar('yielding', this.context.now + backoffMs);
+  #standBack(epoch: number, backoffMs: number): void {
+    seeEpoch(this.view, epoch);
+    bar(this.view, this.bars, 'yielding', backoffMs);
     this.giveUp('fenced');
   }
 
   /** Waits for further changes of the roster before this node decides who leads (E7). */
-  #gather(delayMs: number): void {
-    const until = this.context.now + delayMs;
-    this.#gathersUntil = Math.min(this.#gathersUntil ?? until, until);
-    this.context.wake(this.#gathersUntil);
+  #gather(delayMs = BATCH_MS): void {
+    this.#gathersUntil = Math.min(this.#gathersUntil ?? Infinity, this.view.now + delayMs);
+    wake(this.view, this.#gathersUntil);
   }
 }
 
@@ -249,3 +205,7 @@ class RankElection extends Election {
 const BATCH_MS = 100;
 /** A transfer has failed when the target does not lead after so long. */
 const TRANSFER_MS = 5000;
+/** The longest wait after a first refusal, doubled with each further one; the shortest is half of it (X4). */
+const BACKOFF_MS = 10_000;
+/** When no fence has refused this leader for so long, the next refusal counts as the first again. */
+const FORGIVE_MS = 10 * 60_000;

@@ -1,5 +1,5 @@
-import { isSameVoter, majorityOf, type Voter, type VoterConfig } from '../voter-config.ts';
 import type { AckMessage } from './ballot-message.ts';
+import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
 
 /** The part of an acknowledgement that the leader keeps. */
 export type Acknowledgement = Pick<
@@ -101,4 +101,4 @@ function isHeld(
   return configEpoch === epoch && configVersion === version;
 }
 
-const NEVER_YET = Number.NEGATIVE_INFINITY;
+const NEVER_YET = -Infinity;

@@ -1,4 +1,3 @@
-import { BALLOT_BYTES_MAX, NAME_BYTES_MAX, name } from '../../wire/codec.ts';
 import { EPOCH_MAX } from '../../wire/epoch.ts';
 import {
   CodecError,
@@ -10,14 +9,14 @@ import {
   list,
   messages,
   oneOf,
-  optional,
   text,
   toBytes,
   uint,
 } from '../../wire/fields.ts';
+import { BALLOT_BYTES_MAX, NAME_BYTES_MAX, name } from '../../wire/message.ts';
 import { compareText } from '../../wire/record.ts';
-import { VOTERS_MAX, type Voter, type VoterConfig } from '../voter-config.ts';
 import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
+import { VOTERS_MAX, type Voter, type VoterConfig } from './voter-config.ts';
 import type { Stander } from './voter-record.ts';
 
 /** One message of voters as bytes: version, type, fields in the order of docs/PROTOCOL.md. */
@@ -72,7 +71,7 @@ const denial = /* @__PURE__ */ oneOf<Denial>([
 
 /** A type's number is its place here: only ever append. */
 const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
-  ask: fields({
+  ask: {
     group,
     isTrial: flag,
     epoch,
@@ -80,8 +79,8 @@ const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
     config,
     evidence,
     permit: optional(fields<Permit>({ epoch, instance: name })),
-  }),
-  vote: fields({
+  },
+  vote: {
     group,
     isTrial: flag,
     epoch,
@@ -91,22 +90,32 @@ const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
     reached: epoch,
     evidence,
     config: optional(config),
-  }),
-  beat: fields({
+  },
+  beat: {
     group,
     epoch,
     leader: stander,
     round: count,
     config: optional(config),
-  }),
-  ack: fields({ group, epoch, round: count, voter, configEpoch: epoch, configVersion, evidence }),
-  introduce: fields({
+  },
+  ack: { group, epoch, round: count, voter, configEpoch: epoch, configVersion, evidence },
+  introduce: {
     voter,
     founders: inOrder(list(name, VOTERS_MAX), (id) => id, 0),
     wantsAnswer: flag,
-  }),
-  config: fields({ group, voter, config, isComplete: flag, wantsAnswer: flag }),
+  },
+  config: { group, voter, config, isComplete: flag, wantsAnswer: flag },
 });
+
+export function optional<T>(field: Field<T>): Field<T | null> {
+  return {
+    write: (value) => {
+      flag.write(value !== null);
+      if (value !== null) field.write(value);
+    },
+    read: () => (flag.read() ? field.read() : null),
+  };
+}
 
 /** Refuses a list whose ids are not in strict order: a voter listed twice would count twice (Q8). */
 function inOrder<T>(

@@ -1,4 +1,4 @@
-import type { Voter, VoterConfig } from '../voter-config.ts';
+import type { Voter, VoterConfig } from './voter-config.ts';
 import type { Stander } from './voter-record.ts';
 
 /** The messages of voters to each other. `group` tells the voters of one founding from all others. */

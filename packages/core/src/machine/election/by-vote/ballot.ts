@@ -1,4 +1,4 @@
-import type { VotersRefusal } from '../../effect.ts';
+import type { AckMessage, AskMessage, BeatMessage, Denial, VoteMessage } from './ballot-message.ts';
 import {
   compareConfigs,
   differenceOf,
@@ -8,9 +8,9 @@ import {
   sortVoters,
   type Voter,
   type VoterConfig,
-} from '../voter-config.ts';
-import type { AckMessage, AskMessage, BeatMessage, Denial, VoteMessage } from './ballot-message.ts';
+} from './voter-config.ts';
 import type { Stander, VoterRecord } from './voter-record.ts';
+import type { VotersRefusal } from './voting.ts';
 
 /**
  * One voter, without time: what it has stored, what it has promised, and whom it has heard since.

@@ -1,19 +1,11 @@
-import type { TermEndReason } from '../../effect.ts';
-import type { RosterChange } from '../../election-view.ts';
+import { emit, violation, wake } from '../../context.ts';
+import type { LeaveReason, TermEndReason } from '../../effect.ts';
 import type { Link } from '../../links/links.ts';
+import { epochOf, seeEpoch, type View } from '../../members/view.ts';
 import type { MemberRecord } from '../../wire/record.ts';
-import {
-  type ChangeDone,
-  Election,
-  type ElectionHost,
-  type OwnMessage,
-  type StorageProblem,
-  type VoterRole,
-  type VotersChange,
-  type Voting,
-} from '../election.ts';
-import { RESIGNED_MS } from '../eligibility.ts';
-import type { VoterConfig } from '../voter-config.ts';
+import { isYielded } from '../current-claim.ts';
+import { Election, type ElectionMessage } from '../election.ts';
+import { bar, lift, liftExpired, RESIGNED_MS } from '../eligibility.ts';
 import { denialOf, receiveAck, receiveAsk, receiveBeat, voteOf } from './ballot.ts';
 import type { AskMessage, BallotMessage, BeatMessage } from './ballot-message.ts';
 import { CandidateRole } from './candidate.ts';
@@ -23,7 +15,9 @@ import { FollowerRole } from './follower.ts';
 import { Founding } from './founding.ts';
 import { LeaderRole } from './leader.ts';
 import type { QuorumSettings } from './settings.ts';
+import type { VoterConfig } from './voter-config.ts';
 import { VoterPost } from './voter-post.ts';
+import type { ChangeDone, StorageProblem, VoterRole, VotersChange, Voting } from './voting.ts';
 
 /**
  * An election by votes: a node leads in an epoch that a majority of the voters has granted it, for as long as
@@ -42,20 +36,19 @@ export class QuorumElection extends Election implements Voting {
   /** The voters, and this node's role among them, as the application was told last. */
   #told: { readonly config: VoterConfig | null; readonly role: VoterRole };
 
-  constructor(host: ElectionHost, settings: QuorumSettings) {
-    super(host, settings.electionTimeoutMs[0]);
-    const { context, members } = host;
+  constructor(view: View, settings: QuorumSettings) {
+    super(view, settings.electionTimeoutMs[0]);
     this.#settings = settings;
-    this.#post = new VoterPost(context, members);
-    this.#evidence = new Evidence(context, settings);
-    this.#durable = new DurableBallot(context, settings, (effect) => this.#carryOut(effect));
-    this.#asFollower = new FollowerRole(context, settings);
+    this.#post = new VoterPost(view);
+    this.#evidence = new Evidence(view, settings);
+    this.#durable = new DurableBallot(view, settings, (effect) => this.#carryOut(effect));
+    this.#asFollower = new FollowerRole(view, settings);
     const parts = {
-      ...host,
+      view,
       settings,
       post: this.#post,
       current: this.current,
-      eligibility: this.eligibility,
+      bars: this.bars,
       evidence: this.#evidence,
       durable: this.#durable,
       asFollower: this.#asFollower,
@@ -70,11 +63,7 @@ export class QuorumElection extends Election implements Voting {
       endTerm: (reason) => this.#endTerm(reason),
     });
     this.#told = { config: null, role: this.role };
-    this.eligibility.bar('voteless');
-  }
-
-  override get voting(): Voting {
-    return this;
+    bar(this.view, this.bars, 'voteless');
   }
 
   get config(): VoterConfig | null {
@@ -89,22 +78,15 @@ export class QuorumElection extends Election implements Voting {
     return this.#evidence.newest;
   }
 
-  get isInTerm(): boolean {
-    return this.#asLeader.isPublic;
-  }
-
-  leads(now: number): boolean {
-    return this.validUntil() > now;
-  }
-
-  validUntil(): number {
-    return this.#asLeader.validUntil;
+  validUntil(now: number): number {
+    const { validUntil } = this.#asLeader;
+    return validUntil > now ? validUntil : 0;
   }
 
   // Requests of the application.
 
   fenced(high: number): void {
-    this.current.see(high);
+    seeEpoch(this.view, high);
     this.giveUp('fenced');
   }
 
@@ -132,7 +114,7 @@ export class QuorumElection extends Election implements Voting {
   storageFailed(problem: StorageProblem, message: string): void {
     this.#endTerm('storage-failed');
     this.#durable.fail(problem, message);
-    this.context.wake();
+    wake(this.view);
   }
 
   stored(ticket: number): void {
@@ -143,44 +125,42 @@ export class QuorumElection extends Election implements Voting {
   stalled(gapMs: number): void {
     // The clock may have jumped, and this voter would vote against a leader sooner than it has promised (Q6).
     this.#asFollower.heard(this.#asFollower.leader);
-    if (gapMs > this.context.options.detection.leaderSuspicionMinMs) this.#asLeader.doubt();
+    if (gapMs > this.view.options.detection.leaderSuspicionMinMs) this.#asLeader.doubt();
   }
 
-  override rosterChanged(cause: RosterChange): void {
-    super.rosterChanged(cause);
-    const { claim, holder, isYielded } = this.current;
+  override rosterChanged(change: LeaveReason | 'update'): void {
+    super.rosterChanged(change);
+    const { claim } = this.view;
     // A leader that leaves gives up its lease. One that is only thought dead may still hold it.
-    const isReleased = isYielded || (!holder && cause === 'leave');
+    const isReleased = isYielded(this.view) || change === 'leave';
     if (claim && isReleased) this.#asFollower.released(claim.instance);
-    if (cause === 'join') this.#founding.hurry();
-    this.context.wake();
+    this.#founding.hurry();
   }
 
   poll(now: number): void {
     this.#founding.poll(now);
     this.#tellRole();
-    this.context.wake(this.eligibility.poll(now));
-    this.current.pollLapse(now);
+    liftExpired(this.view, this.bars);
+    this.current.poll();
     this.#asLeader.poll(now);
     this.#asCandidate.poll(now);
   }
 
   // Messages of other nodes.
 
-  receiveOwn(own: OwnMessage, from: string, link: Link): void {
+  receive(own: ElectionMessage, sender: MemberRecord, link: Link): void {
+    const from = sender.instance;
     if (own.type === 'transfer') {
       return this.#durable.whenStored(() => this.#takeTransfer(own.epoch, from, link));
     }
     if (own.type === 'fenced') {
-      return this.context.outbox.violation(link.peer, 'E12', '"fenced", where voters decide');
+      return violation(this.view, link.peer, 'E12', '"fenced", where voters decide');
     }
-    const sender = this.members.roster.get(from)?.record;
-    // A node ignores ballots from a sender whose record it has not got yet: the sender repeats them.
     const group = this.#durable.ballot?.record.group ?? '';
-    const message = sender && this.#post.read(own.payload, sender, group, link.peer);
+    const message = this.#post.read(own.payload, sender, group, link.peer);
     if (!message) return;
     this.#durable.whenStored(() => this.#take(message, from));
-    this.context.wake();
+    wake(this.view);
   }
 
   #take(message: BallotMessage, from: string): void {
@@ -232,7 +212,7 @@ export class QuorumElection extends Election implements Voting {
     if (epoch < reached) return;
     if (epoch === reached && from === this.#asFollower.leader)
       return this.#asCandidate.permitted({ epoch, instance: from });
-    this.context.outbox.violation(link.peer, 'Q10', 'an offer of a node that does not lead');
+    violation(this.view, link.peer, 'Q10', 'an offer of a node that does not lead');
   }
 
   // Steps that the methods above share.
@@ -256,13 +236,13 @@ export class QuorumElection extends Election implements Voting {
     // A leader that stood still, and has heard of no majority since, does not stand at once: another
     // voter should lead next (E13).
     if (isPublic && !Number.isFinite(acknowledgedAt)) {
-      this.eligibility.bar('yielding', this.context.now + RESIGNED_MS);
+      bar(this.view, this.bars, 'yielding', RESIGNED_MS);
     }
     this.#asLeader.end(reason === 'transferred');
     this.#asCandidate.end();
     this.#durable.standDown();
     if (isPublic) {
-      this.context.outbox.emit({ type: 'termend', epoch: this.current.epoch, reason });
+      emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
       this.current.giveUp(reason);
     }
     // The other voters have time to stand first.
@@ -273,15 +253,15 @@ export class QuorumElection extends Election implements Voting {
     // A node that has won a later epoch goes on.
     if (claim.claimed > this.#durable.reached) this.giveUp('higher-epoch');
     super.adopt(claim);
-    this.offer.met(claim.instance);
+    this.offer.end(this.offer.to === claim.instance);
   }
 
   protected giveUp(reason: TermEndReason): void {
     if (this.#asLeader.isOn) this.#endTerm(reason);
   }
 
-  protected meetRival({ claimed }: MemberRecord, link: Link): void {
-    this.context.outbox.violation(link.peer, 'Q8', `two leaders of epoch ${claimed}`);
+  protected rival({ claimed }: MemberRecord, link: Link): void {
+    violation(this.view, link.peer, 'Q8', `two leaders of epoch ${claimed}`);
   }
 
   /** Tells the application, once, when the voters or this node's role among them have changed. */
@@ -290,10 +270,10 @@ export class QuorumElection extends Election implements Voting {
     const before = this.#told;
     if (config === before.config && role === before.role) return;
     this.#told = { config, role };
-    if (role === 'voter') this.eligibility.lift('voteless');
-    else this.eligibility.bar('voteless');
+    if (role === 'voter') lift(this.view, this.bars, 'voteless');
+    else bar(this.view, this.bars, 'voteless');
     // All founders have stored the first config: there may be votes.
     if (before.role === 'founding' && this.#asFollower.leader === null) this.#asFollower.open();
-    this.context.outbox.emit({ type: 'voterschange' });
+    emit(this.view, { type: 'voterschange' });
   }
 }

@@ -1,11 +1,11 @@
-import { hasVoter, majorityOf, type Voter } from '../voter-config.ts';
 import type { AskMessage, VoteMessage } from './ballot-message.ts';
+import { hasVoter, majorityOf, type Voter } from './voter-config.ts';
 
 /** One candidacy: this node asks the voters for their votes or, in a trial, whether it would get them. */
 export class Campaign {
   readonly question: AskMessage;
   readonly until: number;
-  #askedAt = Number.NEGATIVE_INFINITY;
+  #askedAt = -Infinity;
   /** The last answer of each other voter, by its id. */
   readonly #answers = new Map<string, VoteMessage>();
 

@@ -1,7 +1,9 @@
+import { isDue, wake } from '../../context.ts';
+import { isAmnesty } from '../../members/detector.ts';
 import type { Entry } from '../../members/entry.ts';
-import type { CurrentClaim } from '../current-claim.ts';
-import type { ElectionHost } from '../election.ts';
-import { type Eligibility, isAble } from '../eligibility.ts';
+import { others } from '../../members/roster.ts';
+import type { View } from '../../members/view.ts';
+import { type Bars, isAble } from '../eligibility.ts';
 import { compareInQueue } from '../strategy.ts';
 import { type Ballot, receiveVote, stand } from './ballot.ts';
 import type { Permit, VoteMessage } from './ballot-message.ts';
@@ -12,11 +14,11 @@ import type { FollowerRole } from './follower.ts';
 import type { QuorumSettings } from './settings.ts';
 import type { VoterPost } from './voter-post.ts';
 
-interface CandidateParts extends ElectionHost {
+interface CandidateParts {
+  readonly view: View;
   readonly settings: QuorumSettings;
   readonly post: VoterPost;
-  readonly current: CurrentClaim;
-  readonly eligibility: Eligibility;
+  readonly bars: Bars;
   readonly evidence: Evidence;
   readonly durable: DurableBallot;
   readonly asFollower: FollowerRole;
@@ -52,66 +54,61 @@ export class CandidateRole {
     const { ballot } = this.#parts.durable;
     if (!ballot || ballot.isStoring || ballot.role === 'leader') return;
     if (this.#campaign) this.#pollCampaign(this.#campaign, now);
-    else this.#pollStand(ballot, now);
+    else this.#pollStand(ballot);
   }
 
-  #pollStand(ballot: Ballot, now: number): void {
+  #pollStand(ballot: Ballot): void {
     if (ballot.role !== 'follower' || !this.#mayStand) return;
-    const { context, settings, asFollower, members } = this.#parts;
-    const isThrottled = members.roster.self.record.hidden || members.stall.gridMs > 0;
+    const { settings, asFollower, view } = this.#parts;
+    const isThrottled = view.self.record.hidden || view.stall.gridMs > 0;
     const at = asFollower.standsAt(this.#rank, isThrottled);
-    if (now < at) context.wake(at);
-    else this.#ask(settings.preVote);
+    if (isDue(view, at)) this.#ask(settings.preVote);
   }
 
   #pollCampaign(campaign: Campaign, now: number): void {
-    const { context, post, durable, asFollower } = this.#parts;
+    const { view, post, durable, asFollower } = this.#parts;
     const { question, tally } = campaign;
     if (question.isTrial && tally === 'won') return this.#ask(false);
     if (tally === 'lost' || now >= campaign.until) {
       this.#campaign = null;
       durable.standDown();
       asFollower.failed();
-      return context.wake();
+      return wake(view);
     }
     for (const { id } of campaign.due(now)) post.sendTo(id, question);
-    context.wake(campaign.poll());
+    wake(view, campaign.poll());
   }
 
   /** Asks for votes or, in a trial, whether there would be some. */
   #ask(isTrial: boolean, permit: Permit | null = null): void {
-    const { durable, current, evidence, context } = this.#parts;
-    const { epochSeen } = current;
+    const { durable, evidence, view } = this.#parts;
+    const { epochSeen } = view;
     if (!isTrial) durable.step((ballot) => stand(ballot, epochSeen));
     const { ballot } = durable;
     if (!ballot?.record.config) return;
     const { group, config, epoch: reached } = ballot.record;
     const epoch = isTrial ? Math.max(reached, epochSeen) + 1 : reached;
     const about = { group, isTrial, epoch, candidate: ballot.self, config, permit };
-    this.#campaign = new Campaign(
-      { type: 'ask', ...about, evidence: evidence.read() },
-      context.now,
-    );
-    context.wake();
+    this.#campaign = new Campaign({ type: 'ask', ...about, evidence: evidence.read() }, view.now);
+    wake(view);
   }
 
   get #mayStand(): boolean {
-    const { context, members, eligibility, durable, asFollower } = this.#parts;
+    const { view, bars, durable, asFollower } = this.#parts;
     if (durable.role !== 'voter' || durable.isStoring) return false;
-    if (members.detector.isAmnesty || !context.isSettled) return false;
+    if (isAmnesty(view) || !view.isSettled) return false;
     // A voter that does not want to lead stands as a last resort, if the others know less (Q3).
-    return eligibility.isEligible || (eligibility.has('unwilling') && asFollower.knowsMore);
+    return bars.size === 0 || (bars.has('unwilling') && asFollower.knowsMore);
   }
 
   /** How many living voters that want to lead come before this one (Q5): all, if it does not want to itself. */
   get #rank(): number {
-    const { members, settings, current, eligibility } = this.#parts;
-    const { self } = members.roster;
+    const { view, settings, bars } = this.#parts;
+    const { self } = view;
     const isBefore = (entry: Entry) =>
       isAble(entry) &&
-      entry.record.instance !== current.claim?.instance &&
-      (eligibility.has('unwilling') ||
-        compareInQueue(entry.record, self.record, settings.rankBy) < 0);
-    return members.roster.others().filter(isBefore).length;
+      entry.instance !== view.claim?.instance &&
+      (bars.has('unwilling') || compareInQueue(entry.record, self.record, settings.rankBy) < 0);
+    return others(view).filter(isBefore).length;
   }
 }

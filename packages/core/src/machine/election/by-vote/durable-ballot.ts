@@ -1,7 +1,5 @@
-import type { Context } from '../../context.ts';
+import { type Context, emit, isPlausible } from '../../context.ts';
 import { CodecError } from '../../wire/fields.ts';
-import type { StorageProblem, VoterRole } from '../election.ts';
-import { compareConfigs, hasVoter, type VoterConfig } from '../voter-config.ts';
 import {
   type Ballot,
   type BallotEffect,
@@ -13,7 +11,9 @@ import {
 } from './ballot.ts';
 import { decodeRecord, encodeRecord } from './record-codec.ts';
 import type { QuorumSettings } from './settings.ts';
+import { compareConfigs, hasVoter, type VoterConfig } from './voter-config.ts';
 import { blankRecord, type VoterRecord } from './voter-record.ts';
+import type { StorageProblem, VoterRole } from './voting.ts';
 
 /** Effects of the ballot that the rest of the election carries out. */
 export type FollowingEffect = Exclude<BallotEffect, { readonly type: 'store' }>;
@@ -101,7 +101,7 @@ export class DurableBallot {
   #read(bytes: Uint8Array): VoterRecord {
     const record = decodeRecord(bytes, this.#context.options);
     const reached = Math.max(record.epoch, record.config?.epoch ?? 0);
-    if (reached === 0 || this.#context.isPlausible(reached)) return record;
+    if (reached === 0 || isPlausible(this.#context, reached)) return record;
     throw new CodecError(`no cluster can have reached epoch ${reached}`);
   }
 
@@ -113,7 +113,7 @@ export class DurableBallot {
     this.#ballot = null;
     this.#deferred = [];
     const detail = `this node only observes from now on: ${message}`;
-    this.#context.outbox.emit({ type: 'fault', code: problem, message: detail });
+    emit(this.#context, { type: 'fault', code: problem, message: detail });
   }
 
   stored(ticket: number): void {
@@ -152,7 +152,8 @@ export class DurableBallot {
 
   #store(record: VoterRecord): void {
     this.#ticket += 1;
-    this.#context.outbox.store(this.#ticket, encodeRecord(record, this.#context.options));
+    const bytes = encodeRecord(record, this.#context.options);
+    emit(this.#context, { type: 'store', ticket: this.#ticket, bytes });
   }
 }
 

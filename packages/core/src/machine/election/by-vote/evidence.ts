@@ -1,4 +1,4 @@
-import type { Context } from '../../context.ts';
+import { type Context, violation } from '../../context.ts';
 import type { QuorumSettings } from './settings.ts';
 
 /** How recent the application's state is at each voter (Q3), as JSON; '' is older than anything. */
@@ -62,7 +62,7 @@ export class Evidence {
     } catch (error) {
       problem = `threw ${error instanceof Error ? error.message : typeof error}`;
     }
-    this.#context.outbox.violation('', 'Q3', `${name} ${problem}`);
+    violation(this.#context, '', 'Q3', `${name} ${problem}`);
     return null;
   }
 }

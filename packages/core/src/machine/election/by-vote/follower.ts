@@ -12,9 +12,9 @@ export class FollowerRole {
   /** Since it has heard a leader, this voter has refused a candidate that knows less than it does (Q3). */
   knowsMore = false;
   #leader: string | null = null;
-  #stickyUntil = Number.NEGATIVE_INFINITY;
+  #stickyUntil = -Infinity;
   /** From when on the voter that ranks first may stand. */
-  #openAt = Number.NEGATIVE_INFINITY;
+  #openAt = -Infinity;
   /** Which part of the random delay this voter waits. */
   #draw: number;
   #failures = 0;
@@ -44,7 +44,7 @@ export class FollowerRole {
   released(leader: string): void {
     if (leader !== this.#leader) return;
     this.#leader = null;
-    this.#stickyUntil = Number.NEGATIVE_INFINITY;
+    this.#stickyUntil = -Infinity;
     this.open();
   }
 

@@ -1,17 +1,18 @@
-import type { CurrentClaim } from '../current-claim.ts';
-import type { ElectionHost } from '../election.ts';
-import { hasVoter, type Voter } from '../voter-config.ts';
+import { violation, wake } from '../../context.ts';
+import { membersOf } from '../../members/roster.ts';
+import type { View } from '../../members/view.ts';
 import type { Ballot } from './ballot.ts';
 import type { ConfigMessage, IntroduceMessage } from './ballot-message.ts';
 import type { DurableBallot } from './durable-ballot.ts';
 import type { QuorumSettings } from './settings.ts';
+import { hasVoter, type Voter } from './voter-config.ts';
 import type { VoterPost } from './voter-post.ts';
 
-interface FoundingParts extends ElectionHost {
+interface FoundingParts {
+  readonly view: View;
   readonly settings: QuorumSettings;
   readonly post: VoterPost;
   readonly durable: DurableBallot;
-  readonly current: CurrentClaim;
 }
 
 /**
@@ -23,17 +24,17 @@ export class Founding {
   readonly #parts: FoundingParts;
   /** The last message of each other founder, and the instance that sent it, by the founder's id. */
   readonly #said = new Map<string, [message: IntroduceMessage | ConfigMessage, from: string]>();
-  #toldAt = Number.NEGATIVE_INFINITY;
+  #toldAt = -Infinity;
   #askedSince: number | null = null;
 
   constructor(parts: FoundingParts) {
     this.#parts = parts;
   }
 
-  /** A member has joined, or the store has answered: this node sends its founding messages again at once. */
+  /** The roster has changed, or the store has answered: this node sends its founding messages again at once. */
   hurry(): void {
-    this.#toldAt = Number.NEGATIVE_INFINITY;
-    this.#parts.context.wake();
+    this.#toldAt = -Infinity;
+    wake(this.#parts.view);
   }
 
   /** Tells all members which config this node has stored: most of them get no beats. */
@@ -62,15 +63,15 @@ export class Founding {
     const own = this.#parts.settings.voters;
     if (founders.length === 0 || founders.join('\n') === own.join('\n')) return true;
     const detail = `${voter.id} founds with ${founders.join(', ')}, and this node with ${own.join(', ')}`;
-    this.#parts.context.outbox.violation('', 'Q0', detail);
+    violation(this.#parts.view, '', 'Q0', detail);
     return false;
   }
 
   /** Does the next step, once all other founders have taken the one before; else asks them again. */
   poll(now: number): void {
-    const { context, durable, settings, members, post } = this.#parts;
+    const { durable, settings, view, post } = this.#parts;
     const { ballot, role } = durable;
-    if (role !== 'founding' || !ballot || ballot.isStoring || !context.isSettled) return;
+    if (role !== 'founding' || !ballot || ballot.isStoring || !view.isSettled) return;
     const { config } = ballot.record;
     const ids = config?.voters.map(({ id }) => id) ?? settings.voters;
     const voters = ids.map((id) => this.#voterOf(id, ballot));
@@ -84,10 +85,10 @@ export class Founding {
     if (now >= this.#toldAt + AGAIN_MS) {
       this.#toldAt = now;
       const missing = ids.filter((_, index) => voters[index] === null);
-      const asked = isAlone ? missing : members.roster.members.map(({ id }) => id);
+      const asked = isAlone ? missing : membersOf(view).map(({ id }) => id);
       for (const id of asked) post.sendTo(id, this.#message(ballot, true));
     }
-    context.wake(this.#toldAt + AGAIN_MS);
+    wake(view, this.#toldAt + AGAIN_MS);
   }
 
   /** A founder that has taken the last step; `null` for one that has not, or is not there to take the next. */
@@ -99,14 +100,14 @@ export class Founding {
     if (record.config) {
       return message.type === 'config' && hasVoter(record.config, voter) ? voter : null;
     }
-    const isThere = this.#parts.members.roster.byId(id)?.record.instance === from;
+    const isThere = this.#parts.view.living.get(id)?.instance === from;
     return message.type === 'introduce' && isThere ? voter : null;
   }
 
   /** Writes the first config. The founders are in the order of their ids. */
   #found(founders: readonly Voter[]): void {
-    const { context, durable } = this.#parts;
-    const { random } = context.options;
+    const { view, durable } = this.#parts;
+    const { random } = view.options;
     // This name tells the founding from every other one.
     const group = `${random()} ${random()}`;
     const voters = founders.map(({ id, storageId }) => ({ id, storageId }));
@@ -118,7 +119,7 @@ export class Founding {
    * lost its storage: it asks all members, and gives them time to answer.
    */
   #isAlone(now: number): boolean {
-    if (!this.#parts.current.claim) return true;
+    if (!this.#parts.view.claim) return true;
     this.#askedSince ??= now;
     return now >= this.#askedSince + ANSWER_MS;
   }

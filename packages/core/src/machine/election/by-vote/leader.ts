@@ -1,9 +1,10 @@
+import { wake } from '../../context.ts';
 import type { TermEndReason } from '../../effect.ts';
+import { others } from '../../members/roster.ts';
+import type { View } from '../../members/view.ts';
 import type { CurrentClaim } from '../current-claim.ts';
-import type { ChangeDone, ElectionHost, VotersChange } from '../election.ts';
-import type { Eligibility } from '../eligibility.ts';
+import type { Bars } from '../eligibility.ts';
 import type { Transfer } from '../transfer.ts';
-import type { Voter, VoterConfig } from '../voter-config.ts';
 import { type Acknowledgement, Answers } from './answers.ts';
 import { type Ballot, reconfigure } from './ballot.ts';
 import type { AckMessage, AskMessage } from './ballot-message.ts';
@@ -13,7 +14,9 @@ import type { FollowerRole } from './follower.ts';
 import type { Founding } from './founding.ts';
 import type { QuorumSettings } from './settings.ts';
 import { VoterChanges } from './voter-changes.ts';
+import type { Voter, VoterConfig } from './voter-config.ts';
 import type { VoterPost } from './voter-post.ts';
+import type { ChangeDone, VotersChange } from './voting.ts';
 
 /** One term of this node: from winning to the end. */
 interface Term {
@@ -26,11 +29,12 @@ interface Term {
   endsAt: number;
 }
 
-interface LeaderParts extends ElectionHost {
+interface LeaderParts {
+  readonly view: View;
   readonly settings: QuorumSettings;
   readonly post: VoterPost;
   readonly current: CurrentClaim;
-  readonly eligibility: Eligibility;
+  readonly bars: Bars;
   readonly evidence: Evidence;
   readonly durable: DurableBallot;
   readonly founding: Founding;
@@ -77,7 +81,7 @@ export class LeaderRole {
   get acknowledgedAt(): number {
     const { config } = this.#parts.durable;
     const sentAt = config && this.#term?.answers.majoritySentAt(config);
-    return sentAt ?? Number.NEGATIVE_INFINITY;
+    return sentAt ?? -Infinity;
   }
 
   /** A leader votes for nobody but the member that it hands over to (Q4). */
@@ -86,8 +90,8 @@ export class LeaderRole {
   }
 
   begin(): void {
-    const { context, settings } = this.#parts;
-    const { now } = context;
+    const { view, settings } = this.#parts;
+    const { now } = view;
     const answers = new Answers(settings.leaseMs);
     const changes = new VoterChanges({
       ...this.#parts,
@@ -102,9 +106,9 @@ export class LeaderRole {
 
   /** Sends the next beat at once. */
   hurry(): void {
-    const { context } = this.#parts;
-    if (this.#term) this.#term.beatAt = context.now;
-    context.wake();
+    const { view } = this.#parts;
+    if (this.#term) this.#term.beatAt = view.now;
+    wake(view);
   }
 
   /**
@@ -113,9 +117,9 @@ export class LeaderRole {
    */
   doubt(): void {
     if (!this.#term?.isPublic) return;
-    const { context, settings } = this.#parts;
-    this.#term.answers.countFrom(context.now);
-    this.#term.endsAt = context.now + settings.leaseMs;
+    const { view, settings } = this.#parts;
+    this.#term.answers.countFrom(view.now);
+    this.#term.endsAt = view.now + settings.leaseMs;
     this.hurry();
   }
 
@@ -140,8 +144,8 @@ export class LeaderRole {
   }
 
   poll(now: number): void {
-    const { context, durable, members, offer, settings } = this.#parts;
-    if (offer.poll(now) && this.#term) {
+    const { durable, view, offer, settings } = this.#parts;
+    if (offer.poll() && this.#term) {
       // By its permit this node has lost its lease: to lead on, it must be elected anew (Q10).
       this.#parts.endTerm('lease-expired');
       this.#parts.asFollower.open();
@@ -150,7 +154,7 @@ export class LeaderRole {
     const term = this.#term;
     if (!term || !ballot || !config) return;
     // Had this node not paused, its beats might have been acknowledged in time.
-    const hasPaused = members.stall.gapMs > settings.leaseMs / 2;
+    const hasPaused = view.stall.gapMs > settings.leaseMs / 2;
     const isEnding = now + settings.beatMs >= term.endsAt;
     if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.doubt();
     if (now >= term.beatAt && !ballot.isStoring) this.#beat(ballot, config, term);
@@ -158,8 +162,8 @@ export class LeaderRole {
     if (now >= term.endsAt) return this.#parts.endTerm('quorum-lost');
     if (term.isPublic) term.changes.poll(ballot, config, offer.to !== null);
     this.#passOn(term);
-    if (!ballot.isStoring) context.wake(term.beatAt);
-    context.wake(term.endsAt);
+    if (!ballot.isStoring) wake(view, term.beatAt);
+    wake(view, term.endsAt);
   }
 
   /** Ids of all that get beats: the voters, and the node that is to become one. */
@@ -169,8 +173,8 @@ export class LeaderRole {
   }
 
   #beat({ self, record }: Ballot, config: VoterConfig, term: Term): void {
-    const { context, post, settings } = this.#parts;
-    const { now } = context;
+    const { view, post, settings } = this.#parts;
+    const { now } = view;
     const { epoch, group } = record;
     term.beatAt = now + settings.beatMs;
     const round = term.answers.send(now);
@@ -183,7 +187,7 @@ export class LeaderRole {
   }
 
   #take(ack: Acknowledgement, term: Term): void {
-    term.answers.take(ack, this.#parts.context.now);
+    term.answers.take(ack, this.#parts.view.now);
     term.endsAt = Math.max(term.endsAt, this.#leaseUntil);
   }
 
@@ -191,16 +195,16 @@ export class LeaderRole {
   #proclaim(ballot: Ballot, term: Term): void {
     term.isPublic = true;
     term.endsAt = this.#leaseUntil;
-    this.#parts.current.proclaim(ballot.record.epoch, 'elected');
+    this.#parts.current.claim(ballot.record.epoch, 'elected');
     this.#parts.founding.tellAll();
   }
 
   /** A leader that does not want to lead hands over to a voter that does and knows as much (Q3). */
   #passOn({ answers, isPublic }: Term): void {
-    const { eligibility, members, evidence, offer, transfer } = this.#parts;
-    if (!eligibility.has('unwilling') || !isPublic || offer.to !== null) return;
+    const { bars, view, evidence, offer, transfer } = this.#parts;
+    if (!bars.has('unwilling') || !isPublic || offer.to !== null) return;
     const own = evidence.read();
-    for (const { record } of members.roster.others()) {
+    for (const { record } of others(view)) {
       const theirs = answers.of(record.id)?.evidence ?? '';
       if (evidence.compare(theirs, own) >= 0 && transfer(record.id)) return;
     }

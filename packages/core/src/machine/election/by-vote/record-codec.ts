@@ -1,6 +1,6 @@
-import { NAME_BYTES_MAX, name } from '../../wire/codec.ts';
-import { byte, CodecError, fields, fromBytes, optional, text, toBytes } from '../../wire/fields.ts';
-import { config, epoch, stander } from './ballot-codec.ts';
+import { byte, CodecError, fields, fromBytes, text, toBytes } from '../../wire/fields.ts';
+import { NAME_BYTES_MAX, name } from '../../wire/message.ts';
+import { config, epoch, optional, stander } from './ballot-codec.ts';
 import type { VoterRecord } from './voter-record.ts';
 
 /** Whose record it is: the node `id` of a cluster. */

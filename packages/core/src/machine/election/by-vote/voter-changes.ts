@@ -1,11 +1,13 @@
-import type { ChangeRefusal } from '../../effect.ts';
-import type { ChangeDone, ElectionHost, VotersChange } from '../election.ts';
-import { isSameVoter, majorityOf, type Voter, type VoterConfig } from '../voter-config.ts';
+import { wake } from '../../context.ts';
+import type { View } from '../../members/view.ts';
 import type { Answers } from './answers.ts';
 import { type Ballot, isHeld, refusalOf } from './ballot.ts';
 import type { QuorumSettings } from './settings.ts';
+import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
+import type { ChangeDone, ChangeRefusal, VotersChange } from './voting.ts';
 
-interface ChangesParts extends ElectionHost {
+interface ChangesParts {
+  readonly view: View;
   readonly settings: QuorumSettings;
   readonly answers: Answers;
   reconfigure(voters: readonly Voter[]): void;
@@ -30,7 +32,7 @@ export class VoterChanges {
 
   constructor(parts: ChangesParts) {
     this.#parts = parts;
-    this.#begunAt = parts.context.now;
+    this.#begunAt = parts.view.now;
     this.#changedAt = this.#begunAt;
   }
 
@@ -40,11 +42,11 @@ export class VoterChanges {
   }
 
   ask(change: VotersChange, done: ChangeDone | null): void {
-    const { context } = this.#parts;
+    const { view } = this.#parts;
     if (this.#requests.length >= REQUESTS_MAX) return done?.('too-many');
-    const until = context.now + CHANGE_MS;
+    const until = view.now + CHANGE_MS;
     this.#requests.push({ ...change, done, until, isWritten: false });
-    context.wake();
+    wake(view);
   }
 
   /** Id of the node that gets the leader's beats besides the voters, because it is to become one. */
@@ -54,21 +56,21 @@ export class VoterChanges {
   }
 
   poll(ballot: Ballot, config: VoterConfig, isHandingOver: boolean): void {
-    const { answers, context } = this.#parts;
+    const { answers, view } = this.#parts;
     const request = this.#requests[0];
     if (!request) {
-      if (!isHandingOver) this.#pollPolicy(config, context.now);
+      if (!isHandingOver) this.#pollPolicy(config, view.now);
       return;
     }
     const refusal = this.#advance(request, ballot, config, isHandingOver);
     const isOpen = refusal !== null && PASSING.includes(refusal);
-    if (isOpen && context.now < request.until) {
-      return context.wake(Math.min(request.until, context.now + POLL_MS));
+    if (isOpen && view.now < request.until) {
+      return wake(view, Math.min(request.until, view.now + POLL_MS));
     }
     request.done?.(refusal);
     this.#requests.shift();
     if (!config.voters.some(({ id }) => id === request.id)) answers.forget(request.id);
-    context.wake();
+    wake(view);
   }
 
   /** Does the next step; gives what keeps the change from being done, `null` once it is. */
@@ -88,7 +90,7 @@ export class VoterChanges {
     // The leader waits for most of the new voters to answer: without them it could not undo the change.
     if (this.#isServed(voters)) {
       this.#parts.reconfigure(voters);
-      this.#changedAt = this.#parts.context.now;
+      this.#changedAt = this.#parts.view.now;
       request.isWritten = true;
       // An application that removes an id does not want it back with another storage.
       if (kind === 'remove' && done) this.#returning.delete(id);
@@ -116,7 +118,7 @@ export class VoterChanges {
       const change = this.#wanted(config, now);
       if (change) this.ask(change, null);
     }
-    this.#parts.context.wake(this.#changedAt + SETTLE_MS);
+    wake(this.#parts.view, this.#changedAt + SETTLE_MS);
   }
 
   #wanted({ voters }: VoterConfig, now: number): VotersChange | null {
@@ -144,19 +146,19 @@ export class VoterChanges {
   }
 
   #isHere(id: string): boolean {
-    return this.#parts.members.roster.byId(id)?.suspectedAt === null;
+    return this.#parts.view.living.get(id)?.suspectedAt === Infinity;
   }
 
   #isGone(voter: Voter, since: number): boolean {
-    const { answers, members } = this.#parts;
+    const { answers, view } = this.#parts;
     const heardAt = Math.max(answers.heardAt(voter), this.#begunAt);
-    return !members.roster.byId(voter.id) && heardAt <= since;
+    return !view.living.get(voter.id) && heardAt <= since;
   }
 
   /** Whether a majority of these voters has answered of late. */
   #isServed(voters: readonly Voter[]): boolean {
-    const { answers, context } = this.#parts;
-    const living = voters.filter((voter) => context.now < answers.heardAt(voter) + LIVING_MS);
+    const { answers, view } = this.#parts;
+    const living = voters.filter((voter) => view.now < answers.heardAt(voter) + LIVING_MS);
     return living.length >= majorityOf(voters.length);
   }
 }

@@ -1,34 +1,33 @@
-import type { Context } from '../../context.ts';
-import type { Members } from '../../members/members.ts';
-import { CodecError } from '../../wire/codec.ts';
+import { isPlausible, violation } from '../../context.ts';
+import { broadcast, post } from '../../members/router.ts';
+import type { View } from '../../members/view.ts';
+import { CodecError } from '../../wire/fields.ts';
 import type { MemberRecord } from '../../wire/record.ts';
-import type { Voter, VoterConfig } from '../voter-config.ts';
 import { decodeBallot, encodeBallot } from './ballot-codec.ts';
 import type { BallotMessage } from './ballot-message.ts';
+import type { Voter, VoterConfig } from './voter-config.ts';
 import type { Stander } from './voter-record.ts';
 
 /** Carries the messages of voters to each other, and refuses what nobody can honestly have sent (Q8). */
 export class VoterPost {
-  readonly #context: Context;
-  readonly #members: Members;
+  readonly #view: View;
 
-  constructor(context: Context, members: Members) {
-    this.#context = context;
-    this.#members = members;
+  constructor(view: View) {
+    this.#view = view;
   }
 
   send(instance: string, message: BallotMessage): void {
-    this.#members.router.post(instance, { type: 'ballot', payload: encodeBallot(message) });
+    post(this.#view, instance, { type: 'ballot', payload: encodeBallot(message) });
   }
 
   /** Does nothing when no member has this id, or it is this node's own. */
   sendTo(id: string, message: BallotMessage): void {
-    const entry = this.#members.roster.byId(id);
-    if (entry && entry !== this.#members.roster.self) this.send(entry.record.instance, message);
+    const entry = this.#view.living.get(id);
+    if (entry && entry !== this.#view.self) this.send(entry.instance, message);
   }
 
   tellAll(message: BallotMessage): void {
-    this.#members.router.broadcast({ type: 'ballot', payload: encodeBallot(message) });
+    broadcast(this.#view, { type: 'ballot', payload: encodeBallot(message) });
   }
 
   /**
@@ -36,15 +35,14 @@ export class VoterPost {
    * `peer`, for anything else (Q8).
    */
   read(bytes: Uint8Array, sender: MemberRecord, group: string, peer: string): BallotMessage | null {
-    const { outbox } = this.#context;
     try {
       const message = decodeBallot(bytes);
       const problem = this.#problemOf(message, sender, group);
       if (!problem) return message;
-      outbox.violation(peer, 'Q8', `"${message.type}" ${problem}`);
+      violation(this.#view, peer, 'Q8', `"${message.type}" ${problem}`);
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
-      outbox.violation(peer, 'M11', `malformed ballot: ${error.message}`);
+      violation(this.#view, peer, 'M11', `malformed ballot: ${error.message}`);
     }
     return null;
   }
@@ -56,7 +54,7 @@ export class VoterPost {
       return `of ${id} (${instance}), from ${sender.id} (${sender.instance})`;
     }
     const highest = Math.max(epoch, reached, config?.epoch ?? 0);
-    if (highest > 0 && !this.#context.isPlausible(highest)) return `of epoch ${highest}`;
+    if (highest > 0 && !isPlausible(this.#view, highest)) return `of epoch ${highest}`;
     const isApart = message.type !== 'introduce' && group !== '' && message.group !== group;
     return isApart ? 'of voters that were founded apart' : null;
   }

@@ -1,4 +1,4 @@
-import type { Voter, VoterConfig } from '../voter-config.ts';
+import type { Voter, VoterConfig } from './voter-config.ts';
 
 /** A candidate: one start of a voter. */
 export interface Stander extends Voter {

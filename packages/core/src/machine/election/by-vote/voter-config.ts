@@ -1,4 +1,4 @@
-import { compareText } from '../wire/record.ts';
+import { compareText } from '../../wire/record.ts';
 
 /**
  * A voter is a node's id together with the storage that it votes with. A node that has lost its storage is

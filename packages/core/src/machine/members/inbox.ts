@@ -1,0 +1,59 @@
+// Reads what comes over a link, and finds out who has sent it. No message makes it throw.
+import { violation } from '../context.ts';
+import { isAccepted, isDetour, type Link } from '../links/links.ts';
+import { notePong } from '../links/pings.ts';
+import type { CodecError } from '../wire/fields.ts';
+import { decode, type Message } from '../wire/message.ts';
+import { confirmSuspicion } from './detector.ts';
+import { reconcile, takeHello } from './gossip.ts';
+import { announce, digestOf, entryOf, heard } from './roster.ts';
+import { forward, isNew, send } from './router.ts';
+import type { View } from './view.ts';
+
+/** A message for this node, the instance that has sent it, and the link or detour over which it came. */
+type Arrival = [message: Message, from: string, link: Link];
+
+/** Gives nothing for a hello, for a message to another member, and for one that breaks a rule. */
+export function open(view: View, bytes: Uint8Array, link: Link): Arrival | undefined {
+  const message = read(view, bytes, link);
+  if (!message) return;
+  link.heardAt = view.now;
+  if (message.type === 'hello') return void takeHello(view, message, link);
+  // Until the other end has sent its hello, which it repeats, this node ignores its other messages.
+  if (!isAccepted(link)) return;
+  link.known = true;
+  heard(view, link.instance);
+  return message.type === 'relay' ? openRelay(view, message, link) : [message, link.instance, link];
+}
+
+export function takePing(view: View, message: Message<'ping' | 'pong'>, link: Link): void {
+  const { type, sequence, digest } = message;
+  if (type === 'ping') send(view, link, { type: 'pong', sequence, digest: digestOf(view) });
+  else {
+    notePong(link, sequence, view.now);
+    announce(view, link.instance);
+  }
+  if (!isDetour(link)) reconcile(view, digest, link);
+}
+
+function openRelay(view: View, relay: Message<'relay'>, link: Link): Arrival | undefined {
+  if (!isNew(view, relay)) return;
+  const { origin, target, payload } = relay;
+  const detour = entryOf(view, origin)?.detour;
+  if (detour) detour.peer = link.peer;
+  if (target !== view.self.instance) {
+    if (!forward(view, relay, link)) confirmSuspicion(view, target, origin);
+    return;
+  }
+  const message = read(view, payload, link);
+  heard(view, origin);
+  return message && [message, origin, detour ?? link];
+}
+
+function read(view: View, bytes: Uint8Array, { peer }: Link): Message | undefined {
+  try {
+    return decode(bytes);
+  } catch (error) {
+    return void violation(view, peer, 'M11', `malformed message: ${(error as CodecError).message}`);
+  }
+}

@@ -1,0 +1,111 @@
+// What this node does with a record that another one has sent: any record, in any order, any number of times (M2).
+import { isPlausible, violation, wake } from '../context.ts';
+import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
+import { asMessage } from '../wire/message.ts';
+import { compareRecords, isFinal, type MemberRecord } from '../wire/record.ts';
+import { accuse } from './detector.ts';
+import { type Entry, isSuspect } from './entry.ts';
+import { refuseDuplicate, takeRival } from './refusals.ts';
+import * as roster from './roster.ts';
+import { post, send } from './router.ts';
+import { epochOf, seeEpoch, type View } from './view.ts';
+
+/** Takes in records that the instance `from` has sent over `link`. */
+export function merge(view: View, records: readonly MemberRecord[], from: string, link: Link) {
+  // The newest claim first, so that the application hears of no leader before it.
+  for (const record of [...records].sort((a, b) => b.claimed - a.claimed)) {
+    const { instance, birth, claimed } = record;
+    // The subject of a record without a birth has met nobody yet.
+    if (birth === 0 || !believes(view, record, from, link)) continue;
+    view.birthSeen = Math.max(view.birthSeen, birth);
+    if (instance === view.self.instance) takeOwn(view, record, from, link);
+    else if (instance === from && record.status === 'left') takeLeave(view, record, link);
+    else take(view, record, from, link);
+    // This node may know nothing of the member, as another one uses that id, but it must not know better.
+    const known = roster.recordOf(view, instance) ?? record;
+    if (claimed > 0 && known.claimed === claimed) view.claims.push([record, link]);
+  }
+}
+
+/** No cluster reaches absurd epochs (E11), and a member must be able to outbid what a third party says of it (M3). */
+function believes(view: View, record: MemberRecord, from: string, { peer }: Link): boolean {
+  const { id, instance, incarnation, claimed } = record;
+  const seen = roster.recordOf(view, instance)?.incarnation ?? 0;
+  if (claimed > 0 && !isPlausible(view, claimed)) {
+    violation(view, peer, 'E11', `${id} claims epoch ${claimed}`);
+  } else if (instance !== from && incarnation - seen > INCARNATION_JUMP_MAX) {
+    violation(view, peer, 'M3', `incarnation ${incarnation} of ${id}, at ${seen} here`);
+  } else return true;
+  return false;
+}
+
+/** Outbids what others say of this node, if it is newer than what the node has said itself (M3). */
+function takeOwn(view: View, record: MemberRecord, from: string, link: Link): void {
+  const { incarnation, claimed, status } = record;
+  const own = view.self.record;
+  const isLeader = view.claim?.instance === own.instance && own.yielded < epochOf(view);
+  // Members may follow a claim that was forged in this node's name. A leader then makes a higher one; any other
+  // node says that it has given that lead up (E3).
+  seeEpoch(view, claimed);
+  if (status === 'replaced') {
+    if (!link.refused) refuseDuplicate(view, link, own.id, true);
+  } else if (status === 'left') {
+    if (view.leave?.told.add(from)) wake(view);
+  } else if (claimed > own.claimed && !isLeader) {
+    roster.changeSelf(view, { incarnation, claimed, yielded: claimed });
+  } else if (compareRecords(record, own) > 0) roster.changeSelf(view, { incarnation });
+}
+
+/** While another link to the member answers, this node waits for its end: the sender may be an impostor (M7). */
+function takeLeave(view: View, record: MemberRecord, link: Link): void {
+  const { instance } = record;
+  const entry = roster.entryOf(view, instance);
+  const isLinked = linksOf(view, instance).some((other) => other !== link && isUsable(other));
+  post(view, instance, asMessage(record));
+  if (entry && isLinked) entry.leftAt = view.now;
+  else take(view, record, instance, link);
+}
+
+function take(view: View, record: MemberRecord, from: string, link: Link): void {
+  // Another node uses this node's id: the other members find out which of the two stays.
+  if (record.id === view.options.id) return;
+  const known = roster.recordOf(view, record.instance);
+  const entry = roster.entryOf(view, record.instance);
+  if (known && (known.id !== record.id || compareRecords(record, known) <= 0)) {
+    const isOutdated = record.incarnation < known.incarnation || !entry;
+    if (record.status === 'alive' && isOutdated) send(view, link, asMessage(known));
+  } else if (entry) update(view, entry, record, from);
+  else if (record.status === 'alive') admit(view, record, from, link);
+  else roster.store(view, record);
+}
+
+function update(view: View, entry: Entry, record: MemberRecord, from: string): void {
+  const { instance, record: before } = entry;
+  if (isFinal(record) && (instance === from || isSuspect(entry))) {
+    return roster.removeMember(view, record, record.status === 'left' ? 'leave' : 'replaced');
+  }
+  // If this node has a link to the member, it believes only what the member says of itself.
+  const isDisputed = record.status !== 'alive' || (instance !== from && bestLink(view, instance));
+  if (isDisputed) return accuse(view, entry, record, from);
+  roster.store(view, record);
+  roster.heard(view, instance);
+  const isSeen = SEEN_BY_USERS.some((field) => before[field] !== record[field]);
+  if (isSeen) roster.announce(view, instance, 'memberupdate');
+  if (before.yielded !== record.yielded) view.change ??= 'update';
+}
+
+function admit(view: View, record: MemberRecord, from: string, link: Link): void {
+  const namesake = view.living.get(record.id);
+  if (namesake) {
+    if (record.instance === from) takeRival(view, namesake, record);
+    // The new instance may be dead as well; if it lives it outbids that, and then speaks for itself.
+    else if (isSuspect(namesake)) roster.store(view, { ...record, status: 'dead' });
+  } else if (view.living.size < MEMBERS_MAX) roster.addMember(view, record);
+  else violation(view, link.peer, 'M11', `more than ${MEMBERS_MAX} members`);
+}
+
+const SEEN_BY_USERS = ['startedAt', 'candidate', 'hidden', 'meta'] as const;
+/** Bounds the roster that a hostile peer can fill (M11). A mesh of browsers ceases to work long before. */
+export const MEMBERS_MAX = 1024;
+/** A record that raises an incarnation by more than this is no refutation but an attack. */
+const INCARNATION_JUMP_MAX = 2 ** 20;

@@ -1,0 +1,120 @@
+import type { Context } from '../context.ts';
+import type { LeaveReason } from '../effect.ts';
+import type { Link, Links } from '../links/links.ts';
+import { Quota } from '../links/quota.ts';
+import type { Member } from '../member.ts';
+import type { NodeOptions } from '../options.ts';
+import type { MemberRecord } from '../wire/record.ts';
+import { createEntry, type Entry } from './entry.ts';
+import { Stall } from './stall.ts';
+
+/** What this node knows of its cluster. It is data: the files of this folder have the rules that change it. */
+export interface View extends Context, Links {
+  readonly stall: Stall;
+
+  // roster.ts
+  readonly self: Entry;
+  /** The members, by id. */
+  readonly living: Map<string, Entry>;
+  /** Members and former ones, by instance. The one whose record changed last comes last. */
+  readonly known: Map<string, Entry>;
+  /** What has been computed from `living` since it last changed. */
+  cache: { members?: readonly Member[]; others?: readonly Entry[]; digest?: number };
+  /** Whether this node's record has changed since the others were told. */
+  hasNews: boolean;
+
+  // router.ts, pinger.ts
+  /** Number of the last ping or relayed message of this node. */
+  sequence: number;
+  /** The last relayed messages, to drop further copies. */
+  readonly seen: Set<string>;
+  readonly relayed: Quota;
+
+  // detector.ts
+  /** When this node's last stall ended; `null` once the members have had time to answer again (M9). */
+  amnestySince: number | null;
+  /** This node suspects most members, so it is probably cut off itself (M10). */
+  isIsolated: boolean;
+
+  // gossip.ts, merge.ts, leave.ts
+  birthSeen: number;
+  readonly reconciled: Quota;
+  /** While this node leaves: until when, when it says so next, and which instances know it (M7). */
+  leave: { readonly until: number; at: number; readonly told: Set<string> } | null;
+
+  // Results, which machine.ts hands to the election.
+  /** Records that tell of a claim, and the links over which they came. */
+  readonly claims: [MemberRecord, Link][];
+  /** Whether the roster has changed: `update`, or why the member with the newest claim has gone. */
+  change: LeaveReason | 'update' | null;
+
+  // What the layers above have decided.
+  /** The record with the newest claim. Members spread it, and watch its leader more closely. */
+  claim: MemberRecord | null;
+  /** The highest epoch that this node has heard of; its next claim is above it. */
+  epochSeen: number;
+  /** Whether this node has met the cluster, or knows that it is alone (E9). */
+  isSettled: boolean;
+}
+
+export function createView(options: NodeOptions): View {
+  const { now, detection } = options;
+  const self = createEntry(firstRecord(options), now);
+  return {
+    options,
+    intervalMs: detection.heartbeatIntervalMs,
+    effects: [],
+    now,
+    dueAt: now,
+    links: new Map(),
+    linksByInstance: new Map(),
+    stall: new Stall(detection.heartbeatIntervalMs, now),
+    self,
+    living: new Map([[options.id, self]]),
+    known: new Map([[self.instance, self]]),
+    cache: {},
+    hasNews: false,
+    sequence: 0,
+    seen: new Set(),
+    relayed: new Quota(RELAYED_MAX),
+    amnestySince: null,
+    isIsolated: false,
+    birthSeen: 0,
+    reconciled: new Quota(RECONCILED_MAX),
+    leave: null,
+    claims: [],
+    change: null,
+    claim: null,
+    epochSeen: 0,
+    isSettled: false,
+  };
+}
+
+/** The epoch of the newest claim; 0 before the first. */
+export const epochOf = (view: View): number => view.claim?.claimed ?? 0;
+
+export function seeEpoch(view: View, epoch: number): void {
+  view.epochSeen = Math.max(view.epochSeen, epoch);
+}
+
+function firstRecord({ id, instance, startedAt, meta, floorPending }: NodeOptions): MemberRecord {
+  return {
+    id,
+    instance,
+    birth: 0,
+    incarnation: 0,
+    startedAt,
+    status: 'alive',
+    candidate: !floorPending,
+    hidden: false,
+    claimed: 0,
+    reason: 'elected',
+    yielded: 0,
+    meta: JSON.stringify(meta) ?? '',
+  };
+}
+
+/** A node's broadcasts reach so many members over others in one interval: twice the largest roster. */
+const RELAYED_MAX = 2048;
+/** A node corrects the rosters of so many peers in one interval. That is enough, as they pass the news on. */
+const RECONCILED_MAX = 3;
