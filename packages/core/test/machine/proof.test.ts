@@ -34,7 +34,7 @@ describe('a clean close', () => {
     machine.input(3001, (it) => it.linkDown('a', 'closed'));
   });
 
-  it('M5: proves nothing, whoever has seen it', () => {
+  it('M17: proves nothing, whoever has seen it', () => {
     tell(machine, 'b', { type: 'records', records: [{ ...a, status: 'dead' }] }, 3100);
     pass(3150, 10_000, ['b']);
     expect(ids()).toContain('a');
@@ -43,7 +43,7 @@ describe('a clean close', () => {
     expect(ids()).toEqual(['b', 'me']);
   });
 
-  it('M5: with a new link within the second is a reconnect', () => {
+  it('M17: with a new link within the second is a reconnect', () => {
     tell(machine, 'b', { type: 'records', records: [{ ...a, status: 'dead' }] }, 3100);
     machine.input(3500, (it) => it.linkUp('a again'));
     tell(machine, 'a again', hello({ self: a }), 3510);
@@ -52,7 +52,7 @@ describe('a clean close', () => {
     expect(machine.members[0]?.status).toBe('alive');
   });
 
-  it('M5: a witness that calls a suspected leader away shortens what nobody can confirm', () => {
+  it('M17: a signaling server that calls a suspected leader away shortens what nobody can confirm', () => {
     const silentFor = (witness: 'away' | 'present' | null): number => {
       const alone = lone();
       alone.input(0, (it) => it.linkUp('a'));
@@ -75,7 +75,11 @@ describe('a leader that the signaling server has lost', () => {
   const [a, b, c] = ['a', 'b', 'c'].map((id) => record({ id, instance: `${id}-1`, startedAt: 1 }));
 
   /** Milliseconds until `me` follows nobody, or leads; the others answer, but not those in `silent`. */
-  function untilLost(silent: readonly string[], away: readonly string[]): number {
+  function untilLost(
+    silent: readonly string[],
+    away: readonly string[],
+    asked?: (now: number) => void,
+  ): number {
     const machine = lone({ startedAt: 5 });
     for (const self of [a, b, c] as MemberRecord[]) {
       machine.input(0, (it) => it.linkUp(self.id));
@@ -86,20 +90,28 @@ describe('a leader that the signaling server has lost', () => {
       machine.advance(now);
       for (const effect of machine.drain()) {
         if (effect.type === 'change' && now > 3000) return now - 3000;
-        if (effect.type !== 'send' || (now >= 3000 && silent.includes(effect.peer))) continue;
+        if (effect.type !== 'send') continue;
         const message = decode(effect.bytes);
-        if (message.type === 'ping') tell(machine, effect.peer, { ...message, type: 'pong' }, now);
+        if (message.type !== 'ping') continue;
+        if (now >= 3000 && silent.includes(effect.peer)) asked?.(now);
+        else tell(machine, effect.peer, { ...message, type: 'pong' }, now);
       }
     }
     return Number.NaN;
   }
 
-  it('M5: is given up after a second of silence, in a cluster of any age', () => {
+  it('M17: is given up after a second of silence, in a cluster of any age', () => {
     expect(untilLost(['a'], ['a'])).toBeLessThan(1200);
     expect(untilLost(['a'], [])).toBeGreaterThan(2500);
   });
 
-  it('M5: keeps the lead as long as it answers', () => {
+  it('M17: is asked at once, and again every quarter of a second', () => {
+    const askedAt: number[] = [];
+    untilLost(['a'], ['a'], (now) => askedAt.push(now));
+    expect(askedAt.slice(0, 4)).toEqual([3000, 3250, 3500, 3750]);
+  });
+
+  it('M17: keeps the lead as long as it answers', () => {
     expect(untilLost([], ['a'])).toBeNaN();
   });
 

@@ -51,6 +51,7 @@ export function watches(view: View, entry: Entry): boolean {
 
 function intervalOf(view: View, entry: Entry | undefined): number {
   if (!entry) return DEAD_PING_INTERVAL_MS;
+  if (entry.hint === 'away' && !isSuspect(entry)) return AWAY_PING_INTERVAL_MS;
   // If any node suspects the member, all watch it, since each one judges for itself.
   const isWatched = isSuspect(entry) || entry.accusers.size > 0 || watches(view, entry);
   return isWatched ? view.intervalMs : UNWATCHED_PING_INTERVAL_MS;
@@ -62,6 +63,8 @@ const DETOUR_AT_MISSES = 2;
 const WATCHERS_MAX = 8;
 /** Users wait while the leader is silent, so more members watch it; still more would only load the leader. */
 const LEADER_WATCHERS_MAX = 32;
+/** A member that the signaling server has lost gets four chances to answer within its second (M17). */
+const AWAY_PING_INTERVAL_MS = 250;
 /** This node also pings instances that it holds dead, so a partition heals within this and a round trip (M8). */
 const DEAD_PING_INTERVAL_MS = 2000;
 /** This node also pings members that only others watch, so that it does not rely on a dead link for long. */
