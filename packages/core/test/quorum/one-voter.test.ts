@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { votingOf } from '../../src/mesh/voters.ts';
+import { claim, tell } from '../machine/bench.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
 
 /** It leads in epoch 5, with the vote of `you`. */
@@ -37,6 +38,18 @@ describe('one voter that stands', () => {
     station.hear(beat(5));
     expect(asked(3500)).toBe(0);
     expect(asked(300)).toBeGreaterThan(0);
+  });
+
+  it('Q5, M17: when the signaling server has lost the leader, it waits only until its promise is over', () => {
+    const station = new PollingStation();
+    station.hear(beat(5));
+    tell(station.machine, 'you', claim(5), station.now);
+    const heardAt = station.now;
+    station.silent = 'you';
+    station.machine.input(heardAt, (machine) => machine.hint('you', 'away'));
+    station.until('ask');
+    expect(station.now - heardAt).toBeGreaterThanOrEqual(3000);
+    expect(station.now - heardAt).toBeLessThanOrEqual(3300);
   });
 
   it('Q5: a beat during its candidacy ends that, and it follows', () => {

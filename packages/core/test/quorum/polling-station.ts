@@ -23,6 +23,8 @@ export class PollingStation {
   readonly said: Word[] = [];
   readonly events: MachineEvent[] = [];
   writeCount = 0;
+  /** This one answers no pings either. */
+  silent: string | null = null;
   #now = 0;
 
   constructor(stored: Partial<VoterRecord> = {}, vote: Partial<QuorumOptions> = {}) {
@@ -110,7 +112,7 @@ export class PollingStation {
       const message = decode(effect.bytes);
       if (message.type === 'ballot') this.said.push(decodeBallot(message.payload));
       if (message.type === 'transfer') this.said.push(message);
-      if (message.type === 'ping') {
+      if (message.type === 'ping' && effect.peer !== this.silent) {
         this.machine.input(this.#now, (it) =>
           it.receive(effect.peer, encode({ ...message, type: 'pong' })),
         );

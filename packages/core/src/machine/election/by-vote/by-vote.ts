@@ -141,7 +141,8 @@ export class QuorumElection extends Election implements Voting {
     this.#founding.poll(now);
     this.#tellRole();
     liftExpired(this.view, this.bars);
-    this.current.poll();
+    const isAway = this.current.leader?.hint === 'away';
+    if (this.current.poll() && isAway) this.#asFollower.hurry();
     this.#asLeader.poll(now);
     this.#asCandidate.poll(now);
   }

@@ -48,6 +48,11 @@ export class FollowerRole {
     this.open();
   }
 
+  /** The leader has very probably crashed: this voter waits only for as long as it has promised (M17). */
+  hurry(): void {
+    this.#openAt = Math.min(this.#openAt, Math.max(this.#context.now, this.#stickyUntil));
+  }
+
   /** The voter that ranks first may stand after `delayMs`, as there is no leader. */
   open(delayMs = 0): void {
     this.#openAt = this.#context.now + delayMs;
