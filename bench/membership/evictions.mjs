@@ -77,9 +77,18 @@ async function play(cluster, stalls) {
 }
 
 function count(cluster, stalls) {
-  const counts = { right: 0, hasty: 0, running: 0, judgements: 0, stalls: 0, shortStalls: 0 };
+  const counts = {
+    right: 0,
+    hasty: 0,
+    running: 0,
+    judgements: 0,
+    stalls: 0,
+    shortStalls: 0,
+    terms: 0,
+  };
   for (const id of cluster.ids) {
     const own = stalls.filter((stall) => stall.id === id && stall.to <= cluster.now);
+    counts.terms += cluster.events(id).filter(({ leader }) => leader === id).length;
     counts.stalls += own.length;
     counts.shortStalls += own.filter(({ from, to }) => to - from < WINDOW_MS).length;
   }

@@ -188,7 +188,8 @@ export async function printEvictions(pool, plan, violations) {
     `Clusters of ${nodes} for ${hours} h each; every member stalls for 1–60 s, three minutes apart on average; half of` +
       '\nthe tabs have timers once a second, a tenth once a minute. An eviction counts once, whoever' +
       '\njoins in; its silence is the true one. *Right*: 20 s or longer. *Hasty*: shorter. *Running*:' +
-      '\nthe member was not silent at all. A run ends where a checker of the simulator objects.\n',
+      '\nthe member was not silent at all. *New leaders*: how often a member began to lead.' +
+      '\nA run ends where a checker of the simulator objects.\n',
   );
   const counts = [];
   for (const protocol of PROTOCOLS) {
@@ -217,7 +218,7 @@ async function evictionsOf(pool, { protocol, nodes, hours, seeds }) {
   return {
     protocol,
     nodeHours: total('nodeHours'),
-    counts: ['stalls', 'shortStalls', 'right', 'hasty', 'running'].map(total),
+    counts: ['stalls', 'shortStalls', 'right', 'hasty', 'running', 'terms'].map(total),
     wrong: total('hasty') + total('running'),
     wrongSeeds: jobs.filter((_, at) => isWrong(results[at])).map(({ seed }) => seed),
     ended: results.flatMap(({ violation }, at) => {
@@ -230,7 +231,10 @@ function evictionsTable(evictions) {
   const rows = evictions.map(({ protocol, nodeHours, counts }) => {
     return [protocol, nodeHours.toFixed(0), ...counts];
   });
-  table(['protocol', 'node-hours', 'stalls', 'below 20 s', 'right', 'hasty', 'running'], rows);
+  table(
+    ['protocol', 'node-hours', 'stalls', 'below 20 s', 'right', 'hasty', 'running', 'new leaders'],
+    rows,
+  );
   for (const { ended, wrongSeeds, protocol } of evictions) {
     if (protocol !== DOYEN) continue;
     for (const text of ended.slice(0, 10)) console.log(`\nEnded by a checker: ${text}`);
