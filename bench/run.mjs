@@ -15,6 +15,7 @@ const PARTS = [
   'terms',
   'fences',
   'mesh',
+  'crashes',
   'tabs',
   'takeover',
   'calls',

@@ -1,0 +1,70 @@
+import { chromium } from 'playwright-core';
+import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
+import { headlessOptions } from '../scripts/chromium-options.mjs';
+import { provide } from '../scripts/program.mjs';
+import { startSite } from './demo-site.mjs';
+import { crashPage, Tabs } from './mesh-tabs.mjs';
+import { quantile, row, spread, table } from './statistics.mjs';
+
+/** Long enough for missed pings, too short to lose the lead. */
+const STALL_MS = 1200;
+
+/** How soon real tabs, linked by WebRTC, replace a leader that has crashed: often enough for a 99th percentile. */
+export async function run({ isSmoke }) {
+  await provide(chromiumProgram);
+  const browser = await chromium.launch(headlessOptions());
+  const site = await startSite();
+  let count = 0;
+  const open = async (size, inBrowser = browser) => {
+    const tabs = new Tabs(inBrowser, { url: site.url(`crashes-${++count}`), size });
+    await tabs.open();
+    return tabs;
+  };
+  try {
+    table(['what crashes', 'tabs', 'crashes', 'median (least–most), ms', 'p99'], []);
+    const all = [];
+    for (const size of isSmoke ? [3] : [3, 5, 8]) {
+      const young = await repeat(isSmoke ? 1 : 24, async () => crash(await open(size), 0));
+      print('the leader’s renderer, right after all have met', size, young);
+      const stalled = await repeat(isSmoke ? 1 : 10, async () => crash(await open(size), 2));
+      print('the leader’s renderer, after it has stalled twice', size, stalled);
+      all.push(...young, ...stalled);
+    }
+    print('all of these (aim: 1,500, p99 2,500)', '', all);
+    const killed = await repeat(isSmoke ? 1 : 5, () => killBrowser(open, browser));
+    print('the leader’s browser with 3 of the tabs (aim: 5,000)', 5, killed);
+    console.log(`\nChromium ${browser.version()}`);
+  } finally {
+    await browser.close();
+    await site.close();
+  }
+}
+
+async function crash(tabs, stalls) {
+  await repeat(stalls, () => tabs.stall(STALL_MS));
+  const tookMs = await tabs.failover(crashPage);
+  await tabs.close();
+  return tookMs;
+}
+
+async function killBrowser(open, survivor) {
+  const server = await chromium.launchServer(headlessOptions());
+  try {
+    const tabs = await open(3, await chromium.connect(server.wsEndpoint()));
+    const tookMs = await tabs.failoverTo(survivor, 2, () => server.kill());
+    await tabs.close();
+    return tookMs;
+  } finally {
+    await server.kill();
+  }
+}
+
+async function repeat(times, measure) {
+  const values = [];
+  while (values.length < times) values.push(await measure());
+  return values;
+}
+
+function print(what, size, values) {
+  row([what, size, values.length, spread(values), spread([quantile(values, 0.99)])]);
+}
