@@ -2,7 +2,6 @@ import type { Effect, MachineEvent, SendEffect, StoreEffect } from '../machine/e
 import type { Machine } from '../machine/machine.ts';
 import { DoyenError } from '../runtime/error.ts';
 import type { Host } from '../runtime/host.ts';
-import { withResolvers } from '../runtime/promise.ts';
 import type { SendResult, Transport } from '../transport/transport.ts';
 
 /**
@@ -21,7 +20,7 @@ export abstract class Driver {
   readonly #terms: MachineEvent[] = [];
   readonly #sends: SendEffect[] = [];
   readonly #events: MachineEvent[] = [];
-  #next = withResolvers<void>();
+  readonly #waiting: (() => void)[] = [];
   #isRunning = false;
   #isSending = false;
   /** The transport has thrown; the application gets a `fault` for the first time only. */
@@ -44,7 +43,7 @@ export abstract class Driver {
 
   /** Resolves after the next input: the machine may have come to know what somebody waits for. */
   get nextInput(): Promise<void> {
-    return this.#next.promise;
+    return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   /** Reports a problem that does not come from the machine. */
@@ -74,8 +73,7 @@ export abstract class Driver {
     }
     for (const effect of this.machine.drain()) this.#queue(effect);
     this.#tellTerms();
-    this.#next.resolve();
-    this.#next = withResolvers();
+    while (this.#waiting.length > 0) this.#waiting.shift()?.();
     const result = this.#flush();
     this.#tell();
     this.#arm();

@@ -32,6 +32,7 @@ export class CurrentClaim {
     const view = this.#view;
     seeEpoch(view, claim.claimed);
     view.claim = claim;
+    view.cache.digest = 0;
     this.#isLapsed = false;
     this.awaitedUntil = isHeard(view) ? -Infinity : view.now + 2 * view.intervalMs;
     this.#publish(reason);

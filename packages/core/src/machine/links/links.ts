@@ -76,8 +76,12 @@ export function linksOf(all: Links, instance: string): readonly Link[] {
 
 /** The fastest of the cheapest links to an instance whose other end answers (M4). */
 export function bestLink(all: Links, instance: string): Link | undefined {
-  const usable = linksOf(all, instance).filter(isUsable);
-  return usable.sort((a, b) => a.cost - b.cost || (a.rttMs ?? 0) - (b.rttMs ?? 0))[0];
+  let best: Link | undefined;
+  for (const link of linksOf(all, instance)) {
+    const order = best ? link.cost - best.cost || (link.rttMs ?? 0) - (best.rttMs ?? 0) : -1;
+    if (order < 0 && isUsable(link)) best = link;
+  }
+  return best;
 }
 
 export const isDetour = (link: Link): boolean => link.cost === Infinity;

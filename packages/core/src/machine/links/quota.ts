@@ -1,7 +1,7 @@
 /** Lets a node do something a number of times in each interval. */
 export class Quota {
   readonly #max: number;
-  #since = Number.NEGATIVE_INFINITY;
+  #since = -Infinity;
   #used = 0;
 
   constructor(max: number) {

@@ -49,8 +49,9 @@ export function unsuspected(view: View): Entry[] {
 
 /** Equal where two nodes know the same living members, and the same newest claim. */
 export function digestOf({ cache, living, claim }: View): number {
-  cache.digest ??= [...living.values()].reduce((bits, { record }) => bits ^ hashRecord(record), 0);
-  return cache.digest ^ (claim ? hashClaim(claim) : 0);
+  const add = (bits: number, { record }: Entry) => bits ^ hashRecord(record);
+  cache.digest ||= [...living.values()].reduce(add, claim ? hashClaim(claim) : 0);
+  return cache.digest;
 }
 
 /** Changes this node's own record: a new incarnation, told to all (M3). */

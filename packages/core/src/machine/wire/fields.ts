@@ -181,7 +181,9 @@ export function messages<M extends { readonly type: string }>(
     read: () => {
       if (byte.read() !== version) throw new CodecError('unknown version');
       const type = kind.read();
-      return Object.assign(bodyOf(type).read(), { type });
+      const message: { type: string } = bodyOf(type).read();
+      message.type = type;
+      return message as M;
     },
   };
 }

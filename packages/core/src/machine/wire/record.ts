@@ -40,13 +40,15 @@ export function compareRecords(a: MemberRecord, b: MemberRecord): number {
     Number(isFinal(a)) - Number(isFinal(b)) ||
     a.incarnation - b.incarnation ||
     RECORD_STATUSES.indexOf(a.status) - RECORD_STATUSES.indexOf(b.status) ||
-    compareText(content(a), content(b))
+    compareContent(a, b)
   );
 }
 
-/** Text that does not depend on the order in which the fields were set. */
-function content(record: MemberRecord): string {
-  return JSON.stringify(Object.entries(record).sort());
+/** By the first field in the alphabet that differs, whatever the order in which the fields were set. */
+function compareContent(a: MemberRecord, b: MemberRecord): number {
+  const fields = Object.keys(a) as (keyof MemberRecord)[];
+  const [first] = fields.filter((field) => a[field] !== b[field]).sort();
+  return first ? compareText(`${a[first]}`, `${b[first]}`) : 0;
 }
 
 /** No later word of the same instance revives it (M7). */
