@@ -53,7 +53,7 @@ export class DurableRoom implements SignalingRoom {
   readonly #hub: Hub<string>;
   readonly #sockets = new Map<string, RoomSocket>();
   #storedRevision = 0;
-  #alarmAt = Number.POSITIVE_INFINITY;
+  #alarmAt = Infinity;
 
   constructor(ctx: RoomContext, options: SignalingRoomOptions) {
     checkOptions<SignalingRoomOptions>({ ...ACCESS, address: FUNCTION }, options);
@@ -107,7 +107,7 @@ export class DurableRoom implements SignalingRoom {
   }
 
   async alarm(): Promise<void> {
-    this.#alarmAt = Number.POSITIVE_INFINITY;
+    this.#alarmAt = Infinity;
     this.#hearPings();
     this.#apply(this.#hub.sweep(Date.now()));
     this.#setAlarm();
@@ -122,7 +122,7 @@ export class DurableRoom implements SignalingRoom {
   async #wake(): Promise<void> {
     const { storage } = this.#ctx;
     const [state, alarmAt] = await Promise.all([storage.get(STATE), storage.getAlarm()]);
-    this.#alarmAt = alarmAt ?? Number.POSITIVE_INFINITY;
+    this.#alarmAt = alarmAt ?? Infinity;
     for (const socket of this.#ctx.getWebSockets()) this.#sockets.set(visitorOf(socket).id, socket);
     const open = new Set(this.#sockets.keys());
     const known = state as HubState<string> | undefined;

@@ -241,7 +241,7 @@ export class Hub<C> {
   sweepAt(now: number): number | undefined {
     if (this.isEmpty) return undefined;
     const at = Math.min(this.#sockets.dueAt(now), this.#presence.leavesAt);
-    return at === Number.POSITIVE_INFINITY ? this.#sockets.forgetsAt : at;
+    return at === Infinity ? this.#sockets.forgetsAt : at;
   }
 
   /** Ends the hub for good: tells all clients to come back within `spreadMs`, and closes their sockets. */

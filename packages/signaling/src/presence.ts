@@ -161,7 +161,7 @@ export class Presence<C> {
   /** `sweep()` removes the next member that is away at this time. */
   get leavesAt(): number {
     for (const { awaySince } of this.#away) return awaySince + this.#limits.resumeWindowMs;
-    return Number.POSITIVE_INFINITY;
+    return Infinity;
   }
 
   state(): PresenceState<C> {

@@ -36,7 +36,7 @@ export const count = /* @__PURE__ */ scalar<number>(
 );
 
 export function text(
-  lengthMax = Number.POSITIVE_INFINITY,
+  lengthMax = Infinity,
   isMet: (text: string) => boolean = () => true,
 ): Schema<string> {
   return scalar((value) => isText(value) && value.length <= lengthMax && isMet(value));
@@ -46,10 +46,7 @@ export function oneOf<const T>(values: readonly T[]): Schema<T> {
   return scalar((value) => values.includes(value as T));
 }
 
-export function list<T>(
-  item: Schema<T>,
-  lengthMax = Number.POSITIVE_INFINITY,
-): Schema<readonly T[]> {
+export function list<T>(item: Schema<T>, lengthMax = Infinity): Schema<readonly T[]> {
   return (value) => {
     demand(Array.isArray(value) && value.length <= lengthMax);
     return value.map((each) => item(each));

@@ -20,7 +20,7 @@ export function checkPreferVisible(given: PreferVisible | undefined): void {
 export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void {
   const { engine } = node.parts;
   let sights = new Map<string, Sight>();
-  let triedAt = Number.NEGATIVE_INFINITY;
+  let triedAt = -Infinity;
   let cancel = (): void => undefined;
   const look = (): void => {
     cancel();

@@ -38,7 +38,7 @@ export class LeaderLock {
   /** This tab led and stood still: the browser has not answered yet whether another tab leads now. */
   #isInDoubt = false;
   /** When this tab last ran again after it had stood still. */
-  #resumedAt = Number.NEGATIVE_INFINITY;
+  #resumedAt = -Infinity;
   #hasFailed = false;
 
   constructor(browser: Browser, root: string, tab: LeaderLockListener) {

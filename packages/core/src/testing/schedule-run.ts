@@ -85,7 +85,7 @@ export async function shrinkSchedule(
     best = shorter;
     return true;
   };
-  for (let count = Number.POSITIVE_INFINITY; best.script.length < count; ) {
+  for (let count = Infinity; best.script.length < count; ) {
     count = best.script.length;
     for (let chunk = Math.ceil(count / 2); chunk >= 1; chunk = Math.floor(chunk / 2)) {
       for (let at = 1; at < best.script.length - 1; ) {

@@ -58,7 +58,7 @@ export class Instances {
   /** Number of the last own beat that the broker has brought back. */
   #echo = 0;
   #revision = 0;
-  #reportedAt = Number.NEGATIVE_INFINITY;
+  #reportedAt = -Infinity;
   /** Length of all texts that the broker has not taken yet. */
   #waitingLength = 0;
 
