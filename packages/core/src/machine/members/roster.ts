@@ -128,7 +128,7 @@ export function announce(view: View, instance: string, change?: MemberChange): v
 function renewMember(view: View, entry: Entry): void {
   const status = isSuspect(entry) ? 'suspect' : 'alive';
   entry.member = memberOf(entry.record, status, reachOf(view, entry));
-  view.cache = {};
+  view.cache.members = undefined;
 }
 
 function reachOf(view: View, entry: Entry): Member['link'] {

@@ -19,7 +19,7 @@ export interface View extends Context, Links {
   /** Members and former ones, by instance. The one whose record changed last comes last. */
   readonly known: Map<string, Entry>;
   /** What has been computed from `living` and `claim` since they last changed. */
-  cache: { members?: readonly Member[]; others?: readonly Entry[]; digest?: number };
+  cache: { members?: readonly Member[] | undefined; others?: readonly Entry[]; digest?: number };
   /** Whether this node's record has changed since the others were told. */
   hasNews: boolean;
 
