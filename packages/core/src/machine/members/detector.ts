@@ -32,7 +32,7 @@ export function unlinked(view: View, instance: string, isClean: boolean): void {
   if (view.now < entry.leftAt + LEAVING_MS) return removeMember(view, entry.record, 'leave');
   restartPings(entry.detour, view.now);
   announce(view, instance);
-  if (isClean) takeHint(view, entry, 'closed');
+  if (isClean && entry.hint !== 'away') takeHint(view, entry, 'closed');
 }
 
 /** Only `gone` is proof (B1). This node asks a member at once that merely seems to have gone (M17). */
@@ -40,6 +40,7 @@ export function takeHint(view: View, entry: Entry, hint: Hint | 'closed'): void 
   if (hint === 'gone') return removeMember(view, entry.record, hint);
   if (hint === entry.hint) return;
   if (hint !== 'unreachable') entry.hint = hint;
+  entry.hintUntil = view.now + AWAY_QUIET_MS / 2;
   // From now on the member has a moment to answer.
   if (hint === 'away') entry.heardAt = view.now;
   if (hint !== 'present') pingNow(view, entry);

@@ -21,6 +21,8 @@ export interface Entry {
   leftAt: number;
   /** What the signaling server says of the member, or that it has closed its last link; never proof (M17). */
   hint: 'away' | 'closed' | 'present' | null;
+  /** What comes of the member until then may have been sent before the hint, and does not refute it. */
+  hintUntil: number;
   /** Another instance that says that it has this member's id, and when this node asked the member (M1). */
   rival: { readonly instance: string; readonly at: number } | null;
   /** By channel: the number of the last message to and from the member. */
@@ -42,6 +44,7 @@ export function createEntry(record: MemberRecord, now: number, before?: Entry): 
     accusers: new Set(),
     leftAt: -Infinity,
     hint: null,
+    hintUntil: now,
     rival: null,
     sent: before?.sent ?? new Map(),
     received: before?.received ?? new Map(),

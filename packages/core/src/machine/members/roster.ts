@@ -107,7 +107,7 @@ export function heard(view: View, instance: string): void {
   if (!entry) return;
   entry.heardAt = view.now;
   entry.overdueAt = null;
-  if (entry.hint !== 'present') entry.hint = null;
+  if (entry.hint !== 'present' && view.now >= entry.hintUntil) entry.hint = null;
   entry.accusers.clear();
   if (!isSuspect(entry)) return;
   entry.suspectedAt = Infinity;

@@ -1,0 +1,37 @@
+import { describe, expect, it } from 'vitest';
+import { asMessage } from '../../src/machine/wire/message.ts';
+import { MachineNetwork } from './machine-network.ts';
+
+describe('a crashed leader that signaling has lost', () => {
+  /** How long `x` takes to lead when the `dead` fall silent. */
+  function failoverMs(dead: string[], then: string): number {
+    const network = new MachineNetwork();
+    const all = [...dead, 'x', 'y'];
+    for (const [at, id] of all.entries()) {
+      network.add(id, id, 1000 * (at + 1));
+      network.link(id, ...all.slice(0, at));
+    }
+    network.run(8000);
+    for (const id of dead) network.at(id).drain = () => [];
+    network.run(60);
+    const begun = network.now;
+    for (const id of dead) {
+      for (const to of ['x', 'y']) {
+        network.at(to).input(begun, (it) => it.hint(id, 'away'));
+        if (then === 'a late packet') network.tell(id, to, asMessage());
+        if (then === 'a close') network.at(to).input(begun, (it) => it.linkDown(id, 'closed'));
+      }
+    }
+    while (network.at('y').leader?.id !== 'x' && network.now < 60_000) network.run(10);
+    return network.now - begun;
+  }
+
+  const sequels = ['nothing', 'a late packet', 'a close'];
+  it.each(sequels)('M17: is succeeded within 1.5 s when %s follows the hint', (then) => {
+    expect(failoverMs(['a'], then)).toBeLessThan(1500);
+  });
+
+  it.each(sequels)('M10: with its whole browser, within 5 s when %s follows', (then) => {
+    expect(failoverMs(['a', 'b', 'c'], then)).toBeLessThan(5000);
+  });
+});
