@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { asMessage } from '../../src/machine/wire/message.ts';
 import { votingOf } from '../../src/mesh/voters.ts';
-import { claim, tell } from '../machine/bench.ts';
+import { claim, record, tell } from '../machine/bench.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
 
 /** It leads in epoch 5, with the vote of `you`. */
@@ -155,3 +156,45 @@ describe('one voter that leads', () => {
     expect(station.events).toContainEqual({ type: 'termend', epoch: 5, reason: 'transferred' });
   });
 });
+
+describe('candidates', () => {
+  it('Q6: one that has left holds no lease', () => {
+    const [station, epoch] = standing();
+    station.machine.input(station.now, (it) => it.leave());
+    elect(station, epoch);
+    station.run(1100);
+    expect(station.machine.state).toBe('left');
+    expect(station.machine.validUntil(station.now)).toBe(0);
+  });
+
+  it('M7: one that leaves begins no term', () => {
+    const [station, epoch] = standing();
+    station.machine.input(station.now, (it) => it.leave());
+    elect(station, epoch);
+    station.run(1100);
+    expect(station.events.filter(({ type }) => type.startsWith('term'))).toEqual([]);
+  });
+
+  it('E13: one in whose name a claim was forged leads when it wins, and can resign', () => {
+    const [station, epoch] = standing();
+    const forged = record({ id: 'me', instance: 'me-1', claimed: epoch });
+    tell(station.machine, 'she', asMessage(forged), station.now);
+    elect(station, epoch);
+    expect(station.machine.leader?.id).toBe('me');
+    station.machine.input(station.now, (it) => it.election.resign());
+    expect(station.machine.validUntil(station.now)).toBe(0);
+  });
+});
+
+/** A voter that has asked for real votes, and the epoch. */
+function standing(): [PollingStation, number] {
+  const station = new PollingStation();
+  station.hear({ ...vote(station.until('ask').epoch), isTrial: true });
+  return [station, station.until('ask').epoch];
+}
+
+/** Grants the vote, and acknowledges the first beat if one comes. */
+function elect(station: PollingStation, epoch: number): void {
+  station.hear(vote(epoch));
+  for (const beat of station.replies('beat')) station.hear(ack(beat));
+}

@@ -5,7 +5,7 @@ import { epochOf, seeEpoch, type View } from '../../members/view.ts';
 import type { MemberRecord } from '../../wire/record.ts';
 import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage } from '../election.ts';
-import { bar, lift, liftExpired, RESIGNED_MS } from '../eligibility.ts';
+import { type Bar, bar, lift, liftExpired, RESIGNED_MS } from '../eligibility.ts';
 import { denialOf, receiveAck, receiveAsk, receiveBeat, voteOf } from './ballot.ts';
 import type { AskMessage, BallotMessage, BeatMessage } from './ballot-message.ts';
 import { CandidateRole } from './candidate.ts';
@@ -258,7 +258,8 @@ export class QuorumElection extends Election implements Voting {
   }
 
   protected giveUp(reason: TermEndReason): void {
-    if (this.#asLeader.isOn) this.#endTerm(reason);
+    // A node that may not lead any more also ends its candidacy.
+    if (this.#asLeader.isOn || this.bars.has(reason as Bar)) this.#endTerm(reason);
   }
 
   protected rival({ claimed }: MemberRecord, link: Link): void {

@@ -1,6 +1,6 @@
 import { wake } from '../../context.ts';
 import type { TermEndReason } from '../../effect.ts';
-import { others } from '../../members/roster.ts';
+import { changeSelf, others } from '../../members/roster.ts';
 import type { View } from '../../members/view.ts';
 import type { CurrentClaim } from '../current-claim.ts';
 import type { Bars } from '../eligibility.ts';
@@ -195,7 +195,11 @@ export class LeaderRole {
   #proclaim(ballot: Ballot, term: Term): void {
     term.isPublic = true;
     term.endsAt = this.#leaseUntil;
-    this.#parts.current.claim(ballot.record.epoch, 'elected');
+    const { current, view } = this.#parts;
+    const { epoch } = ballot.record;
+    // This node may have answered a claim that was forged in its name by giving that very epoch up (E3).
+    if (view.self.record.yielded >= epoch) changeSelf(view, { yielded: epoch - 1 });
+    current.claim(epoch, 'elected');
     this.#parts.founding.tellAll();
   }
 
