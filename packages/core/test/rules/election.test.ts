@@ -333,3 +333,33 @@ describe('preemption and loss', () => {
     expect(follows(sim, 'n2')).toBe(true);
   });
 });
+
+it('E7: no leader is preempted by itself', async () => {
+  const sim = await settled({ nodes: 2, election: () => highestId() }, 'n2');
+  sim.net.partition([['n1'], ['n2']]);
+  sim.add('n3');
+  sim.net.partition([['n1'], ['n2', 'n3']]);
+  await sim.run(30_000);
+  sim.net.heal();
+  await sim.run(10_000);
+  const changes = sim.ids.flatMap((id) => eventsOf(sim, id, 'change'));
+  const own = changes.filter(({ leader, previous }) => leader === previous);
+  expect(own.map(({ reason }) => reason)).toEqual(['elected', 'elected']);
+});
+
+it('E12: newcomers that elect in another way lead once those before them have crashed', async () => {
+  const sim = await settled();
+  sim.add('m1', { election: () => highestId() });
+  await sim.run(10_000);
+  for (const id of ['n1', 'n2', 'n3']) sim.crash(id);
+  await sim.run(15_000);
+  expect(sim.node('m1').leadership.isSelf).toBe(true);
+});
+
+it('M16: of two members, the follower waits for as long as leaderSuspicionMinMs says', async () => {
+  const sim = await settled({ nodes: 2, detection: { leaderSuspicionMinMs: 15_000 } });
+  sim.crash('n1');
+  await sim.run(15_000);
+  expect(follows(sim, 'n1')).toBe(true);
+  await sim.runUntil(() => follows(sim, 'n2'), { withinMs: 3000 });
+});

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { runSchedule } from '../../src/testing/schedule-run.ts';
 import { perform } from '../../src/testing/script.ts';
 import { simulate } from '../../src/testing/simulate.ts';
+import { TIMEOUT_MS } from './failures.ts';
 
 // Stories that random faults have told once. Each is what was left after narrowing it down.
 
@@ -24,6 +26,13 @@ describe('regressions', () => {
     const cut = ['run 1116', 'partition n2 n5 | n1 n3 n4', 'leave n3', 'run 4383'];
     await play(36, [...cut, 'restart n3', 'calm']);
   });
+});
+
+it.each([
+  ['gives up a leader', { seed: 10_000_613, nodes: 16, forMs: 90_000 }],
+  ['evicts a member', { seed: 50_000_015, nodes: 10, forMs: 180_000 }],
+])('M5, M16: no node %s that it has just heard', { timeout: TIMEOUT_MS }, async (_, options) => {
+  expect((await runSchedule(options)).error).toBeNull();
 });
 
 /** Plays a script with five nodes, which must all agree in the end. */

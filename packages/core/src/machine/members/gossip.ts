@@ -15,6 +15,8 @@ export function pollHello(view: View, link: Link): void {
   if (link.known) return;
   if (view.now >= link.helloAt) {
     link.helloAt = view.now + view.intervalMs;
+    // A refused link is not pinged, so its hellos count as missed until anything comes.
+    if (link.refused) link.misses++;
     sendHello(view, link);
   }
   wake(view, link.helloAt);

@@ -18,6 +18,7 @@ export function open(view: View, bytes: Uint8Array, link: Link): Arrival | undef
   const message = read(view, bytes, link);
   if (!message) return;
   link.heardAt = view.now;
+  if (link.refused) link.misses = 0;
   if (message.type === 'hello') return void takeHello(view, message, link);
   // Until the other end has sent its hello, which it repeats, this node ignores its other messages.
   if (!isAccepted(link)) return;

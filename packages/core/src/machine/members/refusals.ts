@@ -1,6 +1,6 @@
 // Nodes that cannot be members of one cluster: those with the same id (M18), and those that elect in another way
-// (E12). Each end of such a link refuses the other, and goes on. The smaller side does not lead as long as the
-// links stand, so a single node cannot keep others from leading.
+// (E12). Each end of such a link refuses the other, and goes on. The smaller side does not lead as long as it
+// hears the other, so a single node cannot keep others from leading.
 import { emit, wake } from '../context.ts';
 import { isUsable, type Link, linksOf, type Refusal } from '../links/links.ts';
 import { timeoutOf } from '../links/pings.ts';
@@ -43,7 +43,7 @@ export function takeRival(view: View, member: Entry, rival: MemberRecord): void 
 
 /** Whether this node is on the smaller side. */
 export function isOutnumbered(view: View): boolean {
-  const refused = count(view, (link) => link.refused);
+  const refused = count(view, (link) => link.refused && link.misses < SILENT_HELLOS);
   if (refused === 0) return false;
   const surplus = refused - count(view, isUsable) - 1;
   return surplus > 0 || (surplus === 0 && count(view, ({ refused }) => refused?.isAhead) > 0);
@@ -77,5 +77,7 @@ function count(view: View, isSuch: (link: Link) => unknown): number {
   return [...view.linksByInstance.values()].filter((links) => links.some(isSuch)).length;
 }
 
+/** A refused node that has been silent during so many hellos has probably crashed, and counts no more. */
+const SILENT_HELLOS = 10;
 /** A new instance replaces an old one that has been silent for so long (M1). */
 const REPLACE_AFTER_MS = 1000;

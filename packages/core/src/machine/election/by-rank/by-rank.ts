@@ -134,7 +134,9 @@ export class RankElection extends Election {
   #pollLead(view: View): void {
     const { leader, awaitedUntil } = this.current;
     const own = view.self.record;
-    if (this.isInTerm && this.#doubtSince === null && this.#isContested) this.#claim(own.reason);
+    if (this.isInTerm && this.#doubtSince === null && this.#isContested) {
+      this.#claim(own.reason === 'preempted' ? 'elected' : own.reason);
+    }
     if (!isDue(view, this.#gathersUntil ?? view.now)) return;
     this.#gathersUntil = null;
     if (this.isInTerm || !this.#mayLead || (leader && !this.#preempts(own, leader.record))) return;
