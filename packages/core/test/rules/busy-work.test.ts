@@ -110,3 +110,28 @@ describe('where voters decide', () => {
     expect(ends).toEqual([`${runs[0]} higher-epoch`]);
   });
 });
+
+it.each([
+  ['oldestNode()', () => oldestNode()],
+  ['highestId()', () => highestId()],
+  ['quorum()', () => quorum({ voters: ['n1', 'n2', 'n3'] })],
+])(
+  'E8: under %s a leader that keeps stalling leads again only after 10 steady seconds',
+  async (_, election) => {
+    const sim = simulate({ seed: 1, nodes: 3, election });
+    await sim.run(8000);
+    const { current, epoch } = sim.node('n1').leadership;
+    const first = current?.id ?? '';
+    for (let turn = 0; turn < 5; turn++) {
+      sim.pause(first);
+      await sim.run(turn === 0 ? 6000 : 3000);
+      sim.resume(first);
+      await sim.run(2000);
+    }
+    expect(sim.node(first).leadership.epoch).toBe(epoch + 1);
+    for (const id of sim.ids) if (id !== first) sim.node(id).leadership.setCandidacy(false);
+    await sim.run(7000);
+    expect(sim.node(first).leadership.isSelf).toBe(false);
+    await sim.runUntil(() => sim.node(first).leadership.isSelf, { withinMs: 3000 });
+  },
+);

@@ -9,6 +9,8 @@ export type Bar =
   | 'unwilling'
   | 'frozen'
   | 'left'
+  /** This node has lost its lead by a stall, and has not been steady since (E8). */
+  | 'stalled'
   /** Most linked nodes refuse this one, so it must not lead beside their leader (M18, E12). */
   | 'outnumbered'
   /** This node does not know the epoch to start above yet, or cannot learn it (E14). */
@@ -47,3 +49,5 @@ export const isAble = (entry: Entry): boolean => entry.record.candidate && !isSu
 
 /** How long a node that has resigned does not lead, unless another one has led since (E13). */
 export const RESIGNED_MS = 10_000;
+/** A node that has lost its lead by a stall must run for so long without another one (E8). */
+export const STEADY_MS = 10_000;

@@ -11,7 +11,7 @@ import { asMessage, FENCE_BACKOFF_MAX_MS } from '../../wire/message.ts';
 import type { ClaimReason, MemberRecord } from '../../wire/record.ts';
 import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage } from '../election.ts';
-import { bar, isAble, liftExpired } from '../eligibility.ts';
+import { bar, isAble, liftExpired, STEADY_MS } from '../eligibility.ts';
 import { compareInQueue, type Strategy } from '../strategy.ts';
 
 /** An election without votes, in which this rule says who ranks before whom. */
@@ -67,10 +67,11 @@ export class RankElection extends Election {
 
   /** If other members can have given this leader up meanwhile, and one of them may lead, it gives up (E8). */
   stalled(gapMs: number): void {
-    if (!this.isInTerm) return;
-    const isShort = gapMs <= this.view.options.detection.leaderSuspicionMinMs;
-    if (isShort || !others(this.view).some(isAble)) this.#doubtSince = this.view.now;
-    else this.giveUp('stalled');
+    const { view, bars, isInTerm } = this;
+    if (isInTerm) this.#doubtSince = view.now;
+    if (gapMs <= view.options.detection.leaderSuspicionMinMs || !others(view).some(isAble)) return;
+    if (isInTerm || bars.has('stalled')) bar(view, bars, 'stalled', STEADY_MS);
+    this.giveUp('stalled');
   }
 
   override rosterChanged(change: LeaveReason | 'update'): void {

@@ -1,11 +1,12 @@
 import { emit, violation, wake } from '../../context.ts';
 import type { LeaveReason, TermEndReason } from '../../effect.ts';
 import type { Link } from '../../links/links.ts';
+import { others } from '../../members/roster.ts';
 import { epochOf, seeEpoch, type View } from '../../members/view.ts';
 import type { MemberRecord } from '../../wire/record.ts';
 import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage } from '../election.ts';
-import { type Bar, bar, lift, liftExpired, RESIGNED_MS } from '../eligibility.ts';
+import { type Bar, bar, isAble, lift, liftExpired, STEADY_MS } from '../eligibility.ts';
 import { denialOf, receiveAck, receiveAsk, receiveBeat, voteOf } from './ballot.ts';
 import type { AskMessage, BallotMessage, BeatMessage } from './ballot-message.ts';
 import { CandidateRole } from './candidate.ts';
@@ -125,7 +126,10 @@ export class QuorumElection extends Election implements Voting {
   stalled(gapMs: number): void {
     // The clock may have jumped, and this voter would vote against a leader sooner than it has promised (Q6).
     this.#asFollower.heard(this.#asFollower.leader);
-    if (gapMs > this.view.options.detection.leaderSuspicionMinMs) this.#asLeader.doubt();
+    const { view, bars } = this;
+    if (gapMs <= view.options.detection.leaderSuspicionMinMs) return;
+    if (bars.has('stalled') && others(view).some(isAble)) bar(view, bars, 'stalled', STEADY_MS);
+    this.#asLeader.doubt();
   }
 
   override rosterChanged(change: LeaveReason | 'update'): void {
@@ -235,9 +239,9 @@ export class QuorumElection extends Election implements Voting {
   #endTerm(reason: TermEndReason): void {
     const { isPublic, acknowledgedAt } = this.#asLeader;
     // A leader that stood still, and has heard of no majority since, does not stand at once: another
-    // voter should lead next (E13).
+    // voter should lead next (E8).
     if (isPublic && !Number.isFinite(acknowledgedAt)) {
-      bar(this.view, this.bars, 'yielding', RESIGNED_MS);
+      bar(this.view, this.bars, 'stalled', STEADY_MS);
     }
     this.#asLeader.end(reason === 'transferred');
     this.#asCandidate.end();

@@ -97,8 +97,10 @@ export class CandidateRole {
     const { view, bars, durable, asFollower } = this.#parts;
     if (durable.role !== 'voter' || durable.isStoring) return false;
     if (isAmnesty(view) || !view.isSettled) return false;
-    // A voter that does not want to lead stands as a last resort, if the others know less (Q3).
-    return bars.size === 0 || (bars.has('unwilling') && asFollower.knowsMore);
+    // A voter that does not want to lead, or keeps stalling, stands as a last resort, if the others know less (Q3).
+    return [...bars.keys()].every(
+      (bar) => asFollower.knowsMore && (bar === 'unwilling' || bar === 'stalled'),
+    );
   }
 
   /** How many living voters that want to lead come before this one (Q5): all, if it does not want to itself. */
