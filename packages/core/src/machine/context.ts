@@ -35,7 +35,7 @@ export function violation(context: Context, peer: string, rule: string, detail: 
   emit(context, { type: 'violation', peer, rule, detail });
 }
 
-/** Whether to believe an epoch that comes from outside (E11). */
+/** Whether to believe an epoch or incarnation that comes from outside (E11). */
 export function isPlausible({ options, now }: Context, epoch: number): boolean {
   return isPlausibleEpoch(epoch, options.wallNow + now - options.now);
 }

@@ -201,10 +201,20 @@ describe('hostile records', () => {
 
   it('M3: an absurd incarnation of my own record is refused', () => {
     const machine = paired();
-    const mine = record({ id: 'me', instance: 'me-1', incarnation: 2 ** 31 });
+    const mine = record({ id: 'me', instance: 'me-1', incarnation: 2 ** 52 });
     tell(machine, 'link', { type: 'records', records: [mine] }, 210);
-    expect(events(machine.drain())).toMatchObject([{ type: 'violation', rule: 'M3' }]);
+    expect(events(machine.drain())).toMatchObject([{ type: 'violation', rule: 'E11' }]);
     expect(machine.members[0]?.incarnation).toBeLessThan(10);
+  });
+
+  it('M7: a node that leaves outbids nothing, so that no later record revives it', () => {
+    const machine = paired();
+    machine.input(205, (it) => it.leave());
+    const last = machine.members[0]?.incarnation;
+    const dead = record({ id: 'me', instance: 'me-1', incarnation: 100, status: 'dead' });
+    tell(machine, 'link', { type: 'records', records: [dead] }, 210);
+    machine.input(220, (it) => it.setMeta('late'));
+    expect(machine.members[0]?.incarnation).toBe(last);
   });
 
   it('M3: who is called dead raises its incarnation above the accusation', () => {

@@ -50,12 +50,12 @@ it('M2: the order in which a record was put together makes no other record of it
   );
 });
 
-it('M7: left beats suspicion and death of the same instance, at any incarnation', () => {
+it('M7: left beats suspicion and death of the same instance, unless the member has outbid it', () => {
   fc.assert(
     fc.property(records, records, (a, b) => {
       const left = { ...a, status: 'left' as const };
       if (b.status === 'left' || b.status === 'replaced') return;
-      expect(merge(left, b).status).toBe('left');
+      expect(merge(left, b)).toBe(b.incarnation > left.incarnation ? b : left);
     }),
   );
 });

@@ -52,7 +52,7 @@ export function accuse(view: View, entry: Entry, record: MemberRecord, accuser: 
   const isAlive = record.status === 'alive';
   if (entry.accusers.size === 0) {
     if (!isAlive) pingNow(view, entry);
-    // A final status would count as this node's own word.
+    // The status `replaced` would count as this node's own refusal.
     post(view, entry.instance, isAlive ? asMessage(record) : accusationOf(record));
   }
   if (!isAlive) entry.accusers.add(accuser);

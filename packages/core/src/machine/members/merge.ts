@@ -1,8 +1,8 @@
 // What this node does with a record that another one has sent: any record, in any order, any number of times (M2).
 import { isPlausible, violation, wake } from '../context.ts';
-import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
+import { bestLink, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
-import { compareRecords, isFinal, type MemberRecord } from '../wire/record.ts';
+import { compareRecords, type MemberRecord } from '../wire/record.ts';
 import { accuse } from './detector.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { refuseDuplicate, takeRival } from './refusals.ts';
@@ -16,7 +16,7 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
   for (const record of [...records].sort((a, b) => b.claimed - a.claimed)) {
     const { instance, birth, claimed } = record;
     // The subject of a record without a birth has met nobody yet.
-    if (birth === 0 || !believes(view, record, from, link)) continue;
+    if (birth === 0 || !believes(view, record, link)) continue;
     view.birthSeen = Math.max(view.birthSeen, birth);
     if (instance === view.self.instance) takeOwn(view, record, from, link);
     else if (instance === from && record.status === 'left') takeLeave(view, record, link);
@@ -27,15 +27,10 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
   }
 }
 
-/** No cluster reaches absurd epochs (E11), and a member must be able to outbid what a third party says of it (M3). */
-function believes(view: View, record: MemberRecord, from: string, { peer }: Link): boolean {
-  const { id, instance, incarnation, claimed } = record;
-  const seen = roster.recordOf(view, instance)?.incarnation ?? 0;
-  if (claimed > 0 && !isPlausible(view, claimed)) {
-    violation(view, peer, 'E11', `${id} claims epoch ${claimed}`);
-  } else if (instance !== from && incarnation - seen > INCARNATION_JUMP_MAX) {
-    violation(view, peer, 'M3', `incarnation ${incarnation} of ${id}, at ${seen} here`);
-  } else return true;
+/** A node believes only numbers above which there is room, so that they can be outbid (E11, M3). */
+function believes(view: View, { id, claimed, incarnation }: MemberRecord, { peer }: Link): boolean {
+  if (isPlausible(view, Math.max(1, claimed, incarnation))) return true;
+  violation(view, peer, 'E11', `${id} claims epoch ${claimed}, incarnation ${incarnation}`);
   return false;
 }
 
@@ -48,9 +43,10 @@ function takeOwn(view: View, record: MemberRecord, from: string, link: Link): vo
   // node says that it has given that lead up (E3).
   seeEpoch(view, claimed);
   if (status === 'replaced') {
-    if (!link.refused) refuseDuplicate(view, link, own.id, true);
-  } else if (status === 'left') {
-    if (view.leave?.told.add(from)) wake(view);
+    if (!link.refused && !isDetour(link)) refuseDuplicate(view, link, own.id, true);
+  } else if (status === 'left' && view.leave) {
+    view.leave.told.add(from);
+    wake(view);
   } else if (claimed > own.claimed && !isLeader) {
     roster.changeSelf(view, { incarnation, claimed, yielded: claimed });
   } else if (compareRecords(record, own) > 0) roster.changeSelf(view, { incarnation });
@@ -71,18 +67,21 @@ function take(view: View, record: MemberRecord, from: string, link: Link): void 
   if (record.id === view.options.id) return;
   const known = roster.recordOf(view, record.instance);
   const entry = roster.entryOf(view, record.instance);
-  if (known && (known.id !== record.id || compareRecords(record, known) <= 0)) {
+  // Only this node's own verdict that an instance is replaced is final; that of another node counts as a death.
+  const isFinal = known?.status === 'replaced';
+  if (known && (isFinal || known.id !== record.id || compareRecords(record, known) <= 0)) {
     const isOutdated = record.incarnation < known.incarnation || !entry;
     if (record.status === 'alive' && isOutdated) send(view, link, asMessage(known));
   } else if (entry) update(view, entry, record, from);
   else if (record.status === 'alive') admit(view, record, from, link);
-  else roster.store(view, record);
+  else roster.store(view, record.status === 'left' ? record : { ...record, status: 'dead' });
 }
 
 function update(view: View, entry: Entry, record: MemberRecord, from: string): void {
   const { instance, record: before } = entry;
-  if (isFinal(record) && (instance === from || isSuspect(entry))) {
-    return roster.removeMember(view, record, record.status === 'left' ? 'leave' : 'replaced');
+  const isLeave = record.status === 'left' && (instance === from || isSuspect(entry));
+  if (isLeave || (record.status === 'replaced' && isSuspect(entry))) {
+    return roster.removeMember(view, record, isLeave ? 'leave' : 'replaced');
   }
   // If this node has a link to the member, it believes only what the member says of itself.
   const isDisputed = record.status !== 'alive' || (instance !== from && bestLink(view, instance));
@@ -100,6 +99,7 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
     if (record.instance === from) takeRival(view, namesake, record);
     // The new instance may be dead as well; if it lives it outbids that, and then speaks for itself.
     else if (isSuspect(namesake)) roster.store(view, { ...record, status: 'dead' });
+    else if (link.instance === from && !isDetour(link)) namesake.vouched = record.instance;
   } else if (view.living.size < MEMBERS_MAX) roster.addMember(view, record);
   else violation(view, link.peer, 'M11', `more than ${MEMBERS_MAX} members`);
 }
@@ -107,5 +107,3 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
 const SEEN_BY_USERS = ['startedAt', 'candidate', 'hidden', 'meta'] as const;
 /** Bounds the roster that a hostile peer can fill (M11). A mesh of browsers ceases to work long before. */
 export const MEMBERS_MAX = 1024;
-/** A record that raises an incarnation by more than this is no refutation but an attack. */
-const INCARNATION_JUMP_MAX = 2 ** 20;

@@ -37,8 +37,15 @@ export function takeRival(view: View, member: Entry, rival: MemberRecord): void 
   if (member.rival?.instance !== rival.instance) {
     member.rival = { instance: rival.instance, at: view.now };
     pingNow(view, member);
-  } else if (answeredAt(view, member) >= member.rival.at) refuseOne(view, member.record, rival);
-  else if (view.now >= silentAt) replace(view, member.record, rival);
+  } else if (answeredAt(view, member) >= member.rival.at) {
+    // Both live. The rival names its birth itself, so an earlier one counts only when a third node vouches for it.
+    const isEarlier = compareDuplicates(rival, member.record) < 0;
+    const waitsUntil = member.rival.at + view.options.detection.suspicionMs;
+    if (isEarlier && member.vouched === rival.instance) {
+      replace(view, member.record, rival);
+      refuseInstance(view, member.record);
+    } else if (!isEarlier || view.now >= waitsUntil) refuseInstance(view, rival);
+  } else if (view.now >= silentAt) replace(view, member.record, rival);
 }
 
 /** Whether this node is on the smaller side. */
@@ -55,20 +62,18 @@ export function isDuplicate(view: View): boolean {
   return duplicates > 1 && count(view, isUsable) === 0;
 }
 
-/** Both live: the one that was there first stays, and this node tells the other one. */
-function refuseOne(view: View, member: MemberRecord, rival: MemberRecord): void {
-  const isFirst = compareDuplicates(member, rival) < 0;
-  const refused = { ...(isFirst ? rival : member), status: 'replaced' } as const;
-  for (const link of linksOf(view, refused.instance)) {
-    send(view, link, asMessage(refused));
-    refuseDuplicate(view, link, rival.id, false);
+/** This instance is never a member here again, and is told so. */
+function refuseInstance(view: View, record: MemberRecord): void {
+  const refused = store(view, { ...record, status: 'replaced' });
+  for (const link of linksOf(view, record.instance)) {
+    send(view, link, asMessage(refused.record));
+    refuseDuplicate(view, link, record.id, false);
   }
-  if (isFirst) store(view, refused);
-  else replace(view, member, rival);
 }
 
 function replace(view: View, member: MemberRecord, rival: MemberRecord): void {
   removeMember(view, member, 'replaced');
+  store(view, { ...member, status: 'replaced' });
   addMember(view, rival);
 }
 

@@ -4,7 +4,6 @@ import type { LeaveReason, MemberChange } from '../effect.ts';
 import { isUsable, linksOf } from '../links/links.ts';
 import { dueAtOf, hurry } from '../links/pings.ts';
 import type { Member } from '../member.ts';
-import { INCARNATION_MAX } from '../wire/message.ts';
 import { compareText, hashClaim, hashRecord, type MemberRecord } from '../wire/record.ts';
 import { createEntry, type Entry, isSuspect, memberOf } from './entry.ts';
 import type { View } from './view.ts';
@@ -56,9 +55,11 @@ export function digestOf({ cache, living, claim }: View): number {
 
 /** Changes this node's own record: a new incarnation, told to all (M3). */
 export function changeSelf(view: View, patch: Partial<MemberRecord>): void {
+  // The leave is this node's last word, so that no late record revives it (M7).
+  if (view.leave) return;
   const { record } = view.self;
   const seen = Math.max(record.incarnation, patch.incarnation ?? 0);
-  store(view, { ...record, ...patch, incarnation: Math.min(seen + 1, INCARNATION_MAX) });
+  store(view, { ...record, ...patch, incarnation: seen + 1 });
   view.hasNews = true;
   wake(view);
 }
@@ -75,7 +76,7 @@ export function addMember(view: View, record: MemberRecord): void {
 
 /** Removes a member, and remembers its last record, so that no stale one revives it. */
 export function removeMember(view: View, last: MemberRecord, reason: LeaveReason): void {
-  const status = reason === 'leave' ? 'left' : reason === 'replaced' ? 'replaced' : 'dead';
+  const status = reason === 'leave' ? 'left' : 'dead';
   emit(view, { type: 'memberleave', member: store(view, { ...last, status }).member, reason });
   if (last.instance === view.claim?.instance) view.change = reason;
   view.change ??= 'update';

@@ -10,8 +10,6 @@ export const DATA_BYTES_MAX = 16 * 1024 * 1024;
 const PAYLOAD_BYTES_MAX = DATA_BYTES_MAX + 1024;
 /** A request for a vote with the largest configuration and evidence takes about half of it. */
 export const BALLOT_BYTES_MAX = 8 * 1024;
-/** An incarnation grows by one per stall or change: more than this is no honest count. */
-export const INCARNATION_MAX = 2 ** 32;
 /** A birth grows by one per member that ever met the cluster. */
 export const BIRTH_MAX = 2 ** 32;
 /** The last millisecond of ECMAScript time. */
@@ -27,7 +25,7 @@ const record = field.fields<MemberRecord>({
   id: name,
   instance: name,
   birth: field.uint(BIRTH_MAX),
-  incarnation: field.uint(INCARNATION_MAX),
+  incarnation: count,
   startedAt: field.uint(STARTED_AT_MAX),
   status: field.oneOf(RECORD_STATUSES),
   candidate: field.flag,

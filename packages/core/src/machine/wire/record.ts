@@ -31,13 +31,12 @@ export const META_BYTES_MAX = 1024;
 export const RECORD_STATUSES = ['alive', 'dead', 'left', 'replaced'] as const;
 
 /**
- * Total order of the records of one instance; the greater one is kept (M2). Final statuses come
- * first, then the incarnation, then the status; the content only breaks ties that an honest
+ * Total order of the records of one instance; the greater one is kept (M2). The incarnation decides, so
+ * that a member can outbid anything, then the status. The content only breaks ties that an honest
  * subject never makes, so that merging is commutative, associative and idempotent on any input.
  */
 export function compareRecords(a: MemberRecord, b: MemberRecord): number {
   return (
-    Number(isFinal(a)) - Number(isFinal(b)) ||
     a.incarnation - b.incarnation ||
     RECORD_STATUSES.indexOf(a.status) - RECORD_STATUSES.indexOf(b.status) ||
     compareContent(a, b)
@@ -49,11 +48,6 @@ function compareContent(a: MemberRecord, b: MemberRecord): number {
   const fields = Object.keys(a) as (keyof MemberRecord)[];
   const [first] = fields.filter((field) => a[field] !== b[field]).sort();
   return first ? compareText(`${a[first]}`, `${b[first]}`) : 0;
-}
-
-/** No later word of the same instance revives it (M7). */
-export function isFinal(record: MemberRecord): boolean {
-  return record.status === 'left' || record.status === 'replaced';
 }
 
 /** Ordinal (code unit) order, the same on every machine whatever its locale. */

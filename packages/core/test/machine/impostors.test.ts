@@ -1,0 +1,123 @@
+// One peer speaks in the name of a member, or takes its id.
+import { describe, expect, it } from 'vitest';
+import { asMessage, encode, type Message } from '../../src/machine/wire/message.ts';
+import { hello, record } from './bench.ts';
+import { instancesOf, linkedTrio } from './machine-network.ts';
+
+const A = { id: 'a', instance: 'a-1', startedAt: 1000 };
+const LIAR = record({ id: 'h', instance: 'h-1', birth: 5, startedAt: 5000 });
+const relayed = (origin: string, target: string, message: Message): Message => {
+  return { type: 'relay', origin, target, sequence: 1e6, hops: 1, payload: encode(message) };
+};
+
+describe('a single peer', () => {
+  const replaced = record({ ...A, incarnation: 9, status: 'replaced' });
+
+  it.each(['hello', 'relay'])('M1: ends no member by "replaced" in a %s in its name', (way) => {
+    const network = linkedTrio();
+    if (way === 'hello') {
+      network.at('b-1').input(network.now, (it) => it.linkUp('h-1'));
+      network.tell('h-1', 'b-1', hello({ self: replaced, records: [] }));
+    } else {
+      network.addLiar(LIAR, 'b-1');
+      network.tell('h-1', 'b-1', relayed('a-1', 'b-1', asMessage(replaced)));
+    }
+    network.removeLiar('h-1', 'b-1');
+    network.run(120_000);
+    expect(instancesOf(network.at('b-1'))).toContain('a-1');
+  });
+
+  it.each([9, 2 ** 40])(
+    'M7: a leave in the name of a member without a link is outbid, at incarnation %d',
+    (incarnation) => {
+      const network = linkedTrio();
+      network.at('a-1').input(network.now, (it) => it.linkDown('b-1', 'closed'));
+      network.at('b-1').input(network.now, (it) => it.linkDown('a-1', 'closed'));
+      network.run(5000);
+      network.addLiar(LIAR, 'b-1');
+      const left = record({ ...A, incarnation, status: 'left' });
+      network.tell('h-1', 'b-1', relayed('a-1', 'b-1', asMessage(left)));
+      network.removeLiar('h-1', 'b-1');
+      network.run(5000);
+      expect(instancesOf(network.at('b-1'))).toContain('a-1');
+    },
+  );
+
+  it('M18: ends no node by taking its id with the lowest birth', () => {
+    const network = linkedTrio();
+    const self = record({ id: 'a', instance: '0', birth: 1 });
+    for (const to of ['b-1', 'c-1']) network.addLiar(self, to);
+    for (let second = 0; second < 30; second++) {
+      network.run(1000);
+      for (const to of ['b-1', 'c-1']) network.tell('0', to, asMessage(self));
+    }
+    expect(network.at('a-1').state).toBe('joined');
+    expect(network.at('b-1').leader?.instance).toBe('a-1');
+  });
+
+  it.each(['left', 'replaced'] as const)(
+    'M8: does not keep a newcomer from a member by calling that %s',
+    (status) => {
+      const network = linkedTrio();
+      const newcomer = network.add('d', 'd-1', 9000);
+      network.addLiar(LIAR, 'd-1');
+      network.tell('h-1', 'd-1', asMessage(record({ ...A, incarnation: 9, status })));
+      network.link('d-1', 'a-1', 'b-1', 'c-1');
+      network.run(5000);
+      expect(newcomer.leader?.instance).toBe('a-1');
+    },
+  );
+
+  it('E12: ends no lead by a hello with another election and invented members', () => {
+    const network = linkedTrio();
+    const records = Array.from({ length: 32 }, (_, at) =>
+      record({ id: `g${at}`, instance: `g${at}`, claimed: 9 }),
+    );
+    for (const to of ['a-1', 'b-1', 'c-1']) {
+      network.at(to).input(network.now, (it) => it.linkUp('h-1'));
+      network.tell('h-1', to, hello({ fingerprint: 'other', self: LIAR, records }));
+    }
+    network.run(5000);
+    for (const at of ['a-1', 'b-1', 'c-1'])
+      expect(network.at(at)).toMatchObject({ state: 'joined', epoch: 1, leader: { id: 'a' } });
+  });
+
+  it('M5: does not make a dead leader immortal by "you were replaced" in its name', () => {
+    const network = linkedTrio();
+    network.addLiar(LIAR, 'b-1');
+    const lie = asMessage(record({ id: 'b', instance: 'b-1', status: 'replaced' }));
+    network.tell('h-1', 'b-1', relayed('a-1', 'b-1', lie));
+    network.removeLiar('h-1', 'b-1');
+    for (const peer of ['b-1', 'c-1'])
+      network.at('a-1').input(network.now, (it) => it.linkDown(peer, 'closed'));
+    network.run(120_000);
+    expect(['b-1', 'c-1'].map((at) => network.at(at).leader?.id)).toEqual(['b', 'b']);
+  });
+});
+
+it('M18: when two groups meet that each have a node of one id, all keep the same one', () => {
+  const network = linkedTrio();
+  network.add('x', 'x-1', 9000);
+  network.link('x-1', 'a-1', 'b-1', 'c-1');
+  network.add('x', 'x-2', 9000);
+  network.add('y', 'y-1', 9000);
+  network.link('x-2', 'y-1');
+  network.run(8000);
+  for (const one of ['x-2', 'y-1']) network.link(one, 'a-1', 'b-1', 'c-1', 'x-1');
+  network.run(10_000);
+  const kept = ['a-1', 'b-1', 'c-1', 'x-2', 'y-1'];
+  for (const at of kept) expect(instancesOf(network.at(at))).toEqual(kept);
+  expect(network.at('x-1').state).toBe('failed');
+});
+
+it.each([true, false])('M3: a record of over 2^20 changes is believed, linked: %s', (isLinked) => {
+  const network = linkedTrio();
+  // Faster than a million calls of setMeta().
+  for (const incarnation of [2 ** 20, 2 ** 20 + 9])
+    network.tell('b-1', 'a-1', asMessage(record({ ...A, incarnation, status: 'dead' })));
+  network.run(1000);
+  const newcomer = network.add('d', 'd-1', 9000);
+  network.link('d-1', 'b-1', 'c-1', ...(isLinked ? ['a-1'] : []));
+  network.run(120_000);
+  expect(newcomer.leader?.id).toBe('a');
+});
