@@ -110,7 +110,7 @@ export class Machine {
     this.election.bar('outnumbered', isBarred);
     if (!isBarred || !isDuplicate(view)) return;
     this.election.leave();
-    this.#enter('failed', { code: 'duplicate-id', message: 'another living node uses this id' });
+    this.#enter('failed', { code: 'duplicate-id', message: 'this id is used by two nodes' });
   }
 
   #enter(state: NodeState, error?: Failure): void {

@@ -12,7 +12,7 @@ import {
 import type { Host } from '../runtime/host.ts';
 import { abortable, withResolvers } from '../runtime/promise.ts';
 import type { SendResult, TransportHandler } from '../transport/transport.ts';
-import { Confirmations } from './confirmations.ts';
+import { createConfirm } from './confirm.ts';
 import { Driver } from './driver.ts';
 import type { ResolvedOptions } from './options.ts';
 import { Voters } from './voters.ts';
@@ -30,8 +30,8 @@ export class MeshEngine extends Driver implements Engine {
   readonly voters: Voters;
   /** Aborts when the node has left or failed, and its links are closed. */
   readonly lifetime = new AbortController();
+  readonly confirm = createConfirm(this);
   readonly #options: NamedOptions;
-  readonly #confirmations = new Confirmations(this);
   readonly #closed = withResolvers<void>();
   #listener!: EngineListener;
   #transferDone: (isDone: boolean) => void = () => undefined;
@@ -79,12 +79,8 @@ export class MeshEngine extends Driver implements Engine {
 
   fenced(high: number): void {
     // No leader can have reached an epoch that this node does not believe, so the term goes on (E11).
-    const consequence = 'a fence has refused work, and refuses all work of this cluster';
+    const consequence = 'a fence refuses all work of this cluster';
     this.input((machine) => machine.believes(high, consequence) && machine.election.fenced(high));
-  }
-
-  confirm(): Promise<boolean> {
-    return this.#confirmations.confirm();
   }
 
   setCandidacy(isCandidate: boolean): void {

@@ -82,7 +82,7 @@ export abstract class Election {
 
   /** `change` says why the last leader has gone, if it has. */
   rosterChanged(change: LeaveReason | 'update'): void {
-    if (!this.bars.has('left')) this.current.rosterChanged(change);
+    if (!this.view.leave) this.current.rosterChanged(change);
   }
 
   /** The newest record of a member, or of a former one, came over `link`, and tells of a claim. */

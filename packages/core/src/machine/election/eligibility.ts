@@ -39,9 +39,7 @@ export function liftExpired(view: View, bars: Bars): void {
 
 function tell(view: View, bars: Bars): void {
   const candidate = bars.size === 0;
-  // The other members know that this node leaves, so it sends them no further record.
-  if (!bars.has('left') && candidate !== view.self.record.candidate)
-    changeSelf(view, { candidate });
+  if (candidate !== view.self.record.candidate) changeSelf(view, { candidate });
 }
 
 /** Whether a member may take the lead: a suspect may keep it, but not gain it (E1). */

@@ -1,3 +1,16 @@
+/** After so many misses in a row this node counts a link as quiet (M5). */
+export const MISSES_MAX = 3;
+/** Answers to older pings than the last few do not count, as they say too little about the present. */
+const AWAITED_MAX = 8;
+/** With a shorter time-out, a busy event loop in a browser would look like loss. */
+const TIMEOUT_MIN_MS = 250;
+/** With a longer time-out, this node would suspect a silent member later than M5 says (1.5 s). */
+export const TIMEOUT_MAX_MS = 1500;
+/** Before the first answer: generous for a mobile network. */
+const RTT_INITIAL_MS = 250;
+/** Pings that follow each other faster would be lost in the same burst. */
+const BURST_SPACING_MIN_MS = 200;
+
 /** This node's pings over one link: when to send the next one, and how the last ones were answered. */
 export interface Pings {
   /** Answers missed in a row. */
@@ -66,16 +79,3 @@ export function hurry(pings: Pings, at: number): void {
 export function timeoutOf({ rttMs = RTT_INITIAL_MS }: Pings): number {
   return Math.min(Math.max(3 * rttMs, TIMEOUT_MIN_MS), TIMEOUT_MAX_MS);
 }
-
-/** After so many misses in a row this node counts a link as quiet (M5). */
-export const MISSES_MAX = 3;
-/** Answers to older pings than the last few do not count, as they say too little about the present. */
-const AWAITED_MAX = 8;
-/** With a shorter time-out, a busy event loop in a browser would look like loss. */
-const TIMEOUT_MIN_MS = 250;
-/** With a longer time-out, this node would suspect a silent member later than M5 says (1.5 s). */
-export const TIMEOUT_MAX_MS = 1500;
-/** Before the first answer: generous for a mobile network. */
-const RTT_INITIAL_MS = 250;
-/** Pings that follow each other faster would be lost in the same burst. */
-const BURST_SPACING_MIN_MS = 200;

@@ -36,7 +36,7 @@ export function takeHello(view: View, hello: wire.Message<'hello'>, link: Link):
   }
   link.known ||= known;
   merge(view, [...records, self], instance, link);
-  if (view.self.record.birth === 0) setBirth(view, isLed(records) ? records : []);
+  if (view.self.record.birth === 0) setBirth(view, records);
   heard(view, instance);
   announce(view, instance);
   if (!known || isFirst) sendHello(view, link);
@@ -87,13 +87,13 @@ function refuseElection(view: View, hello: wire.Message<'hello'>, link: Link): v
   refuse(view, link, { code: 'election-mismatch', isAhead }, message);
 }
 
-/** This node has met its first peer (M1). It counts as started after all `elders`, whatever its clock says (E2). */
+/** This node has met its first peer (M1). In a cluster that is led it counts as the youngest, whatever its clock says (E2). */
 function setBirth(view: View, elders: readonly MemberRecord[]): void {
   const { startedAt } = view.self.record;
   const newest = Math.max(...elders.map((elder) => elder.startedAt + 1), startedAt);
   changeSelf(view, {
-    birth: Math.min(view.birthSeen + 1, wire.BIRTH_MAX),
-    startedAt: startedAt && Math.min(newest, wire.STARTED_AT_MAX),
+    birth: Math.min(Math.max(0, ...elders.map(({ birth }) => birth)) + 1, wire.BIRTH_MAX),
+    startedAt: startedAt && isLed(elders) ? Math.min(newest, wire.STARTED_AT_MAX) : startedAt,
   });
 }
 

@@ -7,6 +7,8 @@ import type { View } from './view.ts';
 
 export function beginLeave(view: View): void {
   view.leave = { until: view.now + LEAVE_MS, at: view.now, told: new Set() };
+  // The leave carries all news of this node.
+  view.hasNews = false;
   pollLeave(view);
   wake(view);
 }

@@ -17,7 +17,6 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
     const { instance, birth, claimed } = record;
     // The subject of a record without a birth has met nobody yet.
     if (birth === 0 || !believes(view, record, link)) continue;
-    view.birthSeen = Math.max(view.birthSeen, birth);
     if (instance === view.self.instance) takeOwn(view, record, from, link);
     else if (instance === from && record.status === 'left') takeLeave(view, record, link);
     else take(view, record, from, link);

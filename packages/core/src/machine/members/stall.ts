@@ -1,3 +1,16 @@
+/** Shorter gaps are ordinary scheduling, and no stall (M9). */
+const LIMIT_MIN_MS = 1000;
+/** After a longer gap something may wait in the queue. Timers of hidden tabs come once a second. */
+const PAUSE_MS = 1200;
+/** After a gap the event loop hands over all queued messages within this time. */
+const DRAIN_MS = 250;
+/** A timer that is later than this was throttled by the browser; a busy page delays it less. */
+const LATE_MS = 250;
+/** When all peers of a hidden page are on such grids too, gaps fill more than this share of its time. */
+const QUIET_SHARE = 0.9;
+/** Chained timers on a grid may skip one slot by alignment; half a slot more is measured slack. */
+const GRID_SLACK = 1.5;
+
 /**
  * Notices when this node itself stood still: a gap between two inputs of any kind is longer than the grid of
  * its timers allows. The others were not silent then; this node did not run (M9).
@@ -64,16 +77,3 @@ export class Stall {
     this.#quietMs = 0;
   }
 }
-
-/** Shorter gaps are ordinary scheduling, and no stall (M9). */
-const LIMIT_MIN_MS = 1000;
-/** After a longer gap something may wait in the queue. Timers of hidden tabs come once a second. */
-const PAUSE_MS = 1200;
-/** After a gap the event loop hands over all queued messages within this time. */
-const DRAIN_MS = 250;
-/** A timer that is later than this was throttled by the browser; a busy page delays it less. */
-const LATE_MS = 250;
-/** When all peers of a hidden page are on such grids too, gaps fill more than this share of its time. */
-const QUIET_SHARE = 0.9;
-/** Chained timers on a grid may skip one slot by alignment; half a slot more is measured slack. */
-const GRID_SLACK = 1.5;

@@ -36,8 +36,7 @@ export interface View extends Context, Links {
   /** This node suspects most members, so it is probably cut off itself (M10). */
   isIsolated: boolean;
 
-  // gossip.ts, merge.ts, leave.ts
-  birthSeen: number;
+  // gossip.ts, leave.ts
   readonly reconciled: Quota;
   /** While this node leaves: until when, when it says so next, and which instances know it (M7). */
   leave: { readonly until: number; at: number; readonly told: Set<string> } | null;
@@ -79,7 +78,6 @@ export function createView(options: NodeOptions): View {
     relayed: new Quota(RELAYED_MAX),
     amnestySince: null,
     isIsolated: false,
-    birthSeen: 0,
     reconciled: new Quota(RECONCILED_MAX),
     leave: null,
     claims: [],
@@ -97,7 +95,7 @@ export function seeEpoch(view: View, epoch: number): void {
   view.epochSeen = Math.max(view.epochSeen, epoch);
 }
 
-function firstRecord({ id, instance, startedAt, meta, floorPending }: NodeOptions): MemberRecord {
+function firstRecord({ id, instance, startedAt, meta }: NodeOptions): MemberRecord {
   return {
     id,
     instance,
@@ -105,7 +103,7 @@ function firstRecord({ id, instance, startedAt, meta, floorPending }: NodeOption
     incarnation: 0,
     startedAt,
     status: 'alive',
-    candidate: !floorPending,
+    candidate: true,
     hidden: false,
     claimed: 0,
     reason: 'elected',

@@ -1,3 +1,10 @@
+/**
+ * As many microseconds as from 1970 to 2005: a node whose clock was never set still believes honest epochs.
+ */
+const LIMIT_MIN = 2 ** 50;
+/** Also with a clock that is centuries ahead, a node believes only epochs that leave room for higher ones. */
+const LIMIT_MAX = 2 ** 53 - 2 ** 33;
+
 /** The highest epoch that messages, stores and fences can carry (E11). */
 export const EPOCH_MAX = 2 ** 53 - 2 ** 32;
 
@@ -12,10 +19,3 @@ export function isPlausibleEpoch(epoch: number, wallNow: number): boolean {
   const limit = Math.max(LIMIT_MIN, 1000 * wallNow);
   return Number.isSafeInteger(epoch) && epoch >= 1 && epoch <= Math.min(limit, LIMIT_MAX);
 }
-
-/**
- * As many microseconds as from 1970 to 2005: a node whose clock was never set still believes honest epochs.
- */
-const LIMIT_MIN = 2 ** 50;
-/** Also with a clock that is centuries ahead, a node believes only epochs that leave room for higher ones. */
-const LIMIT_MAX = 2 ** 53 - 2 ** 33;

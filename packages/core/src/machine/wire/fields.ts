@@ -1,3 +1,6 @@
+/** The writer keeps a buffer of this size for the next message. */
+const KEPT_BYTES = 64 * 1024;
+
 /** Thrown for bytes that are no message of this version. Never leaves the machine. */
 export class CodecError extends Error {}
 
@@ -187,5 +190,3 @@ export function messages<M extends { readonly type: string }>(
     },
   };
 }
-
-const KEPT_BYTES = 64 * 1024;

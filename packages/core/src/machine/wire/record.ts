@@ -1,3 +1,6 @@
+/** Of MurmurHash3: it spreads each bit over all higher ones. */
+const FACTOR = 0x85ebca6b;
+
 /** What the cluster says of one instance of a member. Only that instance raises its incarnation. */
 export interface MemberRecord {
   readonly id: string;
@@ -77,6 +80,3 @@ function hash(text: string): number {
   // Without this, texts that differ in the last digit alone cancel out in a digest.
   return Math.imul(bits ^ (bits >>> 15), FACTOR) >>> 4;
 }
-
-/** Of MurmurHash3: it spreads each bit over all higher ones. */
-const FACTOR = 0x85ebca6b;

@@ -1,0 +1,35 @@
+import type { Driver } from './driver.ts';
+
+/** Gives the function that asks the other members, or the voters, whether this node still leads (Q7). */
+export function createConfirm(driver: Driver): () => Promise<boolean> {
+  /** The calls of one turn share a question, which goes out after them. */
+  let next: Promise<boolean> | null = null;
+  let openCount = 0;
+  const askSoon = async () => {
+    await null;
+    next = null;
+    if (openCount >= QUESTIONS_MAX) return false;
+    openCount++;
+    return ask(driver).finally(() => openCount--);
+  };
+  return () => (next ??= askSoon());
+}
+
+/** Resolves at the latest when the term ends. */
+async function ask(driver: Driver): Promise<boolean> {
+  const { host, machine } = driver;
+  const { election, epoch } = machine;
+  const since = host.now();
+  driver.input(() => election.ask());
+  // A term that is in doubt, or between two leases, may still be confirmed.
+  while (election.isInTerm && machine.epoch === epoch && host.now() < since + CONFIRM_MS) {
+    if (machine.validUntil(host.now()) > 0 && election.isConfirmed(since)) return true;
+    await driver.nextInput;
+  }
+  return false;
+}
+
+/** After so long too few have answered; two bursts of lost messages fit into it. */
+const CONFIRM_MS = 3000;
+/** While so many wait for answers, further ones fail at once. */
+const QUESTIONS_MAX = 64;
