@@ -35,6 +35,10 @@ it.each([
   expect((await runSchedule(options)).error).toBeNull();
 });
 
+it('E6, M1: the last claim of a replaced instance counts where it is heard of only later', async () => {
+  expect((await runSchedule({ seed: 1453, nodes: 3, forMs: 60_000 })).error).toBeNull();
+});
+
 /** Plays a script with five nodes, which must all agree in the end. */
 async function play(seed: number, script: readonly string[]): Promise<void> {
   const sim = simulate({ seed, nodes: 5 });

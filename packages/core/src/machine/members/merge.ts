@@ -68,12 +68,15 @@ function take(view: View, record: MemberRecord, from: string, link: Link): void 
   const entry = roster.entryOf(view, record.instance);
   // Only this node's own verdict that an instance is replaced is final; that of another node counts as a death.
   const isFinal = known?.status === 'replaced';
-  if (known && (isFinal || known.id !== record.id || compareRecords(record, known) <= 0)) {
+  const isAlive = record.status === 'alive';
+  const status = isFinal ? 'replaced' : record.status === 'left' ? 'left' : 'dead';
+  const isOld = known && (known.id !== record.id || compareRecords(record, known) <= 0);
+  if (isOld || (isFinal && isAlive)) {
     const isOutdated = record.incarnation < known.incarnation || !entry;
-    if (record.status === 'alive' && isOutdated) send(view, link, asMessage(known));
+    if (isAlive && isOutdated) send(view, link, asMessage(known));
   } else if (entry) update(view, entry, record, from);
-  else if (record.status === 'alive') admit(view, record, from, link);
-  else roster.store(view, record.status === 'left' ? record : { ...record, status: 'dead' });
+  else if (isAlive) admit(view, record, from, link);
+  else roster.store(view, { ...record, status });
 }
 
 function update(view: View, entry: Entry, record: MemberRecord, from: string): void {
