@@ -5,7 +5,7 @@ import { eventsOf, settled } from './rules/cluster.ts';
 // Cases of docs/CASES.md that no test of a rule covers.
 
 describe('one process', () => {
-  it('M1: of two living nodes with one id one fails with a code, and nobody else is disturbed', async () => {
+  it('M18: of two living nodes with one id one fails with a code, and nobody else is disturbed', async () => {
     const start = starter();
     const nodes = [await start('ada'), await start('bob')];
     await Promise.all(nodes.map((node) => node.leadership.waitForLeader()));

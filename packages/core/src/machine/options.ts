@@ -19,7 +19,7 @@ export interface NodeOptions {
   readonly fingerprint: string;
   readonly detection: Detection;
   readonly joinGraceMs: number;
-  /** This node may not lead until the host calls `setFloor` (E11). */
+  /** This node may not lead until the host calls `setFloor` (E14). */
   readonly floorPending: boolean;
   /** Whether the host has a store for this voter; the node does not vote until the host calls `restore`. */
   readonly hasStore?: boolean;

@@ -28,7 +28,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   #told: { readonly leader: Member | null; readonly epoch: number } = { leader: null, epoch: 0 };
   /** Until then this tab lets others lead. */
   #restUntil = 0;
-  /** Until then this tab lets others lead, also once one has led, as a fence has refused it (X2). */
+  /** Until then this tab lets others lead, also once one has led, as a fence has refused it (X4). */
   #fencedUntil = 0;
   #wasFenced = false;
   /** When a leader was last heard. */

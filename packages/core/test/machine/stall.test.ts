@@ -5,14 +5,14 @@ const INTERVAL_MS = 1000;
 const MINUTE_MS = 60_000;
 
 describe('a page whose timers come once a minute', () => {
-  it('M9: that hears nothing in between learns that a minute of silence is no stall of its own', () => {
+  it('M19: that hears nothing in between learns that a minute of silence is no stall of its own', () => {
     const stall = new Stall(INTERVAL_MS, 0);
     const stalls = [1, 2, 3].map((minute) => timer(stall, minute * MINUTE_MS));
     expect(stalls).toEqual([MINUTE_MS, MINUTE_MS, 0]);
     expect(stall.gridMs).toBe(MINUTE_MS);
   });
 
-  it('M9: that hears from another such page learns the longest silence between the two', () => {
+  it('M19: that hears from another such page learns the longest silence between the two', () => {
     const stall = new Stall(INTERVAL_MS, 0);
     for (let minute = 0; minute < 5; minute++) {
       for (const afterMs of [50, 10_000, 10_050]) stall.input(minute * MINUTE_MS + afterMs);
@@ -21,7 +21,7 @@ describe('a page whose timers come once a minute', () => {
     expect(stall.gridMs).toBe(MINUTE_MS - 10_050);
   });
 
-  it('M9: that hears others all the time takes no stalls for its grid, however many', () => {
+  it('M19: that hears others all the time takes no stalls for its grid, however many', () => {
     const stall = new Stall(INTERVAL_MS, 0);
     const stalls: number[] = [];
     for (let minute = 0; minute < 10; minute++) {

@@ -10,7 +10,7 @@ it.each([
   [4, 3, 5, 2, 30, -3],
   [5, 3, 10, 2, 30, -8],
 ])(
-  'M5: %d of %d confirmations after %d s of %d to %d s leave %d s',
+  'M16: %d of %d confirmations after %d s of %d to %d s leave %d s',
   (n, k, elapsed, min, max, rest) => {
     const remaining = suspicionWindow(n, k, min * 1000, max * 1000) - elapsed * 1000;
     expect(Math.floor(remaining)).toBe(rest * 1000);
@@ -23,6 +23,6 @@ it.each([
   // The published table rounds to 810 and allows 25 ms; the formula gives 811.27.
   [2, 811],
   [3, 500],
-])('M5: %d confirmations of 3 shrink 2000 ms to %d ms, not below 500 ms', (n, total) => {
+])('M16: %d confirmations of 3 shrink 2000 ms to %d ms, not below 500 ms', (n, total) => {
   expect(suspicionWindow(n, 3, 500, 2000)).toBe(total);
 });

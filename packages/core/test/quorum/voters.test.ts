@@ -321,7 +321,7 @@ describe('refusals', () => {
 });
 
 describe('removal without asking', () => {
-  it('Q9: a voter that is gone is removed, down to three', async () => {
+  it('Q12: a voter that is gone is removed, down to three', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     sim.crash('n5');
     await untilVoters(sim, 'n1 n2 n3 n4');
@@ -333,14 +333,14 @@ describe('removal without asking', () => {
     expect(leaderOf(sim)).not.toBeNull();
   });
 
-  it('Q9: one that left is removed sooner, since nobody waits for its eviction', async () => {
+  it('Q12: one that left is removed sooner, since nobody waits for its eviction', async () => {
     const sim = await led({ nodes: 4, vote: { voters: ['n1', 'n2', 'n3', 'n4'] } });
     sim.leave('n4');
     await sim.run(100);
     await untilVoters(sim, 'n1 n2 n3', 19_000);
   });
 
-  it('Q9: two that are gone at once are removed one after the other', async () => {
+  it('Q12: two that are gone at once are removed one after the other', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     for (const id of ['n4', 'n5']) sim.crash(id);
     await untilVoters(sim, 'n1 n2 n3', 60_000);
@@ -348,7 +348,7 @@ describe('removal without asking', () => {
     expect(versions).toEqual(expect.arrayContaining(['1.2', '1.3']));
   });
 
-  it('Q9: when most are gone nothing shrinks', async () => {
+  it('Q12: when most are gone nothing shrinks', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     for (const id of ['n3', 'n4', 'n5']) sim.crash(id);
     await sim.run(120_000);
@@ -356,7 +356,7 @@ describe('removal without asking', () => {
     expect(leaderOf(sim)).toBeNull();
   });
 
-  it('Q9: quiet is not gone: a voter in the roster stays one', async () => {
+  it('Q12: quiet is not gone: a voter in the roster stays one', async () => {
     const sim = await led({ vote: { voters: FIVE, removeAfterMs: 1000 } });
     sim.pause('n5');
     await sim.run(15_000);
@@ -366,7 +366,7 @@ describe('removal without asking', () => {
     expect(sim.node('n5').voters.role).toBe('voter');
   });
 
-  it('Q9: without removeAfterMs nobody is removed, and votersMin moves the floor', async () => {
+  it('Q12: without removeAfterMs nobody is removed, and votersMin moves the floor', async () => {
     const never = await led({ vote: { voters: FIVE, removeAfterMs: null } });
     const lower = await led({ vote: { votersMin: 2 } });
     never.crash('n5');

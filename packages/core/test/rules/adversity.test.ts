@@ -5,7 +5,7 @@ import { instancesOf, linkedTrio, MachineNetwork } from '../machine/machine-netw
 import { cluster } from './cluster.ts';
 
 describe('members under adversity', () => {
-  it('M1: a duplicate that is refused does not shut the living one out where no link leads to it', () => {
+  it('M18: a duplicate that is refused does not shut the living one out where no link leads to it', () => {
     const network = linkedTrio();
     network.add('x', 'x-1', 9000);
     network.link('x-1', 'b-1', 'c-1');
@@ -19,7 +19,7 @@ describe('members under adversity', () => {
     }
   });
 
-  it('M1: a duplicate does not take the place of the living one where a round takes 1.1 s', () => {
+  it('M18: a duplicate does not take the place of the living one where a round takes 1.1 s', () => {
     const network = linkedTrio();
     network.add('x', 'x-1', 9000);
     network.link('x-1', 'a-1', 'b-1', 'c-1');

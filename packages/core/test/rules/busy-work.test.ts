@@ -32,7 +32,7 @@ const ALONE: [string, SimulateOptions['election']][] = [
 ];
 
 describe.each(ALONE)('a node alone under %s', (_, election) => {
-  it.each([2500, 30_000])('E8: work that computes for %d ms runs once', async (ms) => {
+  it.each([2500, 30_000])('E15: work that computes for %d ms runs once', async (ms) => {
     const sim = simulate({ seed: 1, nodes: 1, ...(election && { election }) });
     const { runs, ends } = employ(sim, ms);
     await sim.run(90_000);
@@ -42,7 +42,7 @@ describe.each(ALONE)('a node alone under %s', (_, election) => {
   });
 });
 
-it('E8: work runs once where others are there, but none that may lead', async () => {
+it('E15: work runs once where others are there, but none that may lead', async () => {
   const sim = simulate({ seed: 1, nodes: 2 });
   sim.node('n2').leadership.setCandidacy(false);
   await sim.runUntil(() => sim.node('n2').leadership.current?.id === 'n1');

@@ -185,7 +185,7 @@ describe('preemption and loss', () => {
     expect(isSelfAtAbort).toBe(false);
   });
 
-  it('E8: after a short stall isSelf is false until one round, and the term goes on', async () => {
+  it('E15: after a short stall isSelf is false until one round, and the term goes on', async () => {
     const sim = await settled();
     const { epoch } = sim.node('n1').leadership;
     // Longer than two heartbeats, not longer than leaderSuspicionMinMs: give the latter room.
@@ -242,7 +242,7 @@ describe('preemption and loss', () => {
     for (const id of sim.ids) expect(eventsOf(sim, id, 'change', at)).toEqual([]);
   });
 
-  it('E11: a floor keeps a reborn cluster above what its fences remember', async () => {
+  it('E14: a floor keeps a reborn cluster above what its fences remember', async () => {
     const sim = await settled({ floor: async () => 41 });
     expect(sim.node('n2').leadership.epoch).toBe(42);
   });

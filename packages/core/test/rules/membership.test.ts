@@ -124,7 +124,7 @@ describe('links and members', () => {
 });
 
 describe('suspicion', () => {
-  it('M5: a crashed leader loses the lead in seconds, its membership after the window', async () => {
+  it('M5, M16: a crashed leader loses the lead in seconds, its membership after the window', async () => {
     const sim = await settled({ nodes: 5 });
     sim.crash('n1');
     const failover = await sim.runUntil(() => follows(sim, 'n2'));
@@ -135,7 +135,7 @@ describe('suspicion', () => {
     expect(eventsOf(sim, 'n2', 'memberleave').map(({ reason }) => reason)).toEqual(['evicted']);
   });
 
-  it('M5: of two, the survivor leads within eight seconds though nobody can confirm', async () => {
+  it('M16: of two, the survivor leads within eight seconds though nobody can confirm', async () => {
     const sim = await settled({ nodes: 2 });
     sim.crash('n1');
     const elapsed = await sim.runUntil(() => sim.node('n2').leadership.isSelf);
@@ -390,7 +390,7 @@ describe('hidden tabs', () => {
 });
 
 describe('stalls on a grid', () => {
-  it('M9: a tab on one timer a minute that stalls evicts nobody who has spoken meanwhile', async () => {
+  it('M19: a tab on one timer a minute that stalls evicts nobody who has spoken meanwhile', async () => {
     const sim = await settled({ nodes: 5 });
     sim.throttle('n5', 60_000);
     await sim.run(400_000);
@@ -435,7 +435,7 @@ describe('stalls on a grid', () => {
     expect(sim.node('n1').leadership.isSelf).toBe(false);
   });
 
-  it('M9: tabs that are all on one timer a minute keep their leader and each other', async () => {
+  it('M19: tabs that are all on one timer a minute keep their leader and each other', async () => {
     const sim = await settled({ nodes: 4 });
     const at = sim.now;
     for (const id of sim.ids) sim.throttle(id, 60_000);

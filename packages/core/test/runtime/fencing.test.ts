@@ -105,7 +105,7 @@ describe('a leader and its fence', () => {
     expect(isOver).toBe(true);
   }, 5000);
 
-  test('X2: two sides that share one do not take it from each other in turns', async () => {
+  test('X4: two sides that share one do not take it from each other in turns', async () => {
     const sim = simulate({ seed: 3, nodes: 4 });
     const { admitted, ends } = employ(sim);
     await sim.run(10_000);

@@ -345,7 +345,7 @@ describe('leadership', () => {
     expect(outcomes).toEqual([true, false, 'leadership-lost']);
   });
 
-  it('E11: the floor is awaited before the first claim, and the epoch starts above it', async () => {
+  it('E14: the floor is awaited before the first claim, and the epoch starts above it', async () => {
     const cluster = new Cluster();
     let answer = (_epoch: number): void => undefined;
     const { node } = cluster.add('a', {
@@ -366,7 +366,7 @@ describe('leadership', () => {
     ['throws', () => JSON.parse('{')],
     ['gives no epoch', () => Promise.resolve(-1)],
     ['takes longer than 5 s', () => new Promise<number>(() => undefined)],
-  ])('E11: a floor that %s makes the node ineligible, and is told', async (_how, floor) => {
+  ])('E14: a floor that %s makes the node ineligible, and is told', async (_how, floor) => {
     const cluster = new Cluster();
     const { node } = cluster.add('a', { floor });
     const faults: string[] = [];

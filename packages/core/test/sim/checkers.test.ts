@@ -231,7 +231,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('M1: a duplicate of an instance that has ended is found', () => {
+  it('M18: a duplicate of an instance that has ended is found', () => {
     const older = { id: 'b', instance: 'b0' };
     const started = [older, b].map((node): Observation => ({ type: 'started', node }));
     const failed: Observation = { type: 'failed', node: b, code: 'duplicate-id' };

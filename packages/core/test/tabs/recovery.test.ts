@@ -112,7 +112,7 @@ it('X2: a tab whose fences have seen higher epochs than its browser leads above 
   expect(epochs).toEqual([901]);
 });
 
-it('X2: two browsers that share a fence do not take it from each other all the time', async () => {
+it('X4: two browsers that share a fence do not take it from each other all the time', async () => {
   const one = new BrowserStage();
   const other = new BrowserStage({ seed: 2, scheduler: one.scheduler });
   // Otherwise the pages of both would draw the same ids.

@@ -14,7 +14,7 @@ export const BALLOT_BYTES_MAX = 8 * 1024;
 export const BIRTH_MAX = 2 ** 32;
 /** The last millisecond of ECMAScript time. */
 export const STARTED_AT_MAX = 8.64e15;
-/** The longest time for which a fence's refusal keeps a side from nominating anybody (X2). */
+/** The longest time for which a fence's refusal keeps a side from nominating anybody (X4). */
 export const FENCE_BACKOFF_MAX_MS = 160_000;
 /** Grows with every change that an older node cannot read. */
 const VERSION = 1;
@@ -59,7 +59,7 @@ const KINDS = {
   },
   /** Of the application. `epoch` is that of the sender's term; 0 = not stamped. */
   channel: { channel: name, sequence: count, epoch: count, data: field.data(DATA_BYTES_MAX) },
-  /** A fence that has seen `epoch` refused the sender, which led: its side stands back (X2). */
+  /** A fence that has seen `epoch` refused the sender, which led: its side stands back (X4). */
   fenced: { epoch: count, backoffMs: field.uint(FENCE_BACKOFF_MAX_MS) },
   /** A message between voters, which only the election by vote reads. */
   ballot: { payload: field.data(BALLOT_BYTES_MAX) },
