@@ -21,10 +21,10 @@ import type { DoyenNode } from '../runtime/node.ts';
 import { checkPreferVisible, preferVisible } from '../runtime/prefer-visible.ts';
 import { uid } from '../runtime/uid.ts';
 import type { Driver } from './driver.ts';
-import { Keeper } from './keeper.ts';
 import { KeptEpoch } from './kept-epoch.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 import { DEFAULTS, type JoinOptions, type ResolvedOptions, withDefaults } from './options.ts';
+import { StoredRecord } from './stored-record.ts';
 import { VoterStorage } from './voter-storage.ts';
 
 /**
@@ -74,9 +74,9 @@ export function addExtras(options: ResolvedOptions, node: DoyenNode, engine: Mes
   if (wish) preferVisible(node, wish);
   if (floor) epochs.push(learnFloor(floor, { host: engine.host, signal: engine.lifetime.signal }));
   if (store) {
-    const keeper = new Keeper({ store, key: `${cluster}\n${node.id}`, host: engine.host });
-    if ('elect' in election) keepVotes(engine, new VoterStorage(engine, keeper));
-    else epochs.push(keepEpoch(node, new KeptEpoch(keeper, engine)));
+    const record = new StoredRecord({ store, key: `${cluster}\n${node.id}`, host: engine.host });
+    if ('elect' in election) keepVotes(engine, new VoterStorage(engine, record));
+    else epochs.push(keepEpoch(node, new KeptEpoch(record, engine)));
   }
   if (epochs.length > 0) void leadAbove(epochs, node, engine);
 }

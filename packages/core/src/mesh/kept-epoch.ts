@@ -1,22 +1,22 @@
 import { DoyenError } from '../runtime/error.ts';
 import type { Driver } from './driver.ts';
-import { type Keeper, problemOf } from './keeper.ts';
+import { problemOf, type StoredRecord } from './stored-record.ts';
 
 /** Keeps the highest epoch in the application's store, for elections without votes (E4). */
 export class KeptEpoch {
-  readonly #keeper: Keeper;
+  readonly #record: StoredRecord;
   readonly #driver: Pick<Driver, 'fault'>;
   #epoch = 0;
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(keeper: Keeper, driver: Pick<Driver, 'fault'>) {
-    this.#keeper = keeper;
+  constructor(record: StoredRecord, driver: Pick<Driver, 'fault'>) {
+    this.#record = record;
     this.#driver = driver;
   }
 
   /** 0 before the first. @throws when the store fails, or holds something else. */
   async read(): Promise<number> {
-    const bytes = await this.#keeper.read();
+    const bytes = await this.#record.read();
     if (!bytes) return 0;
     const epoch = Number(new TextDecoder().decode(bytes));
     if (Number.isSafeInteger(epoch) && epoch >= 0) return epoch;
@@ -30,7 +30,7 @@ export class KeptEpoch {
     try {
       // Each write waits for the previous one, whose record it replaces.
       const bytes = new TextEncoder().encode(String(epoch));
-      const written = this.#writing.then(() => this.#keeper.write(bytes));
+      const written = this.#writing.then(() => this.#record.write(bytes));
       this.#writing = written.catch(() => undefined);
       await written;
     } catch (error) {

@@ -1,22 +1,22 @@
 import type { StoreEffect } from '../machine/effect.ts';
 import type { Driver } from './driver.ts';
-import { type Keeper, problemOf } from './keeper.ts';
+import { problemOf, type StoredRecord } from './stored-record.ts';
 import { votingOf } from './voters.ts';
 
 /** Keeps the record that a voter must never forget in the application's store (Q1). */
 export class VoterStorage {
   readonly #driver: Driver;
-  readonly #keeper: Keeper;
+  readonly #record: StoredRecord;
 
-  constructor(driver: Driver, keeper: Keeper) {
+  constructor(driver: Driver, record: StoredRecord) {
     this.#driver = driver;
-    this.#keeper = keeper;
+    this.#record = record;
   }
 
   /** Gives the machine the stored record; it does not vote before. `freshId` names a new storage. */
   async restore(freshId: string): Promise<void> {
     try {
-      const bytes = await this.#keeper.read();
+      const bytes = await this.#record.read();
       this.#driver.input((machine) => votingOf(machine).restore(bytes, freshId));
     } catch (error) {
       this.#failed(error);
@@ -25,7 +25,7 @@ export class VoterStorage {
 
   async write({ ticket, bytes }: StoreEffect): Promise<void> {
     try {
-      await this.#keeper.write(bytes);
+      await this.#record.write(bytes);
       this.#driver.input((machine) => votingOf(machine).stored(ticket));
     } catch (error) {
       this.#failed(error);

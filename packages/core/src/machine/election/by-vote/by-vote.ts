@@ -17,7 +17,7 @@ import { Founding } from './founding.ts';
 import { LeaderRole } from './leader.ts';
 import type { QuorumSettings } from './settings.ts';
 import type { VoterConfig } from './voter-config.ts';
-import { VoterPost } from './voter-post.ts';
+import { VoterMessages } from './voter-messages.ts';
 import type { ChangeDone, StorageProblem, VoterRole, VotersChange, Voting } from './voting.ts';
 
 /**
@@ -27,7 +27,7 @@ import type { ChangeDone, StorageProblem, VoterRole, VotersChange, Voting } from
  */
 export class QuorumElection extends Election implements Voting {
   readonly #settings: QuorumSettings;
-  readonly #post: VoterPost;
+  readonly #messages: VoterMessages;
   readonly #evidence: Evidence;
   readonly #durable: DurableBallot;
   readonly #founding: Founding;
@@ -40,14 +40,14 @@ export class QuorumElection extends Election implements Voting {
   constructor(view: View, settings: QuorumSettings) {
     super(view, settings.electionTimeoutMs[0]);
     this.#settings = settings;
-    this.#post = new VoterPost(view);
+    this.#messages = new VoterMessages(view);
     this.#evidence = new Evidence(view, settings);
     this.#durable = new DurableBallot(view, settings, (effect) => this.#carryOut(effect));
     this.#asFollower = new FollowerRole(view, settings);
     const parts = {
       view,
       settings,
-      post: this.#post,
+      messages: this.#messages,
       current: this.current,
       bars: this.bars,
       evidence: this.#evidence,
@@ -162,7 +162,7 @@ export class QuorumElection extends Election implements Voting {
       return violation(this.view, link.peer, 'E12', '"fenced", where voters decide');
     }
     const group = this.#durable.ballot?.record.group ?? '';
-    const message = this.#post.read(own.payload, sender, group, link.peer);
+    const message = this.#messages.read(own.payload, sender, group, link.peer);
     if (!message) return;
     this.#durable.whenStored(() => this.#take(message, from));
     wake(this.view);
@@ -198,7 +198,7 @@ export class QuorumElection extends Election implements Voting {
     if (!ask.isTrial) return this.#durable.step((voter) => receiveAsk(voter, ask, context));
     const denial = denialOf(ballot, ask, context);
     if (denial === 'evidence') this.#asFollower.knowsMore = true;
-    this.#post.send(ask.candidate.instance, voteOf(ballot, ask, denial, ballot.record, own));
+    this.#messages.send(ask.candidate.instance, voteOf(ballot, ask, denial, ballot.record, own));
   }
 
   #takeBeat(beat: BeatMessage): void {
@@ -225,7 +225,7 @@ export class QuorumElection extends Election implements Voting {
   #carryOut(effect: FollowingEffect): void {
     switch (effect.type) {
       case 'reply':
-        return this.#post.send(effect.to, effect.message);
+        return this.#messages.send(effect.to, effect.message);
       case 'won':
         return this.#evidence.elected(this.#asCandidate.end());
       case 'lead':

@@ -12,12 +12,12 @@ import type { DurableBallot } from './durable-ballot.ts';
 import type { Evidence } from './evidence.ts';
 import type { FollowerRole } from './follower.ts';
 import type { QuorumSettings } from './settings.ts';
-import type { VoterPost } from './voter-post.ts';
+import type { VoterMessages } from './voter-messages.ts';
 
 interface CandidateParts {
   readonly view: View;
   readonly settings: QuorumSettings;
-  readonly post: VoterPost;
+  readonly messages: VoterMessages;
   readonly bars: Bars;
   readonly evidence: Evidence;
   readonly durable: DurableBallot;
@@ -66,7 +66,7 @@ export class CandidateRole {
   }
 
   #pollCampaign(campaign: Campaign, now: number): void {
-    const { view, post, durable, asFollower } = this.#parts;
+    const { view, messages, durable, asFollower } = this.#parts;
     const { question, tally } = campaign;
     if (question.isTrial && tally === 'won') return this.#ask(false);
     if (tally === 'lost' || now >= campaign.until) {
@@ -75,7 +75,7 @@ export class CandidateRole {
       asFollower.failed();
       return wake(view);
     }
-    for (const { id } of campaign.due(now)) post.sendTo(id, question);
+    for (const { id } of campaign.due(now)) messages.sendTo(id, question);
     wake(view, campaign.poll());
   }
 

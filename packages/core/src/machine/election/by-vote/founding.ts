@@ -6,12 +6,12 @@ import type { ConfigMessage, IntroduceMessage } from './ballot-message.ts';
 import type { DurableBallot } from './durable-ballot.ts';
 import type { QuorumSettings } from './settings.ts';
 import { hasVoter, type Voter } from './voter-config.ts';
-import type { VoterPost } from './voter-post.ts';
+import type { VoterMessages } from './voter-messages.ts';
 
 interface FoundingParts {
   readonly view: View;
   readonly settings: QuorumSettings;
-  readonly post: VoterPost;
+  readonly messages: VoterMessages;
   readonly durable: DurableBallot;
 }
 
@@ -39,17 +39,17 @@ export class Founding {
 
   /** Tells all members which config this node has stored: most of them get no beats. */
   tellAll(): void {
-    const { durable, post } = this.#parts;
-    if (durable.ballot) post.tellAll(this.#message(durable.ballot, false));
+    const { durable, messages } = this.#parts;
+    if (durable.ballot) messages.tellAll(this.#message(durable.ballot, false));
   }
 
   heard(message: IntroduceMessage | ConfigMessage, from: string): void {
-    const { durable, post, settings } = this.#parts;
+    const { durable, messages, settings } = this.#parts;
     const { ballot } = durable;
     // While this node still writes its config it does not answer, as a crash could lose the config; the
     // founder asks again.
     if (!ballot || ballot.isStoring) return;
-    if (message.wantsAnswer) post.send(from, this.#message(ballot, false));
+    if (message.wantsAnswer) messages.send(from, this.#message(ballot, false));
     const { id } = message.voter;
     if (!settings.voters.includes(id)) return;
     if (message.type === 'config') {
@@ -69,7 +69,7 @@ export class Founding {
 
   /** Does the next step, once all other founders have taken the one before; else asks them again. */
   poll(now: number): void {
-    const { durable, settings, view, post } = this.#parts;
+    const { durable, settings, view, messages } = this.#parts;
     const { ballot, role } = durable;
     if (role !== 'founding' || !ballot || ballot.isStoring || !view.isSettled) return;
     const { config } = ballot.record;
@@ -86,7 +86,7 @@ export class Founding {
       this.#toldAt = now;
       const missing = ids.filter((_, index) => voters[index] === null);
       const asked = isAlone ? missing : membersOf(view).map(({ id }) => id);
-      for (const id of asked) post.sendTo(id, this.#message(ballot, true));
+      for (const id of asked) messages.sendTo(id, this.#message(ballot, true));
     }
     wake(view, this.#toldAt + AGAIN_MS);
   }

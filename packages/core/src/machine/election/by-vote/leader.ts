@@ -15,7 +15,7 @@ import type { Founding } from './founding.ts';
 import type { QuorumSettings } from './settings.ts';
 import { VoterChanges } from './voter-changes.ts';
 import type { Voter, VoterConfig } from './voter-config.ts';
-import type { VoterPost } from './voter-post.ts';
+import type { VoterMessages } from './voter-messages.ts';
 import type { ChangeDone, VotersChange } from './voting.ts';
 
 /** One term of this node: from winning to the end. */
@@ -32,7 +32,7 @@ interface Term {
 interface LeaderParts {
   readonly view: View;
   readonly settings: QuorumSettings;
-  readonly post: VoterPost;
+  readonly messages: VoterMessages;
   readonly current: CurrentClaim;
   readonly bars: Bars;
   readonly evidence: Evidence;
@@ -173,7 +173,7 @@ export class LeaderRole {
   }
 
   #beat({ self, record }: Ballot, config: VoterConfig, term: Term): void {
-    const { view, post, settings } = this.#parts;
+    const { view, messages, settings } = this.#parts;
     const { now } = view;
     const { epoch, group } = record;
     term.beatAt = now + settings.beatMs;
@@ -182,7 +182,7 @@ export class LeaderRole {
     this.#take({ voter: self, round, ...written, evidence: '' }, term);
     for (const id of this.#audience(term)) {
       const news = term.answers.holds(id, config) ? null : config;
-      post.sendTo(id, { type: 'beat', group, epoch, leader: self, round, config: news });
+      messages.sendTo(id, { type: 'beat', group, epoch, leader: self, round, config: news });
     }
   }
 

@@ -9,7 +9,7 @@ import type { Voter, VoterConfig } from './voter-config.ts';
 import type { Stander } from './voter-record.ts';
 
 /** Carries the messages of voters to each other, and refuses what nobody can honestly have sent (Q8). */
-export class VoterPost {
+export class VoterMessages {
   readonly #view: View;
 
   constructor(view: View) {

@@ -5,7 +5,7 @@ import { abortable } from '../runtime/promise.ts';
 import type { Store } from '../store/store.ts';
 
 /** Keeps one record in the application's store, one write after the other, each within its time. */
-export class Keeper {
+export class StoredRecord {
   readonly #store: Store;
   readonly #key: string;
   readonly #host: Pick<Host, 'timer'>;
