@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { asMessage, encode, type Message } from '../../src/machine/wire/message.ts';
 import { hello, record } from './bench.ts';
-import { instancesOf, linkedTrio } from './machine-network.ts';
+import { instancesOf, linkedTrio, MachineNetwork } from './machine-network.ts';
 
 const A = { id: 'a', instance: 'a-1', startedAt: 1000 };
 const LIAR = record({ id: 'h', instance: 'h-1', birth: 5, startedAt: 5000 });
@@ -68,6 +68,20 @@ describe('a single peer', () => {
     },
   );
 
+  it('M8: does not keep a newcomer from a member by burying its instance under another id', () => {
+    const network = linkedTrio();
+    const newcomer = network.add('d', 'd-1', 9000);
+    network.addLiar(LIAR, 'd-1');
+    network.tell(
+      'h-1',
+      'd-1',
+      asMessage(record({ ...A, id: 'x', incarnation: 9, status: 'dead' })),
+    );
+    network.link('d-1', 'a-1', 'b-1', 'c-1');
+    network.run(5000);
+    expect(newcomer.leader?.instance).toBe('a-1');
+  });
+
   it('E12: ends no lead by a hello with another election and invented members', () => {
     const network = linkedTrio();
     const records = Array.from({ length: 32 }, (_, at) =>
@@ -109,6 +123,29 @@ it('M18: when two groups meet that each have a node of one id, all keep the same
   for (const at of kept) expect(instancesOf(network.at(at))).toEqual(kept);
   expect(network.at('x-1').state).toBe('failed');
 });
+
+it.each([
+  'b-c@0 a1-b@500 b-d@4500 a2-d@4500 a1-c@4530',
+  'a1-a2@0 b-c@0 a1-b@30 a2-d@30 a2-c@4030 c-d@8030',
+])(
+  'M18, E6: two nodes with one id cost few epochs, and all others agree, over the links %s',
+  (links) => {
+    const network = new MachineNetwork();
+    for (const [at, name] of ['a1', 'a2', 'b', 'c', 'd'].entries())
+      network.add(name.slice(0, 1), name, 1000 + at);
+    for (const link of links.split(' ')) {
+      const [one = '', other = '', at] = link.split(/[-@]/);
+      network.run(Number(at) - network.now);
+      network.link(one, other);
+    }
+    for (let second = 0; second < 60; second++) {
+      network.run(1000);
+      expect(network.at('d').epoch).toBeLessThan(30);
+    }
+    const leaders = new Set(['b', 'c', 'd'].map((name) => network.at(name).leader?.instance));
+    expect([...leaders]).toEqual([expect.any(String)]);
+  },
+);
 
 it.each([true, false])('M3: a record of over 2^20 changes is believed, linked: %s', (isLinked) => {
   const network = linkedTrio();

@@ -363,3 +363,25 @@ it('M16: of two members, the follower waits for as long as leaderSuspicionMinMs 
   expect(follows(sim, 'n1')).toBe(true);
   await sim.runUntil(() => follows(sim, 'n2'), { withinMs: 3000 });
 });
+
+it('E8: a leader that has stalled leads again at once when all others have left', async () => {
+  const sim = await settled({ nodes: 2 });
+  sim.pause('n1');
+  await sim.run(5000);
+  sim.resume('n1');
+  await sim.runUntil(() => follows(sim, 'n2'));
+  sim.leave('n2');
+  await sim.run(500);
+  expect(sim.node('n1').leadership.isSelf).toBe(true);
+});
+
+it('E12: a node of another election that has crashed decides no tie', async () => {
+  const sim = await settled({ nodes: 1 });
+  sim.add('m1', { election: () => highestId() });
+  await sim.run(5000);
+  sim.crash('n1');
+  await sim.run(20_000);
+  sim.add('n2');
+  await sim.run(10_000);
+  expect(sim.running.filter((id) => sim.node(id).leadership.isSelf)).toEqual(['m1']);
+});

@@ -35,6 +35,8 @@ export function lift(view: View, bars: Bars, reason: Bar): void {
 
 export function liftExpired(view: View, bars: Bars): void {
   for (const [reason, until] of bars) if (isDue(view, until)) lift(view, bars, reason);
+  // For a node that is alone, an unsteady leader is better than none.
+  if (view.living.size === 1) lift(view, bars, 'stalled');
 }
 
 function tell(view: View, bars: Bars): void {

@@ -25,8 +25,6 @@ export interface Entry {
   hintUntil: number;
   /** Another instance that says that it has this member's id, and when this node asked the member (M1). */
   rival: { readonly instance: string; readonly at: number } | null;
-  /** Another instance with this member's id that a linked third node has in its roster (M18). */
-  vouched: string | null;
   /** By channel: the number of the last message to and from the member. */
   readonly sent: Map<string, number>;
   readonly received: Map<string, number>;
@@ -48,7 +46,6 @@ export function createEntry(record: MemberRecord, now: number, before?: Entry): 
     hint: null,
     hintUntil: now,
     rival: null,
-    vouched: null,
     sent: before?.sent ?? new Map(),
     received: before?.received ?? new Map(),
   };

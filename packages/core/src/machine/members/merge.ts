@@ -5,7 +5,7 @@ import { asMessage } from '../wire/message.ts';
 import { compareRecords, type MemberRecord } from '../wire/record.ts';
 import { accuse } from './detector.ts';
 import { type Entry, isSuspect } from './entry.ts';
-import { refuseDuplicate, takeRival } from './refusals.ts';
+import { refuseDuplicate, takeRival, vouch } from './refusals.ts';
 import * as roster from './roster.ts';
 import { post, send } from './router.ts';
 import { epochOf, seeEpoch, type View } from './view.ts';
@@ -70,7 +70,7 @@ function take(view: View, record: MemberRecord, from: string, link: Link): void 
   const isFinal = known?.status === 'replaced';
   const isAlive = record.status === 'alive';
   const status = isFinal ? 'replaced' : record.status === 'left' ? 'left' : 'dead';
-  const isOld = known && (known.id !== record.id || compareRecords(record, known) <= 0);
+  const isOld = known && ((entry && known.id !== record.id) || compareRecords(record, known) <= 0);
   if (isOld || (isFinal && isAlive)) {
     const isOutdated = record.incarnation < known.incarnation || !entry;
     if (isAlive && isOutdated) send(view, link, asMessage(known));
@@ -101,7 +101,7 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
     if (record.instance === from) takeRival(view, namesake, record);
     // The new instance may be dead as well; if it lives it outbids that, and then speaks for itself.
     else if (isSuspect(namesake)) roster.store(view, { ...record, status: 'dead' });
-    else if (link.instance === from && !isDetour(link)) namesake.vouched = record.instance;
+    else vouch(view, namesake, record);
   } else if (view.living.size < MEMBERS_MAX) roster.addMember(view, record);
   else violation(view, link.peer, 'M11', `more than ${MEMBERS_MAX} members`);
 }

@@ -38,19 +38,24 @@ export function takeRival(view: View, member: Entry, rival: MemberRecord): void 
     member.rival = { instance: rival.instance, at: view.now };
     pingNow(view, member);
   } else if (answeredAt(view, member) >= member.rival.at) {
-    // Both live. The rival names its birth itself, so an earlier one counts only when a third node vouches for it.
-    const isEarlier = compareDuplicates(rival, member.record) < 0;
-    const waitsUntil = member.rival.at + view.options.detection.suspicionMs;
-    if (isEarlier && member.vouched === rival.instance) {
-      replace(view, member.record, rival);
-      refuseInstance(view, member.record);
-    } else if (!isEarlier || view.now >= waitsUntil) refuseInstance(view, rival);
+    // Both live. The rival names its birth itself, so with an earlier one this node waits for `vouch()`.
+    const isLate = view.now >= member.rival.at + view.options.detection.suspicionMs;
+    if (isLate || compareDuplicates(member.record, rival) < 0) refuseInstance(view, rival);
   } else if (view.now >= silentAt) replace(view, member.record, rival);
+}
+
+/** A third node has the rival of a member in its roster. If both live, the one with the earlier birth stays. */
+export function vouch(view: View, member: Entry, rival: MemberRecord): void {
+  if (member.rival?.instance !== rival.instance || answeredAt(view, member) < member.rival.at)
+    return;
+  if (compareDuplicates(member.record, rival) < 0) return refuseInstance(view, rival);
+  replace(view, member.record, rival);
+  refuseInstance(view, member.record);
 }
 
 /** Whether this node is on the smaller side. */
 export function isOutnumbered(view: View): boolean {
-  const refused = count(view, (link) => link.refused && link.misses < SILENT_HELLOS);
+  const refused = count(view, (link) => link.refused);
   if (refused === 0) return false;
   const surplus = refused - count(view, isUsable) - 1;
   return surplus > 0 || (surplus === 0 && count(view, ({ refused }) => refused?.isAhead) > 0);
@@ -77,9 +82,10 @@ function replace(view: View, member: MemberRecord, rival: MemberRecord): void {
   addMember(view, rival);
 }
 
-/** How many nodes are behind such links. */
+/** How many nodes that this one still hears are behind such links. */
 function count(view: View, isSuch: (link: Link) => unknown): number {
-  return [...view.linksByInstance.values()].filter((links) => links.some(isSuch)).length;
+  const counts = (link: Link) => link.misses < SILENT_HELLOS && isSuch(link);
+  return [...view.linksByInstance.values()].filter((links) => links.some(counts)).length;
 }
 
 /** A refused node that has been silent during so many hellos has probably crashed, and counts no more. */

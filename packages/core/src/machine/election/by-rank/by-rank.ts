@@ -4,7 +4,7 @@ import type { Link } from '../../links/links.ts';
 import { isAmnesty } from '../../members/detector.ts';
 import { type Entry, isSuspect } from '../../members/entry.ts';
 import { answeredAt, pingNow } from '../../members/pinger.ts';
-import { changeSelf, entryOf, others, unsuspected } from '../../members/roster.ts';
+import { changeSelf, others, recordOf, unsuspected } from '../../members/roster.ts';
 import { broadcast, post } from '../../members/router.ts';
 import { epochOf, seeEpoch, type View } from '../../members/view.ts';
 import { asMessage, FENCE_BACKOFF_MAX_MS } from '../../wire/message.ts';
@@ -23,7 +23,7 @@ export class RankElection extends Election {
   /** Since when a stall keeps this node from saying that it leads (E15). */
   #doubtSince: number | null = null;
   /** Another member that has claimed the epoch in which this node leads (E6). */
-  #rival: string | undefined;
+  #rival: MemberRecord | null = null;
   /** Until when this node gathers changes of the roster, to judge them together; `null` when there are none. */
   #gathersUntil: number | null = null;
   /** When a fence last refused this leader, and how long its side then stood back at most. */
@@ -103,7 +103,7 @@ export class RankElection extends Election {
   protected rival(record: MemberRecord): void {
     const { view, current } = this;
     if (this.isInTerm) {
-      this.#rival = record.instance;
+      this.#rival = record;
       wake(view);
     } else if (current.leader) {
       // The leader may never meet the rival, and must claim the next epoch.
@@ -157,9 +157,11 @@ export class RankElection extends Election {
   get #isContested(): boolean {
     const { view } = this;
     if (view.epochSeen > epochOf(view)) return true;
-    const rival = entryOf(view, this.#rival)?.record;
-    if (!rival) return this.#rival !== undefined;
-    return rival.yielded >= epochOf(view) || this.#strategy.compare(view.self.record, rival) < 0;
+    if (!this.#rival) return false;
+    // A rival with the id of a member has no record here.
+    const rival = recordOf(view, this.#rival.instance) ?? this.#rival;
+    const hasEnded = rival.status !== 'alive' || rival.yielded >= epochOf(view);
+    return hasEnded || this.#strategy.compare(view.self.record, rival) < 0;
   }
 
   /** Whether this node takes the lead from a living leader: not from one that was given it (E7). */
@@ -176,7 +178,7 @@ export class RankElection extends Election {
   #endTerm(reason: TermEndReason): void {
     if (!this.isInTerm) return;
     this.#doubtSince = null;
-    this.#rival = undefined;
+    this.#rival = null;
     emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
     this.offer.end(reason === 'transferred');
   }
