@@ -2,7 +2,7 @@
 // damage it does must be over soon after it has gone.
 import { describe, expect, it } from 'vitest';
 import type { MemberRecord } from '../../src/machine/wire/record.ts';
-import { hello, record } from './bench.ts';
+import { hello, paired, record, tell } from './bench.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from './machine-network.ts';
 
 const TRIO = ['a-1', 'b-1', 'c-1'];
@@ -190,6 +190,24 @@ describe('lies about others, told where nobody has a link to them', () => {
   it('M1: that its only neighbour is replaced does not cut a member off', () => {
     expectForgotten({ id: 'c', instance: 'c-1', startedAt: 3000, status: 'replaced' });
   });
+});
+
+it('E4, E6: that a rival has given up, told by a third party, makes nobody follow it in the same epoch', () => {
+  const machine = paired();
+  for (const now of [1000, 2000, 3000]) {
+    tell(machine, 'link', hello(), now);
+  }
+  const rival = record({ id: 'z', instance: 'z-1', startedAt: 3000, claimed: machine.epoch });
+  machine.input(3000, (it) => it.election.resign());
+  machine.input(3000, (it) => it.linkUp('z'));
+  tell(machine, 'z', hello({ self: rival }), 3000);
+  tell(
+    machine,
+    'link',
+    { type: 'records', records: [{ ...rival, incarnation: 2, yielded: 1 }] },
+    3000,
+  );
+  expect(machine).toMatchObject({ epoch: 1, leader: null });
 });
 
 describe('lies about oneself', () => {

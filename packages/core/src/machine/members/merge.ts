@@ -22,7 +22,7 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
     else take(view, record, from, link);
     // This node may know nothing of the member, as another one uses that id, but it must not know better.
     const known = roster.recordOf(view, instance) ?? record;
-    if (claimed > 0 && known.claimed === claimed) view.claims.push([record, link]);
+    if (claimed > 0 && known.claimed === claimed) view.claims.push([known, link]);
   }
 }
 
