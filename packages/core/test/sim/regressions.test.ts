@@ -39,6 +39,10 @@ it('E6, M1: the last claim of a replaced instance counts where it is heard of on
   expect((await runSchedule({ seed: 1453, nodes: 3, forMs: 60_000 })).error).toBeNull();
 });
 
+it('M18: a dead instance that a sleeper vouches for does not take the place of its restart', async () => {
+  expect((await runSchedule({ seed: 5326, nodes: 4, forMs: 60_000 })).error).toBeNull();
+});
+
 /** Plays a script with five nodes, which must all agree in the end. */
 async function play(seed: number, script: readonly string[]): Promise<void> {
   const sim = simulate({ seed, nodes: 5 });

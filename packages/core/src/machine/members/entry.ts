@@ -25,6 +25,8 @@ export interface Entry {
   hintUntil: number;
   /** Another instance that says that it has this member's id, and when this node asked the member (M1). */
   rival: { readonly instance: string; readonly at: number } | null;
+  /** A rival with an earlier birth that has spoken again after the member had answered, so both live (M18). */
+  duplicate?: string;
   /** By channel: the number of the last message to and from the member. */
   readonly sent: Map<string, number>;
   readonly received: Map<string, number>;

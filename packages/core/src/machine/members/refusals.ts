@@ -41,14 +41,13 @@ export function takeRival(view: View, member: Entry, rival: MemberRecord): void 
     // Both live. The rival names its birth itself, so with an earlier one this node waits for `vouch()`.
     const isLate = view.now >= member.rival.at + view.options.detection.suspicionMs;
     if (isLate || compareDuplicates(member.record, rival) < 0) refuseInstance(view, rival);
+    else member.duplicate = rival.instance;
   } else if (view.now >= silentAt) replace(view, member.record, rival);
 }
 
 /** A third node has the rival of a member in its roster. If both live, the one with the earlier birth stays. */
 export function vouch(view: View, member: Entry, rival: MemberRecord): void {
-  if (member.rival?.instance !== rival.instance || answeredAt(view, member) < member.rival.at)
-    return;
-  if (compareDuplicates(member.record, rival) < 0) return refuseInstance(view, rival);
+  if (member.duplicate !== rival.instance) return;
   replace(view, member.record, rival);
   refuseInstance(view, member.record);
 }
