@@ -127,6 +127,7 @@ it('M18: when two groups meet that each have a node of one id, all keep the same
 it.each([
   'b-c@0 a1-b@500 b-d@4500 a2-d@4500 a1-c@4530',
   'a1-a2@0 b-c@0 a1-b@30 a2-d@30 a2-c@4030 c-d@8030',
+  'a1-b@0 a2-b@500 a2-d@500 c-d@500 a1-a2@4500 b-c@4500',
 ])(
   'M18, E6: two nodes with one id cost few epochs, and all others agree, over the links %s',
   (links) => {

@@ -128,7 +128,7 @@ function suspect(view: View, entry: Entry): void {
 }
 
 /** That the member is dead, as far as this node hears. */
-const accusationOf = (record: MemberRecord) => asMessage({ ...record, status: 'dead' });
+export const accusationOf = (record: MemberRecord) => asMessage({ ...record, status: 'dead' });
 
 /** When no way to a member answers, this node suspects it only after it has been silent for so long (M5). */
 const QUIET_MS = 1500;

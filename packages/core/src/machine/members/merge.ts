@@ -66,7 +66,7 @@ function take(view: View, record: MemberRecord, from: string, link: Link): void 
   if (record.id === view.options.id) return;
   const known = roster.recordOf(view, record.instance);
   const entry = roster.entryOf(view, record.instance);
-  // Only this node's own verdict that an instance is replaced is final; that of another node counts as a death.
+  // That an instance is replaced is final only if this node has judged it, too; else it counts as a death.
   const isFinal = known?.status === 'replaced';
   const isAlive = record.status === 'alive';
   const status = isFinal ? 'replaced' : record.status === 'left' ? 'left' : 'dead';

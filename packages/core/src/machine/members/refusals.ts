@@ -6,10 +6,11 @@ import { isUsable, type Link, linksOf, type Refusal } from '../links/links.ts';
 import { timeoutOf } from '../links/pings.ts';
 import { asMessage } from '../wire/message.ts';
 import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
+import { accusationOf } from './detector.ts';
 import type { Entry } from './entry.ts';
 import { answeredAt, pingNow } from './pinger.ts';
 import { addMember, removeMember, store } from './roster.ts';
-import { send } from './router.ts';
+import { post, send } from './router.ts';
 import type { View } from './view.ts';
 
 export function refuse(view: View, link: Link, refusal: Refusal, message: string): void {
@@ -47,7 +48,10 @@ export function takeRival(view: View, member: Entry, rival: MemberRecord): void 
 
 /** A third node has the rival of a member in its roster. If both live, the one with the earlier birth stays. */
 export function vouch(view: View, member: Entry, rival: MemberRecord): void {
-  if (member.duplicate !== rival.instance) return;
+  if (member.duplicate !== rival.instance) {
+    // If the rival lives it outbids this, and so speaks for itself.
+    return post(view, rival.instance, accusationOf(rival));
+  }
   replace(view, member.record, rival);
   refuseInstance(view, member.record);
 }
@@ -77,7 +81,6 @@ function refuseInstance(view: View, record: MemberRecord): void {
 
 function replace(view: View, member: MemberRecord, rival: MemberRecord): void {
   removeMember(view, member, 'replaced');
-  store(view, { ...member, status: 'replaced' });
   addMember(view, rival);
 }
 

@@ -76,7 +76,7 @@ export function addMember(view: View, record: MemberRecord): void {
 
 /** Removes a member, and remembers its last record, so that no stale one revives it. */
 export function removeMember(view: View, last: MemberRecord, reason: LeaveReason): void {
-  const status = reason === 'leave' ? 'left' : 'dead';
+  const status = reason === 'leave' ? 'left' : reason === 'replaced' ? 'replaced' : 'dead';
   emit(view, { type: 'memberleave', member: store(view, { ...last, status }).member, reason });
   if (last.instance === view.claim?.instance) view.change = reason;
   view.change ??= 'update';
