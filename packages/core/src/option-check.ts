@@ -1,3 +1,7 @@
+const NAME_BYTES_MAX = 128;
+/** 2^52: a clock can still add it to its time without rounding, and no caller needs a larger number. */
+const INTEGER_MAX = 0x10_0000_0000_0000;
+
 /**
  * How a function checks one option. A value for which `isMet` is false is refused: with a RangeError when
  * its `typeof` is `type`, else with a TypeError, and both say the `expectation`. Without `isMet` the type
@@ -99,10 +103,6 @@ export function integer(low: number, high = INTEGER_MAX): Rule {
     Number.isSafeInteger(value) && Number(value) >= low && Number(value) <= high;
   return ['number', `an integer, ${low} ${high < INTEGER_MAX ? `to ${high}` : 'or more'}`, is];
 }
-
-const NAME_BYTES_MAX = 128;
-/** 2^52: a clock can still add it to its time without rounding, and no caller needs a larger number. */
-const INTEGER_MAX = 0x10_0000_0000_0000;
 
 /** No function and no array. */
 const OBJECT: Rule = ['', 'an object', (value) => shown(value) === 'an object'];

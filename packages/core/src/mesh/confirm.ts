@@ -1,5 +1,10 @@
 import type { Driver } from './driver.ts';
 
+/** After so long too few have answered; two bursts of lost messages fit into it. */
+const CONFIRM_MS = 3000;
+/** While so many wait for answers, further ones fail at once. */
+const QUESTIONS_MAX = 64;
+
 /** Gives the function that asks the other members, or the voters, whether this node still leads (Q7). */
 export function createConfirm(driver: Driver): () => Promise<boolean> {
   /** The calls of one turn share a question, which goes out after them. */
@@ -28,8 +33,3 @@ async function ask(driver: Driver): Promise<boolean> {
   }
   return false;
 }
-
-/** After so long too few have answered; two bursts of lost messages fit into it. */
-const CONFIRM_MS = 3000;
-/** While so many wait for answers, further ones fail at once. */
-const QUESTIONS_MAX = 64;

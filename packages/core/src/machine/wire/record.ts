@@ -1,3 +1,5 @@
+/** Largest `meta` of a member. */
+export const META_BYTES_MAX = 1024;
 /** Of MurmurHash3: it spreads each bit over all higher ones. */
 const FACTOR = 0x85ebca6b;
 
@@ -26,9 +28,6 @@ export interface MemberRecord {
 export type ClaimReason = (typeof CLAIM_REASONS)[number];
 
 export const CLAIM_REASONS = ['elected', 'preempted', 'transferred'] as const;
-
-/** Largest `meta` of a member. */
-export const META_BYTES_MAX = 1024;
 
 /** Of two records with the same incarnation, the one whose status comes later here wins. */
 export const RECORD_STATUSES = ['alive', 'dead', 'left', 'replaced'] as const;
