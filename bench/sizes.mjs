@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
@@ -44,6 +45,7 @@ export async function run({ isSmoke }) {
       ],
     ],
   );
+  printLines();
   if (isSmoke) return;
   await printLargest('`join` of `@doyen/core/tabs`', forTabs);
   await printLargest('`join`, `oldestNode`, `memory`, `webrtc`', both);
@@ -53,6 +55,24 @@ function judged(bytes, budgetKb) {
   const kilobytes = `${(bytes / 1000).toFixed(2)} kB`;
   if (budgetKb === undefined) return [kilobytes, '', ''];
   return [kilobytes, `${budgetKb} kB`, bytes <= budgetKb * 1000 ? 'yes' : '**no**'];
+}
+
+/** All lines, comments and empty ones too. */
+function printLines() {
+  const folder = path.join(root, 'packages/core/src/machine');
+  const files = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.ts'));
+  const count = (isVotes) =>
+    files
+      .filter((file) => file.includes('by-vote') === isVotes)
+      .flatMap((file) => readFileSync(path.join(folder, file), 'utf8').match(/\n/g)).length;
+  console.log();
+  table(
+    ['source', 'lines', 'budget'],
+    [
+      ['the machine without votes', count(false), 3000],
+      ['votes', count(true), 2800],
+    ],
+  );
 }
 
 async function printLargest(what, lines) {
