@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
-import { chromiumOptions } from '../scripts/chromium-options.mjs';
+import { headlessOptions } from '../scripts/chromium-options.mjs';
 
 /** The tabs of one browser, as tests of the examples open them. */
 export class Tabs {
@@ -12,7 +12,7 @@ export class Tabs {
 
   static async launch(url: string): Promise<Tabs> {
     const folder = await mkdtemp(path.join(tmpdir(), 'doyen-example-'));
-    const context = await chromium.launchPersistentContext(folder, chromiumOptions());
+    const context = await chromium.launchPersistentContext(folder, headlessOptions());
     return new Tabs(context, folder, url);
   }
 

@@ -44,9 +44,11 @@ export function chromiumOptions(...flags) {
 /**
  * For pages that need no window: a tab takes half the processor time in the headless shell, if one is installed beside
  * Chromium.
+ *
+ * @param {string[]} flags more of them
  */
-export function headlessOptions() {
-  const options = chromiumOptions();
+export function headlessOptions(...flags) {
+  const options = chromiumOptions(...flags);
   const shell = path.join(path.dirname(options.executablePath), 'chromium-headless-shell');
   return existsSync(shell) ? { ...options, executablePath: shell } : options;
 }

@@ -1,6 +1,6 @@
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { chromiumOptions } from '../../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../../scripts/chromium-options.mjs';
 import { openSite } from './site.ts';
 
 const site = await openSite();
@@ -8,7 +8,7 @@ const errors: string[] = [];
 let context: BrowserContext;
 
 beforeAll(async () => {
-  const browser = await chromium.launch(chromiumOptions());
+  const browser = await chromium.launch(headlessOptions());
   context = await browser.newContext();
 });
 beforeEach(() => errors.splice(0));

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { build as bundle } from 'esbuild';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
-import { chromiumOptions } from '../../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../../scripts/chromium-options.mjs';
 import { openSite, type Site } from './site.ts';
 
 /** Visible pages, no two of one profile: real connections between all of them. */
@@ -38,7 +38,7 @@ export class Lab {
 }
 
 export async function openLab(): Promise<Lab> {
-  return new Lab({ browser: await chromium.launch(chromiumOptions()), site: await openSite() });
+  return new Lab({ browser: await chromium.launch(headlessOptions()), site: await openSite() });
 }
 
 /** The Node peer as one file, in a place from which it finds its native modules. */

@@ -1,5 +1,5 @@
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
-import { chromiumOptions } from '../../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../../scripts/chromium-options.mjs';
 import type { RealServer } from '../real-server.ts';
 import { openSite } from './site.ts';
 
@@ -53,6 +53,6 @@ export class Lab {
 export async function openLab(): Promise<Lab> {
   const server = await openSite();
   const hosts = '--host-resolver-rules=MAP localhost 127.0.0.1, MAP insecure.test 127.0.0.1';
-  const browser = await chromium.launch(chromiumOptions(hosts));
+  const browser = await chromium.launch(headlessOptions(hosts));
   return new Lab({ browser, server });
 }

@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { type Browser, chromium } from 'playwright-core';
-import { chromiumOptions } from '../../../../../scripts/chromium-options.mjs';
+import { chromiumOptions, headlessOptions } from '../../../../../scripts/chromium-options.mjs';
 
 /** Serves the app of the tests at one origin, whatever browsers come and go. */
 export class Site {
@@ -62,7 +62,7 @@ async function bundled(app: URL): Promise<string> {
 }
 
 export function launch(): Promise<Browser> {
-  return chromium.launch(chromiumOptions());
+  return chromium.launch(headlessOptions());
 }
 
 /** A browser with a profile on disk, whose process can be killed. */

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
-import { chromiumOptions } from '../../../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../../../scripts/chromium-options.mjs';
 import { createSignalingServer, type SignalingServer } from '../../../../signaling/src/node.ts';
 
 /** A browser with profiles that know nothing of each other, and a site of one page. */
@@ -87,7 +87,7 @@ export async function openLab(): Promise<Lab> {
   signaling.attach(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const hosts = '--host-resolver-rules=MAP insecure.test 127.0.0.1, MAP localhost 127.0.0.1';
-  const browser = await chromium.launch(chromiumOptions(hosts));
+  const browser = await chromium.launch(headlessOptions(hosts));
   return new Lab({ browser, server, signaling });
 }
 
