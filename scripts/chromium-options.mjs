@@ -4,7 +4,7 @@ import { chromium } from 'playwright-core';
 
 /**
  * Chromium obeys only the last such flag, so this one also names what Playwright turns off. Where the last two are
- * on, each window loads two pages for its address bar, which cost as much as a tab.
+ * on, each window loads two pages for its address bar, which cost as much as a tab; so does a spare renderer.
  */
 const DISABLED_FEATURES = [
   'AvoidUnnecessaryBeforeUnloadCheckSync',
@@ -14,6 +14,7 @@ const DISABLED_FEATURES = [
   'MediaRouter',
   'OptimizationHints',
   'PaintHolding',
+  'SpareRendererForSitePerProcess',
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxPopup',
 ];

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -10,6 +10,17 @@ import { connectSignaling, type SignalingClient } from '../../src/index.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
 import { Broker } from '../hosts/broker.ts';
 import { until } from '../once.ts';
+
+const {
+  outputFiles: [PROGRAM],
+} = await build({
+  entryPoints: [path.join(import.meta.dirname, 'program.ts')],
+  write: false,
+  bundle: true,
+  platform: 'node',
+  format: 'cjs',
+  logLevel: 'error',
+});
 
 /** One instance in a process of its own. */
 export class Instance {
@@ -47,14 +58,7 @@ export class Deployment {
 
   static async start(client: ClientName, count: number): Promise<Deployment> {
     const folder = await mkdtemp(path.join(tmpdir(), 'doyen-instances-'));
-    await build({
-      entryPoints: [path.join(import.meta.dirname, 'program.ts')],
-      outfile: path.join(folder, 'program.cjs'),
-      bundle: true,
-      platform: 'node',
-      format: 'cjs',
-      logLevel: 'error',
-    });
+    await writeFile(path.join(folder, 'program.cjs'), PROGRAM?.contents ?? '');
     const deployment = new Deployment(folder, await Broker.start(client));
     await Promise.all(Array.from({ length: count }, () => deployment.add()));
     await deployment.agreed();
