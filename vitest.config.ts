@@ -1,4 +1,4 @@
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type Plugin } from 'vitest/config';
 
 const IN_BROWSERS = ['packages/*/test/**/browser/**/*.test.ts'];
 /** These start Redis or NATS. */
@@ -17,7 +17,22 @@ const WITH_OWN_MODULES = [
   'packages/signaling/test/hub-evicted.test.ts',
 ];
 
+/**
+ * Lets Node itself load the built core in place of its sources. Under Vitest each use of an import is a call of a
+ * getter, which makes simulations much slower. `npm test` asks for this, as it has just built the core.
+ */
+const builtCore: Plugin = {
+  name: 'built-core',
+  enforce: 'pre',
+  async resolveId(source, importer, options) {
+    const found = await this.resolve(source, importer, options);
+    const id = found?.id.replace(/(\/packages\/core)\/src\/(.+)\.ts$/, '$1/dist/$2.js');
+    return found && id ? { ...found, id } : found;
+  },
+};
+
 export default defineConfig({
+  plugins: process.env['DOYEN_BUILT'] ? [builtCore] : [],
   // Tests run the sources: the packages' exports name them under this condition.
   resolve: { conditions: ['doyen-source'] },
   ssr: { resolve: { conditions: ['doyen-source'] } },
@@ -30,6 +45,9 @@ export default defineConfig({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     unstubGlobals: true,
+    server: { deps: { external: [/\/packages\/core\/dist\//] } },
+    // Simulations make much garbage that dies young.
+    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
     projects: [
       {
         extends: true,

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { command } from './command.mjs';
 import { Program } from './program.mjs';
-import { root, tool } from './workspace.mjs';
+import { install, isInstalled, root, tool } from './workspace.mjs';
 
 /** Waiting longer does not help when Playwright's server is out of reach. */
 const DOWNLOAD_LIMIT_MS = 60_000;
@@ -24,14 +24,23 @@ export const chromium = new Program({
     'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
     'C:\\Program Files (x86)\\Google\\Chrome\\Application\\chrome.exe',
     'C:\\Program Files (x86)\\Microsoft\\Edge\\Application\\msedge.exe',
-    createRequire(path.join(root, 'package.json'))('playwright-core').chromium.executablePath(),
+    ...downloaded(),
   ],
-  download: () => {
+  download: async () => {
+    if (!(await install())) return undefined;
     const script = tool('playwright-core', 'playwright-core');
     const options = { limitMs: DOWNLOAD_LIMIT_MS };
     return command(process.execPath, [script, 'install', 'chromium'], options);
   },
 });
+
+/** Where Playwright keeps its Chromium; unknown while the dependencies are still being installed. */
+function downloaded() {
+  if (!isInstalled()) return [];
+  return [
+    createRequire(path.join(root, 'package.json'))('playwright-core').chromium.executablePath(),
+  ];
+}
 
 export const firefox = new Program({
   name: 'firefox-esr',

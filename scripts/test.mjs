@@ -22,20 +22,23 @@ async function main() {
   const problem = nodeProblem();
   if (problem) return finish(problem);
   heading('install');
-  if (!(await install())) return finish('The dependencies could not be installed.');
-  heading('programs');
   const problemOfPrograms = provide(...programs).then(
     () => undefined,
     (error) => error.message,
   );
+  if (!(await install())) return finish('The dependencies could not be installed.');
   // The other steps find the packages built.
   total.add(await check('types', 'typescript', 'tsc', ['-b'], 300_000));
-  console.log('\nTwo steps run side by side from here on; each is told when it has ended.');
+  process.env.DOYEN_BUILT = '1';
+  console.log('\nSteps run side by side from here on; each is told when it has ended.');
   const left = Object.entries(stepsWithPrograms);
   const runWithPrograms = async () => {
     if (!(await problemOfPrograms)) await run(left);
   };
-  await Promise.all([run(Object.entries(steps)).then(runWithPrograms), runWithPrograms()]);
+  // The unit tests keep all cores busy. The other steps often wait, so two more of them take their place.
+  const unit = run(Object.entries(unitSteps));
+  const lanes = [run(Object.entries(steps)), unit, unit];
+  await Promise.all(lanes.map((lane) => lane.then(runWithPrograms)));
   if (await problemOfPrograms) return finish(await problemOfPrograms);
   if (process.argv.includes('--bench')) total.add(await bench('bench smoke'));
   return finish();
@@ -62,11 +65,13 @@ const steps = {
   'types of the demo': (name) => demoTypes(name),
   lint: (name) => check(name, '@biomejs/biome', 'biome', ['check', '.'], 180_000),
   'package tests': (name) => vitest(name, ['--config', 'scripts/pack/vitest.config.ts'], 900_000),
+};
+const unitSteps = {
   'isolated unit tests': (name) => vitest(name, ['--project=isolated'], 900_000),
   'unit tests': (name) => vitest(name, ['--project=unit'], 2_700_000),
 };
 
-/** These start browsers and servers. The longest comes first, so that both lanes end together. */
+/** These start browsers and servers. The longest comes first, so that all lanes end together. */
 const stepsWithPrograms = {
   'browser tests of the demo': (name) => playwright(name, 'demo/playwright.config.ts', 1_800_000),
   'browser tests': (name) => vitest(name, ['--project=browser'], 1_800_000),

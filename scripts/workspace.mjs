@@ -29,15 +29,18 @@ export function pnpm(args, options) {
   });
 }
 
-/** Installs the locked dependencies, unless exactly those are installed. */
+let installation;
+
+/** Installs the locked dependencies once, unless exactly those are installed. */
 export async function install() {
-  if (isInstalled()) return true;
-  const { code } = await pnpm(['install', '--frozen-lockfile'], { limitMs: INSTALL_LIMIT_MS });
-  return code === 0;
+  installation ??= isInstalled()
+    ? { code: 0 }
+    : pnpm(['install', '--frozen-lockfile'], { limitMs: INSTALL_LIMIT_MS });
+  return (await installation).code === 0;
 }
 
 /** pnpm keeps a copy of the lockfile that node_modules was made from. */
-function isInstalled() {
+export function isInstalled() {
   const installed = path.join(root, 'node_modules/.pnpm/lock.yaml');
   if (!existsSync(installed)) return false;
   return readFileSync(installed).equals(readFileSync(path.join(root, 'pnpm-lock.yaml')));
