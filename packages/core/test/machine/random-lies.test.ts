@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { RECORD_STATUSES } from '../../src/machine/wire/record.ts';
 import { seededRandom } from '../../src/testing/sim-random.ts';
+import { SCHEDULES } from '../sim/schedules.ts';
 import { record } from './bench.ts';
 import { MachineNetwork } from './machine-network.ts';
 
@@ -55,7 +56,7 @@ function lie(network: MachineNetwork, instances: readonly string[], to: string, 
 }
 
 it('M3, E3, E6: whatever one member has said of others, they all agree soon after it has gone', () => {
-  for (let seed = 1; seed <= 60; seed++) {
+  for (let seed = 1; seed <= 20 * SCHEDULES; seed++) {
     const dice = new Dice(seed);
     const { network, instances } = mesh(dice);
     const to = dice.pick(instances);

@@ -21,7 +21,11 @@ export function recordOf(view: View, instance: string): MemberRecord | undefined
 
 /** The newest record of the last leader, also when that has gone, or so long ago that this node has forgotten it. */
 export function leaderRecord(view: View): MemberRecord | null {
-  return view.claim && (recordOf(view, view.claim.instance) ?? { ...view.claim, status: 'dead' });
+  const { claim } = view;
+  if (!claim) return null;
+  const record = recordOf(view, claim.instance) ?? { ...claim, status: 'dead' };
+  // If a later record denies the claim, that was forged. It must spread all the same, so that it is outbid (E3).
+  return record.claimed < claim.claimed ? { ...record, claimed: claim.claimed } : record;
 }
 
 /** All members, this node included; sorted, frozen, the same array until something changes. */

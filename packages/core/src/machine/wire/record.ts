@@ -49,7 +49,7 @@ export function compareRecords(a: MemberRecord, b: MemberRecord): number {
 function compareContent(a: MemberRecord, b: MemberRecord): number {
   const fields = Object.keys(a) as (keyof MemberRecord)[];
   const [first] = fields.filter((field) => a[field] !== b[field]).sort();
-  return first ? compareText(`${a[first]}`, `${b[first]}`) : 0;
+  return first ? (a[first] < b[first] ? -1 : 1) : 0;
 }
 
 /** Ordinal (code unit) order, the same on every machine whatever its locale. */
