@@ -9,7 +9,7 @@ const WITH_SERVERS = [
   'packages/signaling/test/process.test.ts',
 ];
 /**
- * These need modules that no other file has loaded: the labs of Yjs change the platform's clock before any library
+ * These share a process apart from all others: the labs of Yjs change the platform's clock before any library
  * keeps it to itself, and one file runs the tests of two others again, with another hub.
  */
 const WITH_OWN_MODULES = [
@@ -40,14 +40,16 @@ export default defineConfig({
     // Native WebRTC for Node crashes in worker threads; child processes are safe.
     pool: 'forks',
     // On two cores, too: many tests wait for sockets and processes.
-    maxWorkers: 4,
+    maxWorkers: 3,
+    // Loading the sources anew for each file would take as long as most tests do.
+    isolate: false,
     // A guard against hanging, not a measure: shared machines are slow at times.
     testTimeout: 60_000,
     hookTimeout: 60_000,
     unstubGlobals: true,
     server: { deps: { external: [/\/packages\/core\/dist\//] } },
     // Simulations make much garbage that dies young.
-    execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
+    execArgv: ['--min-semi-space-size=16'],
     projects: [
       {
         extends: true,
@@ -60,24 +62,28 @@ export default defineConfig({
             'bench/**/test/**/*.test.ts',
           ],
           exclude: ['**/node_modules/**', ...IN_BROWSERS, ...WITH_SERVERS, ...WITH_OWN_MODULES],
-          // Loading the sources anew for each file would take as long as most tests do.
-          isolate: false,
         },
       },
       {
         extends: true,
-        test: { name: 'isolated', include: WITH_OWN_MODULES, exclude: IN_BROWSERS },
+        test: {
+          name: 'isolated',
+          include: WITH_OWN_MODULES,
+          exclude: IN_BROWSERS,
+          setupFiles: ['packages/yjs/test/setup.ts'],
+          maxWorkers: 1,
+          sequence: { groupOrder: 2 },
+        },
       },
       {
         extends: true,
-        test: { name: 'servers', include: WITH_SERVERS, isolate: false },
+        test: { name: 'servers', include: WITH_SERVERS },
       },
       {
         extends: true,
         test: {
           name: 'browser',
           include: IN_BROWSERS,
-          isolate: false,
           // More of them only slow each other down.
           maxWorkers: 2,
           sequence: { groupOrder: 1 },

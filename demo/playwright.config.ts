@@ -11,5 +11,10 @@ export default defineConfig({
   // Order is asserted and not time: this is how long a loaded machine may take.
   expect: { timeout: 30_000 },
   reporter: process.env['PLAYWRIGHT_JSON_OUTPUT_NAME'] ? [['list'], ['json']] : [['list']],
-  use: { launchOptions: headlessOptions() },
+  // Without a graphics card, each pixel and each frame costs processor time.
+  use: {
+    launchOptions: headlessOptions(),
+    viewport: { width: 1280, height: 360 },
+    contextOptions: { reducedMotion: 'reduce' },
+  },
 });

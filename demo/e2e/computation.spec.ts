@@ -67,7 +67,7 @@ test('E4, E8: late results of a frozen leader are refused, and counted in every 
 test('a tab that comes late gets what is done, and another picture can be begun', async ({
   tabs,
 }) => {
-  const first = await tabs.open();
+  const first = await tabs.open({ query: '?picture=small&iterations=500' });
   await first.hasCompleted();
   const late = await tabs.open({ query: '?picture=large' });
   const progress = await late.hasCompleted();

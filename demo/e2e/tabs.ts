@@ -3,7 +3,7 @@ import { type DemoServer, startDemo } from '../server.mjs';
 import { type Leadership, Tab } from './tab.ts';
 
 /** A picture that is done at once: most tests are about other things. */
-const QUERY = '?picture=small&iterations=500';
+const QUERY = '?picture=small&iterations=20';
 
 /** The tabs of one test: a cluster of their own, and a context each, so that only WebRTC links them. */
 export class Tabs {

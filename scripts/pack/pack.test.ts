@@ -29,7 +29,8 @@ beforeAll(async () => {
   );
   const packed = path.join(scratch, 'packed');
   const pack = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destination', packed];
-  await succeed(pnpm(pack, quiet(root)));
+  // They are built already, so they need not run `prepack`.
+  await succeed(pnpm([...pack, '--config.ignore-scripts=true'], quiet(root)));
   for (const file of readdirSync(packed)) {
     const [, name = ''] = /^doyen-([a-z]+)-/.exec(file) ?? [];
     tarballs.set(name, path.join(packed, file));

@@ -19,6 +19,7 @@ performance.now = () => (current ? current.now : performanceNow());
  */
 export function enter(sim: Simulation): void {
   current = sim;
+  pending.clear();
   Object.assign(globalThis, {
     setTimeout: (callback: () => void, ms = 0, ...values: unknown[]) =>
       new Timer(sim, callback.bind(null, ...(values as [])), ms, false),

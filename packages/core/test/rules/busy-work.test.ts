@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/simulate.ts';
+import { SCHEDULES } from '../sim/schedules.ts';
 
 /**
  * Every node that leads computes for `ms` at a stretch, `afterMs` later; gives who did, in order, and
@@ -82,7 +83,7 @@ describe('where voters decide', () => {
   const election = () => quorum({ voters: ['n1', 'n2', 'n3'] });
 
   it.each([1500, 1900, 2500])('E8, Q6: work that computes for %d ms runs once', async (ms) => {
-    for (let seed = 1; seed <= 30; seed++) {
+    for (let seed = 1; seed <= 6 * SCHEDULES; seed++) {
       const sim = simulate({ seed, nodes: 3, election });
       const { runs, ends } = employ(sim, ms, seed * 37);
       await sim.run(60_000);
