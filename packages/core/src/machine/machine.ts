@@ -70,7 +70,7 @@ export class Machine {
     const view = this.#view;
     beginAmnesty(view, gapMs);
     this.election.stalled(gapMs);
-    // Others may hold this node dead by now: it comes back as a new incarnation (M9).
+    // Others may hold this node dead by now: it comes back as a new incarnation (M8).
     if (gapMs > view.options.detection.suspicionMs) changeSelf(view, {});
   }
 

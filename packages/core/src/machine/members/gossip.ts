@@ -87,7 +87,7 @@ function refuseElection(view: View, hello: wire.Message<'hello'>, link: Link): v
   refuse(view, link, { code: 'election-mismatch', isAhead }, message);
 }
 
-/** This node has met its first peer (M1). In a cluster that is led it counts as the youngest, whatever its clock says (E2). */
+/** This node has met its first peer (M18). In a cluster that is led it counts as the youngest, whatever its clock says (E2). */
 function setBirth(view: View, elders: readonly MemberRecord[]): void {
   const { startedAt } = view.self.record;
   const newest = Math.max(...elders.map((elder) => elder.startedAt + 1), startedAt);

@@ -72,7 +72,7 @@ export class Redelivery {
 
   poll(): void {
     const view = this.#view;
-    // After so long a pause the others have evicted this node (M9).
+    // After so long a pause the others have evicted this node (M5).
     if (view.stall.gapMs > view.options.detection.suspicionMs) this.#backlogs.clear();
     for (const [entry, backlog] of this.#backlogs) {
       const isOver = backlog.messages.length === 0 || entryOf(view, entry.instance) !== entry;

@@ -13,7 +13,7 @@ const GRID_SLACK = 1.5;
 
 /**
  * Notices when this node itself stood still: a gap between two inputs of any kind is longer than the grid of
- * its timers allows. The others were not silent then; this node did not run (M9).
+ * its timers allows. The others were not silent then; this node did not run (M9, M19).
  */
 export class Stall {
   readonly #limitMs: number;

@@ -57,7 +57,7 @@ export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Of two instances of one id that both answer: negative when `a` stays (M18). */
+/** Of two instances of one id that both answer: negative when `a` has the earlier birth (M18). */
 export function compareDuplicates(a: MemberRecord, b: MemberRecord): number {
   return a.birth - b.birth || compareText(a.instance, b.instance);
 }

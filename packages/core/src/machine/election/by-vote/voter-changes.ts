@@ -21,7 +21,7 @@ interface Request extends VotersChange {
   isWritten: boolean;
 }
 
-/** How the leader of one term changes the voters, one at a time: for the application, or by itself (Q9). */
+/** How the leader of one term changes the voters, one at a time: for the application (Q9), or by itself (Q12). */
 export class VoterChanges {
   readonly #parts: ChangesParts;
   readonly #requests: Request[] = [];
