@@ -14,8 +14,8 @@ import {
  * How soon a crash is found, how often a member is lost that was not gone, and what that costs: in
  * the simulator, beside four well-known detectors on the same virtual network.
  */
-export async function run({ isSmoke, isFull = false, seeds = null }) {
-  const plan = planOf({ isSmoke, isFull });
+export async function run({ isSmoke, isFull = false, isSmall = false, seeds = null }) {
+  const plan = planOf({ isSmoke, isFull, isSmall });
   const pool = new Pool();
   const startedAt = performance.now();
   const before = process.cpuUsage();

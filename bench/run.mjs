@@ -29,6 +29,7 @@ async function main() {
   const args = process.argv.slice(2);
   const isSmoke = args.includes('--smoke');
   const isFull = args.includes('--full');
+  const isSmall = args.includes('--small');
   const seeds = seedRange(args.find((arg) => arg.startsWith('--seeds=')));
   const chosen = args.filter((arg) => !arg.startsWith('--'));
   const stranger = chosen.find((part) => !PARTS.includes(part));
@@ -37,7 +38,7 @@ async function main() {
   printMachine(args);
   for (const part of chosen.length > 0 ? chosen : PARTS) {
     console.log(`\n## ${part}\n`);
-    await run(part, { isSmoke, isFull, seeds });
+    await run(part, { isSmoke, isFull, isSmall, seeds });
   }
 }
 

@@ -6,8 +6,9 @@ export const PROTOCOLS = [DOYEN, ...BASELINES];
  * What a run measures. Runs and crashes by number of nodes: a cluster of 200 takes half a minute of
  * a core to meet, so several leaders of the same one crash in turn.
  */
-export function planOf({ isSmoke, isFull }) {
+export function planOf({ isSmoke, isFull, isSmall = false }) {
   if (isSmoke) return SMOKE;
+  if (isSmall) return SMALL;
   return isFull ? FULL : DEFAULT;
 }
 
@@ -55,6 +56,15 @@ const SMOKE = {
     own: [{ partitionMs: 5 * SECONDS, runs: { 5: 2 } }],
     baseline: [{ partitionMs: 5 * SECONDS, runs: { 5: 1 } }],
   },
+};
+
+/** Doyen in the clusters that take minutes and not half an hour, to compare two commits; little of the baselines. */
+const SMALL = {
+  ...SMOKE,
+  failover: { ...SMOKE.failover, own: { 10: runs(200), 3: runs(300), 2: runs(300) } },
+  evictions: { ...DEFAULT.evictions, ownRuns: 40, baselineRuns: 1 },
+  traffic: { ...DEFAULT.traffic, sizes: [50, 10, 3] },
+  heal: { ...SMOKE.heal, own: [{ partitionMs: MINUTES, runs: { 10: 20 } }] },
 };
 
 function runs(seeds, crashes = 1) {
