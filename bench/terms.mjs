@@ -119,6 +119,7 @@ async function failover({ voters, throttle, options, seed }) {
   sim.crash(victim);
   const ms = await sim.runUntil(() => leaderOf(sim) !== null, { withinMs: LIMIT_MS });
   const after = countsOf(sim);
+  if (after.messages === before.messages) throw new Error('The trace shows no election messages.');
   return {
     ms,
     epochs: sim.node(leaderOf(sim)).leadership.epoch - epoch,
@@ -141,5 +142,5 @@ function countsOf(sim) {
   return { messages, writes };
 }
 
-// Version 1, type 14 (ballot), a length of one or two bytes, version 1, type 0 or 1 (ask, vote).
-const ELECTION_MESSAGE = / control 010e(?:[0-7][0-9a-f]|[89a-f][0-9a-f][0-7][0-9a-f])010[01]/g;
+// Version 1, type 8 (ballot), a length of one or two bytes, version 1, type 0 or 1 (ask, vote).
+const ELECTION_MESSAGE = / control 0108(?:[0-7][0-9a-f]|[89a-f][0-9a-f][0-7][0-9a-f])010[01]/g;
