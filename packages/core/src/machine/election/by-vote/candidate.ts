@@ -60,7 +60,9 @@ export class CandidateRole {
   #pollStand(ballot: Ballot): void {
     if (ballot.role !== 'follower' || !this.#mayStand) return;
     const { settings, asFollower, view } = this.#parts;
-    const isThrottled = view.self.record.hidden || view.stall.gridMs > 0;
+    // A voter that has missed its time has coarse timers. One that ranks before it may just have woken it.
+    const isLate = view.now > asFollower.standsAt(this.#rank, false) + LATE_MS;
+    const isThrottled = isLate || view.self.record.hidden || view.stall.gridMs > 0;
     const at = asFollower.standsAt(this.#rank, isThrottled);
     if (isDue(view, at)) this.#ask(settings.preVote);
   }
@@ -114,3 +116,6 @@ export class CandidateRole {
     return others(view).filter(isBefore).length;
   }
 }
+
+/** A timer that is not throttled comes within this time. */
+const LATE_MS = 30;
