@@ -72,6 +72,7 @@ export interface TransportHandler {
   /** A link is open for both lanes. */
   linkUp(peer: string, info?: LinkInfo): void;
   linkDown(peer: string, why: LinkDownReason): void;
+  /** `bytes` must not be changed afterwards: the application gets a view of them. */
   message(peer: string, bytes: Uint8Array): void;
   hint(peer: string, kind: Hint): void;
   /**

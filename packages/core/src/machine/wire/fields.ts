@@ -90,7 +90,7 @@ export function uint(max = 2 ** 53 - 1): Field<number> {
   };
 }
 
-/** Bytes after their count, which is checked before anything is allocated. */
+/** Bytes after their count. They are read as a view of the message, not as a copy. */
 export function data(bytesMax: number): Field<Uint8Array> {
   const size = uint(bytesMax);
   return {
@@ -99,7 +99,7 @@ export function data(bytesMax: number): Field<Uint8Array> {
       const start = reserve(value.length);
       bytes.set(value, start);
     },
-    read: () => bytes.slice(skip(size.read()), at),
+    read: () => bytes.subarray(skip(size.read()), at),
   };
 }
 
