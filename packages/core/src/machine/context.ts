@@ -2,12 +2,12 @@ import type { Effect } from './effect.ts';
 import type { NodeOptions } from './options.ts';
 import { isPlausibleEpoch } from './wire/epoch.ts';
 
-/** What the machine has in place of a clock, timers and I/O. */
+/** The machine has this in place of a clock, timers and I/O. */
 export interface Context {
   readonly options: NodeOptions;
   /** The option `detection.heartbeatIntervalMs`, by which most rules count. */
   readonly intervalMs: number;
-  /** What the host is to do after this input, in order. */
+  /** The host carries these out after this input, in order. */
   readonly effects: Effect[];
   /** Time of the current input. */
   now: number;

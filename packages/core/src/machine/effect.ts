@@ -57,7 +57,7 @@ export type TermEndReason =
 /** Why a node failed: the `code` of its error. */
 export type FailureCode = 'duplicate-id' | 'storage-cleared';
 
-/** What the application learns. */
+/** The machine tells the application of these. */
 export type MachineEvent = Readonly<
   | { type: 'memberjoin' | MemberChange | 'linkchange'; member: Member }
   | { type: 'memberleave'; member: Member; reason: LeaveReason }

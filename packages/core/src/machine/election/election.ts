@@ -109,7 +109,7 @@ export abstract class Election {
   protected adopt(claim: MemberRecord, reason: ChangeReason = 'elected'): void {
     lift(this.view, this.bars, 'yielding');
     this.current.enter(claim, reason);
-    // What the same message has changed of the roster concerns the leader before.
+    // This node ignores a change of the roster by the same message, as that concerns the former leader.
     this.view.change = null;
     this.view.isSettled = true;
     wake(this.view);

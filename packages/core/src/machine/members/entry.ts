@@ -21,7 +21,7 @@ export interface Entry {
   leftAt: number;
   /** What the signaling server says of the member, or that it has closed its last link; never proof (M17). */
   hint: 'away' | 'closed' | 'present' | null;
-  /** What comes of the member until then may have been sent before the hint, and does not refute it. */
+  /** Messages that come until then do not refute the hint, as the member may have sent them before it. */
   hintUntil: number;
   /** Another instance that says that it has this member's id, and when this node asked the member (M1). */
   rival: { readonly instance: string; readonly at: number } | null;

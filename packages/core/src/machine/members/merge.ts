@@ -1,4 +1,4 @@
-// What this node does with a record that another one has sent: any record, in any order, any number of times (M2).
+// This node takes in the records that others send: any record, in any order, any number of times (M2).
 import { isPlausible, violation, wake } from '../context.ts';
 import { bestLink, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
