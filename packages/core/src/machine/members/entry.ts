@@ -19,7 +19,7 @@ export interface Entry {
   readonly accusers: Set<string>;
   /** When a message last said that this member leaves, while another link to the member still answered (M7). */
   leftAt: number;
-  /** What the signaling server says of the member, or that it has closed its last link; never proof (M17). */
+  /** The signaling server has the member or has lost it, or the member has closed its last link; never proof (M17). */
   hint: 'away' | 'closed' | 'present' | null;
   /** Messages that come until then do not refute the hint, as the member may have sent them before it. */
   hintUntil: number;

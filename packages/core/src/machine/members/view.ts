@@ -8,7 +8,7 @@ import type { MemberRecord } from '../wire/record.ts';
 import { createEntry, type Entry } from './entry.ts';
 import { Stall } from './stall.ts';
 
-/** What this node knows of its cluster. It is data: the files of this folder have the rules that change it. */
+/** This node keeps all that it knows of its cluster here. It is data: the files of this folder have the rules that change it. */
 export interface View extends Context, Links {
   readonly stall: Stall;
 
@@ -18,7 +18,7 @@ export interface View extends Context, Links {
   readonly living: Map<string, Entry>;
   /** Members and former ones, by instance. The one whose record changed last comes last. */
   readonly known: Map<string, Entry>;
-  /** What has been computed from `living` and `claim` since they last changed. */
+  /** The roster computes these from `living` and `claim`, and forgets them when those change. */
   cache: { members?: readonly Member[] | undefined; others?: readonly Entry[]; digest?: number };
   /** Whether this node's record has changed since the others were told. */
   hasNews: boolean;
@@ -47,7 +47,7 @@ export interface View extends Context, Links {
   /** Whether the roster has changed: `update`, or why the member with the newest claim has gone. */
   change: LeaveReason | 'update' | null;
 
-  // What the layers above have decided.
+  // The election and machine.ts set these; merge.ts also raises `epochSeen`.
   /** The record with the newest claim. Members spread it, and watch its leader more closely. */
   claim: MemberRecord | null;
   /** The highest epoch that this node has heard of; its next claim is above it. */

@@ -44,7 +44,7 @@ const KINDS = {
   /** It wants a pong with the same number. A receiver whose roster has another `digest` sends its records. */
   ping: { sequence: count, digest: count },
   pong: { sequence: count, digest: count },
-  /** What the sender knows of members. By the status `dead` it says that it does not hear one. */
+  /** The sender tells what it knows of members. By the status `dead` it says that it does not hear one. */
   records: { records },
   /** The leader of `epoch` asks the receiver to take over. */
   transfer: { epoch: count },

@@ -3,7 +3,7 @@ export const META_BYTES_MAX = 1024;
 /** Of MurmurHash3: it spreads each bit over all higher ones. */
 const FACTOR = 0x85ebca6b;
 
-/** What the cluster says of one instance of a member. Only that instance raises its incarnation. */
+/** Nodes tell each other this of one instance of a member. Only that instance raises its incarnation. */
 export interface MemberRecord {
   readonly id: string;
   readonly instance: string;

@@ -15,7 +15,7 @@ export interface VotersChange {
 /** It is called in the middle of an input, so it must not call the machine. */
 export type ChangeDone = (refusal: ChangeRefusal | null) => void;
 
-/** What an election by votes has beyond other elections. */
+/** An election by votes offers this beyond other elections. */
 export interface Voting {
   readonly config: VoterConfig | null;
   readonly role: VoterRole;
