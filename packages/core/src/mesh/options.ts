@@ -1,5 +1,22 @@
 import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
 import type { Detection } from '../machine/options.ts';
+import {
+  ANYTHING,
+  BOOLEAN,
+  byteLength,
+  checkParts,
+  checkRequired,
+  FUNCTION,
+  hasMethods,
+  integer,
+  isName,
+  NAME,
+  type Rules,
+  SIGNAL,
+  withMethods,
+} from '../option-check.ts';
+import { plainMeta } from '../runtime/meta.ts';
+import { checkPreferVisible } from '../runtime/prefer-visible.ts';
 import type { Store } from '../store/store.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Quorum } from './quorum.ts';
@@ -78,21 +95,88 @@ export interface ResolvedOptions extends JoinOptions {
   readonly detection: Detection;
   readonly joinGraceMs: number;
   readonly candidate: boolean;
-  /** This node may not lead before `addExtras()` has learnt the epoch to start above. */
+  /** This node may not lead until `recover()` has found the epoch to start above. */
   readonly floorPending: boolean;
   /** Whether this node has a store for its vote. */
   readonly hasStore?: boolean;
 }
 
-/** Fills in the defaults; `detection` is complete, if given. */
-export function withDefaults(
-  options: Pick<JoinOptions, 'cluster' | 'transport'> & Partial<ResolvedOptions>,
-): ResolvedOptions {
+/**
+ * Checks options, and fills in the defaults.
+ * @throws TypeError or RangeError that names the option, what was expected, and what came.
+ */
+export function resolveOptions(options: JoinOptions): ResolvedOptions {
+  checkRequired(RULES, options, ['cluster', 'transport']);
+  const given = defined(options);
+  checkPreferVisible(given.preferVisible);
+  if (given.store && given.id === undefined) {
+    throw new TypeError('id must be given with a store, which remembers for one id');
+  }
+  const { election = oldestNode(), floor, store } = given;
+  const hasStore = store !== undefined;
   return {
-    election: oldestNode(),
     candidate: true,
-    floorPending: false,
-    ...DEFAULTS,
-    ...options,
+    joinGraceMs: DEFAULTS.joinGraceMs,
+    ...given,
+    election,
+    detection: resolveDetection(given.detection),
+    meta: plainMeta(given.meta),
+    hasStore,
+    floorPending: floor !== undefined || (hasStore && !('elect' in election)),
   };
 }
+
+function resolveDetection(given: Partial<Detection> = {}): Detection {
+  checkParts('detection', DETECTION_RULES, given);
+  const defaults = DEFAULTS.detection;
+  const { suspicionMs = defaults.suspicionMs } = given;
+  const leaderSuspicionMinMs = Math.min(defaults.leaderSuspicionMinMs, suspicionMs);
+  const detection = { ...defaults, leaderSuspicionMinMs, ...defined(given) };
+  checkOrder(detection, 'heartbeatIntervalMs', 'leaderSuspicionMinMs');
+  checkOrder(detection, 'leaderSuspicionMinMs', 'suspicionMs');
+  return detection;
+}
+
+/** Options that are `undefined` count as not given. */
+function defined<Options extends object>(options: Options): Options {
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Options;
+}
+
+/** The name tells nodes with other rules apart, so it must be there, and fit into a hello. */
+function isElection(value: unknown): boolean {
+  const { name } = Object(value);
+  const isRule = hasMethods(value, 'compare') || hasMethods(value, 'elect');
+  return isRule && isName(name) && byteLength(name) <= RULE_NAME_BYTES_MAX;
+}
+
+function checkOrder(detection: Detection, low: keyof Detection, high: keyof Detection): void {
+  if (detection[low] <= detection[high]) return;
+  throw new RangeError(
+    `detection.${low} must be at most detection.${high} (${detection[high]}), got ${detection[low]}`,
+  );
+}
+
+const RULES: Rules<JoinOptions> = {
+  cluster: NAME,
+  transport: /* @__PURE__ */ withMethods('start', 'send', 'close'),
+  election: ['rule', 'quorum(), or a strategy: { name of 1 to 64 bytes, compare }', isElection],
+  detection: ANYTHING,
+  id: NAME,
+  startedAt: /* @__PURE__ */ integer(0),
+  meta: ANYTHING,
+  floor: FUNCTION,
+  store: /* @__PURE__ */ withMethods('read', 'write'),
+  joinGraceMs: /* @__PURE__ */ integer(0),
+  candidate: BOOLEAN,
+  preferVisible: ANYTHING,
+  signal: SIGNAL,
+};
+
+const DETECTION_RULES: Rules<Detection> = {
+  heartbeatIntervalMs: /* @__PURE__ */ integer(1),
+  suspicionMs: /* @__PURE__ */ integer(1),
+  leaderSuspicionMinMs: /* @__PURE__ */ integer(1),
+};
+
+const RULE_NAME_BYTES_MAX = 64;

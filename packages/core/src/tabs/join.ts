@@ -1,8 +1,18 @@
 import type { Member } from '../machine/member.ts';
-import { isName } from '../option-check.ts';
+import {
+  ANYTHING,
+  BOOLEAN,
+  checkRequired,
+  FUNCTION,
+  NAME,
+  type Rules,
+  SIGNAL,
+} from '../option-check.ts';
 import { DoyenError } from '../runtime/error.ts';
+import { learnFloor } from '../runtime/floor.ts';
 import { plainMeta } from '../runtime/meta.ts';
 import { DoyenNode } from '../runtime/node.ts';
+import { checkPreferVisible, preferVisible } from '../runtime/prefer-visible.ts';
 import type { Browser } from './browser.ts';
 import { TabsEngine } from './engine.ts';
 import { systemBrowser } from './system-browser.ts';
@@ -46,30 +56,21 @@ export interface JoinTabsOptions {
  * `unsupported` outside of browsers, as on a server that renders the page: nobody leads there.
  */
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
-  // Most pages give a name and nothing else.
-  const isPlain = isName(options?.cluster) && Object.keys(options).length === 1;
-  const extras = isPlain ? null : await import('./extras.ts');
-  extras?.checkJoin(options);
+  checkRequired(RULES, options, ['cluster']);
+  checkPreferVisible(options.preferVisible);
   if (!globalThis.indexedDB) throw new DoyenError('unsupported', 'only browsers have tabs');
   const locks = globalThis.navigator?.locks;
   // Documents without an origin of their own have locks that refuse everything.
   const hasLocks = await locks?.query().catch(() => false);
   if (!hasLocks) return (await import('./without-locks.ts')).joinWithoutLocks(options);
   options.signal?.throwIfAborted();
-  return createTabsNode(options, systemBrowser(locks), extras);
+  return createTabsNode(options, systemBrowser(locks));
 }
 
-/** Code that not every page needs: `join()` loads it when the options are more than a name. */
-export type Extras = Pick<typeof import('./extras.ts'), 'addExtras'>;
-
 /** `join()` in a browser of the caller's choice, as the simulator has it. */
-export function createTabsNode(
-  options: JoinTabsOptions,
-  browser: Browser,
-  extras: Extras | null,
-): DoyenNode {
+export function createTabsNode(options: JoinTabsOptions, browser: Browser): DoyenNode {
   const instance = browser.uid();
-  const { cluster, id = instance.slice(-ID_LENGTH), signal, candidate = true } = options;
+  const { cluster, id = instance.slice(-ID_LENGTH), floor, signal, candidate = true } = options;
   const self: Member = {
     id,
     instance,
@@ -82,11 +83,33 @@ export function createTabsNode(
     meta: plainMeta(options.meta),
   };
   const engine = new TabsEngine(browser, cluster, self);
-  engine.hasFloor = !options.floor;
+  engine.hasFloor = !floor;
   const node = new DoyenNode({ cluster, id, instance, engine, signal });
-  extras?.addExtras(options, node, engine);
+  if (floor) void awaitFloor(engine, learnFloor(floor, { host: engine.host, signal }));
+  if (options.preferVisible) preferVisible(node, options.preferVisible);
   return node;
 }
+
+async function awaitFloor(engine: TabsEngine, floor: Promise<number>): Promise<void> {
+  try {
+    engine.leadAbove(await floor);
+  } catch (error) {
+    if (engine.lifetime.signal.aborted) return;
+    // The others must not hand the lead over to this tab.
+    engine.setCandidacy(false);
+    engine.fault('floor-failed', `this node cannot lead: ${error}`);
+  }
+}
+
+const RULES: Rules<JoinTabsOptions> = {
+  cluster: NAME,
+  id: NAME,
+  meta: ANYTHING,
+  candidate: BOOLEAN,
+  preferVisible: ANYTHING,
+  floor: FUNCTION,
+  signal: SIGNAL,
+};
 
 /** 48 bits, to name a tab among those of one browser. */
 const ID_LENGTH = 12;

@@ -1,5 +1,5 @@
-import { addExtras, resolveOptions } from '../mesh/extras.ts';
 import { createNode } from '../mesh/join.ts';
+import { resolveOptions } from '../mesh/options.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
 import { SimHost, type SimHostParts } from './sim-host.ts';
@@ -59,7 +59,7 @@ export class SimMesh implements SimEnvironment {
         const store = isVoter && this.store(id).for((happen) => host.arrive(happen));
         const made = { ...options, ...(store && { store }), ...(election && { election }) };
         const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
-        return createNode(resolved, host, { addExtras });
+        return createNode(resolved, host);
       },
       crashed: () => transport.crash(),
       resumed: () => transport.resumed(),

@@ -1,5 +1,4 @@
 import type { MeshNode } from '../mesh/mesh-node.ts';
-import { addExtras } from '../tabs/extras.ts';
 import { createTabsNode } from '../tabs/join.ts';
 import type { Identity } from './checkers.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -67,7 +66,7 @@ export class SimTabs implements SimEnvironment {
 
   #start(id: string, page: SimPage, options: SimNodeOptions): MeshNode {
     const { election: _election, voter: _voter, clock: _clock, ...own } = options;
-    const node = createTabsNode({ ...own, cluster: this.#cluster, id }, page, { addExtras });
+    const node = createTabsNode({ ...own, cluster: this.#cluster, id }, page);
     // No tab votes.
     return Object.defineProperty(node, 'voters', {
       get: () => {

@@ -1,8 +1,8 @@
 import type { Lifecycle } from '../../src/machine/input.ts';
-import { addExtras, resolveOptions } from '../../src/mesh/extras.ts';
 import { createNode } from '../../src/mesh/join.ts';
 import type { MeshNode } from '../../src/mesh/mesh-node.ts';
 import type { JoinOptions } from '../../src/mesh/options.ts';
+import { resolveOptions } from '../../src/mesh/options.ts';
 import type { Host } from '../../src/runtime/host.ts';
 import { type FaultyTransport, faults } from '../../src/testing/faults.ts';
 import { MemoryNetwork, memory } from '../../src/transport/memory.ts';
@@ -33,7 +33,7 @@ export class Cluster {
       watchLifecycle: (listener, signal) => page.watchLifecycle(listener, signal),
     };
     const resolved = resolveOptions({ cluster: 'test', id, transport, ...options });
-    const node = createNode(resolved, surroundings, { addExtras });
+    const node = createNode(resolved, surroundings);
     return { node, transport, report: (kind) => page.report(kind) };
   }
 

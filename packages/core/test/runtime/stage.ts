@@ -1,5 +1,5 @@
-import { resolveOptions } from '../../src/mesh/extras.ts';
 import { MeshEngine } from '../../src/mesh/mesh-engine.ts';
+import { resolveOptions } from '../../src/mesh/options.ts';
 import { Channels } from '../../src/runtime/channel.ts';
 import { Leadership } from '../../src/runtime/leadership.ts';
 import type { SendResult, Transport, TransportHandler } from '../../src/transport/transport.ts';

@@ -8,7 +8,7 @@ async function openTwo() {
   const stage = new BrowserStage();
   const events: string[] = [];
   const [one, two] = ['one', 'two'].map((id) => {
-    const node = createTabsNode({ cluster: 'c', id }, stage.page(id), null);
+    const node = createTabsNode({ cluster: 'c', id }, stage.page(id));
     for (const type of ['memberjoin', 'memberleave', 'fault', 'statechange'] as const)
       node.addEventListener(type, () => events.push(`${id} ${type}`));
     return node;
@@ -73,7 +73,7 @@ it('B1: a tab whose channels all fail says so about twice a second, and leads on
         throw new DOMException('The channel is closed', 'InvalidStateError');
       },
     });
-  const node = createTabsNode({ cluster: 'c', id: 'one' }, page, null);
+  const node = createTabsNode({ cluster: 'c', id: 'one' }, page);
   const codes: string[] = [];
   node.addEventListener('fault', ({ code }) => codes.push(code));
   await stage.run(10_000);

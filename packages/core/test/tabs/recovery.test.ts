@@ -3,13 +3,12 @@ import { memoryFence } from '../../src/fence/index.ts';
 import type { DoyenNode } from '../../src/index.ts';
 import { state } from '../../src/service/index.ts';
 import type { TabsEngine } from '../../src/tabs/engine.ts';
-import { addExtras } from '../../src/tabs/extras.ts';
 import { createTabsNode, type JoinTabsOptions, join } from '../../src/tabs/join.ts';
 import type { SimPage } from '../../src/testing/sim-browser.ts';
 import { BrowserStage } from '../sim/browser-stage.ts';
 
 const enter = (page: SimPage, options: Partial<JoinTabsOptions> = {}): DoyenNode =>
-  createTabsNode({ cluster: 'c', id: page.id, ...options }, page, { addExtras });
+  createTabsNode({ cluster: 'c', id: page.id, ...options }, page);
 
 /** The terms of a node, as they begin and end. */
 function termsOf(node: DoyenNode): string[] {

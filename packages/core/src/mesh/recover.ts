@@ -1,0 +1,53 @@
+import { learnFloor } from '../runtime/floor.ts';
+import type { DoyenNode } from '../runtime/node.ts';
+import { uid } from '../runtime/uid.ts';
+import type { Driver } from './driver.ts';
+import { KeptEpoch } from './kept-epoch.ts';
+import type { MeshEngine } from './mesh-engine.ts';
+import type { ResolvedOptions } from './options.ts';
+import { StoredRecord } from './stored-record.ts';
+import { VoterStorage } from './voter-storage.ts';
+
+/** Recovers the epoch and vote of earlier runs from `store` and `floor`, and persists later changes. */
+export function recover(options: ResolvedOptions, node: DoyenNode, engine: MeshEngine): void {
+  const { cluster, election, floor, store } = options;
+  const epochs: Promise<number>[] = [];
+  if (floor) epochs.push(learnFloor(floor, { host: engine.host, signal: engine.lifetime.signal }));
+  if (store) {
+    const record = new StoredRecord({ store, key: `${cluster}\n${node.id}`, host: engine.host });
+    if ('elect' in election) keepVotes(engine, new VoterStorage(engine, record));
+    else epochs.push(keepEpoch(node, new KeptEpoch(record, engine)));
+  }
+  if (epochs.length > 0) void leadAbove(epochs, node, engine);
+}
+
+function keepVotes(engine: MeshEngine, storage: VoterStorage): void {
+  engine.store = (effect) => void storage.write(effect);
+  // Drawn in the same task as the instance: a simulation without jitter gives only equal numbers later.
+  void storage.restore(uid(engine.host));
+}
+
+/** Stores each epoch that the node hears of; gives the one that was stored before. */
+function keepEpoch({ leadership }: DoyenNode, kept: KeptEpoch): Promise<number> {
+  leadership.addEventListener('change', ({ epoch }) => void kept.raise(epoch));
+  return kept.read();
+}
+
+/** Lets the node lead once all `epochs` are known, above the highest. */
+async function leadAbove(
+  epochs: readonly Promise<number>[],
+  node: DoyenNode,
+  driver: Driver,
+): Promise<void> {
+  try {
+    const known = await Promise.all(epochs);
+    driver.input((machine) => {
+      const believed = known.filter((epoch) => {
+        return epoch === 0 || machine.believes(epoch, 'this node does not start above it');
+      });
+      machine.election.setFloor(Math.max(0, ...believed));
+    });
+  } catch (error) {
+    if (!node.isOver) driver.fault('floor-failed', `this node cannot lead: ${String(error)}`);
+  }
+}
