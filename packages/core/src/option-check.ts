@@ -1,6 +1,6 @@
 const NAME_BYTES_MAX = 128;
-/** 2^52: a clock can still add it to its time without rounding, and no caller needs a larger number. */
-const INTEGER_MAX = 0x10_0000_0000_0000;
+/** A clock can still add it to its time without rounding, and no caller needs a larger number. */
+const INTEGER_MAX = 2 ** 52;
 
 /**
  * How a function checks one option. A value for which `isMet` is false is refused: with a RangeError when
@@ -17,50 +17,65 @@ export type Rule = readonly [
 export type Rules<Options> = { readonly [Name in keyof Required<Options>]: Rule };
 
 /**
- * Checks the options that a caller gives to a function which needs none of them. An option that the
- * function does not know is refused, because the caller has probably misspelt it.
+ * Validates an options object in which every option is optional. Unknown options are rejected, because
+ * they are usually typos.
  *
- * @throws TypeError, or RangeError for a value of the right type, that names the option, what was
- * expected and what came.
+ * @param operation - The function to name in error messages, such as `'join()'`.
+ * @throws TypeError, or RangeError for an invalid value of the right type.
  */
-export function checkOptions<Options>(rules: Rules<Options>, given: unknown): void {
-  checkValue('options', given, OBJECT);
+export function checkOptions<Options>(
+  rules: Rules<Options>,
+  given: unknown,
+  operation?: string,
+): void {
+  checkValue('options', given, OBJECT, operation);
   for (const [name, value] of Object.entries<unknown>(Object(given))) {
-    if (!Object.hasOwn(rules, name)) throw new TypeError(`${name} is no option`);
-    if (value !== undefined) checkValue(name, value, rules[name as keyof Options]);
+    if (!Object.hasOwn(rules, name)) {
+      const valid = Object.keys(rules).join(', ');
+      throw new TypeError(
+        `${prefix(operation)}unknown option ${shown(name)}. Valid options: ${valid}.`,
+      );
+    }
+    if (value !== undefined) checkValue(name, value, rules[name as keyof Options], operation);
   }
 }
 
-/** Checks options as `checkOptions` does, and refuses a caller that leaves out one of `names`. */
+/** Like {@link checkOptions}, but the options in `names` are required. */
 export function checkRequired<Options>(
   rules: Rules<Options>,
   given: unknown,
   names: readonly (keyof Options & string)[],
+  operation?: string,
 ): void {
-  checkOptions(rules, given);
-  for (const name of names) checkValue(name, Object(given)[name], rules[name]);
+  checkOptions(rules, given, operation);
+  for (const name of names) checkValue(name, Object(given)[name], rules[name], operation);
 }
 
-/** Checks the parts of the option `of` as `checkRequired` does; errors call them `of.part`. */
+/** Like {@link checkRequired}, for the nested option `of`. Errors refer to its fields as `of.field`. */
 export function checkParts<Options>(
   of: string,
   rules: Rules<Options>,
   given: unknown,
-  names: readonly (keyof Options & string)[] = [],
+  names: readonly (keyof Options & string)[],
+  operation: string,
 ): void {
-  checkValue(of, given, OBJECT);
+  checkValue(of, given, OBJECT, operation);
   const full = (name: string) => `${of}.${name}`;
   const parts = <Part>(whole: Readonly<Record<string, Part>>) =>
     Object.fromEntries(Object.entries(whole).map(([name, part]) => [full(name), part]));
-  checkRequired(parts<Rule>(rules), parts(Object(given)), names.map(full));
+  checkRequired(parts<Rule>(rules), parts(Object(given)), names.map(full), operation);
 }
 
-/** Checks one argument; throws as `checkOptions` does. */
-export function checkValue(name: string, value: unknown, rule: Rule): void {
+/** Validates one argument. Throws like {@link checkOptions}. */
+export function checkValue(name: string, value: unknown, rule: Rule, operation?: string): void {
   const [type, expectation, isMet = () => typeof value === type] = rule;
   if (isMet(value)) return;
   const ErrorClass = typeof value === type ? RangeError : TypeError;
-  throw new ErrorClass(`${name} must be ${expectation}, got ${shown(value)}`);
+  throw new ErrorClass(`${prefix(operation)}${name} must be ${expectation}, got ${shown(value)}`);
+}
+
+function prefix(operation: string | undefined): string {
+  return operation ? `${operation}: ` : '';
 }
 
 /** A value for an error message: short, and never throws. */
@@ -104,8 +119,11 @@ export function integer(low: number, high = INTEGER_MAX): Rule {
   return ['number', `an integer, ${low} ${high < INTEGER_MAX ? `to ${high}` : 'or more'}`, is];
 }
 
-/** No function and no array. */
-const OBJECT: Rule = ['', 'an object', (value) => shown(value) === 'an object'];
+const OBJECT: Rule = [
+  '',
+  'an object',
+  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+];
 /** A caller may give the signal of another frame, which is no instance of this frame's AbortSignal. */
 export const SIGNAL: Rule = ['', 'an AbortSignal', (value) => hasMethods(value, 'throwIfAborted')];
 export const FUNCTION: Rule = ['function', 'a function'];

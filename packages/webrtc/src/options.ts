@@ -54,7 +54,7 @@ const LINKS_MAX = 64;
 
 /** Throws `TypeError` or `RangeError` naming the option. */
 export function checkOptions(options: WebRtcOptions): CheckedOptions {
-  checkRequired(RULES, options, ['signaling']);
+  checkRequired(RULES, options, ['signaling'], 'webrtc()');
   if (options.secret !== undefined) checkSecret(options.secret);
   return { ...options, linksMax: options.linksMax ?? LINKS_MAX };
 }

@@ -42,9 +42,12 @@ describe('options', () => {
       RangeError,
       `${SECRET}, got a text that can be guessed`,
     ],
-    [{ signaling, signalling: 1 }, TypeError, 'signalling is no option'],
+    [{ signaling, signalling: 1 }, TypeError, 'unknown option "signalling"'],
   ])('W7: the wrong options %j are named', (options, type, message) => {
-    expect(refusalOf(() => webrtc(options as WebRtcOptions))).toEqual([type, message]);
+    expect(refusalOf(() => webrtc(options as WebRtcOptions))).toEqual([
+      type,
+      expect.stringContaining(message),
+    ]);
   });
 
   it('W6: no secret that createSecret() makes is refused', () => {

@@ -17,8 +17,8 @@ export function fetchGuard(
   options: GuardOptions<Request>,
   handler: (request: Request, token: Token | null) => Response | PromiseLike<Response>,
 ): (request: Request) => Promise<Response> {
-  const guard = new HttpGuard(options);
-  checkValue('handler', handler, FUNCTION);
+  const guard = new HttpGuard(options, 'fetchGuard()');
+  checkValue('handler', handler, FUNCTION, 'fetchGuard()');
   return async (request) => {
     const answer = await guard.answer<Response>({
       request,

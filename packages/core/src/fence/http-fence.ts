@@ -27,7 +27,7 @@ export interface HttpFenceOptions {
  * was refused. When no response comes, the effect may have happened.
  */
 export function httpFence(options: HttpFenceOptions): Fence<RequestInit | Request, Response> {
-  checkRequired(RULES, options, ['url']);
+  checkRequired(RULES, options, ['url'], 'httpFence()');
   return new HttpFence(options);
 }
 

@@ -65,8 +65,8 @@ export class HttpGuard<Request> {
   readonly #authorize: (request: Request) => boolean | Promise<boolean>;
   readonly #bodies: RequestBodies;
 
-  constructor(options: GuardOptions<Request>) {
-    checkRequired(RULES, options, ['fence']);
+  constructor(options: GuardOptions<Request>, operation: string) {
+    checkRequired(RULES, options, ['fence'], operation);
     const { fence, authorize = () => true, bodyBytesMax = 2 ** 20 } = options;
     this.#fence = fence;
     this.#authorize = authorize;

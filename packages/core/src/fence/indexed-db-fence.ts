@@ -26,7 +26,7 @@ export function createFenceStore(database: IDBDatabase): void {
  * complete; when the effect fails it is aborted, and nothing has changed.
  */
 export function indexedDbFence(options: IndexedDbFenceOptions): FunctionFence<IDBTransaction> {
-  checkRequired(RULES, options, ['database', 'stores']);
+  checkRequired(RULES, options, ['database', 'stores'], 'indexedDbFence()');
   const { database, resource = 'fence' } = options;
   if (!database.objectStoreNames.contains(MARKS)) {
     throw new TypeError(

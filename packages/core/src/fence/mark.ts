@@ -47,5 +47,5 @@ export function storedMark(value: unknown): Token {
 
 /** To be called before the fence raises its mark. @throws TypeError when `effect` is no function. */
 export function checkEffect(effect: unknown): void {
-  checkValue('effect', effect, FUNCTION);
+  checkValue('effect', effect, FUNCTION, 'fence.admit()');
 }

@@ -10,7 +10,7 @@ import { checkToken, type Token } from './token.ts';
  * of the same fence.
  */
 export function memoryFence(options: FenceOptions = {}): FunctionFence {
-  checkOptions<FenceOptions>({ cluster: NAME }, options);
+  checkOptions<FenceOptions>({ cluster: NAME }, options, 'memoryFence()');
   return new MemoryFence(options);
 }
 

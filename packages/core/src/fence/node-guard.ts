@@ -39,8 +39,8 @@ export function nodeGuard<Request extends NodeRequest, Response extends NodeResp
   options: GuardOptions<Request>,
   handler: (request: Request, response: Response, guarded: Guarded | null) => unknown,
 ): (request: Request, response: Response) => Promise<void> {
-  const guard = new HttpGuard(options);
-  checkValue('handler', handler, FUNCTION);
+  const guard = new HttpGuard(options, 'nodeGuard()');
+  checkValue('handler', handler, FUNCTION, 'nodeGuard()');
   return async (request, response) => {
     const header = request.headers[FENCE_HEADER];
     try {

@@ -46,7 +46,7 @@ export interface RedisFenceOptions extends FenceOptions {
 export function redisFence(
   options: RedisFenceOptions,
 ): Fence<readonly RedisCommand[], readonly unknown[]> {
-  checkRequired(RULES, options, ['key', 'client']);
+  checkRequired(RULES, options, ['key', 'client'], 'redisFence()');
   return new RedisFence(options);
 }
 
@@ -109,8 +109,8 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
 }
 
 function checkEffect(effect: readonly RedisCommand[]): void {
-  checkValue('effect', effect, LIST);
-  for (const command of effect) checkValue('a command', command, LIST);
+  checkValue('effect', effect, LIST, 'fence.admit()');
+  for (const command of effect) checkValue('a command', command, LIST, 'fence.admit()');
   if (effect.length > COMMANDS_MAX) {
     throw new RangeError(`effect must be at most ${COMMANDS_MAX} commands, got ${effect.length}`);
   }

@@ -23,7 +23,7 @@ export interface StoreFenceOptions extends FenceOptions {
  * same resource, let one of them guard it (`nodeGuard()`), or use a fence inside the resource.
  */
 export function storeFence(options: StoreFenceOptions): FunctionFence {
-  checkRequired(RULES, options, ['store']);
+  checkRequired(RULES, options, ['store'], 'storeFence()');
   const { key = 'fence' } = options;
   return new StoreFence({ ...options, key });
 }

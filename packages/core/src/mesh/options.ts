@@ -106,11 +106,11 @@ export interface ResolvedOptions extends JoinOptions {
  * @throws TypeError or RangeError that names the option, what was expected, and what came.
  */
 export function resolveOptions(options: JoinOptions): ResolvedOptions {
-  checkRequired(RULES, options, ['cluster', 'transport']);
+  checkRequired(RULES, options, ['cluster', 'transport'], 'join()');
   const given = defined(options);
   checkPreferVisible(given.preferVisible);
   if (given.store && given.id === undefined) {
-    throw new TypeError('id must be given with a store, which remembers for one id');
+    throw new TypeError('join(): store requires a stable id, because records are stored per id.');
   }
   const { election = oldestNode(), floor, store } = given;
   const hasStore = store !== undefined;
@@ -127,7 +127,7 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
 }
 
 function resolveDetection(given: Partial<Detection> = {}): Detection {
-  checkParts('detection', DETECTION_RULES, given);
+  checkParts('detection', DETECTION_RULES, given, [], 'join()');
   const defaults = DEFAULTS.detection;
   const { suspicionMs = defaults.suspicionMs } = given;
   const leaderSuspicionMinMs = Math.min(defaults.leaderSuspicionMinMs, suspicionMs);
@@ -153,7 +153,7 @@ function isElection(value: unknown): boolean {
 function checkOrder(detection: Detection, low: keyof Detection, high: keyof Detection): void {
   if (detection[low] <= detection[high]) return;
   throw new RangeError(
-    `detection.${low} must be at most detection.${high} (${detection[high]}), got ${detection[low]}`,
+    `join(): detection.${low} must be at most detection.${high} (${detection[high]}), got ${detection[low]}`,
   );
 }
 

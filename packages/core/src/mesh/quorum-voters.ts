@@ -40,7 +40,7 @@ export class QuorumVoters extends Voters {
   }
 
   protected override async change(change: VotersChange): Promise<void> {
-    checkValue('id', change.id, NAME);
+    checkValue('id', change.id, NAME, `voters.${change.kind}()`);
     if (hasEnded(this.#driver.machine.state)) throw leftError();
     const refusal = await new Promise<ChangeRefusal | null>((done) => {
       this.#driver.input((machine) => votingOf(machine).changeVoters(change, done));

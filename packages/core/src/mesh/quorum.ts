@@ -51,9 +51,9 @@ export function quorum<Evidence = unknown>(options: QuorumOptions<Evidence>): Qu
 }
 
 function settingsOf(options: QuorumOptions): QuorumSettings {
-  checkRequired(RULES, options, ['voters']);
+  checkRequired(RULES, options, ['voters'], 'quorum()');
   const { removeAfterMs = 12_000 } = options;
-  if (removeAfterMs !== null) checkValue('removeAfterMs', removeAfterMs, integer(0));
+  if (removeAfterMs !== null) checkValue('removeAfterMs', removeAfterMs, integer(0), 'quorum()');
   return {
     voters: sortedIds(options.voters),
     rankBy: options.rankBy ?? oldestNode(),
@@ -69,12 +69,12 @@ function settingsOf(options: QuorumOptions): QuorumSettings {
 }
 
 function sortedIds(voters: readonly string[]): readonly string[] {
-  checkValue('voters.length', voters.length, integer(1, VOTERS_MAX));
-  for (const [index, id] of voters.entries()) checkValue(`voters[${index}]`, id, NAME);
+  checkValue('voters.length', voters.length, integer(1, VOTERS_MAX), 'quorum()');
+  for (const [index, id] of voters.entries()) checkValue(`voters[${index}]`, id, NAME, 'quorum()');
   const ids = [...voters].sort(compareText);
   const twice = ids.find((id, index) => id === ids[index + 1]);
   if (twice === undefined) return ids;
-  throw new RangeError(`voters must be different ids, got ${twice} twice`);
+  throw new RangeError(`quorum(): voters must be different ids, got ${twice} twice`);
 }
 
 /** Each of these times bounds the next one. */
@@ -83,11 +83,11 @@ function timingOf(
 ): Pick<QuorumSettings, 'stickyMs' | 'beatMs' | 'leaseMs' | 'electionTimeoutMs'> {
   const { stickyMs = 3000 } = options;
   const { beatMs = Math.min(500, Math.floor(stickyMs / 6)) } = options;
-  checkValue('beatMs', beatMs, integer(1, Math.floor(stickyMs / 3)));
+  checkValue('beatMs', beatMs, integer(1, Math.floor(stickyMs / 3)), 'quorum()');
   const [shortest, longest] = options.electionTimeoutMs ?? [stickyMs + 500, stickyMs + 800];
   // A voter that stood within its own sticky window would break what it has promised (Q5).
-  checkValue('electionTimeoutMs[0]', shortest, integer(stickyMs + 1));
-  checkValue('electionTimeoutMs[1]', longest, integer(shortest));
+  checkValue('electionTimeoutMs[0]', shortest, integer(stickyMs + 1), 'quorum()');
+  checkValue('electionTimeoutMs[1]', longest, integer(shortest), 'quorum()');
   const leaseMs = Math.floor(LEASE_SHARE * stickyMs);
   return { stickyMs, beatMs, leaseMs, electionTimeoutMs: [shortest, longest] };
 }

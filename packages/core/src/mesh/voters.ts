@@ -51,7 +51,7 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
    * @throws VotersRefusedError; when it is about adding `id`, `old` is removed.
    */
   async replace(old: string, id: string): Promise<void> {
-    checkValue('id', id, NAME);
+    checkValue('id', id, NAME, 'voters.replace()');
     await this.remove(old);
     await this.add(id);
   }

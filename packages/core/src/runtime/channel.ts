@@ -102,7 +102,7 @@ export class Channels {
 
   /** A sender that stamps its messages with `epoch`; 0 = not stamped. */
   sender(name: string, epoch: number): ChannelSender {
-    checkValue('name', name, NAME);
+    checkValue('name', name, NAME, 'channel()');
     return {
       name,
       send: (memberId, data) => this.#send(name, memberId, data, epoch),

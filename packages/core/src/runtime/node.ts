@@ -104,7 +104,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
    * @throws the reason of `signal` when that aborts; DoyenError when the node has left or failed.
    */
   async ready(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    checkOptions({ signal: SIGNAL }, options);
+    checkOptions({ signal: SIGNAL }, options, 'node.ready()');
     await abortable(this.#ready.promise, options.signal);
   }
 

@@ -9,7 +9,7 @@ export interface PreferVisible {
 
 /** @throws TypeError or RangeError that names what is wrong with the option. */
 export function checkPreferVisible(given: PreferVisible | undefined): void {
-  if (given !== undefined) checkParts('preferVisible', RULES, given, ['afterMs']);
+  if (given !== undefined) checkParts('preferVisible', RULES, given, ['afterMs'], 'join()');
 }
 
 /**

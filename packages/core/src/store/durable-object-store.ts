@@ -21,7 +21,12 @@ interface Entries {
  * @throws TypeError when `storage` is not that of an object.
  */
 export function durableObjectStore(storage: DurableObjectStorage): Store {
-  checkValue('storage', storage, withMethods('get', 'put', 'transaction', 'sync'));
+  checkValue(
+    'storage',
+    storage,
+    withMethods('get', 'put', 'transaction', 'sync'),
+    'durableObjectStore()',
+  );
   return storeOn(new DurableObjectMedium(storage));
 }
 

@@ -27,7 +27,7 @@ export interface IndexedDbStoreOptions {
  * `cause`; the next use tries again.
  */
 export function indexedDbStore(options: IndexedDbStoreOptions = {}): Store {
-  checkOptions(RULES, options);
+  checkOptions(RULES, options, 'indexedDbStore()');
   const { name = 'doyen-store', indexedDB } = options;
   return storeOn(new IndexedDbMedium(name, indexedDB));
 }

@@ -56,7 +56,7 @@ export interface JoinTabsOptions {
  * `unsupported` outside of browsers, as on a server that renders the page: nobody leads there.
  */
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
-  checkRequired(RULES, options, ['cluster']);
+  checkRequired(RULES, options, ['cluster'], 'join()');
   checkPreferVisible(options.preferVisible);
   if (!globalThis.indexedDB) throw new DoyenError('unsupported', 'only browsers have tabs');
   const locks = globalThis.navigator?.locks;

@@ -17,7 +17,7 @@ export class SimNet {
 
   /** Nothing passes between two nodes; with `oneWay`, nothing from the first to the second. */
   cut(from: string, to: string, options: { readonly oneWay?: boolean } = {}): void {
-    checkOptions({ oneWay: BOOLEAN }, options);
+    checkOptions({ oneWay: BOOLEAN }, options, 'sim.net.cut()');
     const { oneWay = false } = options;
     this.#check(from, to);
     this.#act(`cut ${from} ${oneWay ? '->' : '--'} ${to}`);

@@ -72,13 +72,13 @@ export function checkSimulateOptions(options: SimulateOptions): void {
     throw new TypeError(`options must be an object, got ${shown(options)}`);
   for (const [name, rule] of Object.entries<Rule>(RULES)) {
     const value: unknown = Reflect.get(options, name);
-    if (value !== undefined) checkValue(name, value, rule);
+    if (value !== undefined) checkValue(name, value, rule, 'simulate()');
   }
   const { seed, nodes = 3, latencyMs = [0, 0], startSpreadMs = 0 } = options;
-  checkValue('seed', seed, integer(0, 2 ** 32 - 1));
-  if (typeof nodes === 'number') checkValue('nodes', nodes, integer(0, NODES_MAX));
+  checkValue('seed', seed, integer(0, 2 ** 32 - 1), 'simulate()');
+  if (typeof nodes === 'number') checkValue('nodes', nodes, integer(0, NODES_MAX), 'simulate()');
   else {
-    checkValue('nodes', nodes, NODES);
+    checkValue('nodes', nodes, NODES, 'simulate()');
     checkIds(nodes.map((node) => (typeof node === 'string' ? node : node.id)));
   }
   checkRange('latencyMs', latencyMs);

@@ -161,8 +161,8 @@ export class Simulation {
     isMet: () => boolean,
     options: { readonly withinMs?: number } = {},
   ): Promise<number> {
-    checkValue('isMet', isMet, FUNCTION);
-    checkOptions({ withinMs: DURATION }, options);
+    checkValue('isMet', isMet, FUNCTION, 'sim.runUntil()');
+    checkOptions({ withinMs: DURATION }, options, 'sim.runUntil()');
     const { withinMs = 60_000 } = options;
     const begun = this.now;
     if (await this.#loop(begun + withinMs, isMet)) return this.now - begun;
@@ -223,7 +223,7 @@ export class Simulation {
    * `amnesia`: what it had stored is gone.
    */
   restart(id: string, options: { readonly amnesia?: boolean } = {}): SimNode {
-    checkOptions({ amnesia: BOOLEAN }, options);
+    checkOptions({ amnesia: BOOLEAN }, options, 'sim.restart()');
     const { amnesia = false } = options;
     const process = this.#process(id);
     this.#act(`restart ${id}${amnesia ? ' with amnesia' : ''}`);

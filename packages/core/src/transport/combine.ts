@@ -22,7 +22,8 @@ import type {
  */
 export function combine(...transports: readonly Transport[]): Transport {
   const isTransport = withMethods('start', 'send', 'close');
-  for (const transport of transports) checkValue('every transport', transport, isTransport);
+  for (const transport of transports)
+    checkValue('every transport', transport, isTransport, 'combine()');
   if (transports.length === 0) throw new TypeError('combine: expected one transport or more');
   if (new Set(transports).size < transports.length) {
     throw new TypeError('combine: a transport was given twice; each serves one node once');

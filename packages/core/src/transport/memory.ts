@@ -19,7 +19,7 @@ export interface MemoryOptions {
  * @throws TypeError that names a wrong option.
  */
 export function memory(options: MemoryOptions = {}): Transport {
-  checkOptions(RULES, options);
+  checkOptions(RULES, options, 'memory()');
   return new MemoryTransport(options.network ?? processNetwork);
 }
 

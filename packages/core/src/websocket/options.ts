@@ -26,7 +26,7 @@ export type CheckedOptions = WebSocketOptions & Required<Pick<WebSocketOptions, 
 
 /** Fills in the defaults. @throws TypeError or RangeError that names the option. */
 export function resolveOptions(options: WebSocketOptions): CheckedOptions {
-  checkOptions(RULES, options);
+  checkOptions(RULES, options, 'websocket()');
   if (options.secret !== undefined) checkSecret(options.secret);
   return { ...options, linksMax: options.linksMax ?? LINKS_MAX };
 }

@@ -91,7 +91,7 @@ class SocketTransport implements WebSocketTransport {
   }
 
   accept(socket: Socket): void {
-    checkValue('socket', socket, SOCKET);
+    checkValue('socket', socket, SOCKET, 'accept()');
     const count = this.#links.size + this.#early.size;
     if (this.#end.signal.aborted) refuse(socket, CLOSE.left, 'left');
     else if (count >= this.#options.linksMax && !this.#makeRoom())

@@ -29,21 +29,21 @@ describe('what fences are told', () => {
       () => redisFence({ key: 'a' } as never),
       'client must be an object with call or sendCommand',
     ],
-    ['a misspelt name', () => memoryFence({ clusters: 'a' } as never), 'clusters is no option'],
+    ['a misspelt name', () => memoryFence({ clusters: 'a' } as never), 'unknown option "clusters"'],
     [
       'a misspelt name of a store fence',
       () => storeFence({ store: memoryStore(), resource: 'a' } as never),
-      'resource is no option',
+      'unknown option "resource"',
     ],
     [
       'a misspelt name of an HTTP fence',
       () => httpFence({ url: 'http://a', cluster: 'a' } as never),
-      'cluster is no option',
+      'unknown option "cluster"',
     ],
     [
       'a misspelt name of a guard',
       () => nodeGuard({ fence, maxBodyBytes: 1 } as never, () => undefined),
-      'maxBodyBytes is no option',
+      'unknown option "maxBodyBytes"',
     ],
     [
       'a cluster that is no name',

@@ -116,10 +116,10 @@ describe('redisFence', () => {
     const long = ['DEL', ...many.concat(many, many, many).map(() => 'k')] as const;
     await expect(fence.admit(token(1), [long])).rejects.toThrow(/^a command must be 1 to 4096/);
     await expect(fence.admit(token(1), 'PING' as never)).rejects.toThrow(
-      new TypeError('effect must be an array, got "PING"'),
+      new TypeError('fence.admit(): effect must be an array, got "PING"'),
     );
     await expect(fence.admit(token(1), ['PING'] as never)).rejects.toThrow(
-      new TypeError('a command must be an array, got "PING"'),
+      new TypeError('fence.admit(): a command must be an array, got "PING"'),
     );
     expect(() => redisFence({ client, key: '' })).toThrow(/^key must be/);
   });

@@ -62,7 +62,7 @@ describe('wrong options', () => {
     [{ ...given, detection: 5 }, TypeError, 'detection must be an object, got 5'],
     [{ ...given, detection: null }, TypeError, 'detection must be an object, got null'],
     [{ ...given, preferVisible: null }, TypeError, 'preferVisible must be an object, got null'],
-    [{ ...given, joinGrace: 5 }, TypeError, 'joinGrace is no option'],
+    [{ ...given, joinGrace: 5 }, TypeError, 'unknown option "joinGrace"'],
     [
       { ...given, joinGraceMs: '5' },
       TypeError,
@@ -79,7 +79,7 @@ describe('wrong options', () => {
       RangeError,
       'detection.suspicionMs must be an integer, 1 or more, got 0',
     ],
-    [{ ...given, detection: { suspicion: 1 } }, TypeError, 'detection.suspicion is no option'],
+    [{ ...given, detection: { suspicion: 1 } }, TypeError, 'unknown option "detection.suspicion"'],
     [
       { ...given, detection: { suspicionMs: 3000, leaderSuspicionMinMs: 4000 } },
       RangeError,
@@ -100,7 +100,10 @@ describe('wrong options', () => {
     [{ ...given, signal: {} }, TypeError, 'signal must be an AbortSignal, got an object'],
   ])('%j say what was expected and what came', async (options, type, message) => {
     const error = await join(options as JoinOptions).catch((reason: unknown) => reason);
-    expect([(error as Error).constructor, (error as Error).message]).toEqual([type, message]);
+    expect([(error as Error).constructor, (error as Error).message]).toEqual([
+      type,
+      expect.stringContaining(message),
+    ]);
   });
 });
 

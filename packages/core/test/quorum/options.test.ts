@@ -26,7 +26,7 @@ describe('options of quorum()', () => {
     [{ voters: 'abc' }, 'voters must be an array of ids, got "abc"'],
     [{ voters: { 0: 'a' } }, 'voters must be an array of ids, got an object'],
     [{ voters: ['a', 7] }, `voters[1] must be ${NAME}, got 7`],
-    [{ voters, voter: 'a' }, 'voter is no option'],
+    [{ voters, voter: 'a' }, 'unknown option "voter"'],
     [{ voters, rankBy: 'oldest' }, 'rankBy must be a strategy, such as oldestNode(), got "oldest"'],
     [{ voters, rankBy: null }, 'rankBy must be a strategy, such as oldestNode(), got null'],
     [{ voters, evidence: 5 }, 'evidence must be a function, got 5'],
@@ -46,7 +46,8 @@ describe('options of quorum()', () => {
       'removeAfterMs must be an integer, 0 or more, got "never"',
     ],
   ])('Q0: %o is a TypeError that says %s', (options, message) => {
-    expect(given(options)).toThrow(new TypeError(message));
+    expect(given(options)).toThrow(TypeError);
+    expect(given(options)).toThrow(`quorum(): ${message}`);
   });
 
   it.each([
@@ -81,7 +82,8 @@ describe('options of quorum()', () => {
     [{ voters, removeAfterMs: -1 }, 'removeAfterMs must be an integer, 0 or more, got -1'],
     [{ voters, votersMin: 0 }, 'votersMin must be an integer, 1 to 15, got 0'],
   ])('Q0: %o is a RangeError that says %s', (options, message) => {
-    expect(given(options)).toThrow(new RangeError(message));
+    expect(given(options)).toThrow(RangeError);
+    expect(given(options)).toThrow(`quorum(): ${message}`);
   });
 
   it('Q6: the beats follow the sticky window', () => {

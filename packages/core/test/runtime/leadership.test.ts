@@ -234,7 +234,7 @@ describe('lead()', () => {
     [
       () => stage().leadership.lead(() => undefined, { drain: 5 } as never),
       TypeError,
-      'drain is no option',
+      'unknown option "drain"',
     ],
     [
       () => stage().leadership.lead(() => undefined, { signal: new AbortController() as never }),
@@ -249,12 +249,12 @@ describe('lead()', () => {
     [
       () => stage().leadership.waitForLeader({ withinMs: 5 } as never),
       TypeError,
-      'withinMs is no option',
+      'unknown option "withinMs"',
     ],
   ])('says what is wrong with its arguments', async (call, type, message) => {
     const error = await call().catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(type);
-    expect((error as Error).message).toBe(message);
+    expect((error as Error).message).toContain(message);
   });
 });
 

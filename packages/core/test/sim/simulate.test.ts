@@ -80,26 +80,33 @@ describe('simulate', () => {
     [{ seed: 1, jitter: 'on' }, TypeError, 'jitter must be true or false, got "on"'],
     [{ seed: 1, trace: 'all' }, RangeError, "trace must be 'events' or 'messages', got \"all\""],
     [{ seed: 1, started: true }, TypeError, 'started must be a function, got true'],
-    [{ seed: 1, latency: [1, 2] }, TypeError, 'latency is no option'],
+    [{ seed: 1, latency: [1, 2] }, TypeError, 'unknown option "latency"'],
   ])('names what is wrong with the options %j', (options, type, message) => {
-    expect(refusalOf(() => simulate(options as SimulateOptions))).toEqual([type, message]);
+    expect(refusalOf(() => simulate(options as SimulateOptions))).toEqual([
+      type,
+      expect.stringContaining(message),
+    ]);
   });
 
   it('names what is wrong with the arguments of what happens', async () => {
     const sim = simulate({ seed: 1, nodes: 2 });
     const until = (...args: unknown[]) => sim.runUntil(...(args as [() => boolean]));
-    await expect(until(5)).rejects.toThrow(new TypeError('isMet must be a function, got 5'));
+    await expect(until(5)).rejects.toThrow('isMet must be a function, got 5');
     const never = () => false;
     await expect(until(never, 5)).rejects.toThrow('options must be an object, got 5');
-    await expect(until(never, { within: 5 })).rejects.toThrow(new TypeError('within is no option'));
+    await expect(until(never, { within: 5 })).rejects.toThrow('unknown option "within"');
     await expect(until(never, { withinMs: -1 })).rejects.toThrow(RangeError);
     const cut = (options: object) => () => sim.net.cut('n1', 'n2', options);
-    expect(cut({ oneway: true })).toThrow(new TypeError('oneway is no option'));
-    expect(() => sim.restart('n1', { amnesic: true } as object)).toThrow('amnesic is no option');
+    expect(cut({ oneway: true })).toThrow('unknown option "oneway"');
+    expect(() => sim.restart('n1', { amnesic: true } as object)).toThrow(
+      'unknown option "amnesic"',
+    );
   });
 
   it('names the option or the id that is wrong', () => {
-    expect(() => simulate({ seed: -1 })).toThrow(/^seed must be an integer, 0 to \d+, got -1$/);
+    expect(() => simulate({ seed: -1 })).toThrow(
+      /^simulate\(\): seed must be an integer, 0 to \d+, got -1$/,
+    );
     expect(() => simulate({ seed: 1, nodes: 1.5 })).toThrow(
       'nodes must be an integer, 0 to 1000, got 1.5',
     );

@@ -21,29 +21,45 @@ function problemOf(options: unknown): string {
 it('wrong options are refused by name', () => {
   expect(problemOf(undefined)).toBe('none');
   expect(problemOf({ name: 'my-app.v2', linksMax: 3, worker: false, locks: null })).toBe('none');
-  expect(problemOf(null)).toBe('TypeError: options must be an object, got null');
-  expect(problemOf({ nam: 'x' })).toBe('TypeError: nam is no option');
-  expect(problemOf({ name: 7 })).toMatch(/^TypeError: name must be 1 to 64 letters.*, got 7$/);
+  expect(problemOf(null)).toBe('TypeError: tabs(): options must be an object, got null');
+  expect(problemOf({ nam: 'x' })).toBe(
+    'TypeError: tabs(): unknown option "nam". Valid options: name, linksMax, worker, BroadcastChannel, locks.',
+  );
+  expect(problemOf({ name: 7 })).toMatch(
+    /^TypeError: tabs\(\): name must be 1 to 64 letters.*, got 7$/,
+  );
   for (const name of ['', '-x', 'a/b', 'x'.repeat(65)]) {
-    expect(problemOf({ name })).toMatch(/^RangeError: name must be/);
+    expect(problemOf({ name })).toMatch(/^RangeError: tabs\(\): name must be/);
   }
   for (const linksMax of [0, 1.5, Number.NaN]) {
-    expect(problemOf({ linksMax })).toMatch(/^RangeError: linksMax must be an integer, 1 or more/);
+    expect(problemOf({ linksMax })).toMatch(
+      /^RangeError: tabs\(\): linksMax must be an integer, 1 or more/,
+    );
   }
-  expect(problemOf({ worker: true })).toMatch(/^TypeError: worker must be false or a function/);
-  expect(problemOf({ BroadcastChannel: {} })).toMatch(/^TypeError: BroadcastChannel must be/);
-  expect(problemOf({ locks: {} })).toMatch(/^TypeError: locks must be null or an object/);
+  expect(problemOf({ worker: true })).toMatch(
+    /^TypeError: tabs\(\): worker must be false or a function/,
+  );
+  expect(problemOf({ BroadcastChannel: {} })).toMatch(
+    /^TypeError: tabs\(\): BroadcastChannel must be/,
+  );
+  expect(problemOf({ locks: {} })).toMatch(/^TypeError: tabs\(\): locks must be null or an object/);
 });
 
 it('join() refuses wrong options by name before it looks at the browser', async () => {
   const problem = (options: object) =>
     joinTabs({ cluster: 'c', ...options } as JoinTabsOptions).catch(String);
-  expect(await problem({ cluster: '' })).toMatch(/^RangeError: cluster must be/);
-  expect(await problem({ clusters: 'c' })).toBe('TypeError: clusters is no option');
+  expect(await problem({ cluster: '' })).toMatch(/^RangeError: join\(\): cluster must be/);
+  expect(await problem({ clusters: 'c' })).toBe(
+    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, preferVisible, floor, signal.',
+  );
   for (const preferVisible of [null, 0, false]) {
-    expect(await problem({ preferVisible })).toMatch(/^TypeError: preferVisible must be an object/);
+    expect(await problem({ preferVisible })).toMatch(
+      /^TypeError: join\(\): preferVisible must be an object/,
+    );
   }
-  expect(await problem({ preferVisible: {} })).toMatch(/^TypeError: preferVisible.afterMs must be/);
+  expect(await problem({ preferVisible: {} })).toMatch(
+    /^TypeError: join\(\): preferVisible.afterMs must be/,
+  );
 });
 
 it('B6: without BroadcastChannel joining fails with a code', async () => {

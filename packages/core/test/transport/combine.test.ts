@@ -143,7 +143,7 @@ describe('combine', () => {
   it('refuses what is no transport, nothing at all, and one twice', () => {
     const one = new Puppet();
     expect(() => combine()).toThrow(new TypeError('combine: expected one transport or more'));
-    const expected = 'every transport must be an object with start, send, close';
+    const expected = 'combine(): every transport must be an object with start, send, close';
     expect(() => combine(one, {} as Transport)).toThrow(
       new TypeError(`${expected}, got an object`),
     );

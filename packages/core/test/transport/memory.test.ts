@@ -15,8 +15,9 @@ describe('memory transport', () => {
   it.each<[unknown, string]>([
     [null, 'options must be an object, got null'],
     [{ network: 'lan' }, 'network must be a MemoryNetwork, got "lan"'],
-    [{ net: new MemoryNetwork() }, 'net is no option'],
+    [{ net: new MemoryNetwork() }, 'unknown option "net"'],
   ])('names what is wrong with the options %j', (options, message) => {
-    expect(() => memory(options as MemoryOptions)).toThrow(new TypeError(message));
+    expect(() => memory(options as MemoryOptions)).toThrow(TypeError);
+    expect(() => memory(options as MemoryOptions)).toThrow(`memory(): ${message}`);
   });
 });

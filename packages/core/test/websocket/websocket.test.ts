@@ -169,7 +169,7 @@ describe('WebSocket links', () => {
       'url must be an address with ws: or wss:',
     );
     expect(() => websocket({ linksMax: 0 })).toThrow('linksMax must be');
-    expect(() => websocket({ address: 'ws://a' } as never)).toThrow('address is no option');
+    expect(() => websocket({ address: 'ws://a' } as never)).toThrow('unknown option "address"');
     expect(() => websocket().accept({} as never)).toThrow(
       'socket must be a WebSocket with send, close, addEventListener, got an object',
     );

@@ -32,7 +32,7 @@ export type ResolvedOptions = TabsOptions & Required<Pick<TabsOptions, 'name' | 
 
 /** Fills in the defaults. @throws TypeError or RangeError that names the option. */
 export function resolveOptions(options: TabsOptions): ResolvedOptions {
-  checkOptions(RULES, options);
+  checkOptions(RULES, options, 'tabs()');
   return { ...options, name: options.name ?? 'doyen', linksMax: options.linksMax ?? LINKS_MAX };
 }
 
