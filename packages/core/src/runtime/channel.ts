@@ -50,15 +50,17 @@ export interface ChannelSender {
  * all channels together, and given to it in order.
  */
 export class Channel extends TypedEventTarget<ChannelEventMap> implements ChannelSender {
-  declare readonly name: string;
-  declare send: ChannelSender['send'];
-  declare broadcast: ChannelSender['broadcast'];
+  readonly name: string;
+  send: ChannelSender['send'];
+  broadcast: ChannelSender['broadcast'];
   readonly #open: () => void;
 
   /** @internal */
   constructor(sender: ChannelSender, open: () => void) {
     super();
-    Object.assign(this, sender);
+    this.name = sender.name;
+    this.send = sender.send;
+    this.broadcast = sender.broadcast;
     this.#open = open;
   }
 
