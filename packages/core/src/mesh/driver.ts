@@ -11,12 +11,13 @@ import type { SendResult, Transport } from '../transport/transport.ts';
  * back into the node causes no event inside another. The ends of terms overtake both: their signals
  * abort before anything else can run.
  */
-export abstract class Driver {
+export class Driver {
   readonly host: Host;
   readonly machine: Machine;
   /** Keeps the record of a voter; the machine waits for `stored(ticket)`. */
   store: (effect: StoreEffect) => void = nothing;
   readonly #transport: Transport;
+  readonly #onEvent: (event: MachineEvent) => void;
   readonly #terms: MachineEvent[] = [];
   readonly #sends: SendEffect[] = [];
   readonly #events: MachineEvent[] = [];
@@ -30,10 +31,16 @@ export abstract class Driver {
   #timerAt = Infinity;
   #cancelTimer: () => void = nothing;
 
-  constructor(host: Host, machine: Machine, transport: Transport) {
+  constructor(
+    host: Host,
+    machine: Machine,
+    transport: Transport,
+    onEvent: (event: MachineEvent) => void,
+  ) {
     this.host = host;
     this.machine = machine;
     this.#transport = transport;
+    this.#onEvent = onEvent;
   }
 
   /** Gives the machine one input, and carries out its effects. Does nothing after `stop()`. */
@@ -53,12 +60,10 @@ export abstract class Driver {
   }
 
   /** No input, send or timer from here on; events that are queued still reach the application. */
-  protected stop(): void {
+  stop(): void {
     this.#isStopped = true;
     this.#disarm();
   }
-
-  protected abstract told(event: MachineEvent): void;
 
   #run(step: (now: number) => void): SendResult {
     if (this.#isStopped) return 'dropped';
@@ -91,7 +96,7 @@ export abstract class Driver {
     const wasTelling = this.#isTelling;
     // Events that an abort listener causes wait until every signal has aborted.
     this.#isTelling = true;
-    for (let term = this.#terms.shift(); term; term = this.#terms.shift()) this.told(term);
+    for (let term = this.#terms.shift(); term; term = this.#terms.shift()) this.#onEvent(term);
     this.#isTelling = wasTelling;
   }
 
@@ -122,7 +127,8 @@ export abstract class Driver {
   #tell(): void {
     if (this.#isTelling || this.#isSending) return;
     this.#isTelling = true;
-    for (let event = this.#events.shift(); event; event = this.#events.shift()) this.told(event);
+    for (let event = this.#events.shift(); event; event = this.#events.shift())
+      this.#onEvent(event);
     this.#isTelling = false;
   }
 

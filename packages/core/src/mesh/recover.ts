@@ -9,22 +9,26 @@ import { StoredRecord } from './stored-record.ts';
 import { VoterStorage } from './voter-storage.ts';
 
 /** Recovers the epoch and vote of earlier runs from `store` and `floor`, and persists later changes. */
-export function recover(options: ResolvedOptions, node: DoyenNode, engine: MeshEngine): void {
+export function recover(
+  options: ResolvedOptions,
+  node: DoyenNode,
+  { driver, lifetime }: MeshEngine,
+): void {
   const { cluster, election, floor, store } = options;
   const epochs: Promise<number>[] = [];
-  if (floor) epochs.push(learnFloor(floor, { host: engine.host, signal: engine.lifetime.signal }));
+  if (floor) epochs.push(learnFloor(floor, { host: driver.host, signal: lifetime.signal }));
   if (store) {
-    const record = new StoredRecord({ store, key: `${cluster}\n${node.id}`, host: engine.host });
-    if ('elect' in election) keepVotes(engine, new VoterStorage(engine, record));
-    else epochs.push(keepEpoch(node, new KeptEpoch(record, engine)));
+    const record = new StoredRecord({ store, key: `${cluster}\n${node.id}`, host: driver.host });
+    if ('elect' in election) keepVotes(driver, new VoterStorage(driver, record));
+    else epochs.push(keepEpoch(node, new KeptEpoch(record, driver)));
   }
-  if (epochs.length > 0) void leadAbove(epochs, node, engine);
+  if (epochs.length > 0) void leadAbove(epochs, node, driver);
 }
 
-function keepVotes(engine: MeshEngine, storage: VoterStorage): void {
-  engine.store = (effect) => void storage.write(effect);
+function keepVotes(driver: Driver, storage: VoterStorage): void {
+  driver.store = (effect) => void storage.write(effect);
   // Drawn in the same task as the instance: a simulation without jitter gives only equal numbers later.
-  void storage.restore(uid(engine.host));
+  void storage.restore(uid(driver.host));
 }
 
 /** Stores each epoch that the node hears of; gives the one that was stored before. */
