@@ -104,7 +104,8 @@ export class Seat<Marks> {
         {
           ...this.#listener,
           closed: end,
-          malformed: (cause) => this.#fault('malformed', 'what the server sent', { cause }),
+          malformed: (cause) =>
+            this.#fault('malformed', 'Received a malformed message from the server.', { cause }),
         },
       );
       this.#uplink = uplink;

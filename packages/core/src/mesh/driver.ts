@@ -54,8 +54,8 @@ export class Driver {
   }
 
   /** Reports a problem that does not come from the machine. */
-  fault(code: string, message: string): void {
-    this.#events.push({ type: 'fault', code, message });
+  fault(code: string, message: string, cause?: unknown): void {
+    this.#events.push({ type: 'fault', code, message, cause });
     this.#tell();
   }
 
@@ -118,7 +118,8 @@ export class Driver {
     try {
       return this.#transport.send(peer, bytes, lane);
     } catch (error) {
-      if (!this.#hasThrown) this.fault('send-failed', `the transport threw: ${String(error)}`);
+      if (!this.#hasThrown)
+        this.fault('send-failed', `The transport threw while sending: ${String(error)}`, error);
       this.#hasThrown = true;
       return 'dropped';
     }

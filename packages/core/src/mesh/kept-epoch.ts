@@ -34,7 +34,11 @@ export class KeptEpoch {
       this.#writing = written.catch(() => undefined);
       await written;
     } catch (error) {
-      this.#driver.fault(problemOf(error), `epoch ${epoch} was not stored: ${String(error)}`);
+      this.#driver.fault(
+        problemOf(error),
+        `epoch ${epoch} was not stored: ${String(error)}`,
+        error,
+      );
     }
   }
 }

@@ -52,6 +52,7 @@ async function leadAbove(
       machine.election.setFloor(Math.max(0, ...believed));
     });
   } catch (error) {
-    if (!node.isOver) driver.fault('floor-failed', `this node cannot lead: ${String(error)}`);
+    if (!node.isOver)
+      driver.fault('floor-failed', `this node cannot lead: ${String(error)}`, error);
   }
 }

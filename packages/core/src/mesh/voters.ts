@@ -58,7 +58,7 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
 
   /** @internal */
   protected async change(_change: VotersChange): Promise<void> {
-    throw new TypeError('only quorum() has voters');
+    throw new TypeError('This cluster has no voters to change. Pass election: quorum() to join().');
   }
 }
 

@@ -93,7 +93,9 @@ export class Channels {
     const known = this.#channels.get(name);
     if (known) return known;
     if (this.#channels.size >= CHANNEL_COUNT_MAX) {
-      throw new RangeError(`a node has at most ${CHANNEL_COUNT_MAX} channels`);
+      throw new RangeError(
+        `channel(): cannot open ${shown(name)}: a node has at most ${CHANNEL_COUNT_MAX} channels.`,
+      );
     }
     // The channel opens a microtask after its first listener, so that the application can add its others.
     const open = () => queueMicrotask(() => this.#open(name));

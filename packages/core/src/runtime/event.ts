@@ -77,6 +77,8 @@ export interface FaultEvent extends Event {
    */
   readonly code: string;
   readonly message: string;
+  /** The underlying error, if there is one. */
+  readonly cause?: unknown;
 }
 
 /** `change` of a node's leadership. */

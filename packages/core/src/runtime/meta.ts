@@ -10,9 +10,10 @@ export function plainMeta(meta: unknown): unknown {
   let json: string | undefined;
   try {
     json = JSON.stringify(meta);
-  } catch {
-    // `meta` contains itself, or a BigInt.
-    json = undefined;
+  } catch (cause) {
+    throw new TypeError(`meta must be JSON, but serializing it failed: ${String(cause)}`, {
+      cause,
+    });
   }
   if (json === undefined) throw new TypeError(`meta must be JSON, got ${shown(meta)}`);
   const sizeBytes = byteLength(json);

@@ -15,7 +15,7 @@ import {
   TypedEventTarget,
   type ViolationEvent,
 } from './event.ts';
-import { Leadership, leftError } from './leadership.ts';
+import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';
 import { abortable, withResolvers } from './promise.ts';
 
@@ -173,7 +173,9 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     if (state === 'joined') this.#ready.resolve();
     this.dispatchEvent(new ReportEvent({ ...event, error }));
     if (!hasEnded(state)) return;
-    this.#ready.reject(error ?? leftError());
+    this.#ready.reject(
+      error ?? new DoyenError('left', 'The node left the cluster before it was ready.'),
+    );
     this.leadership.close(error ?? null);
   }
 

@@ -174,8 +174,8 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#publish(reason === 'resigned' || reason === 'transferred' ? reason : 'vacated');
   }
 
-  fault(code: string, message: string): void {
-    this.tell({ type: 'fault', code, message });
+  fault(code: string, message: string, cause?: unknown): void {
+    this.tell({ type: 'fault', code, message, cause });
   }
 
   // What the other tabs tell.

@@ -58,7 +58,11 @@ export interface JoinTabsOptions {
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkRequired(RULES, options, ['cluster'], 'join()');
   checkPreferVisible(options.preferVisible);
-  if (!globalThis.indexedDB) throw new DoyenError('unsupported', 'only browsers have tabs');
+  if (!globalThis.indexedDB)
+    throw new DoyenError(
+      'unsupported',
+      'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering.',
+    );
   const locks = globalThis.navigator?.locks;
   // Documents without an origin of their own have locks that refuse everything.
   const hasLocks = await locks?.query().catch(() => false);
@@ -97,7 +101,7 @@ async function awaitFloor(engine: TabsEngine, floor: Promise<number>): Promise<v
     if (engine.lifetime.signal.aborted) return;
     // The others must not hand the lead over to this tab.
     engine.setCandidacy(false);
-    engine.fault('floor-failed', `this node cannot lead: ${error}`);
+    engine.fault('floor-failed', `this node cannot lead: ${error}`, error);
   }
 }
 

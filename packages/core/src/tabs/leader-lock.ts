@@ -14,7 +14,7 @@ export interface LeaderLockListener {
   stalled(): void;
   began(epoch: number): void;
   ended(epoch: number, reason: TermEndReason): void;
-  fault(code: string, message: string): void;
+  fault(code: string, message: string, cause?: unknown): void;
 }
 
 /**
@@ -88,7 +88,10 @@ export class LeaderLock {
    */
   hear(epoch: number, reason: TermEndReason = 'higher-epoch'): void {
     if (epoch !== 0 && !isPlausibleEpoch(epoch, this.#browser.wallNow()))
-      return this.#tab.fault('epoch-out-of-reach', `no cluster has reached epoch ${epoch}`);
+      return this.#tab.fault(
+        'epoch-out-of-reach',
+        `Ignored epoch ${epoch}: no cluster can have reached it.`,
+      );
     this.floor = Math.max(this.floor, epoch);
     if (this.epoch > 0 && this.epoch < epoch) this.#lost(reason);
   }
@@ -187,7 +190,8 @@ export class LeaderLock {
     // Another tab may have decided to take the lock just before it heard this one again.
     const hasStalled = this.#isInDoubt || this.#browser.now() < this.#resumedAt + STILL_MS;
     const isExpected = hasStalled || this.#tab.isHandingOver;
-    if (!isExpected) this.#tab.fault('lock-stolen', 'from a running leader');
+    if (!isExpected)
+      this.#tab.fault('lock-stolen', 'The leader lock was stolen while this tab was responsive.');
     this.#lost(hasStalled ? 'stalled' : 'higher-epoch');
   }
 
@@ -199,7 +203,8 @@ export class LeaderLock {
 
   /** Another tab has taken a lock while this one waited, or the browser has refused the request. */
   #retry(error: Error): void {
-    if (error.name !== 'AbortError') this.#tab.fault('lock-failed', String(error));
+    if (error.name !== 'AbortError')
+      this.#tab.fault('lock-failed', `A Web Lock request failed: ${error}`, error);
     this.#pause();
   }
 
@@ -219,7 +224,11 @@ export class LeaderLock {
       this.#hasFailed = false;
       return epoch;
     } catch (error) {
-      this.#tab.fault('epoch-not-stored', String(error));
+      this.#tab.fault(
+        'epoch-not-stored',
+        `The epoch could not be stored, so epochs may restart once all tabs have closed: ${error}`,
+        error,
+      );
       const isAgain = this.#hasFailed;
       this.#hasFailed = true;
       return isAgain ? this.floor + 1 : null;

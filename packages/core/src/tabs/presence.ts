@@ -29,7 +29,7 @@ export interface PresenceListener {
   complete(): void;
   /** This tab cannot be a member any more. */
   failed(code: FailureCode, message: string): void;
-  fault(code: string, message: string): void;
+  fault(code: string, message: string, cause?: unknown): void;
   tell(event: EngineEvent): void;
 }
 
@@ -205,7 +205,10 @@ export class Presence {
     else if (version === VERSION) this.#meet(seat);
     else if (!this.hasMetOther) {
       this.hasMetOther = true;
-      this.#listener.fault('other-version', 'reload the older tabs');
+      this.#listener.fault(
+        'other-version',
+        'Another tab runs an incompatible version of Doyen. Reload the older tabs.',
+      );
       this.#call();
     }
   }
@@ -220,7 +223,11 @@ export class Presence {
     // Other code may have stolen the lock: this tab then takes a new seat.
     const isOwn = held.some(({ name, mode }) => name === lockName && mode === 'exclusive');
     if (!isOwn || lockName !== this.lockName) return;
-    if (ageMs < this.#browser.now()) this.#listener.failed('storage-cleared', 'reload this page');
+    if (ageMs < this.#browser.now())
+      this.#listener.failed(
+        'storage-cleared',
+        'Site data was cleared, so newer tabs cannot see this one. Reload the page.',
+      );
     else this.#call(by);
   }
 
@@ -274,7 +281,8 @@ export class Presence {
   #met(peer: Peer, here: HereMessage): void {
     const { record } = here;
     if (record.id === this.self.id) {
-      if (isOlder(record, this.self)) this.#listener.failed('duplicate-id', 'an older tab has it');
+      if (isOlder(record, this.self))
+        this.#listener.failed('duplicate-id', `Another tab already uses the id "${record.id}".`);
       return;
     }
     if (!peer.here) peer.post(this.#here());
@@ -329,7 +337,11 @@ export class Presence {
   /** The other tabs cannot hear this one any more, or take it for dead: it takes a new seat at its next beat. */
   #lost(code: string, error: unknown): void {
     if (!this.#lobby) return;
-    this.#listener.fault(code, String(error));
+    this.#listener.fault(
+      code,
+      `This tab lost contact with the others and will rejoin: ${error}`,
+      error,
+    );
     this.#post({ type: 'bye' });
     this.hide();
   }

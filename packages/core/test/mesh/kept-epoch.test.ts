@@ -37,5 +37,5 @@ test('E4: a store that holds something else keeps the node from leading, and is 
 
 test('E4: a store wants an id, as it remembers for one', async () => {
   const options = { cluster: 'c', transport: memory(), store: memoryStore() };
-  await expect(join(options)).rejects.toThrow('id must be given with a store');
+  await expect(join(options)).rejects.toThrow('store requires a stable id');
 });
