@@ -108,7 +108,7 @@ export interface ChannelMessageEvent extends Event {
 /** `gap` of a channel: messages of a member were lost. */
 export interface GapEvent extends Event {
   readonly from: Member;
-  /** How many messages were lost. */
+  /** How many messages were lost. An upper bound if either member had forgotten the other (M8). */
   readonly missed: number;
 }
 

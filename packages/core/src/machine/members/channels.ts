@@ -10,7 +10,9 @@ import { carry, post, routeTo } from './router.ts';
 import { epochOf, type View } from './view.ts';
 
 /** `to` is a member's id, or `null` for all other members. */
-export type Outgoing = Omit<Message<'channel'>, 'type' | 'sequence'> & { to: string | null };
+export type Outgoing = Omit<Message<'channel'>, 'type' | 'base' | 'sequence'> & {
+  to: string | null;
+};
 
 /** False when this node knows no way to any of the receivers. */
 export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery): boolean {
@@ -20,9 +22,10 @@ export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery
     if (to !== null && entry.record.id !== to) continue;
     const route = routeTo(view, entry.instance);
     if (route.length === 0) continue;
-    const sequence = (entry.sent.get(channel) ?? 0) + 1;
+    const base = entry.baseSequence;
+    const sequence = (entry.sent.get(channel) ?? base) + 1;
     entry.sent.set(channel, sequence);
-    const bytes = encode({ type: 'channel', channel, sequence, epoch, data });
+    const bytes = encode({ type: 'channel', channel, base, sequence, epoch, data });
     redelivery?.keep(bytes, entry, route);
     carry(view, bytes, entry.instance, route, 'data');
     isSent = true;
@@ -32,10 +35,10 @@ export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery
 
 export function takeData(view: View, message: Message<'channel'>, sender: Entry, link: Link): void {
   const { member: from, received } = sender;
-  const { channel, sequence, epoch, data } = message;
-  const last = received.get(channel) ?? 0;
+  const { channel, base, sequence, epoch, data } = message;
+  const last = received.get(channel) ?? base;
   if (sequence <= last) return;
-  if (last === 0 && received.size >= CHANNELS_MAX) {
+  if (!received.has(channel) && received.size >= CHANNELS_MAX) {
     return violation(view, link.peer, 'M11', `more than ${CHANNELS_MAX} channels`);
   }
   received.set(channel, sequence);

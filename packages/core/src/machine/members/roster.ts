@@ -90,7 +90,9 @@ export function removeMember(view: View, last: MemberRecord, reason: LeaveReason
 export function store(view: View, record: MemberRecord): Entry {
   const { known, living } = view;
   const { id, instance, status } = record;
-  const entry = entryOf(view, instance) ?? createEntry(record, view.now, known.get(instance));
+  const entry =
+    entryOf(view, instance) ??
+    createEntry(record, view.now, view.forgottenSequence, known.get(instance));
   entry.record = record;
   known.delete(instance);
   known.set(instance, entry);
@@ -99,9 +101,11 @@ export function store(view: View, record: MemberRecord): Entry {
     living.set(id, entry);
     renewMember(view, entry);
   } else if (living.get(id) === entry) living.delete(id);
-  for (const oldest of known.keys()) {
+  for (const oldest of known.values()) {
     if (known.size - living.size <= TOMBSTONES_MAX) break;
-    if (!entryOf(view, oldest)) known.delete(oldest);
+    if (entryOf(view, oldest.instance)) continue;
+    known.delete(oldest.instance);
+    view.forgottenSequence = Math.max(view.forgottenSequence, ...oldest.sent.values());
   }
   return entry;
 }
