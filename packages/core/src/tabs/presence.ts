@@ -49,8 +49,8 @@ export class Presence {
   readonly peers = new Set<Peer>();
   /** This tab as a member, as it tells the others. */
   self: Member;
-  /** Tabs with another version of Doyen are open: whether a leader among them hangs is unknown. */
-  hasMetOther = false;
+  /** Tabs of another protocol version, by seat. A controller aborts when its tab has closed. */
+  readonly #incompatible = new Map<string, AbortController>();
   /** This tab and the others that have answered, by id; the same array until one of them changes. */
   members: readonly Member[] = [];
   #seat = '';
@@ -70,6 +70,13 @@ export class Presence {
 
   get isOpen(): boolean {
     return this.#lobby !== null;
+  }
+
+  /** Whether an open tab of another version may be the leader. It cannot answer pings, so it would look hung. */
+  get hasMetOther(): boolean {
+    const { epoch } = this.#listener.lead;
+    if ([...this.peers].some(({ here }) => here?.leads && here.epoch === epoch)) return false;
+    return [...this.#incompatible.values()].some(({ signal }) => !signal.aborted);
   }
 
   /** Name of the lock that shows that this tab lives. */
@@ -117,6 +124,8 @@ export class Presence {
     this.#post({ type: 'bye' });
     for (const peer of this.peers) peer.close();
     this.peers.clear();
+    for (const watch of this.#incompatible.values()) watch.abort();
+    this.#incompatible.clear();
     this.#list();
     lobby.close();
     this.#release();
@@ -203,14 +212,22 @@ export class Presence {
     if (typeof seat !== 'string' || (asked && asked !== this.#seat)) return;
     if (asked) void this.#unseen(seat, ageMs).catch(() => undefined);
     else if (version === VERSION) this.#meet(seat);
-    else if (!this.hasMetOther) {
-      this.hasMetOther = true;
-      this.#listener.fault(
-        'other-version',
-        'Another tab runs an incompatible version of Doyen. Reload the older tabs.',
-      );
-      this.#call();
-    }
+    else if (!this.#incompatible.has(seat)) this.#watchIncompatible(seat);
+  }
+
+  /** Answers a tab of another version once, and waits for its lock to learn when it closes. */
+  #watchIncompatible(seat: string): void {
+    const watch = new AbortController();
+    this.#incompatible.set(seat, watch);
+    this.#browser.locks
+      .request(this.#lockOf(seat), { mode: 'shared', signal: watch.signal }, () => watch.abort())
+      .catch(() => undefined);
+    this.#call();
+    if (this.#incompatible.size > 1) return;
+    this.#listener.fault(
+      'other-version',
+      'Another tab runs an incompatible version of Doyen. Reload the older tabs.',
+    );
   }
 
   /**

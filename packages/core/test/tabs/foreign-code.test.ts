@@ -43,12 +43,12 @@ it('B8: a tab of another version is no member, and each tab tells of it once', a
   const lobby = stage.page('other').openChannel('doyen/c/all');
   const answers: unknown[] = [];
   lobby.onmessage = ({ data }) => answers.push(data);
-  for (const seat of ['other', 'another']) lobby.postMessage([2, seat]);
+  for (const seat of ['other', 'another', 'other']) lobby.postMessage([2, seat]);
   await stage.run(1_000);
   expect(events.sort()).toEqual(['one fault', 'two fault']);
   expect([one.members.length, two.members.length]).toEqual([2, 2]);
-  // So that the other one learns of them too.
-  expect(answers).toHaveLength(2);
+  // Both tabs answer each newcomer once, so that it learns of them too.
+  expect(answers).toHaveLength(4);
 });
 
 it('B1: a part of Doyen that fails on a message keeps no event from anybody', async () => {
