@@ -36,11 +36,23 @@ class SharedNode {
   async #join(join: Join): Promise<void> {
     const { signal } = this.#end;
     try {
-      this.outcome = await join({ cluster: this.#cluster, signal });
+      const node = await join({ cluster: this.#cluster, signal });
+      // A custom `join` may resolve after the node has failed. `ready()` usually still has the reason.
+      if (node.state === 'failed') {
+        await node.ready();
+        throw new Error(`useNode(): the node for "${this.#cluster}" failed while joining.`);
+      }
+      node.addEventListener('statechange', ({ error }) => error && this.#publish(error), {
+        signal,
+      });
+      this.#publish(node);
     } catch (error) {
-      if (signal.aborted) return;
-      this.outcome = error instanceof Error ? error : new Error(String(error));
+      if (!signal.aborted) this.#publish(error instanceof Error ? error : new Error(String(error)));
     }
+  }
+
+  #publish(outcome: DoyenNode | Error): void {
+    this.outcome = outcome;
     for (const changed of this.#users) changed();
   }
 

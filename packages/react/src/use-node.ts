@@ -12,7 +12,8 @@ export type { Join };
  * `join` is for other options, or other clusters than the tabs of one browser. Only that of the first
  * component counts.
  *
- * @throws the error of `join`, for the nearest error boundary.
+ * @throws to the nearest error boundary if `join` rejects, or if the node fails later (for example with
+ * `storage-cleared`).
  */
 export function useNode(cluster: string, join: Join = joinTabs): DoyenNode | null {
   // Another `join` is no reason to join again: most callers make a new function each time.

@@ -69,3 +69,11 @@ test('what join() refuses is thrown where the hook is, for an error boundary', a
   await expect.poll(() => errors.join()).toContain('cluster must be');
   expect(await buttons(page)).toEqual([]);
 });
+
+test('a node that fails after joining reaches the error boundary', async () => {
+  const page = await open('#cleared');
+  await expect.poll(() => buttons(page)).toEqual(['leads: 0', 'leads: 0']);
+  await open('logout#cleared');
+  expect(await page.getByRole('alert').textContent({ timeout: 10_000 })).toBe('storage-cleared');
+  expect(await buttons(page)).toEqual([]);
+});

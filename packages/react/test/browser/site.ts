@@ -19,6 +19,7 @@ export async function openSite(): Promise<{ url: string; html: string; close(): 
   const html = renderToString(createElement(App));
   const page = `<!doctype html><link rel="icon" href="data:,"><main>${html}</main><script type="module" src="/main.js"></script>`;
   const server = createServer(({ url }, response) => {
+    if (url === '/logout') response.setHeader('clear-site-data', '"storage"');
     const isScript = url === '/main.js';
     response.writeHead(200, { 'content-type': isScript ? 'text/javascript' : 'text/html' });
     response.end(isScript ? outputFiles[0]?.text : page);
