@@ -8,6 +8,7 @@ import { DoyenError } from './error.ts';
 import {
   type DroppedEvent,
   type FaultEvent,
+  type Listener,
   type MemberEvent,
   type MemberLeaveEvent,
   ReportEvent,
@@ -15,6 +16,7 @@ import {
   TypedEventTarget,
   type ViolationEvent,
 } from './event.ts';
+import { FaultWarnings } from './fault-warnings.ts';
 import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';
 import { abortable, withResolvers } from './promise.ts';
@@ -36,7 +38,7 @@ export interface NodeEventMap {
   statechange: StateChangeEvent;
   /** Input broke a rule and was ignored. */
   violation: ViolationEvent;
-  /** Something around the node does not work; the node goes on. */
+  /** A problem that the node survives. Logged with `console.warn` if there is no listener. */
   fault: FaultEvent;
   /** A channel's message was lost, as the application did not listen and the buffer was full. */
   dropped: DroppedEvent;
@@ -65,6 +67,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly #engine: Engine;
   readonly #channels: Channels;
   readonly #ready = withResolvers<void>();
+  readonly #warnings = new FaultWarnings();
 
   /**
    * Starts the engine.
@@ -141,6 +144,32 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
    */
   leave(): Promise<void> {
     return this.#engine.leave();
+  }
+
+  override addEventListener<Type extends keyof NodeEventMap>(
+    type: Type,
+    listener: Listener<NodeEventMap[Type] & Event> | null,
+    options?: AddEventListenerOptions | boolean,
+  ): void {
+    const tracked = type === 'fault' && listener ? this.#warnings.wrap(listener) : listener;
+    super.addEventListener(type, tracked, options);
+  }
+
+  override removeEventListener<Type extends keyof NodeEventMap>(
+    type: Type,
+    listener: Listener<NodeEventMap[Type] & Event> | null,
+    options?: EventListenerOptions | boolean,
+  ): void {
+    const tracked = type === 'fault' && listener ? this.#warnings.wrap(listener) : listener;
+    super.removeEventListener(type, tracked, options);
+  }
+
+  override dispatchEvent(event: Event): boolean {
+    const result = super.dispatchEvent(event);
+    if (event.type === 'fault') {
+      this.#warnings.warnIfUnhandled(event as FaultEvent, this.cluster, this.#engine.host.now());
+    }
+    return result;
   }
 
   /** The same as `leave()`, for `await using`, where the platform knows that. */
