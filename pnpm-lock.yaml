@@ -249,6 +249,9 @@ importers:
 
   packages/signaling:
     dependencies:
+      lib0:
+        specifier: 0.2.120
+        version: 0.2.120
       ws:
         specifier: 8.23.3
         version: 8.23.3
