@@ -252,6 +252,9 @@ importers:
       lib0:
         specifier: 0.2.120
         version: 0.2.120
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.1.2)
       ws:
         specifier: 8.23.3
         version: 8.23.3
@@ -280,6 +283,9 @@ importers:
       simple-peer:
         specifier: 9.11.1
         version: 9.11.1
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.1.2)
 
   packages/yjs:
     dependencies:
@@ -2336,6 +2342,14 @@ packages:
   utils-merge@1.0.1:
     resolution: {integrity: sha512-pMZTvIkT1d+TFGvDOqodOclx0QWkkgi6Tdoa8gC8ffGAAqz9pzPTZWAybbsHHoED/ztMtkv/VoYTYyShUn81hA==}
     engines: {node: '>= 0.4.0'}
+
+  valibot@1.5.0:
+    resolution: {integrity: sha512-nil6AkP2TChWL43Z5uJ6GTxX01CUA+g8LWUM+N/rB9NBbkUMaUsi9PUNzlUPgoKASgmx9f7eGOYpJ04/fSa6FQ==}
+    peerDependencies:
+      typescript: '>=5'
+    peerDependenciesMeta:
+      typescript:
+        optional: true
 
   validate-npm-package-name@5.0.1:
     resolution: {integrity: sha512-OljLrQ9SQdOUqTaQxqL5dEfZWrXExyyWsozYlAWFawPVNuD83igl7uJD2RTkNMbniIYgt8l81eCJGIdQF7avLQ==}
@@ -4469,6 +4483,10 @@ snapshots:
   util-deprecate@1.0.2: {}
 
   utils-merge@1.0.1: {}
+
+  valibot@1.5.0(typescript@7.1.2):
+    optionalDependencies:
+      typescript: 7.1.2
 
   validate-npm-package-name@5.0.1: {}
 

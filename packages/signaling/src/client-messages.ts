@@ -1,28 +1,37 @@
+import * as v from 'valibot';
 import { isText } from './option-check.ts';
-import { DATA_BYTES_MAX, id, meta, ref, TOKEN_LENGTH_MAX, textOfBytes } from './protocol.ts';
-import { object, parseJson, read, type Schema, text, variant } from './schema.ts';
+import { byteLength, DATA_BYTES_MAX, id, meta, ref, TOKEN_LENGTH_MAX } from './protocol.ts';
+import { parseJson, read } from './schema.ts';
 
 // JSON writes a control character in six bytes, and each newcomer is told the `meta` of the whole room.
 const META_JSON_BYTES_MAX = 1536;
-const shortMeta: Schema<string> = (value) => {
-  const given = meta(value);
-  textOfBytes(META_JSON_BYTES_MAX + '""'.length)(JSON.stringify(given));
-  return given;
-};
+const shortMeta = v.pipe(
+  meta,
+  v.check((value) => byteLength(JSON.stringify(value)) <= META_JSON_BYTES_MAX + '""'.length),
+);
 
 // Pages send these messages and never read them. So the schemas are in a file that only servers import.
-const SCHEMAS = {
-  hello: object({}, { token: text(TOKEN_LENGTH_MAX), resume: id, meta: shortMeta }),
-  signal: object({ to: id, data: textOfBytes(DATA_BYTES_MAX) }, { ref }),
-  bye: object({}),
-  ping: object({}),
-  pong: object({}),
-};
-const clientMessage = variant('type', SCHEMAS);
-const echo = object({}, { ref });
+const clientMessage = v.variant('type', [
+  v.object({
+    type: v.literal('hello'),
+    token: v.exactOptional(v.pipe(v.string(), v.maxLength(TOKEN_LENGTH_MAX))),
+    resume: v.exactOptional(id),
+    meta: v.exactOptional(shortMeta),
+  }),
+  v.object({
+    type: v.literal('signal'),
+    to: id,
+    data: v.pipe(v.string(), v.maxBytes(DATA_BYTES_MAX)),
+    ref: v.exactOptional(ref),
+  }),
+  v.object({ type: v.literal('bye') }),
+  v.object({ type: v.literal('ping') }),
+  v.object({ type: v.literal('pong') }),
+]);
+const echo = v.object({ ref: v.exactOptional(ref) });
 
 /** Everything that a client may send. */
-export type ClientMessage = ReturnType<typeof clientMessage>;
+export type ClientMessage = Readonly<v.InferOutput<typeof clientMessage>>;
 
 /** A client asks with this for a place in the room: exactly once, after the server's `welcome`. */
 export type HelloMessage = Extract<ClientMessage, { type: 'hello' }>;
@@ -35,11 +44,9 @@ export type ParsedClientMessage =
 /** Reads what a client sent. Never throws. */
 export function parseClientMessage(json: string): ParsedClientMessage {
   const value = parseJson(json);
-  try {
-    return { message: clientMessage(value) };
-  } catch (cause) {
-    return { error: errorCodeOf(value, cause), ...read(echo, value) };
-  }
+  const result = v.safeParse(clientMessage, value, { abortEarly: true });
+  if (result.success) return { message: result.output };
+  return { error: errorCodeOf(value, result.issues[0]), ...read(echo, value) };
 }
 
 /** The `ref` of a message, by which its sender knows which message an error answers. */
@@ -48,8 +55,11 @@ export function refOf(parsed: ParsedClientMessage): { ref?: string } {
   return 'ref' in from && from.ref !== undefined ? { ref: from.ref } : {};
 }
 
-function errorCodeOf(value: unknown, cause: unknown): 'bad_message' | 'unsupported' | 'too_large' {
-  const { type } = Object(value);
-  if (isText(type) && !Object.hasOwn(SCHEMAS, type)) return 'unsupported';
-  return cause instanceof RangeError ? 'too_large' : 'bad_message';
+function errorCodeOf(
+  value: unknown,
+  issue: v.InferIssue<typeof clientMessage>,
+): 'bad_message' | 'unsupported' | 'too_large' {
+  if (issue.type === 'variant' && isText(Object(value).type)) return 'unsupported';
+  // The only custom check is the size limit in `shortMeta`.
+  return issue.type === 'max_bytes' || issue.type === 'check' ? 'too_large' : 'bad_message';
 }

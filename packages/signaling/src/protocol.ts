@@ -1,15 +1,5 @@
-import {
-  either,
-  list,
-  number,
-  object,
-  oneOf,
-  parseJson,
-  read,
-  type Schema,
-  text,
-  variant,
-} from './schema.ts';
+import * as v from 'valibot';
+import { parseJson, read } from './schema.ts';
 
 /** WebSocket subprotocol of this protocol version. */
 export const SUBPROTOCOL = 'doyen.signal.v1';
@@ -77,62 +67,82 @@ export const byteLength = (text: string): number => new TextEncoder().encode(tex
 /** Whether a text can name a room: 22 to 64 characters of base64url. */
 export const isRoomId = (text: string): boolean => /^[A-Za-z0-9_-]{22,64}$/.test(text);
 
-/** The schema throws a `RangeError` for a longer text: servers answer that with `too_large`. */
-export const textOfBytes =
-  (bytesMax: number): Schema<string> =>
-  (value) => {
-    const given = text()(value);
-    if (byteLength(given) > bytesMax) throw new RangeError(`text of more than ${bytesMax} bytes`);
-    return given;
-  };
-
 /** Names a peer, a token or an instance. */
-export const id = text(ID_LENGTH_MAX, (value) => value !== '');
-export const meta = textOfBytes(META_BYTES_MAX);
-export const ref = text(REF_LENGTH_MAX);
+export const id = v.pipe(v.string(), v.maxLength(ID_LENGTH_MAX), v.nonEmpty());
+export const meta = v.pipe(v.string(), v.maxBytes(META_BYTES_MAX));
+export const ref = v.pipe(v.string(), v.maxLength(REF_LENGTH_MAX));
 
-const iceServer = object(
-  { urls: either(text(), list(text())) },
-  { username: text(), credential: text() },
-);
 /** One STUN or TURN server, as RTCPeerConnection takes it. */
-export type IceServer = ReturnType<typeof iceServer>;
-export const iceServers = list(iceServer, ICE_SERVERS_MAX);
+export interface IceServer {
+  readonly urls: string | readonly string[];
+  readonly username?: string;
+  readonly credential?: string;
+}
+// Applications may pass `undefined` credentials, which JSON and RTCPeerConnection treat as absent.
+const iceServer = v.object({
+  urls: v.union([v.string(), v.array(v.string())]),
+  username: v.optional(v.string()),
+  credential: v.optional(v.string()),
+}) as v.GenericSchema<unknown, IceServer>;
+export const iceServers = v.pipe(v.array(iceServer), v.maxLength(ICE_SERVERS_MAX), v.readonly());
 /** Whether `value` is a list of STUN and TURN servers. @internal Shared with `@doyen/webrtc`. */
 export const isIceServers = (value: unknown): value is readonly IceServer[] =>
   read(iceServers, value) !== undefined;
 
-const peerInfo = object({ peer: id }, { meta, away: oneOf([true]) });
+const peerInfo = v.object({
+  peer: id,
+  meta: v.exactOptional(meta),
+  away: v.exactOptional(v.literal(true)),
+});
 /** A peer as the room sees it. `away`: its socket was lost and it may still come back. */
-export type PeerInfo = ReturnType<typeof peerInfo>;
-const peers = list(peerInfo, VIEW_PEERS_MAX);
+export type PeerInfo = Readonly<v.InferOutput<typeof peerInfo>>;
+const peers = v.pipe(v.array(peerInfo), v.maxLength(VIEW_PEERS_MAX), v.readonly());
 
-const leftReason = oneOf(['bye', 'timeout', 'replaced']);
+const leftReason = v.picklist(['bye', 'timeout', 'replaced']);
 /** Why a peer left its room. */
-export type LeftReason = ReturnType<typeof leftReason>;
+export type LeftReason = v.InferOutput<typeof leftReason>;
 
-const limits = object(
-  { messageBytesMax: number },
-  { roomPeersMax: number, messagesPerSec: number, bytesPerSec: number },
-);
-
-const serverMessage = variant('type', {
-  welcome: object({ features: list(text()), heartbeatMs: number, limits }),
-  ready: object({ peer: id, resume: id, peers, seq: number }, { iceServers }),
-  peers: object({ peers, seq: number }),
-  joined: object({ peer: id, seq: number }, { meta }),
-  away: object({ peer: id, seq: number }),
-  back: object({ peer: id, seq: number }),
-  left: object({ peer: id, reason: leftReason, seq: number }),
-  signal: object({ from: id, data: text() }),
-  error: object({ code: oneOf(ERROR_CODES) }, { ref, retryMs: number }),
-  draining: object({ spreadMs: number }),
-  ping: object({}),
-  pong: object({}),
+const limits = v.object({
+  messageBytesMax: v.number(),
+  roomPeersMax: v.exactOptional(v.number()),
+  messagesPerSec: v.exactOptional(v.number()),
+  bytesPerSec: v.exactOptional(v.number()),
 });
 
+const serverMessage = v.variant('type', [
+  v.object({
+    type: v.literal('welcome'),
+    features: v.pipe(v.array(v.string()), v.readonly()),
+    heartbeatMs: v.number(),
+    limits,
+  }),
+  v.object({
+    type: v.literal('ready'),
+    peer: id,
+    resume: id,
+    peers,
+    seq: v.number(),
+    iceServers: v.exactOptional(iceServers),
+  }),
+  v.object({ type: v.literal('peers'), peers, seq: v.number() }),
+  v.object({ type: v.literal('joined'), peer: id, seq: v.number(), meta: v.exactOptional(meta) }),
+  v.object({ type: v.literal('away'), peer: id, seq: v.number() }),
+  v.object({ type: v.literal('back'), peer: id, seq: v.number() }),
+  v.object({ type: v.literal('left'), peer: id, reason: leftReason, seq: v.number() }),
+  v.object({ type: v.literal('signal'), from: id, data: v.string() }),
+  v.object({
+    type: v.literal('error'),
+    code: v.picklist(ERROR_CODES),
+    ref: v.exactOptional(ref),
+    retryMs: v.exactOptional(v.number()),
+  }),
+  v.object({ type: v.literal('draining'), spreadMs: v.number() }),
+  v.object({ type: v.literal('ping') }),
+  v.object({ type: v.literal('pong') }),
+]);
+
 /** Everything that a server may send. Clients ignore types and fields that they do not know. */
-export type ServerMessage = ReturnType<typeof serverMessage>;
+export type ServerMessage = Readonly<v.InferOutput<typeof serverMessage>>;
 
 /** Reads what a server sent; `undefined` for what this version does not know. Never throws. */
 export const parseServerMessage = (json: string): ServerMessage | undefined =>

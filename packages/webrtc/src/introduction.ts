@@ -1,10 +1,11 @@
-import { object, parseJson, read } from '@doyen/signaling/schema';
+import { parseJson, read } from '@doyen/signaling/schema';
+import * as v from 'valibot';
 import { name } from './signal.ts';
 
-const introduction = object({ id: name, instance: name });
+const introduction = v.object({ id: name, instance: name });
 
 /** What a node tells the room about itself. */
-export type Introduction = ReturnType<typeof introduction>;
+export type Introduction = Readonly<v.InferOutput<typeof introduction>>;
 
 export function parseIntroduction(meta: string): Introduction | undefined {
   return read(introduction, parseJson(meta));

@@ -1,14 +1,5 @@
-import {
-  count,
-  either,
-  list,
-  object,
-  oneOf,
-  parseJson,
-  read,
-  text,
-  variant,
-} from '@doyen/signaling/schema';
+import { count, parseJson, read } from '@doyen/signaling/schema';
+import * as v from 'valibot';
 
 /** Most candidates in one signal; an end sends more of them in several signals. */
 export const CANDIDATES_MAX = 16;
@@ -27,39 +18,49 @@ const CANDIDATE =
   /^candidate:[\w+/]{1,32} [12] (?:udp|tcp) \d{1,10} [\w.:%-]{1,255} \d{1,5} typ (?:host|srflx|prflx|relay)(?: [\x21-\x7e]+)*$/i;
 
 /** Names an instance or a node. */
-export const name = text(NAME_LENGTH_MAX, (value) => value !== '');
+export const name = v.pipe(v.string(), v.maxLength(NAME_LENGTH_MAX), v.nonEmpty());
 
 /** One data section, nothing else: all that a link ever negotiates. */
-const sdp = text(
-  SDP_LENGTH_MAX,
-  (value) => value.startsWith('v=0\r\n') && String(value.match(/^m=\w+/gm)) === 'm=application',
+const sdp = v.pipe(
+  v.string(),
+  v.maxLength(SDP_LENGTH_MAX),
+  v.check(
+    (value) => value.startsWith('v=0\r\n') && String(value.match(/^m=\w+/gm)) === 'm=application',
+  ),
 );
 
-const line = text(CANDIDATE_LENGTH_MAX, (value) => CANDIDATE.test(value));
+const line = v.pipe(v.string(), v.maxLength(CANDIDATE_LENGTH_MAX), v.regex(CANDIDATE));
 // A browser refuses a candidate that names its section neither by id nor by number.
-const candidate = either(
-  object({ candidate: line, sdpMid: text(16) }, { sdpMLineIndex: oneOf<number | null>([0, null]) }),
-  object({ candidate: line, sdpMLineIndex: oneOf<number>([0]) }, { sdpMid: oneOf([null]) }),
-);
+const candidate = v.union([
+  v.object({
+    candidate: line,
+    sdpMid: v.pipe(v.string(), v.maxLength(16)),
+    sdpMLineIndex: v.nullish(v.literal<number>(0)),
+  }),
+  v.object({ candidate: line, sdpMLineIndex: v.literal<number>(0), sdpMid: v.optional(v.null()) }),
+]);
 /** One ICE candidate, as browsers write it. */
-export type Candidate = ReturnType<typeof candidate>;
+export type Candidate = Readonly<v.InferOutput<typeof candidate>>;
 
 const header = { attempt: count, from: name, to: name, seq: count };
-const description = object({ ...header, sdp });
 
-const signal = variant('kind', {
-  offer: description,
-  answer: description,
-  ice: object({ ...header, candidates: list(candidate, CANDIDATES_MAX) }),
+const signal = v.variant('kind', [
+  v.object({ kind: v.literal('offer'), ...header, sdp }),
+  v.object({ kind: v.literal('answer'), ...header, sdp }),
+  v.object({
+    kind: v.literal('ice'),
+    ...header,
+    candidates: v.pipe(v.array(candidate), v.maxLength(CANDIDATES_MAX), v.readonly()),
+  }),
   // "I have no link to you": the end that does not offer asks the other to.
-  call: object(header),
-});
+  v.object({ kind: v.literal('call'), ...header }),
+]);
 
 /**
  * Two ends send each other signals over the signaling server to make one link. `attempt` is greater in each
  * later try of an end, `from` and `to` are instances, and `seq` counts the signals of one sender within a try.
  */
-export type Signal = ReturnType<typeof signal>;
+export type Signal = Readonly<v.InferOutput<typeof signal>>;
 
 export function encodeSignal(message: Signal): string {
   return JSON.stringify({ v: VERSION, ...message });

@@ -1,21 +1,9 @@
+import * as v from 'valibot';
 import type { Removal, Verdict } from '../hub.ts';
 import type { SignalingLimits } from '../limits.ts';
-import { isText } from '../option-check.ts';
 import { checkRemoval } from '../permission.ts';
-import { CLOSE, iceServers, id, isRoomId, ref, textOfBytes } from '../protocol.ts';
-import {
-  count,
-  either,
-  list,
-  object,
-  oneOf,
-  parseJson,
-  read,
-  type Schema,
-  scalar,
-  text,
-  variant,
-} from '../schema.ts';
+import { CLOSE, iceServers, id, isRoomId, ref } from '../protocol.ts';
+import { count, parseJson, read } from '../schema.ts';
 
 /** Instances that one instance knows at a time. */
 export const INSTANCES_MAX = 128;
@@ -27,47 +15,66 @@ const SHARED_ROOM_PEERS_MAX = 128;
 const SHARED_FRAME_BYTES_MAX = 128 * 1024;
 
 // A socket throws when it is closed with a code that is not allowed, or with a longer reason.
-const closeCode = oneOf<number>(Object.values(CLOSE));
-const reason = textOfBytes(123);
-const room = scalar<string>((value) => isText(value) && isRoomId(value));
+const closeCode = v.picklist(Object.values<number>(CLOSE));
+const reason = v.pipe(v.string(), v.maxBytes(123));
+const room = v.pipe(v.string(), v.check(isRoomId));
 
-const verdict: Schema<Verdict> = either(
-  object({ isAllowed: oneOf([true]) }, { iceServers, user: text(), validMs: count }),
-  object({ isAllowed: oneOf([false]) }),
-);
+const verdict: v.GenericSchema<unknown, Verdict> = v.union([
+  v.object({
+    isAllowed: v.literal(true),
+    iceServers: v.exactOptional(iceServers),
+    user: v.exactOptional(v.string()),
+    validMs: v.exactOptional(count),
+  }),
+  v.object({ isAllowed: v.literal(false) }),
+]);
 
 /** `Instances` adds these fields. The number is that of the socket at the instance to which its client is connected. */
 const stamp = { from: id, generation: count, number: count, socket: count };
-const hello = object({ type: oneOf(['hello']) }, { token: text() });
-const signal = object({ from: id }, { ref });
-const who: Schema<Removal> = (value) => {
-  checkRemoval(value);
-  return value;
-};
-
-const instanceMessage = variant('type', {
-  // On the channel of all instances.
-  beat: object({
-    from: id,
-    number: count,
-    links: list(object({ to: id, generation: count, sent: count }), INSTANCES_MAX),
-  }),
-  leave: object({ from: id }),
-  remove: object({ from: id, who }),
-  // To the owner of a room: what happened to a socket.
-  open: object({ ...stamp, room, address: text() }),
-  message: object({ ...stamp, text: text() }),
-  closed: object({ ...stamp, code: count }, { reason }),
-  verdict: object({ ...stamp, verdict }),
-  unsent: object({ ...stamp, signal }),
-  // From the owner of a room: what its hub wants done.
-  send: object({ ...stamp, text: text() }, { signal }),
-  close: object({ ...stamp, code: closeCode, reason }),
-  authorize: object({ ...stamp, hello }),
+const hello = v.object({ type: v.literal('hello'), token: v.exactOptional(v.string()) });
+const signal = v.object({ from: id, ref: v.exactOptional(ref) });
+const who = v.custom<Removal>((value) => {
+  try {
+    checkRemoval(value);
+    return true;
+  } catch {
+    return false;
+  }
 });
 
+const instanceMessage = v.variant('type', [
+  // On the channel of all instances.
+  v.object({
+    type: v.literal('beat'),
+    from: id,
+    number: count,
+    links: v.pipe(
+      v.array(v.object({ to: id, generation: count, sent: count })),
+      v.maxLength(INSTANCES_MAX),
+      v.readonly(),
+    ),
+  }),
+  v.object({ type: v.literal('leave'), from: id }),
+  v.object({ type: v.literal('remove'), from: id, who }),
+  // To the owner of a room: what happened to a socket.
+  v.object({ type: v.literal('open'), ...stamp, room, address: v.string() }),
+  v.object({ type: v.literal('message'), ...stamp, text: v.string() }),
+  v.object({ type: v.literal('closed'), ...stamp, code: count, reason: v.exactOptional(reason) }),
+  v.object({ type: v.literal('verdict'), ...stamp, verdict }),
+  v.object({ type: v.literal('unsent'), ...stamp, signal }),
+  // From the owner of a room: what its hub wants done.
+  v.object({
+    type: v.literal('send'),
+    ...stamp,
+    text: v.string(),
+    signal: v.exactOptional(signal),
+  }),
+  v.object({ type: v.literal('close'), ...stamp, code: closeCode, reason }),
+  v.object({ type: v.literal('authorize'), ...stamp, hello }),
+]);
+
 /** Everything that one instance tells another. */
-export type InstanceMessage = ReturnType<typeof instanceMessage>;
+export type InstanceMessage = Readonly<v.InferOutput<typeof instanceMessage>>;
 /** Says that an instance lives, whom it hears, and how much it has sent to each. */
 export type Beat = Extract<InstanceMessage, { type: 'beat' }>;
 /** What two instances tell each other of one socket. */
