@@ -116,7 +116,7 @@ describe('ballot codec', () => {
     const random = seededRandom(1, 0);
     const wholes = fc.sample(ballots, { numRuns: 200, seed: 3 }).map(encodeBallot);
     let taken = 0;
-    for (let round = 0; round < 12_500 * SCHEDULES; round++) {
+    for (let round = 0; round < 20_000 * SCHEDULES; round++) {
       const whole = wholes[round % wholes.length] ?? new Uint8Array();
       taken += Number(isTaken(mutated(whole, random)));
     }

@@ -103,28 +103,39 @@ export function data(bytesMax: number): Field<Uint8Array> {
   };
 }
 
-/** Text as UTF-16 code units, so ASCII takes a byte each. `check` throws, or gives false, for a text that is not allowed. */
-export function text(lengthMax: number, check = (_text: string): unknown => true): Field<string> {
-  const size = uint(lengthMax);
+// The machine compiles without platform types, but every supported runtime has these two.
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+declare const TextDecoder: new (
+  label: string,
+  options: { fatal: boolean; ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string };
+
+const encoder = /* @__PURE__ */ new TextEncoder();
+// Rejecting invalid bytes and keeping a leading U+FEFF ensures that distinct ids stay distinct.
+const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** A length-prefixed UTF-8 string. `check` rejects a string by throwing or returning false. */
+export function text(maxBytes: number, check = (_text: string): unknown => true): Field<string> {
+  const utf8 = data(maxBytes);
+  const size = uint(maxBytes);
   return {
     write: (value) => {
+      if (/\P{ASCII}/u.test(value)) return utf8.write(encoder.encode(value));
+      // Most strings are short ASCII names, for which `encode()` costs more than the rest of the message.
       size.write(value.length);
-      for (let index = 0; index < value.length; index++) codeUnit.write(value.charCodeAt(index));
+      for (let index = 0; index < value.length; index++) byte.write(value.charCodeAt(index));
     },
     read: () => {
-      let value = '';
-      for (let left = size.read(); left > 0; left--) value += String.fromCharCode(codeUnit.read());
+      const value = decoder.decode(utf8.read());
       if (!check(value)) throw new CodecError(`text not allowed here: "${value.slice(0, 32)}"`);
       return value;
     },
   };
 }
 
-const codeUnit = /* @__PURE__ */ uint(0xffff);
-
 /** JSON that is kept as text; '' is none. */
-export const json = (lengthMax: number): Field<string> =>
-  text(lengthMax, (value) => value === '' || [JSON.parse(value)]);
+export const json = (maxBytes: number): Field<string> =>
+  text(maxBytes, (value) => value === '' || [JSON.parse(value)]);
 
 /** One of these values, by its place: only ever append. */
 export function oneOf<const T>(values: readonly T[], what = 'value'): Field<T> {
