@@ -288,11 +288,11 @@ describe('when a voter stands', () => {
 
 it('Q5: voters whose timers come once a second, at different moments, seldom split their votes', async () => {
   let splitCount = 0;
-  for (let seed = 1; seed <= 30; seed++) {
+  for (let seed = 1; seed <= 60; seed++) {
     const sim = await led({ seed, latencyMs: [20, 60] });
     for (const [at, id] of sim.ids.entries())
       sim.throttle(id, 1000, { phaseMs: (seed * at * 337) % 1000 });
-    await sim.run(5000);
+    await sim.run(15_000);
     const { epoch } = sim.node('n1').leadership;
     sim.crash(leaderOf(sim) as string);
     const next = await nextLeader(sim, undefined, 30_000);

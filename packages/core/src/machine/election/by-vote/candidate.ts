@@ -12,6 +12,7 @@ import type { DurableBallot } from './durable-ballot.ts';
 import type { Evidence } from './evidence.ts';
 import type { FollowerRole } from './follower.ts';
 import type { QuorumSettings } from './settings.ts';
+import { TimerProbe } from './timer-probe.ts';
 import type { VoterMessages } from './voter-messages.ts';
 
 interface CandidateParts {
@@ -27,6 +28,7 @@ interface CandidateParts {
 /** This node while it stands for election: when, after which trial, and how long it asks (Q4, Q5). */
 export class CandidateRole {
   readonly #parts: CandidateParts;
+  readonly #probe = new TimerProbe();
   #campaign: Campaign | null = null;
 
   constructor(parts: CandidateParts) {
@@ -51,7 +53,8 @@ export class CandidateRole {
   }
 
   poll(now: number): void {
-    const { ballot } = this.#parts.durable;
+    const { ballot, role } = this.#parts.durable;
+    if (role === 'voter') this.#probe.poll(this.#parts.view);
     if (!ballot || ballot.isStoring || ballot.role === 'leader') return;
     if (this.#campaign) this.#pollCampaign(this.#campaign, now);
     else this.#pollStand(ballot);
@@ -62,7 +65,8 @@ export class CandidateRole {
     const { settings, asFollower, view } = this.#parts;
     // A voter that has missed its time has coarse timers. One that ranks before it may just have woken it.
     const isLate = view.now > asFollower.standsAt(this.#rank, false) + LATE_MS;
-    const isThrottled = isLate || view.self.record.hidden || view.stall.gridMs > 0;
+    const isThrottled =
+      isLate || this.#probe.isThrottled || view.self.record.hidden || view.stall.gridMs > 0;
     const at = asFollower.standsAt(this.#rank, isThrottled);
     if (isDue(view, at)) this.#ask(settings.preVote);
   }
