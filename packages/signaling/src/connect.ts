@@ -33,7 +33,7 @@ const RULES: Rules<SignalingOptions> = {
  * RangeError when `meta` is longer than 1 KiB.
  */
 export function connectSignaling(options: SignalingOptions): SignalingClient {
-  checkOptions(RULES, options, ['url', 'room']);
+  checkOptions(RULES, options, ['url', 'room'], 'connectSignaling()');
   const metaBytes = byteLength(options.meta ?? '');
   if (metaBytes > META_BYTES_MAX)
     throw new RangeError(`meta must be at most ${META_BYTES_MAX} bytes, got ${metaBytes}`);

@@ -56,7 +56,12 @@ export class DurableRoom implements SignalingRoom {
   #alarmAt = Infinity;
 
   constructor(ctx: RoomContext, options: SignalingRoomOptions) {
-    checkOptions<SignalingRoomOptions>({ ...ACCESS, address: FUNCTION }, options);
+    checkOptions<SignalingRoomOptions>(
+      { ...ACCESS, address: FUNCTION },
+      options,
+      [],
+      'signalingRoom()',
+    );
     this.#ctx = ctx;
     this.#options = options;
     this.#limits = resolveLimits(options.limits);

@@ -88,7 +88,10 @@ export function resolveLimits(given: Partial<SignalingLimits> = {}): SignalingLi
   const peersMax = given.roomPeersMax ?? DEFAULT_LIMITS.roomPeersMax;
   const limits: Record<string, number> = { ...DEFAULT_LIMITS, messagesBurst: 8 * peersMax };
   for (const [name, value] of Object.entries(given)) {
-    if (!isLimit(name)) throw new TypeError(`limits.${name} is no option`);
+    if (!isLimit(name))
+      throw new TypeError(
+        `unknown option "limits.${name}". Valid limits: ${Object.keys(DEFAULT_LIMITS).join(', ')}.`,
+      );
     if (value === undefined) continue;
     if (typeof value !== 'number')
       throw new TypeError(`limits.${name} must be a number, got ${shown(value)}`);

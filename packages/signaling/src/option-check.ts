@@ -35,17 +35,22 @@ export const hasMethods = (value: unknown, methods: readonly string[]): boolean 
 export function checkOptions<Options>(
   rules: Rules<Options>,
   given: unknown,
-  required: readonly (keyof Options)[] = [],
+  required: readonly (keyof Options)[],
+  operation: string,
 ): void {
-  if (!isObject(given)) throw new TypeError(`options must be an object, got ${shown(given)}`);
+  if (!isObject(given))
+    throw new TypeError(`${operation}: options must be an object, got ${shown(given)}`);
   for (const key of Object.keys(given))
-    if (!Object.hasOwn(rules, key)) throw new TypeError(`${key} is no option`);
+    if (!Object.hasOwn(rules, key))
+      throw new TypeError(
+        `${operation}: unknown option ${shown(key)}. Valid options: ${Object.keys(rules).join(', ')}.`,
+      );
   for (const [key, [type, expectation, isMet]] of Object.entries<Rule>(rules)) {
     const value = (given as Record<string, unknown>)[key];
     const isLeftOut = value === undefined && !required.includes(key as keyof Options);
     if (isLeftOut || isMet(value)) continue;
     const ErrorClass = typeof value === type ? RangeError : TypeError;
-    throw new ErrorClass(`${key} must be ${expectation}, got ${shown(value)}`);
+    throw new ErrorClass(`${operation}: ${key} must be ${expectation}, got ${shown(value)}`);
   }
 }
 

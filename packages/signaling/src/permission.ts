@@ -49,22 +49,37 @@ const REMOVAL: Rules<Removal> = {
 export function readPermission(given: unknown): Permission | undefined {
   if (!given) return undefined;
   if (given === true) return {};
-  checkFields('authorize must give a boolean or { user, expiresAt }', PERMISSION, given);
+  checkFields(
+    'authorize must give a boolean or { user, expiresAt }',
+    PERMISSION,
+    given,
+    'authorize()',
+  );
   return given as Permission;
 }
 
 /** @throws TypeError or RangeError for anything that names no members. */
 export function checkRemoval(given: unknown): asserts given is Removal {
-  checkFields('members to remove must be { room, user, peer }, or some of these', REMOVAL, given);
+  checkFields(
+    'members to remove must be { room, user, peer }, or some of these',
+    REMOVAL,
+    given,
+    'remove()',
+  );
 }
 
 /**
  * Refuses a field that is undefined, too: an application that does not know a user would otherwise let in every client,
  * or remove every member.
  */
-function checkFields<Fields>(expectation: string, rules: Rules<Fields>, given: unknown): void {
+function checkFields<Fields>(
+  expectation: string,
+  rules: Rules<Fields>,
+  given: unknown,
+  operation: string,
+): void {
   const names = Object.keys(Object(given)) as (keyof Fields)[];
   if (!isObject(given) || names.length === 0)
     throw new TypeError(`${expectation}, got ${shown(given)}`);
-  checkOptions(rules, given, names);
+  checkOptions(rules, given, names, operation);
 }

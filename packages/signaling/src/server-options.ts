@@ -74,7 +74,7 @@ const CLOSING: Rules<CloseOptions> = { spreadMs: DURATION, waitMs: DURATION };
 
 /** @throws TypeError or RangeError naming the option. */
 export function checkServerOptions(given: SignalingServerOptions): void {
-  checkOptions(SERVER, given);
+  checkOptions(SERVER, given, [], 'createSignalingServer()');
   const [, expectation, isNamespace] = NAMESPACE;
   const { backplane } = given;
   // The client of a broker also has the methods of a backplane, but they take other arguments.
@@ -85,10 +85,12 @@ export function checkServerOptions(given: SignalingServerOptions): void {
 }
 
 /** @throws TypeError or RangeError naming the option. */
-export const checkListenOptions = (given: unknown): void => checkOptions(LISTEN, given);
+export const checkListenOptions = (given: unknown): void =>
+  checkOptions(LISTEN, given, [], 'server.listen()');
 
 /** @throws TypeError or RangeError naming the option. */
-export const checkCloseOptions = (given: unknown): void => checkOptions(CLOSING, given);
+export const checkCloseOptions = (given: unknown): void =>
+  checkOptions(CLOSING, given, [], 'server.close()');
 
 /** @throws TypeError for anything but an http server. */
 export function checkHttpServer(server: unknown): void {

@@ -359,7 +359,7 @@ describe('limits as options', () => {
     );
     expect(() => resolveLimits({ idleTimeoutMs: 25_000 })).toThrow(/limits\.idleTimeoutMs/);
     expect(() => resolveLimits({ socketMax: 5 } as object)).toThrow(
-      new TypeError('limits.socketMax is no option'),
+      'unknown option "limits.socketMax"',
     );
     expect(Object.isFrozen(DEFAULT_LIMITS)).toBe(true);
   });

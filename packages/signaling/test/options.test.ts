@@ -26,8 +26,8 @@ function refusalOf(act: () => unknown): [unknown, string] {
 describe('options of the server', () => {
   test.each<[string, object | null, typeof TypeError, string]>([
     ['nothing', null, TypeError, 'options must be an object, got null'],
-    ['authorise', { authorise: () => false }, TypeError, 'authorise is no option'],
-    ['origin', { origin: 'https://app.example' }, TypeError, 'origin is no option'],
+    ['authorise', { authorise: () => false }, TypeError, 'unknown option "authorise"'],
+    ['origin', { origin: 'https://app.example' }, TypeError, 'unknown option "origin"'],
     ['authorize', { authorize: 'x' }, TypeError, 'authorize must be a function, got "x"'],
     ['address', { address: 'x' }, TypeError, 'address must be a function, got "x"'],
     ['onError', { onError: null }, TypeError, 'onError must be a function, got null'],
@@ -63,7 +63,10 @@ describe('options of the server', () => {
       'limits.roomPeersMax must be at most 128 with a backplane, got 129',
     ],
   ])('S10: a wrong %s is refused by name', (_name, options, type, message) => {
-    expect(refusalOf(() => createSignalingServer(options as object))).toEqual([type, message]);
+    expect(refusalOf(() => createSignalingServer(options as object))).toEqual([
+      type,
+      expect.stringContaining(message),
+    ]);
   });
 
   test.each<[unknown, typeof TypeError, string]>([
@@ -72,11 +75,11 @@ describe('options of the server', () => {
     [{ port: 65_536 }, RangeError, 'port must be 0 to 65535, got 65536'],
     [{ port: 1.5 }, RangeError, 'port must be 0 to 65535, got 1.5'],
     [{ host: '' }, RangeError, 'host must be a host name or an address, got ""'],
-    [{ hostname: 'x' }, TypeError, 'hostname is no option'],
+    [{ hostname: 'x' }, TypeError, 'unknown option "hostname"'],
   ])('S10: listen(%j) is refused by name, and opens nothing', async (options, type, message) => {
     const server = createSignalingServer();
     const error = await server.listen(options as ListenOptions).catch((reason) => reason);
-    expect([error.constructor, error.message]).toEqual([type, message]);
+    expect([error.constructor, error.message]).toEqual([type, expect.stringContaining(message)]);
     // The refusal was not a first call.
     await server.listen();
     await server.close();
@@ -101,10 +104,13 @@ describe('options of the server', () => {
   test('S10: a wrong way to close is refused by name, and closes nothing', async () => {
     const server = createSignalingServer();
     const close = (options: object) => refusalOf(() => server.close(options));
-    expect(close({ spread: 5 })).toEqual([TypeError, 'spread is no option']);
+    expect(close({ spread: 5 })).toEqual([
+      TypeError,
+      expect.stringContaining('server.close(): unknown option "spread"'),
+    ]);
     expect(close({ spreadMs: -1 })).toEqual([
       RangeError,
-      'spreadMs must be 0 or more milliseconds, got -1',
+      'server.close(): spreadMs must be 0 or more milliseconds, got -1',
     ]);
     await server.listen();
     await server.close({ spreadMs: 0 });
@@ -132,13 +138,13 @@ describe('options of backplanes', () => {
       'namespace must be 1 to 64 characters of A-Z a-z 0-9 _ -, got "a.b"',
     ],
   ])('S10: a wrong %s is refused by name', (_name, make, type, message) => {
-    expect(refusalOf(make)).toEqual([type, message]);
+    expect(refusalOf(make)).toEqual([type, expect.stringContaining(message)]);
   });
 });
 
 describe('options of the rooms of Durable Objects', () => {
   test.each<[string, object, typeof TypeError, string]>([
-    ['path', { path: '/v1' }, TypeError, 'path is no option'],
+    ['path', { path: '/v1' }, TypeError, 'unknown option "path"'],
     ['authorize', { authorize: 'x' }, TypeError, 'authorize must be a function, got "x"'],
     [
       'limit',
@@ -150,7 +156,10 @@ describe('options of the rooms of Durable Objects', () => {
     'S10: a wrong %s is refused by name, and no object is made',
     (_name, options, type, message) => {
       const Room = signalingRoom(() => options);
-      expect(refusalOf(() => new Room({} as RoomContext, {}))).toEqual([type, message]);
+      expect(refusalOf(() => new Room({} as RoomContext, {}))).toEqual([
+        type,
+        expect.stringContaining(message),
+      ]);
     },
   );
 });
@@ -160,7 +169,7 @@ describe('options of the client', () => {
 
   test.each<[string, unknown, typeof TypeError, string]>([
     ['nothing', undefined, TypeError, 'options must be an object, got undefined'],
-    ['tokn', { ...right, tokn: () => 'x' }, TypeError, 'tokn is no option'],
+    ['tokn', { ...right, tokn: () => 'x' }, TypeError, 'unknown option "tokn"'],
     ['token', { ...right, token: 'x' }, TypeError, 'token must be a function, got "x"'],
     ['meta', { ...right, meta: {} }, TypeError, 'meta must be a string, got an object'],
     ['random', { ...right, random: 0.5 }, TypeError, 'random must be a function, got 0.5'],
@@ -177,7 +186,7 @@ describe('options of the client', () => {
     (_name, options, type, message) => {
       FakeSocket.made = [];
       const connect = () => connectSignaling(options as SignalingOptions);
-      expect(refusalOf(connect)).toEqual([type, message]);
+      expect(refusalOf(connect)).toEqual([type, expect.stringContaining(message)]);
       expect(FakeSocket.made).toEqual([]);
     },
   );

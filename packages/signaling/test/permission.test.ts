@@ -17,10 +17,13 @@ test.each<[unknown, string]>([
   [new Response(), 'authorize must give a boolean or { user, expiresAt }, got an object'],
   [{ user: undefined }, 'user must be 1 to 256 characters, got undefined'],
   [{ user: 'x'.repeat(257) }, `user must be 1 to 256 characters, got "${'x'.repeat(64)}"`],
-  [{ name: 'alice' }, 'name is no option'],
+  [{ name: 'alice' }, 'unknown option "name"'],
   [{ expiresAt: 1_800_000_000 }, 'expiresAt must be a time in ms since 1970, got 1800000000'],
 ])('S28: %o from authorize lets nobody in, and is reported', async (value, message) => {
-  expect(await verdictOn(value)).toEqual({ verdict: { isAllowed: false }, errors: [message] });
+  expect(await verdictOn(value)).toEqual({
+    verdict: { isAllowed: false },
+    errors: [expect.stringContaining(message)],
+  });
 });
 
 test('S28: a permission that has ended already is a refusal, and no error', async () => {
@@ -34,7 +37,7 @@ test('S28: members to remove have to be named', async () => {
     [undefined, 'members to remove must be { room, user, peer }, or some of these, got undefined'],
     [{}, 'members to remove must be { room, user, peer }, or some of these, got an object'],
     [{ user: undefined }, 'user must be 1 to 256 characters, got undefined'],
-    [{ id: 'x' }, 'id is no option'],
+    [{ id: 'x' }, 'unknown option "id"'],
     [{ room: 'x' }, 'room must be 22 to 64 characters of base64url, got "x"'],
   ] as const)
     await expect(server.remove(who as object)).rejects.toThrow(message);

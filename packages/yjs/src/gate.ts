@@ -292,19 +292,22 @@ function checkOptions<Request extends GateRequest>(
     ...unknown
   }: Partial<LoginGateOptions<Request>> = options;
   const [stray] = Object.keys(unknown);
-  if (stray !== undefined) throw new TypeError(`${stray} is no option`);
+  if (stray !== undefined)
+    throw new TypeError(
+      `gate(): unknown option "${stray}". Valid options: authorize, room, scope, guestsMax, rememberMs, roomsMax.`,
+    );
   for (const [name, value] of Object.entries({
     room,
     scope,
     ...(authorize !== undefined && { authorize }),
   })) {
     if (typeof value !== 'function')
-      throw new TypeError(`${name} must be a function, got ${shown(value)}`);
+      throw new TypeError(`gate(): ${name} must be a function, got ${shown(value)}`);
   }
   for (const [name, value] of Object.entries({ guestsMax, rememberMs, roomsMax })) {
     if (typeof value !== 'number')
-      throw new TypeError(`${name} must be a number, got ${shown(value)}`);
-    if (!(value >= 0)) throw new RangeError(`${name} must be 0 or more, got ${value}`);
+      throw new TypeError(`gate(): ${name} must be a number, got ${shown(value)}`);
+    if (!(value >= 0)) throw new RangeError(`gate(): ${name} must be 0 or more, got ${value}`);
   }
   return { authorize, room, scope, guestsMax, rememberMs, roomsMax };
 }

@@ -44,7 +44,12 @@ export interface RedisBackplaneOptions extends BackplaneOptions {
  */
 export function redisBackplane(options: RedisBackplaneOptions): Backplane {
   const client = withMethods('publish', 'duplicate');
-  checkOptions<RedisBackplaneOptions>({ client, namespace: NAMESPACE }, options, ['client']);
+  checkOptions<RedisBackplaneOptions>(
+    { client, namespace: NAMESPACE },
+    options,
+    ['client'],
+    'redisBackplane()',
+  );
   return new RedisBackplane(options);
 }
 
