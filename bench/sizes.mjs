@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { APPS, bundleSize } from '../scripts/bundle-size.mjs';
 import { root } from '../scripts/workspace.mjs';
 import { table } from './statistics.mjs';
 
@@ -10,69 +10,20 @@ const LARGEST_COUNT = 20;
 export const CORE = ['join', 'oldestNode', 'memory'];
 const SIMPLE_PEER = ['simple-peer', 'simple-peer/*'];
 
-/** What a user's bundler makes of an import, minified and gzipped. */
+/** Prints the download size of Vite production builds, and the modules that contribute most. */
 export async function run({ isSmoke }) {
-  const forTabs = [use('@doyen/core/tabs', ['join'])];
-  const tabs = await gzipBytes(forTabs);
-  const calls = [use('@doyen/core/service', ['service', 'state']), ...forTabs];
-  const service = (await gzipBytes(calls)) - tabs;
-  const fallback = (await gzipBytes(forTabs, { hasLateParts: true })) - tabs;
-  const forDevices = [use('@doyen/core', CORE)];
-  const core = await gzipBytes(forDevices);
-  const extras = (await gzipBytes(forDevices, { hasLateParts: true })) - core;
-  const quorum = (await gzipBytes([use('@doyen/core', [...CORE, 'quorum'])])) - core;
-  const both = [use('@doyen/core', CORE), use('@doyen/webrtc', ['webrtc'])];
-  const webrtc = (await gzipBytes(both, { external: SIMPLE_PEER })) - core;
-  table(
-    ['imported', 'gzip', 'budget', 'met'],
-    [
-      ['tabs of one browser: `join` of `@doyen/core/tabs`', ...judged(tabs, 9)],
-      ['what that loads besides, only where there are no Web Locks', ...judged(fallback)],
-      [
-        'added to the first by `service` and `state` of `@doyen/core/service`',
-        ...judged(service, 3),
-      ],
-      ['several devices: `join`, `oldestNode`, `memory` of `@doyen/core`', ...judged(core, 17)],
-      [
-        'what that loads besides, only with more options than a name and a transport',
-        ...judged(extras),
-      ],
-      ['added by `quorum`', ...judged(quorum, 10)],
-      ['added by `webrtc`, without simple-peer', ...judged(webrtc, 9)],
-      [
-        '`join`, `oldestNode`, `memory`, `webrtc`, with simple-peer',
-        ...judged(await gzipBytes(both)),
-      ],
-    ],
-  );
-  printLines();
+  const rows = [];
+  for (const [name, imports] of Object.entries(APPS)) {
+    rows.push([name, `${((await bundleSize(imports)) / 1000).toFixed(1)} kB`]);
+  }
+  table(['application', 'gzip'], rows);
   if (isSmoke) return;
-  await printLargest('`join` of `@doyen/core/tabs`', forTabs);
-  await printLargest('`join`, `oldestNode`, `memory`, `webrtc`', both);
-}
-
-function judged(bytes, budgetKb) {
-  const kilobytes = `${(bytes / 1000).toFixed(2)} kB`;
-  if (budgetKb === undefined) return [kilobytes, '', ''];
-  return [kilobytes, `${budgetKb} kB`, bytes <= budgetKb * 1000 ? 'yes' : '**no**'];
-}
-
-/** All lines, comments and empty ones too. */
-function printLines() {
-  const folder = path.join(root, 'packages/core/src/machine');
-  const files = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.ts'));
-  const count = (isVotes) =>
-    files
-      .filter((file) => file.includes('by-vote') === isVotes)
-      .flatMap((file) => readFileSync(path.join(folder, file), 'utf8').match(/\n/g)).length;
-  console.log();
-  table(
-    ['source', 'lines', 'budget'],
-    [
-      ['the machine without votes', count(false), 3000],
-      ['votes', count(true), 2800],
-    ],
-  );
+  for (const name of ['tabs', 'mesh + webrtc']) {
+    await printLargest(
+      name,
+      Object.entries(APPS[name]).map(([from, names]) => use(from, names)),
+    );
+  }
 }
 
 async function printLargest(what, lines) {

@@ -1,0 +1,63 @@
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { build } from 'vite';
+import { root } from './workspace.mjs';
+
+export const RECORD_FILE = path.join(root, 'bench/sizes.json');
+
+const TABS = { '@doyen/core/tabs': ['join'] };
+const SERVICE = { '@doyen/core/service': ['service', 'state'] };
+
+/** The imports of each measured application, by entry point. */
+export const APPS = {
+  tabs: TABS,
+  'tabs + service + state': { ...TABS, ...SERVICE },
+  mesh: { '@doyen/core': ['join', 'memory'] },
+  'mesh + quorum': { '@doyen/core': ['join', 'memory', 'quorum'] },
+  'mesh + service + state': { '@doyen/core': ['join', 'memory'], ...SERVICE },
+  'mesh + webrtc': { '@doyen/core': ['join'], '@doyen/webrtc': ['webrtc'] },
+};
+
+/** Loaded only on plain HTTP or with a `secret`. Every other `import()` counts toward the size. */
+const OPTIONAL_CHUNKS = new Set(['without-locks', 'private-room', 'proof']);
+
+/**
+ * Returns the gzipped bytes that a Vite production build downloads before its first call can succeed.
+ * The packages must be built.
+ *
+ * @param {Record<string, string[]>} imports
+ */
+export async function bundleSize(imports) {
+  const chunks = await buildApp(imports);
+  const byFile = new Map(chunks.map((chunk) => [chunk.fileName, chunk]));
+  const loaded = new Set(chunks.filter(({ isEntry }) => isEntry));
+  let bytes = 0;
+  for (const chunk of loaded) {
+    bytes += gzipSync(chunk.code, { level: 9 }).length;
+    const lazy = chunk.dynamicImports.filter((file) => !OPTIONAL_CHUNKS.has(byFile.get(file).name));
+    for (const file of [...chunk.imports, ...lazy]) loaded.add(byFile.get(file));
+  }
+  return bytes;
+}
+
+async function buildApp(imports) {
+  // A virtual file in bench/, which depends on the packages as an application would.
+  const input = path.join(root, 'bench/app.js');
+  const code = [
+    ...Object.entries(imports).map(([from, names]) => `import { ${names} } from '${from}';`),
+    `globalThis.app = [${Object.values(imports).flat()}];`,
+  ].join('\n');
+  const plugin = {
+    name: 'app',
+    resolveId: (id) => (id === input ? id : null),
+    load: (id) => (id === input ? code : null),
+  };
+  const { output } = await build({
+    configFile: false,
+    logLevel: 'error',
+    publicDir: false,
+    plugins: [plugin],
+    build: { write: false, rolldownOptions: { input } },
+  });
+  return output.filter(({ type }) => type === 'chunk');
+}
