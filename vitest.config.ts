@@ -47,6 +47,8 @@ export default defineConfig({
     testTimeout: 60_000,
     hookTimeout: 60_000,
     unstubGlobals: true,
+    // Many tests provoke faults without listening for them.
+    onConsoleLog: (log) => !log.startsWith('[doyen] '),
     server: { deps: { external: [/\/packages\/core\/dist\//] } },
     // Simulations make much garbage that dies young.
     execArgv: ['--min-semi-space-size=16'],
