@@ -140,7 +140,7 @@ test.each([
   [
     'ORIGINS',
     'https://app.example/',
-    `origins must be '*' or an array of 'https://host[:port]', got ["https://app.example/"]`,
+    `createSignalingServer(): origins must be '*' or an array of 'https://host[:port]', got ["https://app.example/"]`,
   ],
 ])(
   'S16: the command says what is wrong with %s, and waits for no Redis',

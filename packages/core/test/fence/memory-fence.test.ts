@@ -81,7 +81,7 @@ describe('X3: memoryFence', () => {
   });
 
   it('refuses wrong options by name', () => {
-    expect(() => memoryFence({ cluster: '' })).toThrow(/^cluster must be 1 to 128 bytes/);
+    expect(() => memoryFence({ cluster: '' })).toThrow(/cluster must be 1 to 128 bytes/);
     expect(() => memoryFence({ cluster: 7 as unknown as string })).toThrow(TypeError);
   });
 });

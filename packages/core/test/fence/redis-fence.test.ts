@@ -112,7 +112,7 @@ describe('redisFence', () => {
   it('M11: refuses effects that are none or too large, by name', async () => {
     const fence = redisFence({ client, key: 'k' });
     const many = Array.from({ length: 1025 }, () => ['PING'] as const);
-    await expect(fence.admit(token(1), many)).rejects.toThrow(/^effect must be at most 1024/);
+    await expect(fence.admit(token(1), many)).rejects.toThrow(/effect must be at most 1024/);
     const long = ['DEL', ...many.concat(many, many, many).map(() => 'k')] as const;
     await expect(fence.admit(token(1), [long])).rejects.toThrow(/^a command must be 1 to 4096/);
     await expect(fence.admit(token(1), 'PING' as never)).rejects.toThrow(
@@ -121,7 +121,7 @@ describe('redisFence', () => {
     await expect(fence.admit(token(1), ['PING'] as never)).rejects.toThrow(
       new TypeError('fence.admit(): a command must be an array, got "PING"'),
     );
-    expect(() => redisFence({ client, key: '' })).toThrow(/^key must be/);
+    expect(() => redisFence({ client, key: '' })).toThrow(/key must be/);
   });
 
   it('says so when what answers is no script', async () => {

@@ -107,7 +107,7 @@ describe('X3: storeFence', () => {
     await storeFence({ store, key: 'a' }).open(token(5));
     expect(await storeFence({ store, key: 'b' }).high()).toBe(0);
     expect(await storeFence({ store, key: 'a' }).high()).toBe(5);
-    expect(() => storeFence({ store, key: '' })).toThrow(/^key must be 1 to 128 bytes/);
+    expect(() => storeFence({ store, key: '' })).toThrow(/key must be 1 to 128 bytes/);
   });
 });
 

@@ -96,9 +96,11 @@ describe('preferVisible', () => {
     const joining = (preferVisible: object) => {
       return join({ cluster: 'c', transport: memory(), preferVisible } as unknown as JoinOptions);
     };
-    await expect(joining({ afterMs: -1 })).rejects.toThrow(/^preferVisible.afterMs must be/);
-    await expect(joining({})).rejects.toThrow(/^preferVisible.afterMs must be an integer/);
-    await expect(joining({ after: 1, afterMs: 1 })).rejects.toThrow(/preferVisible.after is no/);
+    await expect(joining({ afterMs: -1 })).rejects.toThrow(/preferVisible.afterMs must be/);
+    await expect(joining({})).rejects.toThrow(/preferVisible.afterMs must be an integer/);
+    await expect(joining({ after: 1, afterMs: 1 })).rejects.toThrow(
+      /unknown option "preferVisible.after"/,
+    );
   });
 });
 
