@@ -34,19 +34,24 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   /** When a leader was last heard. */
   #ledAt: number;
   /** Doubled with each theft that brought no leader: tabs that steal often keep each other from leading. */
-  #patienceMs = HANG_MS;
+  #patienceMs: number;
+  readonly #ownHangTimeoutMs: number;
+  readonly #heartbeatMs: number;
   /** Until then this tab waits whether its last theft of the locks brings a leader. */
   #triedUntil = 0;
   /** The leader waits for this tab to take the lead. */
   #isChosen = false;
   #handover: { readonly to: Peer; readonly done: (isDone: boolean) => void } | null = null;
 
-  constructor(browser: Browser, cluster: string, self: Member) {
+  constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
     const root = `doyen/${encodeURIComponent(cluster)}/`;
     this.host = browser;
+    this.#ownHangTimeoutMs = hangTimeoutMs;
+    this.#patienceMs = hangTimeoutMs;
+    this.#heartbeatMs = Math.min(BEAT_MS, hangTimeoutMs / 6);
     this.#ledAt = browser.now();
     this.#presence = new Presence(browser, root, self, this);
-    this.#lock = new LeaderLock(browser, root, this);
+    this.#lock = new LeaderLock(browser, root, this, hangTimeoutMs);
   }
 
   // What the handles read and ask for.
@@ -180,8 +185,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   // What the other tabs tell.
 
-  get lead(): Pick<HereMessage, 'epoch' | 'leads'> {
-    return { epoch: this.epoch, leads: this.#lock.epoch > 0 };
+  get lead(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'> {
+    return {
+      epoch: this.epoch,
+      leads: this.#lock.epoch > 0,
+      hangTimeoutMs: this.#ownHangTimeoutMs,
+    };
   }
 
   met(peer: Peer, { epoch }: HereMessage): void {
@@ -247,7 +256,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   /** Notes that there is a leader, and that it answers. */
   #led(): void {
     this.#ledAt = this.host.now();
-    this.#patienceMs = HANG_MS;
+    this.#patienceMs = this.#ownHangTimeoutMs;
   }
 
   /** Tells of a change of the leader or of its epoch, once. */
@@ -275,7 +284,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   #beat(): void {
     if (this.lifetime.signal.aborted) return;
     this.#check();
-    this.host.timer(() => this.#beat(), BEAT_MS);
+    this.host.timer(() => this.#beat(), this.#heartbeatMs);
   }
 
   #check(): void {
@@ -290,11 +299,11 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#leadingPeer?.post({ type: 'ping', at });
     this.#presence.watch(this.#isSilent(QUIET_MS) ? undefined : this.#leadingPeer);
     const rank = this.#rank;
-    const isDue = at >= this.#triedUntil && this.#isSilent(HANG_MS + rank * BEAT_MS);
+    const isDue = at >= this.#triedUntil && this.#isSilent(this.#hangTimeoutMs + rank * BEAT_MS);
     if (!isDue || !this.isEligible || this.#presence.hasMetOther) return;
     this.#triedUntil = at + (1 + rank) * this.#patienceMs;
     this.#patienceMs *= 2;
-    this.#lock.steal(() => this.#isSilent(HANG_MS));
+    this.#lock.steal(() => this.#isSilent(this.#hangTimeoutMs));
   }
 
   awake(): void {
@@ -313,6 +322,11 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   /** No leader answers: it hangs, or there is none. One that hangs may never have answered this tab. */
   #isSilent(forMs: number): boolean {
     return this.host.now() >= this.#ledAt + forMs;
+  }
+
+  /** The leader relies on its own timeout to decide when it is safe, so a follower never undercuts it. */
+  get #hangTimeoutMs(): number {
+    return Math.max(this.#ownHangTimeoutMs, this.#leadingPeer?.here?.hangTimeoutMs || 0);
   }
 
   /** How many tabs go before this one when the leader hangs: the older ones. */
@@ -362,8 +376,8 @@ function mayLead({ candidate, status }: Member): boolean {
   return candidate && status === 'alive';
 }
 
-/** A leader that answers nothing for so long hangs: it has stood still for at least `STILL_MS`. */
-export const HANG_MS = 3000;
+/** A leader that is silent for this long counts as hung. */
+export const DEFAULT_HANG_TIMEOUT_MS = 3000;
 /** A leader that answers nothing for so long may have ended while no other tab can lead and say so. */
 const QUIET_MS = 1000;
 /** How often a tab asks the leader whether it answers, and how long it lets an older one go first. */

@@ -4,6 +4,7 @@ import {
   BOOLEAN,
   checkRequired,
   FUNCTION,
+  integer,
   NAME,
   type Rules,
   SIGNAL,
@@ -14,7 +15,7 @@ import { plainMeta } from '../runtime/meta.ts';
 import { DoyenNode } from '../runtime/node.ts';
 import { checkPreferVisible, preferVisible } from '../runtime/prefer-visible.ts';
 import type { Browser } from './browser.ts';
-import { TabsEngine } from './engine.ts';
+import { DEFAULT_HANG_TIMEOUT_MS, TabsEngine } from './engine.ts';
 import { systemBrowser } from './system-browser.ts';
 
 /** Options of `join()` for the tabs of one browser. */
@@ -31,6 +32,14 @@ export interface JoinTabsOptions {
    * @defaultValue true
    */
   readonly candidate?: boolean;
+  /**
+   * How long the leader may block its event loop before another tab takes over, in milliseconds (at
+   * least 1000). Raise it above your longest synchronous task, such as a database migration. If the
+   * leader and a follower disagree, the larger value applies. Closed and crashed tabs are still
+   * replaced immediately.
+   * @defaultValue 3000
+   */
+  readonly hangTimeoutMs?: number;
   /**
    * A leader whose page has been hidden for `afterMs` hands the lead to a tab that has been visible for
    * as long. @defaultValue the lead stays where it is
@@ -86,7 +95,8 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
     candidate,
     meta: plainMeta(options.meta),
   };
-  const engine = new TabsEngine(browser, cluster, self);
+  const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
+  const engine = new TabsEngine(browser, cluster, self, hangTimeoutMs);
   engine.hasFloor = !floor;
   const node = new DoyenNode({ cluster, id, instance, engine, signal });
   if (floor) void awaitFloor(engine, learnFloor(floor, { host: engine.host, signal }));
@@ -110,6 +120,7 @@ const RULES: Rules<JoinTabsOptions> = {
   id: NAME,
   meta: ANYTHING,
   candidate: BOOLEAN,
+  hangTimeoutMs: /* @__PURE__ */ integer(1000),
   preferVisible: ANYTHING,
   floor: FUNCTION,
   signal: SIGNAL,

@@ -40,8 +40,12 @@ export class LeaderLock {
   /** When this tab last ran again after it had stood still. */
   #resumedAt = -Infinity;
   #hasFailed = false;
+  /** After a pause this long, another tab may have taken the lock. */
+  readonly #stallMs: number;
 
-  constructor(browser: Browser, root: string, tab: LeaderLockListener) {
+  constructor(browser: Browser, root: string, tab: LeaderLockListener, hangTimeoutMs: number) {
+    // Followers count from the last heartbeat, which precedes the pause, so this leaves a margin.
+    this.#stallMs = Math.min(STALL_MS, (2 / 3) * hangTimeoutMs);
     this.#browser = browser;
     this.#root = root;
     this.#tab = tab;
@@ -54,7 +58,7 @@ export class LeaderLock {
    * or has stood still for so long that another one may have taken the lock.
    */
   get safeUntil(): number {
-    const until = this.#ranAt + STILL_MS;
+    const until = this.#ranAt + this.#stallMs;
     const isSafe = this.epoch > 0 && !this.#isInDoubt && until > this.#browser.now();
     return isSafe ? until : 0;
   }
@@ -103,7 +107,7 @@ export class LeaderLock {
    */
   awake(): boolean {
     const now = this.#browser.now();
-    const isLate = now - this.#ranAt >= STILL_MS;
+    const isLate = now - this.#ranAt >= this.#stallMs;
     this.#ranAt = now;
     if (isLate) {
       this.#resumedAt = now;
@@ -188,7 +192,7 @@ export class LeaderLock {
   #robbed(): void {
     this.awake();
     // Another tab may have decided to take the lock just before it heard this one again.
-    const hasStalled = this.#isInDoubt || this.#browser.now() < this.#resumedAt + STILL_MS;
+    const hasStalled = this.#isInDoubt || this.#browser.now() < this.#resumedAt + this.#stallMs;
     const isExpected = hasStalled || this.#tab.isHandingOver;
     if (!isExpected)
       this.#tab.fault('lock-stolen', 'The leader lock was stolen while this tab was responsive.');
@@ -241,8 +245,8 @@ export class LeaderLock {
   }
 }
 
-/** Other tabs may have taken the lock of one that has not run for so long; they wait a little longer. */
-const STILL_MS = 2000;
+/** After a pause this long a leader always checks its lock, whatever the hang timeout. */
+const STALL_MS = 2000;
 
 /** How long a tab waits before it queues again when it has lost its place in the line. */
 const RETRY_MS = 1000;

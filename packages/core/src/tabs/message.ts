@@ -11,6 +11,8 @@ export interface HereMessage {
   readonly epoch: number;
   /** Whether it leads, in that epoch. */
   readonly leads: boolean;
+  /** The sender's `hangTimeoutMs` option. */
+  readonly hangTimeoutMs: number;
 }
 
 /** A message of the application, or of a service. */
@@ -49,6 +51,7 @@ const SAMPLES = new Map<unknown, object>(
       },
       epoch: 0,
       leads: true,
+      hangTimeoutMs: 0,
     },
     data: { channel: '', epoch: 0, data: {} },
     ack: { bytes: 0 },

@@ -15,7 +15,7 @@ import { Peer } from './peer.ts';
 /** {@link Presence} reports to this. */
 export interface PresenceListener {
   /** What this tab says of the lead. */
-  readonly lead: Pick<HereMessage, 'epoch' | 'leads'>;
+  readonly lead: Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'>;
   /** Called first in each callback of the browser. */
   awake(): void;
   /** Any message of another tab came. */

@@ -1,4 +1,5 @@
 import { join } from '../mesh/join.ts';
+import { DEFAULTS } from '../mesh/options.ts';
 import type { DoyenNode } from '../runtime/node.ts';
 import { tabs } from '../transport/tabs/tabs.ts';
 import { countEpoch } from './count-epoch.ts';
@@ -17,6 +18,10 @@ export function joinWithoutLocks(options: JoinTabsOptions): Promise<DoyenNode> {
       await countEpoch(Number(new TextDecoder().decode(epoch)) - 1);
     },
   };
-  const { id = randomKey() } = options;
-  return join({ ...options, id, transport: tabs(), store });
+  const { id = randomKey(), hangTimeoutMs, ...common } = options;
+  const detection = hangTimeoutMs && {
+    leaderSuspicionMinMs: hangTimeoutMs,
+    suspicionMs: Math.max(hangTimeoutMs, DEFAULTS.detection.suspicionMs),
+  };
+  return join({ ...common, ...(detection && { detection }), id, transport: tabs(), store });
 }

@@ -36,6 +36,8 @@ export interface SimNodeOptions
   extends Partial<Omit<JoinOptions, 'cluster' | 'transport' | 'id' | 'election' | 'signal'>> {
   readonly election?: () => Strategy | Quorum;
   readonly detection?: Partial<Detection>;
+  /** As in `join()` from `@doyen/core/tabs`. Only for `engine: 'tabs'`. */
+  readonly hangTimeoutMs?: number;
   /** `false`: it has no store, so that it only observes where voters decide. */
   readonly voter?: boolean;
   /** How its clocks are wrong from the beginning on, as in `sim.clock()`. */

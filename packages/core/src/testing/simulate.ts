@@ -2,7 +2,7 @@ import { DEFAULTS } from '../mesh/options.ts';
 import { BOOLEAN, checkOptions, checkValue, DURATION, FUNCTION } from '../option-check.ts';
 import { codec } from '../service/codec.ts';
 import { useCodec } from '../service/value-link.ts';
-import { HANG_MS } from '../tabs/engine.ts';
+import { DEFAULT_HANG_TIMEOUT_MS } from '../tabs/engine.ts';
 import { allCheckers, type Checker, type Observation } from './checkers.ts';
 import { Scheduler } from './scheduler.ts';
 import { Settling } from './settling.ts';
@@ -93,7 +93,9 @@ export class Simulation {
     const detection = { ...DEFAULTS.detection, ...options.detection };
     this.#checker = allCheckers({
       ...detection,
-      ...(this.isOfTabs && { leaderSuspicionMinMs: HANG_MS }),
+      ...(this.isOfTabs && {
+        leaderSuspicionMinMs: options.hangTimeoutMs ?? DEFAULT_HANG_TIMEOUT_MS,
+      }),
       exclusiveEpochs: this.#mode !== 'rank',
       hasLastResort: this.#mode === 'quorum',
     });

@@ -50,7 +50,7 @@ it('join() refuses wrong options by name before it looks at the browser', async 
     joinTabs({ cluster: 'c', ...options } as JoinTabsOptions).catch(String);
   expect(await problem({ cluster: '' })).toMatch(/^RangeError: join\(\): cluster must be/);
   expect(await problem({ clusters: 'c' })).toBe(
-    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, preferVisible, floor, signal.',
+    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, hangTimeoutMs, preferVisible, floor, signal.',
   );
   for (const preferVisible of [null, 0, false]) {
     expect(await problem({ preferVisible })).toMatch(
