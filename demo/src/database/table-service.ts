@@ -1,8 +1,8 @@
 import type { DoyenNode } from '@doyen/core';
 import {
   type CallContext,
-  type Open,
   type Service,
+  type ServiceFactory,
   type SharedState,
   service,
   state,
@@ -43,7 +43,7 @@ export type Table = Service<TableMethods>;
  * The same for the worker, which may lead, and for its page, which never does and gives `null`. All
  * methods are repeated when the leader is lost: the database recognises the call.
  */
-export function tableService(node: DoyenNode, open: Open<TableMethods> | null): Table {
+export function tableService(node: DoyenNode, open: ServiceFactory<TableMethods> | null): Table {
   return service(node, 'table', open, { retry: ['add', 'change', 'remove', 'clear', 'insert'] });
 }
 

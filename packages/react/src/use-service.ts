@@ -1,8 +1,8 @@
 import type { DoyenNode } from '@doyen/core';
 import {
   type Methods,
-  type Open,
   type Service,
+  type ServiceFactory,
   type ServiceOptions,
   service,
 } from '@doyen/core/service';
@@ -17,7 +17,7 @@ import {
 export function useService<M extends Methods>(
   node: DoyenNode | null,
   name: string,
-  open: Open<M> | null,
+  open: ServiceFactory<M> | null,
   options?: ServiceOptions<M>,
 ): Service<M> | null {
   if (!node) return null;

@@ -9,6 +9,7 @@ import {
   type StaleEvent,
   TypedEventTarget,
 } from './event.ts';
+import { EXTENSION_CHANNEL } from './extension.ts';
 
 /** Events of a {@link Channel}. */
 export interface ChannelEventMap {
@@ -80,8 +81,8 @@ type Message = EngineEvent & { readonly type: 'message' };
 export class Channels {
   readonly #engine: Engine;
   readonly #channels = new Map<string, Channel>();
-  /** By name: the function of a service, or of a channel with a listener, that takes the messages. */
-  readonly #listeners = new Map<string, (message: Message) => void>();
+  /** Names of the channels that have had a `message` listener. */
+  readonly #opened = new Set<string>();
   #waiting: Message[] = [];
   #waitingBytes = 0;
 
@@ -107,20 +108,14 @@ export class Channels {
   /** A sender that stamps its messages with `epoch`; 0 = not stamped. */
   sender(name: string, epoch: number): ChannelSender {
     checkValue('name', name, NAME, 'channel()');
+    if (name === EXTENSION_CHANNEL) {
+      throw new RangeError(`channel(): the name ${shown(name)} is reserved. Choose another one.`);
+    }
     return {
       name,
       send: (memberId, data) => this.#send(name, memberId, data, epoch),
       broadcast: (data) => this.#send(name, null, data, epoch),
     };
-  }
-
-  /**
-   * Gives all messages of a name to a part of Doyen, without a channel of the application.
-   * @throws RangeError when another part has that name.
-   */
-  listen(name: string, heard: (message: Message) => void): void {
-    if (this.#listeners.has(name)) throw new RangeError(`this node has ${name} already`);
-    this.#listeners.set(name, heard);
   }
 
   /** Dispatches an event on its channel, if the application has asked for that channel. */
@@ -131,11 +126,12 @@ export class Channels {
   /** Gives a message to its channel or keeps it; false when it is lost. */
   deliver(message: Message): boolean {
     const { channel, data } = message;
-    const heard = this.#listeners.get(channel);
-    if (heard) heard(message);
-    // A service that begins to listen later asks for the messages that it missed, so none are kept for it.
-    // Values that are no bytes are not kept either, since only other code of the page's origin sends them.
-    if (heard || channel.startsWith(OWN_PREFIX) || !(data instanceof Uint8Array)) return true;
+    // Only unrelated code of the same origin sends anything but bytes.
+    if (!(data instanceof Uint8Array)) return true;
+    if (this.#opened.has(channel)) {
+      this.report(message);
+      return true;
+    }
     const sizeBytes = data.length + WAITING_OVERHEAD_BYTES;
     if (this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX) return false;
     this.#waiting.push(message);
@@ -154,10 +150,7 @@ export class Channels {
   }
 
   #open(name: string): void {
-    if (this.#listeners.has(name)) return;
-    this.#listeners.set(name, (message) => {
-      if (message.data instanceof Uint8Array) this.report(message);
-    });
+    this.#opened.add(name);
     const waiting = this.#waiting;
     this.#waiting = waiting.filter(({ channel }) => channel !== name);
     for (const message of waiting) {
@@ -170,8 +163,6 @@ export class Channels {
   }
 }
 
-/** The channels of Doyen's own parts have names that begin with this. */
-export const OWN_PREFIX = 'doyen/';
 /** Largest message. The machine has the same bound, and refuses larger ones of other members. */
 export const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 const CHANNEL_COUNT_MAX = 256;

@@ -9,7 +9,11 @@ import type { FailureCode, TermEndReason } from '../machine/effect.ts';
  * - `transfer-failed`: the target did not take over; this node still leads.
  * - `leader-lost`: the leader was lost while it answered a call, which may have been carried out.
  * - `timeout`: no leader answered a call in time; it may have been carried out.
- * - `no-method`: the service has no method of that name.
+ * - `method-not-found`: the leader's service has no such method. It may run another version of your app.
+ * - `service-not-found`: the leader has not defined the service. The call did not run.
+ * - `service-closed`: the `signal` that was passed to `service()` has aborted.
+ * - `scope-closed`: the `withLeader()` callback ended before the call did.
+ * - `canceled`: the reason of `call.signal` when the caller has stopped waiting or has disappeared.
  * - `reentrant`: a strategy called back into the node; nothing changed.
  * - `unsupported`: the platform lacks what a transport needs; the node was not made.
  * - `storage-corrupt`: what a store holds is no record of this node; nothing was overwritten.
@@ -30,7 +34,11 @@ export type DoyenErrorCode =
   | 'transfer-failed'
   | 'leader-lost'
   | 'timeout'
-  | 'no-method'
+  | 'method-not-found'
+  | 'service-not-found'
+  | 'service-closed'
+  | 'scope-closed'
+  | 'canceled'
   | 'reentrant'
   | 'unsupported'
   | 'storage-corrupt'
@@ -57,5 +65,24 @@ export class DoyenError extends Error {
   constructor(code: DoyenErrorCode, message: string, options?: { readonly cause?: unknown }) {
     super(message, options);
     this.code = code;
+  }
+}
+
+/** The reason with which a term's signal aborts. */
+export function termEndedError(epoch: number, reason: TermEndReason): DoyenError {
+  return new DoyenError(reason, `term ${epoch} has ended: ${reason}`);
+}
+
+/**
+ * The epoch reported by a fence's rejection, or `null` for any other value. Applications can bring their
+ * own fences, so a rejection is recognized by its fields rather than its class.
+ */
+export function fencedEpochOf(error: unknown): number | null {
+  try {
+    const { code, high } = Object(error);
+    return code === 'fenced' && Number.isSafeInteger(high) && high > 0 ? high : null;
+  } catch {
+    // Some values cannot be inspected, such as a revoked proxy.
+    return null;
   }
 }

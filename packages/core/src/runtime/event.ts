@@ -73,6 +73,11 @@ export interface FaultEvent extends Event {
    * `election-mismatch`: another node elects in another way, so the two are no members for each other.
    * `close-failed`: the transport did not close in order.
    * `send-failed`: the transport threw an error, and the message is lost; told once.
+   * `service-failed`: a service's factory threw or timed out on this node, and will be retried.
+   * `service-slow`: a service's factory has not resolved after 10 s.
+   * `state-dropped`: a state's value could not be decoded here, or there are too many states.
+   * `state-overwritten`: this leader set a state before it had received the cluster's value.
+   * `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one.
    * Transports add their own codes.
    */
   readonly code: string;

@@ -13,6 +13,8 @@ export interface Host {
   random(): number;
   /** Calls back once after at least `delayMs`; returns how to cancel. */
   timer(callback: () => void, delayMs: number): () => void;
+  /** Calls back in a later task, without the delay or throttling of a timer. */
+  nextTask(callback: () => void): void;
   /** Reports page lifecycle to the one node of this host, until `signal` aborts. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
 }

@@ -1,4 +1,5 @@
 import type { Engine } from './engine.ts';
+import { fencedEpochOf } from './error.ts';
 import { abortable, type Deferred, pause, withResolvers } from './promise.ts';
 import type { LeadTerm, Term, Token } from './term.ts';
 
@@ -27,6 +28,8 @@ export interface LeadOptions {
 export interface LeadParts extends Required<Omit<LeadOptions, 'signal'>> {
   readonly work: Work;
   readonly engine: Engine;
+  /** Work does not start until this returns `undefined`. */
+  recovery(): Promise<void> | undefined;
   /** Called when the work still runs `drainMs` after its term ended. */
   overran(epoch: number): void;
   /** Called when the work has ended, so that the node can begin it again in its next term. */
@@ -41,6 +44,8 @@ export type WorkEnd = number | null;
 
 /** One `lead()` call: runs its work once in each term, one run at a time. */
 export class Lead {
+  /** Whether the work is still running more than `drainMs` after its term ended. */
+  #hasOverrun = false;
   readonly #parts: LeadParts;
   readonly #over = withResolvers<Rejection | null>();
   /** The caller has aborted, the node has left, or the work has failed: the call ends with its work. */
@@ -48,7 +53,6 @@ export class Lead {
   #rejection: Rejection | null = null;
   /** The latest term; its signal is live until it ends, also when the work has returned. */
   #term: LeadTerm | null = null;
-  #finishedEpoch = 0;
   /** Of the work that runs: it resolves when that has ended or overrun. */
   #drain: Deferred<void> | null = null;
 
@@ -61,6 +65,11 @@ export class Lead {
     return this.#over.promise;
   }
 
+  /** Whether overrunning work keeps this call from starting in a new term. */
+  get isStuck(): boolean {
+    return this.#hasOverrun && !this.#isEnding;
+  }
+
   /** A node that steps down waits for this; `undefined` while no work runs. */
   get drained(): Promise<void> | undefined {
     return this.#drain?.promise;
@@ -68,7 +77,9 @@ export class Lead {
 
   /** Runs the work in `term`, unless it still runs in an older one, or is done in this one. */
   begin(term: LeadTerm): void {
-    if (this.#isEnding || this.#drain || term.epoch === this.#finishedEpoch) return;
+    // A failed handover keeps the epoch but has aborted the signal, so the work has to run again.
+    const hasRun = this.#term?.epoch === term.epoch && !this.#term.signal.aborted;
+    if (this.#isEnding || this.#drain || hasRun) return;
     void this.#run(term);
   }
 
@@ -80,6 +91,7 @@ export class Lead {
     if (drain) {
       const { engine, drainMs, overran } = this.#parts;
       const cancel = engine.host.timer(() => {
+        this.#hasOverrun = true;
         drain.resolve();
         overran(term.epoch);
       }, drainMs);
@@ -112,8 +124,8 @@ export class Lead {
         this.#rejection ??= { error };
       }
     }
-    if (!term.signal.aborted) this.#finishedEpoch = term.epoch;
     this.#drain = null;
+    this.#hasOverrun = false;
     drain.resolve();
     this.#parts.settled(term.epoch, end);
     if (this.#isEnding) this.#over.resolve(this.#rejection);
@@ -121,11 +133,14 @@ export class Lead {
 
   /** Work starts only while this node leads, and with older terms shut out (Q7, X2). */
   async #work(term: LeadTerm): Promise<void> {
-    const { engine, fences, work } = this.#parts;
+    const { engine, fences, recovery, work } = this.#parts;
     if (fences.length > 0) {
       const opened = Promise.all(fences.map((fence) => fence.open(term.token)));
       // A fence may never answer: the call then waits no longer than its term lasts.
       await abortable(opened, term.signal);
+    }
+    for (let pending = recovery(); pending; pending = recovery()) {
+      await abortable(pending, term.signal);
     }
     while (!term.isHeld()) {
       await term.confirm().catch(() => undefined);
@@ -146,11 +161,10 @@ const RETRY_MS = 33;
 
 function endBy(error: unknown, { aborted, reason }: AbortSignal): WorkEnd {
   try {
-    const { cause, code, high } = Object(error);
+    const { cause, code } = Object(error);
     // Some functions of the platform reject with an AbortError, whose cause is the reason of the signal.
     if (aborted && (error === reason || cause === reason)) return 0;
-    // An application may bring a fence of its own: its error is known by these fields, not by its class.
-    return code === 'fenced' && Number.isSafeInteger(high) && high > 0 ? high : null;
+    return aborted && code === 'leadership-lost' ? 0 : fencedEpochOf(error);
   } catch {
     // The work threw a value that cannot be read, such as a revoked proxy.
     return null;

@@ -16,6 +16,7 @@ import {
   TypedEventTarget,
   type ViolationEvent,
 } from './event.ts';
+import { EXTENSION_CHANNEL, type Extension, type ExtensionHost, isBounce } from './extension.ts';
 import { FaultWarnings } from './fault-warnings.ts';
 import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';
@@ -68,6 +69,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly #channels: Channels;
   readonly #ready = withResolvers<void>();
   readonly #warnings = new FaultWarnings();
+  #extension: Extension | undefined;
+  #leaving: Promise<void> | undefined;
 
   /**
    * Starts the engine.
@@ -80,7 +83,12 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     this.instance = instance;
     this.#engine = engine;
     this.#channels = new Channels(engine);
-    this.leadership = new Leadership(engine, this.#channels, { cluster, holder: instance });
+    this.leadership = new Leadership(
+      engine,
+      this.#channels,
+      { cluster, holder: instance },
+      this.#fault,
+    );
     // The platform must not report a rejection of `ready()` when the application does not wait for it.
     this.#ready.promise.catch(() => undefined);
     engine.start((event) => this.#handle(event));
@@ -138,12 +146,30 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return { engine: this.#engine, channels: this.#channels };
   }
 
+  /** @internal Returns the node's extension, creating it on first use. */
+  extend<T extends Extension>(create: (host: ExtensionHost) => T): T {
+    if (!this.#extension) {
+      this.#extension = create({
+        engine: this.#engine,
+        instance: this.instance,
+        createTerm: (epoch) => this.leadership.createTerm(epoch),
+        transfer: (memberId) => this.leadership.transfer(memberId),
+        fault: this.#fault,
+      });
+      this.leadership.attach(this.#extension);
+    }
+    return this.#extension as T;
+  }
+
   /**
-   * Says goodbye, waits at most 1 s until all have heard it, and closes the links. Idempotent: every
-   * call resolves when that is done. Terms end at once, with the reason `left`.
+   * Leaves the cluster and closes the node's links. Idempotent.
+   *
+   * The current term ends immediately, with the reason `left`. A leader first waits up to 2 s for its
+   * last replies and state values to be acknowledged, then up to 1 s for its goodbye.
    */
   leave(): Promise<void> {
-    return this.#engine.leave();
+    this.#leaving ??= this.leadership.retire()?.then(() => this.#engine.leave());
+    return this.#leaving ?? this.#engine.leave();
   }
 
   override addEventListener<Type extends keyof NodeEventMap>(
@@ -177,22 +203,43 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return this.leave();
   }
 
+  readonly #fault: ExtensionHost['fault'] = (code, message, cause) => {
+    this.dispatchEvent(new ReportEvent({ type: 'fault', code, message, cause }));
+  };
+
   #handle(event: EngineEvent): void {
+    // Term signals abort before anything else can observe the end of the term.
+    if (event.type === 'termend') this.leadership.handle(event);
+    this.#extension?.onEvent(event);
     switch (event.type) {
+      case 'termend':
+      case 'unreadable':
+      case 'introduced':
+        return;
+      case 'closing':
+        return void this.leadership.retire();
       case 'statechange':
         return this.#changeState(event);
       case 'message':
-        if (!this.#channels.deliver(event)) this.#dropped(event);
-        return;
+        return this.#onMessage(event);
       case 'gap':
       case 'stale':
         return this.#channels.report(event);
       case 'termstart':
-      case 'termend':
       case 'change':
         return this.leadership.handle(event);
       default:
         this.dispatchEvent(new ReportEvent(event));
+        if ('member' in event) this.leadership.reviewStuckWork();
+    }
+  }
+
+  #onMessage(message: EngineEvent & { readonly type: 'message' }): void {
+    const { channel, from, data } = message;
+    if (channel !== EXTENSION_CHANNEL) {
+      if (!this.#channels.deliver(message)) this.#dropped(message);
+    } else if (!this.#extension && !isBounce(data)) {
+      this.#engine.send({ channel, to: from.id, data: new Uint8Array(), epoch: 0 });
     }
   }
 

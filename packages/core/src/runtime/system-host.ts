@@ -1,5 +1,6 @@
 import type { Lifecycle } from '../machine/input.ts';
 import { type Host, TIMER_MS_MAX } from './host.ts';
+import { nextTask } from './next-task.ts';
 
 /** The surroundings of a page, a worker or a Node process. Nothing is touched before it is used. */
 export function systemHost(): Host {
@@ -13,6 +14,7 @@ export function systemHost(): Host {
     ),
     wallNow: () => Date.now(),
     random,
+    nextTask,
     timer: (callback, delayMs) => {
       const id = setTimeout(callback, Math.min(Math.ceil(delayMs), TIMER_MS_MAX));
       return () => clearTimeout(id);

@@ -90,7 +90,7 @@ export class LeadTerm implements Term {
   }
 
   isValid(ms = 0): boolean {
-    checkValue('ms', ms, DURATION);
+    checkValue('ms', ms, DURATION, 'term.isValid()');
     const { engine } = this.#context;
     return this.isHeld() && engine.validUntil() - engine.host.now() >= ms;
   }
@@ -109,7 +109,7 @@ export class LeadTerm implements Term {
   async ensure(ms: number): Promise<void> {
     if (this.isValid(ms)) return;
     await this.confirm();
-    if (!this.isValid(ms)) throw this.#lost(`not valid for ${ms} ms`);
+    if (!this.isValid(ms)) throw this.#lost(`is not guaranteed to last another ${ms} ms`);
   }
 
   channel(name: string): ChannelSender {
@@ -121,8 +121,8 @@ export class LeadTerm implements Term {
     this.#controller.abort(reason);
   }
 
-  #lost(why = 'not confirmed'): DoyenError {
-    const message = `term ${this.epoch} is over, or ${why}`;
+  #lost(why = 'could not be confirmed by a majority'): DoyenError {
+    const message = `term ${this.epoch} ${this.signal.aborted ? 'has ended' : why}`;
     return new DoyenError('leadership-lost', message, { cause: this.signal.reason });
   }
 }

@@ -1,16 +1,18 @@
 /**
- * Calls to the leader, and state that all members have.
+ * RPC to the leader, and state that the leader publishes to every member.
  *
  * @packageDocumentation
  */
 
-export {
-  type CallContext,
-  type CallOptions,
-  type Methods,
-  type Open,
-  type Service,
-  type ServiceOptions,
-  service,
-} from './service.ts';
+export { service, withLeader } from './service.ts';
 export { type SharedState, state } from './state.ts';
+export type {
+  CallContext,
+  CallOptions,
+  CallScope,
+  Methods,
+  Service,
+  ServiceFactory,
+  ServiceOptions,
+  StreamOptions,
+} from './types.ts';

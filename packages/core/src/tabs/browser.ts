@@ -16,6 +16,8 @@ export interface Browser {
   uid(): string;
   /** Calls back once after at least `delayMs`; returns how to cancel. */
   timer(callback: () => void, delayMs: number): () => void;
+  /** Calls back in a later task, without the delay or throttling of a timer. */
+  nextTask(callback: () => void): void;
   /** Reports what happens to the page until `signal` aborts, which is the end of the engine. */
   watchPage(listener: (event: PageEvent) => void, signal: AbortSignal): void;
   /** Set by the engine: something does not work, and the tab goes on without it. */
@@ -32,6 +34,8 @@ export type PageEvent = 'hidden' | 'visible' | 'tick' | 'freeze' | 'cached' | 'r
 /** The part of a `BroadcastChannel` that is used. */
 export interface TabChannel {
   onmessage: ((event: { readonly data: unknown }) => void) | null;
+  /** Called for a message that this context cannot deserialize. */
+  onmessageerror?: (() => void) | null;
   /** @throws when the value cannot be copied or the channel is closed. */
   postMessage(message: unknown): void;
   close(): void;

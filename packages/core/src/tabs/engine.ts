@@ -14,7 +14,6 @@ import { isOlder, Presence, type PresenceListener } from './presence.ts';
  * ask the leader again and again, and take its lock away when it does not answer.
  */
 export class TabsEngine implements Engine, PresenceListener, LeaderLockListener {
-  readonly isCloning = true;
   state: NodeState = 'joining';
   /** False until the application has named the epoch to start above: this tab does not lead before. */
   hasFloor = true;
@@ -41,6 +40,8 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   #triedUntil = 0;
   /** The leader waits for this tab to take the lead. */
   #isChosen = false;
+  /** This tab last stole the lock from a tab that had never introduced itself. */
+  #hasDeposedUnknownTab = false;
   #handover: { readonly to: Peer; readonly done: (isDone: boolean) => void } | null = null;
 
   constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
@@ -74,6 +75,24 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   rtt(memberId: string): number | undefined {
     return this.#presence.peer(memberId)?.rttMs;
+  }
+
+  get introductionsDueAt(): number {
+    if (this.#presence.isComplete) return 0;
+    // A silent tab is usually frozen, unless it held the leader lock: then it is only blocked.
+    return this.#hasDeposedUnknownTab ? Infinity : this.#presence.openedAt + ANSWER_MS;
+  }
+
+  responseTimeoutMs(memberId: string): number {
+    const peer = this.#presence.peer(memberId);
+    if (peer?.member?.status !== 'alive') return 0;
+    const isHung = this.host.now() - peer.pingedAt >= 2 * this.#heartbeatMs;
+    return isHung ? 0 : ANSWER_MS;
+  }
+
+  keepAlive(): void {
+    this.awake();
+    if (this.#lock.epoch) this.#presence.pushHeartbeats(1.5 * this.#heartbeatMs);
   }
 
   start(listener: EngineListener): void {
@@ -221,6 +240,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   complete(): void {
     if (this.state === 'joining') this.#enter('joined');
+    this.tell({ type: 'introduced' });
   }
 
   /** Reports events one after the other: an event that a listener causes waits for the current one. */
@@ -296,13 +316,15 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     }
     const at = this.host.now();
     if (this.#lock.epoch) this.#led();
-    this.#leadingPeer?.post({ type: 'ping', at });
+    const leader = this.#leadingPeer;
+    if (leader?.post({ type: 'ping', at })) leader.pingedAt = Math.min(leader.pingedAt, at);
     this.#presence.watch(this.#isSilent(QUIET_MS) ? undefined : this.#leadingPeer);
     const rank = this.#rank;
     const isDue = at >= this.#triedUntil && this.#isSilent(this.#hangTimeoutMs + rank * BEAT_MS);
-    if (!isDue || !this.isEligible || this.#presence.hasMetOther) return;
+    if (!isDue || !this.isEligible || this.#presence.mayBeLedByOtherVersion) return;
     this.#triedUntil = at + (1 + rank) * this.#patienceMs;
     this.#patienceMs *= 2;
+    this.#hasDeposedUnknownTab = !leader;
     this.#lock.steal(() => this.#isSilent(this.#hangTimeoutMs));
   }
 
@@ -312,10 +334,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   /** After a standstill this tab gives the leader time to answer before it takes it for one that hangs. */
   stalled(): void {
+    for (const peer of this.#presence.peers) peer.pingedAt = Infinity;
     this.#ledAt = this.host.now();
   }
 
   heard(peer: Peer): void {
+    peer.pingedAt = Infinity;
     if (peer === this.#leadingPeer) this.#led();
   }
 

@@ -33,6 +33,8 @@ export type Message =
   | { readonly type: 'ack'; readonly bytes: number }
   /** Answered with `pong` and the same `at`. */
   | { readonly type: 'ping' | 'pong'; readonly at: number }
+  /** A busy leader sends this unasked, because pings may be queued behind its work. */
+  | { readonly type: 'heartbeat' }
   /** `bye`: the sender leaves. `take`: it hands the lead over to the receiver; `keep`: not any more. */
   | { readonly type: 'bye' | 'take' | 'keep' };
 
@@ -57,6 +59,7 @@ const SAMPLES = new Map<unknown, object>(
     ack: { bytes: 0 },
     ping: { at: 0 },
     pong: { at: 0 },
+    heartbeat: {},
     bye: {},
     take: {},
     keep: {},

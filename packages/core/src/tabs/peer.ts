@@ -12,6 +12,10 @@ export class Peer {
   here: HereMessage | null = null;
   member: Member | null = null;
   rttMs: number | undefined;
+  /** When the oldest unanswered ping was sent to the peer. */
+  pingedAt = Infinity;
+  /** When the peer was last sent a pong or a heartbeat. */
+  heartbeatAt = -Infinity;
   readonly #channel: TabChannel;
   readonly #failed: (error: unknown) => void;
   /** Bytes that this tab has sent, and the peer has not acknowledged yet. */

@@ -53,6 +53,8 @@ export class Presence {
   readonly #incompatible = new Map<string, AbortController>();
   /** This tab and the others that have answered, by id; the same array until one of them changes. */
   members: readonly Member[] = [];
+  /** When this tab last began to look for the others. */
+  openedAt = 0;
   #seat = '';
   #lobby: TabChannel | null = null;
   #release = (): void => undefined;
@@ -68,12 +70,17 @@ export class Presence {
     this.#list();
   }
 
+  /** Whether every tab that holds a liveness lock has introduced itself. */
+  get isComplete(): boolean {
+    return this.#hasFound && [...this.peers].every(({ here }) => here);
+  }
+
   get isOpen(): boolean {
     return this.#lobby !== null;
   }
 
   /** Whether an open tab of another version may be the leader. It cannot answer pings, so it would look hung. */
-  get hasMetOther(): boolean {
+  get mayBeLedByOtherVersion(): boolean {
     const { epoch } = this.#listener.lead;
     if ([...this.peers].some(({ here }) => here?.leads && here.epoch === epoch)) return false;
     return [...this.#incompatible.values()].some(({ signal }) => !signal.aborted);
@@ -91,6 +98,8 @@ export class Presence {
   open(): void {
     if (this.#lobby) return;
     this.#seat = this.#browser.uid();
+    this.openedAt = this.#browser.now();
+    this.#hasFound = false;
     // Open before another tab can find this one.
     const lobby = this.#listen('all', (call) => this.#called(call));
     this.#lobby = lobby;
@@ -148,6 +157,14 @@ export class Presence {
         peer.watch = new AbortController();
         this.#awaitEnd(peer);
       }
+    }
+  }
+
+  /** Sends a heartbeat to every tab that has not had one for `intervalMs`. */
+  pushHeartbeats(intervalMs: number): void {
+    const threshold = this.#browser.now() - intervalMs;
+    for (const peer of this.peers) {
+      if (peer.heartbeatAt <= threshold) this.#sendHeartbeat(peer, { type: 'heartbeat' });
     }
   }
 
@@ -270,6 +287,9 @@ export class Presence {
       if (isMessage(message)) this.#heard(peer, message);
     });
     const peer = new Peer(seat, channel, (error) => this.#lost('channel-failed', error));
+    channel.onmessageerror = () => {
+      if (peer.member) this.#listener.tell({ type: 'unreadable', from: peer.member });
+    };
     this.peers.add(peer);
     peer.post(this.#here());
     this.#awaitEnd(peer);
@@ -289,10 +309,15 @@ export class Presence {
     if (message.type === 'here') this.#met(peer, message);
     else if (message.type === 'data') this.#received(peer, message);
     else if (message.type === 'ack') peer.acked(message.bytes);
-    else if (message.type === 'ping') peer.post({ ...message, type: 'pong' });
+    else if (message.type === 'ping') this.#sendHeartbeat(peer, { ...message, type: 'pong' });
     else if (message.type === 'pong') peer.rttMs = this.#browser.now() - message.at;
     else if (message.type === 'bye') this.#gone(peer, 'leave');
-    else this.#listener.chosen(peer, message.type === 'take');
+    else if (message.type !== 'heartbeat') this.#listener.chosen(peer, message.type === 'take');
+  }
+
+  #sendHeartbeat(peer: Peer, message: Message): void {
+    peer.heartbeatAt = this.#browser.now();
+    peer.post(message);
   }
 
   #met(peer: Peer, here: HereMessage): void {
@@ -348,7 +373,7 @@ export class Presence {
   }
 
   #checkComplete(): void {
-    if (this.#hasFound && [...this.peers].every(({ here }) => here)) this.#listener.complete();
+    if (this.isComplete) this.#listener.complete();
   }
 
   /** The other tabs cannot hear this one any more, or take it for dead: it takes a new seat at its next beat. */

@@ -1,4 +1,5 @@
 import { TIMER_MS_MAX } from '../runtime/host.ts';
+import { nextTask } from '../runtime/next-task.ts';
 import type { Browser, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
 
@@ -15,6 +16,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
       const timer = setTimeout(callback, Math.min(delayMs, TIMER_MS_MAX));
       return () => clearTimeout(timer);
     },
+    nextTask,
     watchPage: (listener, signal) => {
       const ticks = new HiddenTicks(() => browser.onfault?.('no-worker-timers', SLOW_TIMERS));
       signal.addEventListener('abort', () => ticks.stop());

@@ -72,6 +72,10 @@ export class SimHost implements Host {
     return () => this.#clear(timer);
   }
 
+  nextTask(callback: () => void): void {
+    this.#scheduler.schedule(this.#scheduler.now, () => this.arrive(callback));
+  }
+
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#listeners.add(listener);

@@ -1,7 +1,5 @@
 import { DEFAULTS } from '../mesh/options.ts';
 import { BOOLEAN, checkOptions, checkValue, DURATION, FUNCTION } from '../option-check.ts';
-import { codec } from '../service/codec.ts';
-import { useCodec } from '../service/value-link.ts';
 import { DEFAULT_HANG_TIMEOUT_MS } from '../tabs/engine.ts';
 import { allCheckers, type Checker, type Observation } from './checkers.ts';
 import { Scheduler } from './scheduler.ts';
@@ -42,7 +40,6 @@ export type { SimulateOptions };
  */
 export function simulate(options: SimulateOptions): Simulation {
   // Virtual time does not wait for modules.
-  useCodec(codec);
   return new Simulation(options);
 }
 

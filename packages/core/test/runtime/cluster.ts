@@ -30,6 +30,7 @@ export class Cluster {
       wallNow: () => host.wallNow(),
       random: () => host.random(),
       timer: (callback, delayMs) => host.timer(callback, delayMs),
+      nextTask: (callback) => host.nextTask(callback),
       watchLifecycle: (listener, signal) => page.watchLifecycle(listener, signal),
     };
     const resolved = resolveOptions({ cluster: 'test', id, transport, ...options });

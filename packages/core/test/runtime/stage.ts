@@ -48,7 +48,9 @@ export function stage(): Stage {
   const options = { ...resolveOptions({ cluster: 'c', transport }), id: 'me', instance: 'me-1' };
   const engine = new MeshEngine(options, host, script.machine);
   const channels = new Channels(engine);
-  const leadership = new Leadership(engine, channels, { cluster: 'c', holder: 'me-1' });
+  const leadership = new Leadership(engine, channels, { cluster: 'c', holder: 'me-1' }, (code) =>
+    log.push(`fault ${code}`),
+  );
   engine.start((event) => {
     if (event.type === 'termstart' || event.type === 'termend') return leadership.handle(event);
     log.push(event.type === 'fault' ? `fault ${event.code}` : `event ${event.type}`);

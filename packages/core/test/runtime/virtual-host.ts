@@ -36,6 +36,10 @@ export class VirtualHost implements Host {
     return () => this.#timers.delete(timer);
   }
 
+  nextTask(callback: () => void): void {
+    this.timer(callback, 0);
+  }
+
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void {
     this.#lifecycle = (kind) => {
       if (!signal.aborted) listener(kind);

@@ -1,43 +1,110 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type CallContext, ENGINES, forge, type Place, stage, watch } from './stage.ts';
+import { EXTENSION_CHANNEL } from '../../src/runtime/extension.ts';
+import { state } from '../../src/service/index.ts';
+import { Payloads } from '../../src/service/protocol/payload.ts';
+import type { Simulation } from '../../src/testing/simulate.ts';
+import { type CallContext, ENGINES, intercept, settle, stage, watch } from './stage.ts';
 
-/** Numbers that real messages hold at that moment, and some that no real message holds. */
-const numbers = fc.oneof(
-  { weight: 4, arbitrary: fc.nat(12) },
-  fc.constantFrom(-1, 0.5, 1e300, Number.NaN, Number.POSITIVE_INFINITY),
+const odd = fc.constantFrom<unknown>(
+  null,
+  undefined,
+  'text',
+  [],
+  [[]],
+  { toString: 1 },
+  -1,
+  0.5,
+  1e300,
+  Number.NaN,
 );
-const odd = fc.constantFrom<unknown>(null, undefined, 'text', [], { toString: 1 }, 'x'.repeat(1e5));
-/** Mostly values of the right type, so that messages pass the first checks. */
-const likely = <T>(values: fc.Arbitrary<T>) =>
-  fc.oneof({ weight: 12, arbitrary: values }, odd as fc.Arbitrary<unknown>);
+/** Mostly valid values, so that messages get past validation. */
+const likely = (...values: unknown[]) =>
+  fc.oneof({ weight: 20, arbitrary: fc.constantFrom(...values) }, odd);
+const TYPES =
+  `call call call pull cancel release started refused interrupted streaming item result error
+  opening opened failed closed catalog sync synced value ready constructor`.split(/\s+/);
 
-const messages = fc.record(
-  {
-    type: likely(fc.constantFrom('call', 'wait', 'open', 'refused', 'item', 'done', 'failed')),
-    opening: likely(fc.nat(3)),
-    number: likely(numbers),
-    count: likely(numbers),
-    method: likely(fc.constantFrom('write', 'count', 'hang', 'nope', 'toString', '__proto__')),
-    input: odd,
-    value: fc.oneof(odd, fc.constant({ name: { toString: 1 }, message: 'forged', code: 'fenced' })),
-  },
-  { requiredKeys: ['type', 'number', 'opening', 'count', 'method'] },
+const messages = fc.array(
+  fc.record({
+    type: likely(...TYPES),
+    callId: likely(1, 2, 3),
+    epoch: likely(1, 1, 1, 0, 2),
+    activation: likely(1, 1, 1, 2),
+    scopeId: likely(0, 1),
+    requested: likely(0, 1, 1e9),
+    service: likely('db'),
+    method: likely('write', 'count', 'hang', 'nope', 'toString', '__proto__'),
+    isRetry: likely(true, false),
+    isReady: likely(true, false),
+    reason: likely('resigned', 'stalled'),
+    services: likely([['db', 0]], []),
+    name: likely('n'),
+    version: likely([1, 9, 'z'], [1e9, 9, 'z']),
+    versions: likely([['n', [1, 9, 'z']]]),
+    payload: fc.oneof(odd, fc.constant({ kind: 'error', name: { toString: 1 }, fields: 7 })),
+  }),
+  { minLength: 20, maxLength: 60 },
 );
+
+/** Takes over a member's session with another, and returns a function that sends raw messages on it. */
+function hijack(sim: Simulation, from: string, to: string) {
+  const { engine } = sim.node(from).parts;
+  const send = engine.send.bind(engine);
+  const payloads = new Payloads(engine.codec);
+  intercept(sim, from, (packet, target) => (target === to || target === null ? null : packet));
+  let seq = 0;
+  return (message: { payload?: unknown; [field: string]: unknown }, header = {}) => {
+    const payload = message.payload === null ? null : payloads.pack(message.payload, '', '');
+    const packet = {
+      generation: 9,
+      epoch: 0,
+      seq: seq++,
+      ack: 0,
+      round: 0,
+      messages: [{ ...message, payload }],
+      ...header,
+    };
+    send({
+      channel: EXTENSION_CHANNEL,
+      to,
+      data: engine.codec?.encode(packet, '') ?? packet,
+      epoch: 0,
+    });
+  };
+}
 
 describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
-  function bench() {
-    const open = ({ id, sim }: Place) => ({
-      write: async (text: string, { from }: CallContext) => {
-        await sim.sleep(300, { node: id });
-        return `${text} of ${from.id} by ${id}`;
+  const CALL = {
+    type: 'call',
+    callId: 1,
+    epoch: 1,
+    activation: 1,
+    service: 'db',
+    method: 'write',
+    scopeId: 0,
+    isRetry: false,
+  };
+
+  async function start() {
+    const started: string[] = [];
+    let itemCount = 0;
+    const cluster = stage(engine, ({ id, sim }) => ({
+      write: async (_: undefined, call: CallContext) => {
+        started.push(call.id);
+        await sim.sleep(1000, { node: id });
+        return `${call.from.id} at ${id}`;
       },
-      count: async function* () {
+      async *count() {
         for (let count = 1; count <= 40; count += 1) yield count;
       },
+      async *endless() {
+        while (true) yield ++itemCount;
+      },
       hang: () => new Promise<never>(() => undefined),
-    });
-    return stage(engine, open);
+    }));
+    await cluster.sim.run(3000);
+    return { ...cluster, started, itemCount: () => itemCount };
   }
 
   async function sum(items: AsyncIterable<number>): Promise<number> {
@@ -46,68 +113,87 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
     return total;
   }
 
-  it('L8: whatever a member sends to the leader and to callers, the calls of others are answered', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(messages, { minLength: 20, maxLength: 60 }), async (forged) => {
-        const { sim, db } = bench();
-        await sim.run(3000);
-        const calls = ['n1', 'n3'].flatMap((id) => [
-          watch(db(id).write('early')),
-          watch(sum(db(id).count())),
-        ]);
-        for (const [index, message] of forged.entries()) {
-          for (const to of ['n1', 'n3']) forge(sim, message, { from: 'n2', to });
-          if (index % 10 === 0) await sim.run(20);
-        }
-        const late = ['n1', 'n3'].map((id) => watch(db(id).write('late')));
-        await sim.run(5000);
-        expect(calls.map((call) => call())).toEqual([
-          'early of n1 by n1',
-          820,
-          'early of n3 by n1',
-          820,
-        ]);
-        expect(late.map((call) => call())).toEqual(['late of n1 by n1', 'late of n3 by n1']);
-      }),
-      { numRuns: 30, seed: 1 },
-    );
-  });
-
-  it('L8: whatever a leader sends, its callers go on with the next one', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(messages, { minLength: 20, maxLength: 60 }), async (forged) => {
-        const { sim, db } = bench();
-        await sim.run(3000);
-        watch(db('n3').write('early'));
-        watch(sum(db('n3').count()));
-        for (const [index, message] of forged.entries()) {
-          forge(sim, message, { from: 'n1', to: 'n3' });
-          if (index % 10 === 0) await sim.run(20);
-        }
-        sim.crash('n1');
-        await sim.run(20_000);
-        const late = watch(db('n3').write('late'));
-        await sim.run(2000);
-        expect(late()).toBe('late of n3 by n2');
-      }),
-      { numRuns: 20, seed: 1 },
-    );
-  });
-
-  it('L8: a member that does not lead gets no calls, also while nobody leads', async () => {
-    const { sim, db } = stage(engine, () => ({ ping: () => 'pong' }), {
-      nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, candidate: false })),
+  it("L8: nothing that a follower sends affects other members' calls or states", async () => {
+    const property = fc.asyncProperty(messages, async (forged) => {
+      const { sim, db } = await start();
+      const victims = ['n1', 'n3'];
+      const senders = victims.map((to) => hijack(sim, 'n2', to));
+      const calls = Promise.all(victims.flatMap((id) => [db(id).write(), sum(db(id).count())]));
+      for (const message of forged) {
+        for (const send of senders) send(message);
+        await sim.run(5);
+      }
+      expect(await settle(sim, calls)).toEqual(['n1 at n1', 820, 'n3 at n1', 820]);
+      expect(victims.map((id) => state(sim.node(id), 'n', 'unset').value)).toEqual([
+        'unset',
+        'unset',
+      ]);
     });
-    await sim.run(3000);
-    const call = watch(db('n3').ping());
-    const open = { type: 'open', number: 0, count: 0, opening: 1 };
-    forge(sim, open, { from: 'n2', to: 'n3' });
-    await sim.run(500);
-    for (let number = 1; number <= 12; number += 1) {
-      const done = { type: 'done', number, count: 0, value: 'forged' };
-      forge(sim, done, { from: 'n2', to: 'n3' });
+    await fc.assert(property, { numRuns: 30, seed: 1 });
+  });
+
+  it('L8: whatever a leader sends, its callers continue with the next one', async () => {
+    const property = fc.asyncProperty(messages, async (forged) => {
+      const { sim, db } = await start();
+      const send = hijack(sim, 'n1', 'n3');
+      send({ ...CALL, type: 'opened' });
+      for (const call of [db('n3').write(), sum(db('n3').count()), db('n3').hang()]) watch(call);
+      for (const message of forged) {
+        send(message);
+        await sim.run(5);
+      }
+      sim.crash('n1');
+      await sim.run(20_000);
+      expect(await settle(sim, db('n3').write())).toBe('n3 at n2');
+    });
+    await fc.assert(property, { numRuns: 20, seed: 1 });
+  });
+
+  it('L8: malformed packet headers are ignored', async () => {
+    const { sim, db } = await start();
+    const send = hijack(sim, 'n2', 'n1');
+    for (const field of [
+      'epoch',
+      'seq',
+      'ack',
+      'round',
+      'poll',
+      'nack',
+      'messages',
+      'generation',
+    ]) {
+      for (const value of [...fc.sample(odd, { numRuns: 30, seed: 1 }), Number.MAX_SAFE_INTEGER]) {
+        send(CALL, { [field]: value });
+      }
     }
+    expect(await settle(sim, db('n3').write())).toBe('n3 at n1');
+  });
+
+  it("L10: a call runs only in its epoch, and under its sender's identity", async () => {
+    const { sim, started } = await start();
+    const send = hijack(sim, 'n2', 'n1');
+    send({ ...CALL, callId: 1, epoch: 0 });
+    send({ ...CALL, callId: 2, id: 'forged', from: 'n3' });
     await sim.run(500);
-    expect(call()).toBe('pending');
+    expect(started).toEqual([`${sim.node('n2').instance}/db/2`]);
+  });
+
+  it('L8: a member has at most 10,000 calls running, and others are still served', async () => {
+    const { sim, db, started } = await start();
+    const send = hijack(sim, 'n2', 'n1');
+    for (let callId = 1; callId <= 10_100; callId += 1) send({ ...CALL, callId });
+    await sim.run(500);
+    expect(started).toHaveLength(10_000);
+    expect(await settle(sim, db('n3').write())).toBe('n3 at n1');
+  });
+
+  it('L8: a reader that requests everything but acknowledges nothing gets one session window', async () => {
+    const { sim, itemCount } = await start();
+    const send = hijack(sim, 'n2', 'n1');
+    send({ ...CALL, method: 'endless' });
+    send({ type: 'pull', callId: 1, requested: 1e9 });
+    await sim.run(5000);
+    expect(itemCount()).toBeGreaterThan(0);
+    expect(itemCount()).toBeLessThanOrEqual(16_384);
   });
 });

@@ -1,7 +1,7 @@
-import { vi } from 'vitest';
 import type { Term } from '../../src/runtime/term.ts';
-import { codec } from '../../src/service/codec.ts';
 import { type CallContext, type Service, service } from '../../src/service/index.ts';
+import type { Message } from '../../src/service/protocol/messages.ts';
+import type { Packet } from '../../src/service/protocol/remote-session.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/simulate.ts';
 
 export type { CallContext };
@@ -25,7 +25,6 @@ export function stage<M extends object>(
 ) {
   const { retry = [], ...others } = options;
   const services = new Map<string, Service<M>>();
-  numberOpenings();
   const sim = simulate({
     engine,
     seed: 1,
@@ -38,15 +37,6 @@ export function stage<M extends object>(
     ...others,
   });
   return { sim, db: (id: string) => services.get(id) as Service<M> };
-}
-
-/** Services draw a random number for each opening: from now on 1, 2, 3, so that forged messages can name them. */
-export function numberOpenings(): void {
-  let count = 0;
-  vi.spyOn(Math, 'random').mockImplementation(() => {
-    count += 1;
-    return count;
-  });
 }
 
 /** What has become of a promise: `pending`, what it gave, or the code or name of its error. */
@@ -63,19 +53,35 @@ export function watch(promise: Promise<unknown>): () => unknown {
   return () => outcome;
 }
 
-/** Has one member send anything to another, as if it were a message of that service or state. */
-export function forge(
+/** Runs the simulation until a promise settles, and returns its value or its error. */
+export async function settle(sim: Simulation, promise: Promise<unknown>): Promise<unknown> {
+  const outcome = watch(promise);
+  await sim.runUntil(() => outcome() !== 'pending');
+  return promise.catch((error: unknown) => error);
+}
+
+/** The codes of the faults that a node has emitted. */
+export function faultsOf(sim: Simulation, id: string): unknown[] {
+  return sim.node(id).events.flatMap(({ type, code }) => (type === 'fault' ? [code] : []));
+}
+
+export type SentPacket = Omit<Packet, 'messages'> & { messages: Message[] };
+
+/** Records the packets that a node sends. `rewrite` may replace a packet, or drop it by returning `null`. */
+export function intercept(
   sim: Simulation,
-  value: unknown,
-  {
-    from,
-    to,
-    channel = 'doyen/service/db',
-  }: Readonly<Record<'from' | 'to', string>> & {
-    readonly channel?: string;
-  },
-): void {
-  const { engine } = sim.node(from).parts;
-  const data = engine.isCloning ? value : codec.encode(value);
-  engine.send({ channel, to, data, epoch: 0 });
+  id: string,
+  rewrite: (packet: SentPacket, to: string | null) => unknown = (packet) => packet,
+): SentPacket[] {
+  const { engine } = sim.node(id).parts;
+  const { codec } = engine;
+  const send = engine.send.bind(engine);
+  const packets: SentPacket[] = [];
+  engine.send = (message) => {
+    const packet = (codec?.decode(message.data as Uint8Array) ?? message.data) as SentPacket;
+    packets.push(packet);
+    const data = rewrite(packet, message.to);
+    return data === null ? 'sent' : send({ ...message, data: codec?.encode(data, '') ?? data });
+  };
+  return packets;
 }

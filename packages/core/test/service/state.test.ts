@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Term } from '../../src/runtime/term.ts';
-import { type SharedState, state } from '../../src/service/index.ts';
+import { type SharedState, service, state } from '../../src/service/index.ts';
 import { type Simulation, simulate } from '../../src/testing/simulate.ts';
-import { ENGINES, forge, numberOpenings } from './stage.ts';
+import { ENGINES, faultsOf, intercept, settle, watch } from './stage.ts';
 
 type Feed = { readonly items: readonly string[] };
 
@@ -10,7 +10,6 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
   function bench(nodes = 3) {
     const feeds = new Map<string, SharedState<Feed>>();
     const terms = new Map<string, Term>();
-    numberOpenings();
     const sim = simulate({
       engine,
       seed: 1,
@@ -78,65 +77,214 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     await sim.run(5000);
     set('n1', 'a');
     const old = terms.get('n1') as Term;
-    expect(() => feed('n2').set(old, { items: [] })).toThrow('is over');
+    expect(() => feed('n2').set(old, { items: [] })).toThrow('has ended');
     expect(() => feed('n1').set(old, { items: [() => 1] } as never)).toThrow(
       'value.items.0 cannot be sent',
     );
     void sim.node('n1').leadership.transfer('n2');
     await sim.run(2000);
-    expect(() => set('n1', 'late')).toThrow('is over');
+    expect(() => set('n1', 'late')).toThrow('has ended');
     sim.pause('n2');
     await sim.run(30_000);
     sim.resume('n2');
-    expect(() => set('n2', 'later')).toThrow('is over');
+    // The node does not know yet that it was replaced, so the value is held and then rolled back.
+    set('n2', 'later');
     await sim.run(5000);
+    expect(() => set('n2', 'too late')).toThrow('has ended');
     expect(values()).toEqual(['a', 'a', 'a']);
   });
 
-  it('L9: a slow member gets the last of many values, not each of them', async () => {
+  it('L9: only one value is in flight per follower, and the last one arrives', async () => {
     const { sim, feed, set } = bench();
     await sim.run(5000);
-    let changes = 0;
-    feed('n3').subscribe(() => {
-      changes += 1;
-    });
+    const seen: string[] = [];
+    feed('n3').subscribe(() => seen.push(feed('n3').value.items.join()));
     sim.pause('n3');
-    for (let count = 1; count <= 100; count += 1) set('n1', `${count}`);
-    await sim.run(800);
+    for (let count = 1; count <= 100; count += 1) {
+      set('n1', `${count}`);
+      await sim.run(8);
+    }
     sim.resume('n3');
     await sim.run(5000);
-    expect(feed('n3').value.items).toEqual(['100']);
-    expect(changes).toBeLessThan(20);
+    expect(seen).toEqual(['1', '100']);
   });
 
-  it('L9: nobody but the leader changes what others have, whatever is sent', async () => {
-    const { sim, set, values } = bench();
+  it('L9: idle states send nothing', async () => {
+    const { sim, set } = bench();
     await sim.run(5000);
     set('n1', 'a');
-    await sim.run(200);
-    const value = { items: ['forged'] };
-    const odd: unknown = { toString: 1 };
-    const stamps = [
-      { epoch: 1, count: 9, holder: 'z' },
-      { epoch: 1e9, count: 9, holder: 'z' },
-      { epoch: Number.NaN, count: odd, holder: 'z' },
-      { epoch: 1, count: odd, holder: odd },
-    ];
-    for (const stamp of [...stamps, null, 7]) {
-      const input = stamp && { ...(stamp as object), value };
-      const call = { type: 'call', opening: 1, method: 'follow', count: 0 };
-      const item = { type: 'item', count: 1, value: input };
-      for (let number = 1; number <= 12; number += 1) {
-        const channel = 'doyen/service/state/feed';
-        forge(sim, { ...call, input, number }, { from: 'n2', to: 'n1', channel });
-        forge(sim, { ...item, number }, { from: 'n2', to: 'n3', channel });
-      }
-    }
+    await sim.run(2000);
+    const packets = sim.ids.map((id) => intercept(sim, id));
+    await sim.run(60_000);
+    expect(packets.flat()).toEqual([]);
+  });
+
+  it.each(['leave', 'resign'])(
+    'L9: a value set just before %s() survives packet loss',
+    async (how) => {
+      const { sim, set, values } = bench();
+      await sim.run(5000);
+      intercept(sim, 'n1', (packet) => (sim.now < 5300 ? null : packet));
+      set('n1', 'last');
+      if (how === 'leave') sim.leave('n1');
+      else void sim.node('n1').leadership.resign();
+      await sim.run(5000);
+      expect(new Set(values())).toEqual(new Set(['last']));
+    },
+  );
+
+  it('L14: set() holds its value while the term is unconfirmed', async () => {
+    const { sim, feed, set } = bench(1);
     await sim.run(5000);
-    expect(values()).toEqual(['a', 'a', 'a']);
-    set('n1', 'b');
-    await sim.run(200);
-    expect(values()).toEqual(['b', 'b', 'b']);
+    const seen: string[] = [];
+    feed('n1').subscribe(() => seen.push(feed('n1').value.items.join()));
+    sim.pause('n1');
+    await sim.run(3000);
+    sim.resume('n1');
+    set('n1', 'a');
+    set('n1', ...feed('n1').value.items, 'b');
+    expect(seen).toEqual([]);
+    await sim.run(2000);
+    expect(seen).toEqual(['a,b']);
+  });
+
+  it('L14: a leader whose only follower crashed keeps writing', async () => {
+    const { sim, feed, set } = bench(2);
+    await sim.run(5000);
+    let changes = 0;
+    feed('n1').subscribe(() => changes++);
+    sim.crash('n2');
+    for (let second = 1; second <= 30; second += 1) {
+      await sim.run(1000);
+      set('n1', `${second}`);
+      expect(changes).toBe(second);
+    }
+  });
+
+  it('L14: a lead() callback whose set() throws runs again in the next term', async () => {
+    const { sim, feed, values } = bench(2);
+    const call = watch(
+      sim.node('n1').leadership.lead(async (term) => {
+        await sim.sleep(6000, { node: 'n1' });
+        feed('n1').set(term, { items: ['done'] });
+      }),
+    );
+    await sim.run(4000);
+    sim.freeze('n1');
+    await sim.run(5000);
+    sim.thaw('n1');
+    await sim.run(1000);
+    expect(values()).toEqual(['', '']);
+    sim.leave('n2');
+    await sim.run(20_000);
+    expect([call(), ...values()]).toEqual(['pending', 'done']);
+  });
+
+  it('L14: work can save its result while a handover waits for it', async () => {
+    const { sim, set, values, terms } = bench(2);
+    await sim.run(5000);
+    terms.get('n1')?.signal.addEventListener('abort', () => set('n1', 'checkpoint'));
+    await settle(sim, sim.node('n1').leadership.transfer('n2'));
+    expect(values()).toEqual(['checkpoint', 'checkpoint']);
+  });
+
+  it('L14: a failed handover gives work that had returned a usable term again', async () => {
+    const { sim, set, values } = bench(2);
+    sim.node('n2').leadership.setCandidacy(false);
+    await sim.run(5000);
+    const error = await settle(sim, sim.node('n1').leadership.transfer('n2'));
+    expect(error).toMatchObject({ code: 'transfer-failed' });
+    set('n1', 'a');
+    await sim.run(500);
+    expect(values()).toEqual(['a', 'a']);
+  });
+
+  /** `n1` has set 5, and `n2` now leads without ever having used a state. */
+  async function withUnawareLeader() {
+    const sim = simulate({ engine, seed: 1, nodes: 3, jitter: false });
+    const first = state(sim.node('n1'), 'n', 0);
+    void sim.node('n1').leadership.lead((term) => first.set(term, 5));
+    await sim.run(5000);
+    await settle(sim, sim.node('n1').leadership.transfer('n2'));
+    await sim.run(1000);
+    return { sim, first, leader: sim.node('n2') };
+  }
+
+  it('L15: a leader that declares a state late recovers it before its work runs', async () => {
+    const { sim, first, leader } = await withUnawareLeader();
+    const late = state(leader, 'n', 0);
+    void leader.leadership.lead((term) => late.set(term, late.value + 1));
+    await settle(
+      sim,
+      service(leader, 's', (term) => ({ add: () => late.set(term, late.value + 1) })).add(),
+    );
+    await sim.run(500);
+    expect(first.value).toBe(7);
+  });
+
+  it('L15: overwriting a value that has not arrived yet is reported', async () => {
+    const { sim, first, leader } = await withUnawareLeader();
+    void leader.leadership.lead((term) => state(leader, 'n', 0).set(term, 1));
+    await sim.run(1000);
+    expect([first.value, faultsOf(sim, 'n2')]).toEqual([1, ['state-overwritten']]);
+  });
+
+  it('L16: ready() resolves with the value even if the leader uses no states', async () => {
+    const { sim } = await withUnawareLeader();
+    const late = state(sim.node('n3'), 'n', 0);
+    expect(
+      await settle(
+        sim,
+        late.ready().then(() => late.value),
+      ),
+    ).toBe(5);
+  });
+
+  it('L16: ready() waits for the value, its signal, or the end of the node', async () => {
+    const { sim, feed, set } = bench();
+    await sim.run(5000);
+    set('n1', 'a');
+    sim.add('n4');
+    expect(
+      await settle(
+        sim,
+        feed('n4')
+          .ready()
+          .then(() => feed('n4').value),
+      ),
+    ).toEqual({ items: ['a'] });
+    sim.add('n5');
+    const waits = [feed('n5').ready(), feed('n5').ready({ signal: AbortSignal.abort('stop') })].map(
+      watch,
+    );
+    sim.leave('n5');
+    await sim.run(2000);
+    expect(waits.map((wait) => wait())).toEqual(['left', 'stop']);
+  });
+
+  it("L16: a caller sees a method's set() by the time its call resolves", async () => {
+    const { sim, feed, set } = bench();
+    const [, api] = sim.ids.map((id) =>
+      service(sim.node(id), 's', () => ({
+        add: (item: string) => set(id, ...feed(id).value.items, item),
+      })),
+    );
+    const calls = [...'abcdef'].map((item) =>
+      api?.add(item).then(() => feed('n2').value.items.includes(item)),
+    );
+    expect(await settle(sim, Promise.all(calls))).toEqual(Array(6).fill(true));
+  });
+
+  it('L9: 1,024 states replicate, and one more is rejected', async () => {
+    const { sim, terms } = bench(2);
+    await sim.run(5000);
+    const declare = (id: string) =>
+      Array.from({ length: 1023 }, (_, n) => state(sim.node(id), `${n}`, 0));
+    for (const one of declare('n1')) one.set(terms.get('n1') as Term, 1);
+    sim.add('n3');
+    await sim.run(3000);
+    expect([...declare('n2'), ...declare('n3')].every(({ value }) => value === 1)).toBe(true);
+    expect(() => state(sim.node('n1'), 'extra', 0)).toThrow(/"extra".*at most 1024 states/);
   });
 
   it('L9: is the same object for the same name', () => {

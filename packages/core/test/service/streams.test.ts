@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type CallContext, ENGINES, type Place, stage, watch } from './stage.ts';
+import { type CallContext, ENGINES, intercept, type Place, settle, stage, watch } from './stage.ts';
 
 describe.each(ENGINES)('streams over the %s engine', (engine) => {
   /** Generators that note how far they have come. */
@@ -112,6 +112,83 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
         expect(end()).toBe(retry.length > 0 ? 'pending' : 'leader-lost');
       }
     }
+  });
+
+  it('L7: break releases a quiet generator that ignores its signal', async () => {
+    const { sim, db, log } = bench();
+    read(db('n2').count(7), 7);
+    await sim.run(6000);
+    expect(log.at(-1)).toBe('n1 ends, told so');
+  });
+
+  it('L7: return() during a pending next() ends the read and aborts call.signal', async () => {
+    let signal: AbortSignal | undefined;
+    const { sim, db } = stage(engine, () => ({
+      async *quiet(_: undefined, call: CallContext) {
+        ({ signal } = call);
+        yield await new Promise(() => undefined);
+      },
+    }));
+    const reader = db('n2').quiet()[Symbol.asyncIterator]();
+    const next = watch(reader.next());
+    await sim.run(5000);
+    expect(signal?.aborted).toBe(false);
+    await reader.return?.();
+    await sim.run(500);
+    expect([next(), signal?.aborted]).toEqual([{ done: true, value: undefined }, true]);
+  });
+
+  it('L7: a whole lost window is repaired', async () => {
+    const { sim, db } = bench();
+    const { taken, end } = read(db('n2').count(100));
+    await sim.runUntil(() => taken.length >= 20);
+    const until = sim.now + 2000;
+    intercept(sim, 'n1', (packet) => (sim.now < until ? null : packet));
+    await sim.run(5000);
+    expect([taken, end()]).toEqual([Array.from({ length: 100 }, (_, index) => index + 1), 'end']);
+  });
+
+  it('L12: resume continues without gaps or duplicates across many crashes', async () => {
+    const { sim, db } = stage(
+      engine,
+      () => ({
+        async *after(cursor: number) {
+          for (let item = cursor + 1; item <= 200; item += 1) yield item;
+        },
+      }),
+      { nodes: 7 },
+    );
+    const { taken, end } = read(db('n7').after(0, { resume: (last) => last }), 1000, () =>
+      sim.sleep(10),
+    );
+    for (let crashes = 1; crashes <= 5; crashes += 1) {
+      await sim.runUntil(() => taken.length >= 30 * crashes);
+      sim.crash(`n${crashes}`);
+    }
+    await sim.runUntil(() => end() !== 'pending');
+    expect(taken).toEqual(Array.from({ length: 200 }, (_, index) => index + 1));
+  });
+
+  it("L12: a stream's timeout counts from the loss of its leader", async () => {
+    const { sim, db } = bench(['count']);
+    const { end } = read(db('n3').count(7));
+    await sim.run(28_000);
+    for (const id of ['n3', 'n2', 'n1']) sim.node(id).leadership.setCandidacy(false);
+    await sim.run(29_000);
+    expect(end()).toBe('pending');
+    await sim.run(2000);
+    expect(end()).toBe('timeout');
+  });
+
+  it('L7: a stream survives an async wrapper, and a plain result cannot be iterated', async () => {
+    const { sim, db } = bench();
+    const stream = await settle(sim, (async () => db('n2').count(2))());
+    const readers = [read(stream as AsyncIterable<number>), read(db('n2').ping() as never)];
+    await sim.run(2000);
+    expect(readers.map(({ taken, end }) => [taken, end()])).toEqual([
+      [[1, 2], 'end'],
+      [[], 'TypeError'],
+    ]);
   });
 
   it('L7: a stream that waits for a leader ends in time', async () => {

@@ -1,5 +1,5 @@
 import { expectTypeOf, it } from 'vitest';
-import type { CallContext, CallOptions, Service } from '../../src/service/index.ts';
+import type { CallContext, CallOptions, Service, StreamOptions } from '../../src/service/index.ts';
 
 interface Methods {
   query(input: { sql: string }, call: CallContext): Promise<number[]>;
@@ -22,5 +22,6 @@ it('L1: callers have the methods that open returns, typed by them', () => {
   expectTypeOf(db.fail).returns.toEqualTypeOf<Promise<never>>();
   expectTypeOf(db.any).returns.toEqualTypeOf<Promise<unknown>>();
   expectTypeOf(db.watch).returns.toEqualTypeOf<AsyncIterable<string>>();
+  expectTypeOf(db.watch).parameter(1).toEqualTypeOf<StreamOptions<string, string> | undefined>();
   expectTypeOf(db.later).returns.toEqualTypeOf<AsyncIterable<number>>();
 });

@@ -53,9 +53,9 @@ it('B8: a tab of another version is no member, and each tab tells of it once', a
 
 it('B1: a part of Doyen that fails on a message keeps no event from anybody', async () => {
   const { stage, one, two, events } = await openTwo();
-  one.parts.channels.listen('broken', () => {
+  one.parts.channels.deliver = () => {
     throw new Error('broken');
-  });
+  };
   two.parts.engine.send({ channel: 'broken', to: 'one', data: null, epoch: 0 });
   await expect(stage.run(100)).rejects.toThrow('broken');
   void two.leave();

@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { codec, decode } from '../../src/service/codec.ts';
+import { valueCodec } from '../../src/mesh/value-codec.ts';
 
-const copy = (value: unknown) => decode(codec.encode(value) as Uint8Array);
+const { decode } = valueCodec;
+const encode = (value: unknown) => valueCodec.encode(value, 'value');
+const copy = (value: unknown) => decode(encode(value));
 
 /** Everything that a structured clone keeps, nested. */
 const values = fc.letrec((tie) => ({
@@ -52,7 +54,7 @@ describe('values as bytes', () => {
     const error = new TypeError('outer', { cause });
     const { name, message, stack } = error;
     const copied = copy(error) as Error;
-    expect(copied).toBeInstanceOf(Error);
+    expect(copied).toBeInstanceOf(TypeError);
     expect(copied).toMatchObject({ name, message, stack });
     expect(copied.cause).toMatchObject({ message: 'inner' });
     expect('cause' in (copy(new Error('alone')) as Error)).toBe(false);
@@ -66,14 +68,13 @@ describe('values as bytes', () => {
       [{ input: Symbol('s') }, 'input cannot be sent'],
       [{ input: Promise.resolve() }, 'input cannot be sent'],
       [{ input: new WeakMap() }, 'input cannot be sent'],
-      [{ input: loop }, 'is nested too deeply'],
+      [{ input: loop }, 'input.self cannot be sent between devices: it is a circular reference'],
     ] as const;
-    for (const [value, message] of refused) expect(() => codec.encode(value)).toThrow(message);
+    for (const [value, message] of refused) expect(() => encode(value)).toThrow(message);
   });
 
   it('L8: bytes of anybody are a value or an error, at once, and change no prototype', () => {
     const read = (bytes: Uint8Array) => {
-      expect(() => codec.decode(bytes)).not.toThrow();
       try {
         return decode(bytes);
       } catch (error) {
@@ -91,7 +92,7 @@ describe('values as bytes', () => {
     );
     fc.assert(
       fc.property(values, fc.nat(), fc.nat(255), (value, at, byte) => {
-        const bytes = codec.encode(value) as Uint8Array;
+        const bytes = encode(value);
         bytes[at % bytes.length] = byte;
         read(bytes);
         read(bytes.subarray(0, at % bytes.length));

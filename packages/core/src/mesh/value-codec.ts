@@ -1,34 +1,21 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
-import { MESSAGE_BYTES_MAX } from '../runtime/channel.ts';
-import type { Codec } from './value-link.ts';
+import type { ValueCodec } from '../runtime/engine.ts';
+import { createError } from '../runtime/error-class.ts';
 
 /**
- * Values as bytes, as close to a structured clone as they get: Date, Map, Set, BigInt, RegExp, errors,
- * buffers and typed arrays are kept. The codec refuses a value that contains itself or is nested too deeply.
+ * Encodes values as closely to a structured clone as bytes allow: Date, Map, Set, BigInt, RegExp,
+ * errors, buffers and typed arrays survive. Cyclic values and platform objects are rejected.
  */
-export const codec: Codec = {
-  encode,
-  decode: (data) => {
-    try {
-      return decode(data as Uint8Array);
-    } catch {
-      return undefined;
-    }
-  },
-  copy: (value) => decode(encode(value)) as typeof value,
-};
+export const valueCodec: ValueCodec = { encode, decode };
 
-function encode(value: unknown): Uint8Array {
+function encode(value: unknown, path: string): Uint8Array {
   const out = encoding.createEncoder();
-  encoding.writeAny(out, flatten(value, '', 0) as never);
-  const bytes = encoding.toUint8Array(out);
-  if (bytes.length <= MESSAGE_BYTES_MAX) return bytes;
-  throw new RangeError(`a value must be at most 16 MiB, got ${bytes.length} bytes`);
+  encoding.writeAny(out, flatten(value, path, []) as never);
+  return encoding.toUint8Array(out);
 }
 
-/** @throws when the bytes are no value. */
-export function decode(bytes: Uint8Array): unknown {
+function decode(bytes: Uint8Array): unknown {
   const input = decoding.createDecoder(bytes);
   const value = revive(decoding.readAny(input));
   if (decoding.hasContent(input)) throw new TypeError('bytes after the end');
@@ -38,10 +25,19 @@ export function decode(bytes: Uint8Array): unknown {
 /** A value of a type that lib0 does not know becomes an object that names the type under this key. */
 const TYPE = '$';
 
-function flatten(value: unknown, path: string, depth: number): unknown {
-  if (depth > DEPTH_MAX) throw new TypeError(`${path.slice(0, 64)}… is nested too deeply`);
-  const inner = (part: unknown, key: unknown) =>
-    flatten(part, path ? `${path}.${String(key)}` : String(key), depth + 1);
+function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
+  if (ancestors.includes(value)) {
+    throw unsupported(path, 'it is a circular reference. Replace it with an id');
+  }
+  if (ancestors.length > DEPTH_MAX) {
+    throw unsupported(`${path.slice(0, 64)}…`, 'it is nested too deeply. Flatten the value');
+  }
+  const inner = (part: unknown, key: unknown) => {
+    ancestors.push(value);
+    const flat = flatten(part, `${path}.${String(key)}`, ancestors);
+    ancestors.pop();
+    return flat;
+  };
   const tagged = (type: string, content: unknown) => ({ [TYPE]: type, content });
   if (typeof value === 'bigint') {
     const isNegative = value < 0n;
@@ -68,11 +64,15 @@ function flatten(value: unknown, path: string, depth: number): unknown {
   }
   // Promises, files and the like, which would arrive as empty objects.
   if (Object.prototype.toString.call(value) !== '[object Object]') {
-    throw new TypeError(`${path} cannot be sent`);
+    throw unsupported(path, 'its type is not supported. Convert it to plain data or a Uint8Array');
   }
   const entries = Object.entries(value as object).map(([key, part]) => [key, inner(part, key)]);
   const isPlain = entries.every(([key]) => key !== TYPE && key !== '__proto__');
   return isPlain ? Object.fromEntries(entries) : tagged('Object', entries);
+}
+
+function unsupported(path: string, problem: string): TypeError {
+  return new TypeError(`${path} cannot be sent between devices: ${problem}.`);
 }
 
 function revive(value: unknown): unknown {
@@ -112,8 +112,8 @@ const MAKERS: Readonly<Record<string, (content: never) => unknown>> = {
   Set: (items: unknown[]) => new Set(items),
   RegExp: ([source, flags]: [string, string]) => new RegExp(source, flags),
   Object: (entries: [string, unknown][]) => Object.fromEntries(entries),
-  Error: ([name, message, stack, cause]: string[]) =>
-    Object.assign(new Error(message), { name, stack }, cause !== undefined && { cause }),
+  Error: ([name, message, stack, cause]: [string, string, string, unknown]) =>
+    Object.assign(createError(name, message), { name, stack }, cause !== undefined && { cause }),
   ArrayBuffer: (bytes: Uint8Array) => bytes.slice().buffer,
   ...Object.fromEntries(VIEWS.map((View) => [View.name, viewOf(View)])),
 };

@@ -1,0 +1,11 @@
+/** Runs `callback` in a later task. Unlike a timer, a message is not throttled in hidden pages. */
+export function nextTask(callback: () => void): void {
+  // Some edge runtimes have no MessageChannel.
+  if (typeof MessageChannel === 'undefined') return void setTimeout(callback);
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = () => {
+    port1.close();
+    callback();
+  };
+  port2.postMessage(null);
+}

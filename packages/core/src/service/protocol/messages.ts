@@ -1,0 +1,136 @@
+import type { Payload } from './payload.ts';
+
+/** Everything that two members tell each other. A session delivers these once and in order. */
+export type Message = Request | Reply | StatusMessage | CatalogMessage | StateMessage;
+
+/** From a caller to the leader. */
+export type Request =
+  | CallRequest
+  /** The reader has asked for this many items of a stream in total. */
+  | { type: 'pull'; callId: number; requested: number }
+  /** The caller no longer waits for the call. */
+  | { type: 'cancel'; callId: number }
+  /** A `withLeader()` callback has ended. */
+  | { type: 'release'; scopeId: number };
+
+export interface CallRequest extends Attempt {
+  type: 'call';
+  service: string;
+  method: string;
+  payload: Payload;
+  /** The `withLeader()` scope, or 0. */
+  scopeId: number;
+  /** An earlier attempt was interrupted, so the caller wants a `started` receipt. */
+  isRetry: boolean;
+}
+
+/** Identifies one attempt to run a call. */
+export interface Attempt {
+  /** Unique among one node's calls, and the same for every attempt. */
+  callId: number;
+  epoch: number;
+  /** Numbers the leader's factory runs. A service can open several times within one epoch. */
+  activation: number;
+}
+
+/** From the leader to a caller. */
+export type Reply = Attempt & ReplyBody;
+
+export type ReplyBody =
+  /** The method is about to start. */
+  | { type: 'started' }
+  /** The call has not started, and this activation will never start it. */
+  | { type: 'refused' }
+  /** The call started, but the service closed before it finished. */
+  | { type: 'interrupted' }
+  /** The method returned an async iterable. Items follow, then a `result` or an `error`. */
+  | { type: 'streaming' }
+  | { type: 'item' | 'result' | 'error'; payload: Payload };
+
+/** The status of a service, from the leader to every member. */
+export type StatusMessage = { service: string; epoch: number } & (
+  | { type: 'opening' }
+  | { type: 'opened'; activation: number }
+  /** The factory failed, and no other member can take over. The payload is its error. */
+  | { type: 'failed'; payload: Payload }
+  /** Ends an activation. Calls that have been neither answered nor interrupted never started. */
+  | { type: 'closed'; activation: number; reason: string }
+);
+
+/** The services that the sender defines, each with its number of consecutive factory failures. */
+export interface CatalogMessage {
+  type: 'catalog';
+  services: [name: string, failures: number][];
+}
+
+export type StateMessage =
+  /** Asks for every value that is newer than these versions, followed by `synced`. */
+  | { type: 'sync'; epoch: number; versions: NamedVersion[] }
+  /** `isReady`: the sender has had the cluster's values before. */
+  | { type: 'synced'; epoch: number; versions: NamedVersion[]; isReady: boolean }
+  | { type: 'value'; name: string; version: Version; payload: Payload }
+  /** The leader has finished its recovery and has sent all its values. */
+  | { type: 'ready' };
+
+/** Orders a state's values. `holder` breaks ties, since a partition can yield two leaders in one epoch. */
+export type Version = readonly [epoch: number, count: number, holder: string];
+export type NamedVersion = [name: string, version: Version];
+
+/** How many items a generator may run ahead of its reader. */
+export const STREAM_WINDOW = 16;
+/** Pending calls per node, across all services. Also bounds its open scopes. */
+export const MAX_CALLS = 10_000;
+/** Services per node, and states per cluster. */
+export const MAX_NAMES = 1024;
+
+/** Validates remote input. Payloads are checked when they are unpacked. */
+export function isMessage(value: unknown): value is Message {
+  const message = Object(value);
+  const { type } = message;
+  if (typeof type !== 'string' || !Object.hasOwn(SCHEMAS, type)) return false;
+  const schema: Record<string, Check> = SCHEMAS[type as Message['type']];
+  return Object.keys(schema).every((field) => schema[field]?.(message[field]));
+}
+
+type Check = (value: unknown) => boolean;
+
+export const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+const isName: Check = (value) => typeof value === 'string' && value.length <= 128;
+const isBoolean: Check = (value) => typeof value === 'boolean';
+const isVersion: Check = (value) =>
+  Array.isArray(value) && isCount(value[0]) && isCount(value[1]) && isName(value[2]);
+const isNamedList =
+  (check: Check): Check =>
+  (list) =>
+    Array.isArray(list) &&
+    list.length <= MAX_NAMES &&
+    [...list].every((entry) => Array.isArray(entry) && isName(entry[0]) && check(entry[1]));
+
+const ATTEMPT = { callId: isCount, epoch: isCount, activation: isCount };
+const STATUS = { service: isName, epoch: isCount };
+
+/** The compiler ensures that every field of every message has a check. */
+const SCHEMAS: {
+  [M in Message as M['type']]: Record<Exclude<keyof M, 'type' | 'payload'>, Check>;
+} = {
+  call: { ...ATTEMPT, service: isName, method: isName, scopeId: isCount, isRetry: isBoolean },
+  pull: { callId: isCount, requested: isCount },
+  cancel: { callId: isCount },
+  release: { scopeId: isCount },
+  started: ATTEMPT,
+  refused: ATTEMPT,
+  interrupted: ATTEMPT,
+  streaming: ATTEMPT,
+  item: ATTEMPT,
+  result: ATTEMPT,
+  error: ATTEMPT,
+  opening: STATUS,
+  opened: { ...STATUS, activation: isCount },
+  failed: STATUS,
+  closed: { ...STATUS, activation: isCount, reason: isName },
+  catalog: { services: isNamedList(isCount) },
+  sync: { epoch: isCount, versions: isNamedList(isVersion) },
+  synced: { epoch: isCount, versions: isNamedList(isVersion), isReady: isBoolean },
+  value: { name: isName, version: isVersion },
+  ready: {},
+};

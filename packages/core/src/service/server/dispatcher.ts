@@ -1,0 +1,83 @@
+import type { Context } from '../context.ts';
+import type { Caller } from './caller.ts';
+import type { Execution } from './execution.ts';
+
+export interface DispatchPolicy {
+  /** While this returns a promise, no call starts. */
+  readiness(): Promise<void> | undefined;
+  /** Whether a call may still start. Otherwise it is refused. */
+  admits(caller: Caller, execution: Execution): boolean;
+}
+
+/**
+ * Starts queued calls: in order for each caller, and round-robin among callers. It yields to the event
+ * loop regularly, so that a leader with a long queue still answers heartbeats and cancellations.
+ */
+export class Dispatcher {
+  readonly #context: Context;
+  readonly #policy: DispatchPolicy;
+  /** Callers that may have a call to start, in the order of their turns. */
+  readonly #turns = new Set<Caller>();
+  #isRunning = false;
+  #yieldedAt = -Infinity;
+
+  constructor(context: Context, policy: DispatchPolicy) {
+    this.#context = context;
+    this.#policy = policy;
+  }
+
+  schedule(caller: Caller): void {
+    if (!caller.next) return;
+    this.#turns.add(caller);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    // Methods never run inside an engine event.
+    void Promise.resolve().then(() => this.#run());
+  }
+
+  async #run(): Promise<void> {
+    let hasUnsentReplies = false;
+    // A caller that is added again goes to the back of the set, and is visited again.
+    for (const caller of this.#turns) {
+      for (let execution = caller.next; execution; execution = caller.next) {
+        const { activation, request } = execution;
+        const pause = this.#policy.readiness() ?? this.#yieldIfDue();
+        if (pause) await pause;
+        else if (hasUnsentReplies && !activation.isQuick(request.method)) {
+          hasUnsentReplies = false;
+          await this.#flushReplies();
+        } else {
+          if (this.#policy.admits(caller, execution)) caller.start(execution);
+          else execution.finish({ type: 'refused' });
+          hasUnsentReplies = true;
+          break;
+        }
+      }
+      this.#turns.delete(caller);
+      if (caller.next) this.#turns.add(caller);
+    }
+    this.#isRunning = false;
+  }
+
+  #yieldIfDue(): Promise<void> | undefined {
+    const { host } = this.#context.engine;
+    if (host.now() - this.#yieldedAt < TIME_SLICE_MS) return undefined;
+    return new Promise((resolve) => {
+      host.nextTask(() => {
+        this.#context.engine.keepAlive();
+        this.#yieldedAt = host.now();
+        resolve();
+      });
+    });
+  }
+
+  /** Sends the replies of finished methods before a method starts that might block. */
+  async #flushReplies(): Promise<void> {
+    for (let tick = 0; tick < SETTLE_MICROTASKS; tick += 1) await undefined;
+    this.#context.sessions.flush();
+  }
+}
+
+const TIME_SLICE_MS = 25;
+/** Enough for a result to pass through a few layers of async functions. */
+const SETTLE_MICROTASKS = 16;

@@ -1,0 +1,182 @@
+import { shown } from '../../option-check.ts';
+import { DoyenError, fencedEpochOf } from '../../runtime/error.ts';
+import { abortable } from '../../runtime/promise.ts';
+import type { LeadTerm } from '../../runtime/term.ts';
+import { type Context, formatDuration } from '../context.ts';
+import type { StatusMessage } from '../protocol/messages.ts';
+import type { Payload } from '../protocol/payload.ts';
+import { packError } from '../protocol/remote-error.ts';
+import type { Methods, ServiceFactory } from '../types.ts';
+import { Activation } from './activation.ts';
+
+export interface ServiceDefinition {
+  readonly name: string;
+  readonly factory: ServiceFactory<Methods>;
+  readonly openTimeoutMs: number;
+}
+
+export interface ServiceOwner {
+  /** While this returns a promise, the factory does not start. */
+  readiness(): Promise<void> | undefined;
+  nextActivationId(): number;
+  broadcast(status: StatusMessage): void;
+  /** Aborts an activation's calls, and sends every reply that must precede its `closed` status. */
+  interrupt(activation: Activation, reason: DoyenError): void;
+  /** The number of consecutive failures has changed. */
+  onCatalogChange(): void;
+}
+
+/** Opens one service while this node leads, and retries a failing factory with exponential backoff (L6). */
+export class HostedService {
+  readonly name: string;
+  activation: Activation | null = null;
+  /** What members are told. `null` while this node is not serving. */
+  status: StatusMessage | null = null;
+  /** Consecutive factory failures, across terms. */
+  failures = 0;
+  /** When the factory first failed in this term, unless it has succeeded since. */
+  failingSince: number | null = null;
+  /** How often this node has handed over since the factory last succeeded. */
+  handovers = 0;
+  readonly #context: Context;
+  readonly #owner: ServiceOwner;
+  readonly #factory: ServiceFactory<Methods>;
+  #openTimeoutMs: number;
+  /** The term handle of the latest factory run. */
+  #term: LeadTerm | null = null;
+  /** What the factory threw, until the next attempt. */
+  #error: Payload = null;
+  #cancelRetry: (() => void) | undefined;
+
+  constructor(context: Context, owner: ServiceOwner, definition: ServiceDefinition) {
+    this.#context = context;
+    this.#owner = owner;
+    this.name = definition.name;
+    this.#factory = definition.factory;
+    this.#openTimeoutMs = definition.openTimeoutMs;
+  }
+
+  /** Whether the factory has failed and is waiting for its next attempt. */
+  get isBackingOff(): boolean {
+    return this.failingSince !== null && this.#term?.signal.aborted === true;
+  }
+
+  start(): void {
+    if (!this.#term) void this.#open();
+  }
+
+  stop(reason: DoyenError): void {
+    const { activation, name: service } = this;
+    const term = this.#term;
+    if (!term) return;
+    this.#cancelRetry?.();
+    this.#term = null;
+    this.activation = null;
+    this.status = null;
+    this.failingSince = null;
+    if (activation) this.#owner.interrupt(activation, reason);
+    const { epoch } = term;
+    this.#owner.broadcast({
+      type: 'closed',
+      service,
+      epoch,
+      activation: activation?.id ?? 0,
+      reason: reason.code,
+    });
+    term.end(reason);
+  }
+
+  /** No other member can help, so callers get the factory's error instead of waiting. */
+  rejectCalls(): void {
+    if (this.status?.type !== 'opening' || !this.#error) return;
+    this.#setStatus({ ...this.status, type: 'failed', payload: this.#error });
+  }
+
+  async #open(): Promise<void> {
+    const { epoch } = this.#context.tenure;
+    const term = this.#context.createTerm(epoch);
+    this.#term = term;
+    this.#error = null;
+    this.#setStatus({ type: 'opening', service: this.name, epoch });
+    try {
+      // Always asynchronous, so that the factory can refer to the result of `service()`.
+      do await abortable(Promise.resolve(this.#owner.readiness()), term.signal);
+      while (this.#owner.readiness());
+      term.signal.throwIfAborted();
+      const methods = await this.#runFactory(term);
+      term.signal.throwIfAborted();
+      this.#onOpened(new Activation(this.#owner.nextActivationId(), epoch, methods));
+    } catch (error) {
+      const fencedEpoch = fencedEpochOf(error);
+      if (fencedEpoch && this.#term === term) this.#context.engine.fenced(fencedEpoch);
+      if (this.#term === term) this.#onFailed(term, error);
+    }
+  }
+
+  async #runFactory(term: LeadTerm): Promise<Methods> {
+    const { engine, fault } = this.#context;
+    const subject = `The factory of service ${shown(this.name)}`;
+    const cancelWarning = engine.host.timer(() => {
+      fault(
+        'service-slow',
+        `${subject} has not resolved after ${formatDuration(SLOW_MS)}. Calls are waiting for it.`,
+      );
+    }, SLOW_MS);
+    const cancelTimeout = engine.host.timer(() => {
+      const message = `${subject} did not resolve within ${formatDuration(this.#openTimeoutMs)}. Raise openTimeoutMs if it needs longer.`;
+      this.#openTimeoutMs *= 2;
+      term.end(new DoyenError('timeout', message));
+    }, this.#openTimeoutMs);
+    try {
+      const methods = await abortable(Promise.resolve(this.#factory(term)), term.signal);
+      // A factory that only holds a resource need not return anything.
+      return Object(methods);
+    } finally {
+      cancelWarning();
+      cancelTimeout();
+    }
+  }
+
+  #onOpened(activation: Activation): void {
+    this.activation = activation;
+    this.#setStatus({
+      type: 'opened',
+      service: this.name,
+      epoch: activation.epoch,
+      activation: activation.id,
+    });
+    if (this.failures === 0) return;
+    this.failures = 0;
+    this.handovers = 0;
+    this.failingSince = null;
+    this.#owner.onCatalogChange();
+  }
+
+  #onFailed(term: LeadTerm, error: unknown): void {
+    const { engine, payloads, fault } = this.#context;
+    const backoffMs = Math.min(RETRY_MS * 2 ** this.failures, MAX_RETRY_MS);
+    // After a timeout, calls keep waiting for the next attempt. They have timeouts of their own.
+    if (!term.signal.aborted)
+      this.#error = packError(payloads, error, `the factory of ${shown(this.name)}`);
+    this.failures += 1;
+    this.failingSince ??= engine.host.now();
+    this.#cancelRetry = engine.host.timer(() => void this.#open(), backoffMs);
+    term.end(error);
+    const detail = error instanceof Error ? error.message : shown(error);
+    fault(
+      'service-failed',
+      `Service ${shown(this.name)} failed to open and will be retried: ${detail}`,
+      error,
+    );
+    this.#owner.onCatalogChange();
+  }
+
+  #setStatus(status: StatusMessage): void {
+    this.status = status;
+    this.#owner.broadcast(status);
+  }
+}
+
+const SLOW_MS = 10_000;
+const RETRY_MS = 1000;
+const MAX_RETRY_MS = 30_000;

@@ -1,0 +1,155 @@
+import { describe, expect, it } from 'vitest';
+import { service, withLeader } from '../../src/service/index.ts';
+import { type CallContext, ENGINES, intercept, settle, stage, watch } from './stage.ts';
+
+describe.each(ENGINES)('delivery over the %s engine', (engine) => {
+  async function start() {
+    const log: string[] = [];
+    const scopes: CallContext['scope'][] = [];
+    const cluster = stage(
+      engine,
+      ({ id, sim, term }) => ({
+        put: (text: string, { scope }: CallContext) => {
+          log.push(text);
+          scopes.push(scope);
+          return id;
+        },
+        slow: (ms: number) => sim.sleep(ms, { node: id, signal: term.signal }).then(() => id),
+      }),
+      { retry: ['put'] },
+    );
+    await cluster.sim.run(5000);
+    return { ...cluster, log, scopes, leadership: cluster.sim.node('n1').leadership };
+  }
+
+  it('L2, L3: calls to several services run once and in order when packets are lost', async () => {
+    const { sim, db, log } = await start();
+    const [, other] = sim.ids.map((id) =>
+      service(sim.node(id), 'other', () => ({ put: (text: string) => log.push(text) })),
+    );
+    await sim.run(1000);
+    let count = 0;
+    for (const id of sim.ids) intercept(sim, id, (packet) => (++count % 7 < 2 ? null : packet));
+    const texts = Array.from({ length: 200 }, (_, n) => `${n}`);
+    const calls: unknown[] = [];
+    for (const [n, text] of texts.entries()) {
+      calls.push((n % 3 ? db('n2') : other)?.put(text));
+      await sim.run(n % 20);
+    }
+    expect(await settle(sim, Promise.all(calls))).toHaveLength(200);
+    expect(log).toEqual(texts);
+  });
+
+  it('L10: a reply from a replaced leader is rejected', async () => {
+    const { sim, db } = await start();
+    intercept(sim, 'n1', (packet) =>
+      packet.epoch === 1 && packet.messages.length > 0 ? null : packet,
+    );
+    const call = watch(db('n3').slow(10));
+    await sim.run(500);
+    sim.pause('n3');
+    sim.node('n1').parts.engine.fenced(5);
+    await sim.run(15_000);
+    sim.resume('n3');
+    await sim.run(10_000);
+    expect(call()).toBe('leader-lost');
+  });
+
+  it.each(['transfer', 'resign', 'withdraw'])(
+    'L5: %s keeps the service open for a call of 8 s',
+    async (how) => {
+      const { sim, db, leadership } = await start();
+      const running = db('n3').slow(8000);
+      await sim.run(200);
+      if (how === 'withdraw') leadership.setCandidacy(false);
+      else void leadership[how as 'transfer']('n2');
+      const calls = Promise.all([running, db('n3').slow(1), db('n1').slow(1)]);
+      expect(await settle(sim, calls)).toEqual(['n1', 'n2', 'n2']);
+    },
+  );
+
+  it('L5: a draining method can still call another service', async () => {
+    const { sim, db, leadership } = await start();
+    const outer = service(sim.node('n1'), 'outer', () => ({
+      run: () => sim.sleep(500).then(() => db('n1').slow(1)),
+    }));
+    const call = outer.run();
+    await sim.run(100);
+    void leadership.transfer('n2');
+    expect(await settle(sim, call)).toBe('n1');
+  });
+
+  it('L5: a call that crosses leave() moves to the next leader', async () => {
+    const { sim, db } = await start();
+    await settle(sim, db('n3').slow(1));
+    const call = db('n3').slow(1);
+    sim.leave('n1');
+    expect(await settle(sim, call)).toBe('n2');
+  });
+
+  it('L19: a reply leaves before a method starts that is not known to be quick', async () => {
+    let countReplies = () => 0;
+    const { sim, db } = stage(engine, () => ({
+      quick: async () => 0,
+      unknown: () => countReplies(),
+    }));
+    const burst = () => Array.from({ length: 64 }, () => db('n2').quick());
+    await settle(sim, Promise.all(burst()));
+    const packets = intercept(sim, 'n1');
+    countReplies = () =>
+      packets.flatMap(({ messages }) => messages).filter(({ type }) => type === 'result').length;
+    await settle(sim, Promise.all(burst()));
+    expect(packets.length).toBeLessThan(5);
+    expect(await settle(sim, Promise.all([db('n2').quick(), db('n2').unknown()]))).toEqual([0, 65]);
+  });
+
+  it('L13: pinned calls share a scope that aborts when the callback ends', async () => {
+    const { sim, db, scopes } = await start();
+    const transaction = withLeader(db('n2'), async (pinned) => {
+      await pinned.put('a');
+      await db('n2').put('outside');
+      await withLeader(pinned, (nested) => nested.put('b'));
+      expect(scopes[0]?.signal.aborted).toBe(false);
+      return pinned;
+    });
+    await sim.run(2000);
+    expect(scopes).toEqual([scopes[0], undefined, scopes[0]]);
+    expect(scopes[0]?.signal.aborted).toBe(true);
+    expect(await settle(sim, (await transaction).put('late'))).toMatchObject({
+      code: 'scope-closed',
+    });
+  });
+
+  it.each([
+    ['the leader crashes', 'leader-lost', ['begin']],
+    ['the caller crashes', 'pending', ['begin']],
+    ['the leader hands over', 'n1', ['begin', 'commit']],
+  ])('L13: a transaction is not torn when %s', async (event, outcome, statements) => {
+    const { sim, db, log, scopes, leadership } = await start();
+    const transaction = watch(
+      withLeader(db('n3'), async (pinned) => {
+        await pinned.put('begin');
+        await sim.sleep(2000, { node: 'n3' });
+        return pinned.put('commit');
+      }),
+    );
+    await sim.run(1000);
+    if (event === 'the leader hands over') void leadership.transfer('n2');
+    else sim.crash(event === 'the leader crashes' ? 'n1' : 'n3');
+    await sim.run(30_000);
+    expect([transaction(), log]).toEqual([outcome, statements]);
+    expect(scopes[0]?.signal.aborted).toBe(event !== 'the leader crashes');
+  });
+
+  it('L13: a scope whose first call is refused moves to the next leader', async () => {
+    const { sim, db, leadership } = await start();
+    void db('n3').slow(2000);
+    await sim.run(200);
+    void leadership.transfer('n2');
+    const transaction = withLeader(db('n3'), async (pinned) => [
+      await pinned.put('a'),
+      await pinned.put('b'),
+    ]);
+    expect(await settle(sim, transaction)).toEqual(['n2', 'n2']);
+  });
+});

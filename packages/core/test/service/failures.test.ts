@@ -1,0 +1,157 @@
+import { describe, expect, it } from 'vitest';
+import { service } from '../../src/service/index.ts';
+import { simulate } from '../../src/testing/simulate.ts';
+import { ENGINES, faultsOf, settle, stage, watch } from './stage.ts';
+
+const never = () => new Promise<never>(() => undefined);
+
+describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
+  it('L6: a factory that throws is reported and released, and a healthy member answers', async () => {
+    const signals: AbortSignal[] = [];
+    const { sim, db } = stage(engine, ({ id, term }) => {
+      signals.push(term.signal);
+      if (id !== 'n3') throw new Error('locked');
+      return { who: () => id };
+    });
+    expect(await settle(sim, Promise.all(sim.ids.map((id) => db(id).who())))).toEqual([
+      'n3',
+      'n3',
+      'n3',
+    ]);
+    expect(faultsOf(sim, 'n1')).toEqual(['service-failed']);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, true, false]);
+  });
+
+  it.each([1, 3])(
+    'L6: a factory that never resolves is replaced in a cluster of %i',
+    async (nodes) => {
+      let runs = 0;
+      const { sim, db } = stage(engine, () => (runs++ === 0 ? never() : { ping: () => 'pong' }), {
+        nodes,
+      });
+      expect(await settle(sim, db('n1').ping())).toBe('pong');
+      expect(faultsOf(sim, 'n1')).toEqual(['service-slow', 'service-failed']);
+    },
+  );
+
+  it('L6: openTimeoutMs doubles until a slow factory fits', async () => {
+    const sim = simulate({ engine, seed: 1, nodes: 1 });
+    let runs = 0;
+    const factory = () => {
+      runs += 1;
+      return sim.sleep(3000).then(() => ({ runs: () => runs }));
+    };
+    expect(
+      await settle(sim, service(sim.node('n1'), 's', factory, { openTimeoutMs: 1000 }).runs()),
+    ).toBe(3);
+  });
+
+  it.each([1, 2, 5])(
+    'L6: a factory that fails on all %i members spares other services',
+    async (nodes) => {
+      let [attempts, opens] = [0, 0];
+      const { sim, db } = stage<{ f(): void }>(
+        engine,
+        () => Promise.reject(new URIError(`${++attempts}`)),
+        { nodes },
+      );
+      const open = () => sim.sleep(1000).then(() => ({ n: ++opens, ping: () => 'pong' }));
+      const [healthy] = sim.ids.map((id) => service(sim.node(id), 'healthy', open));
+      while (sim.now < 60_000) {
+        expect(await settle(sim, healthy?.ping() as Promise<string>)).toBe('pong');
+        expect(await settle(sim, db('n1').f())).toBeInstanceOf(URIError);
+        await sim.run(1000);
+      }
+      expect(opens).toBeLessThanOrEqual(nodes + 1);
+      expect(attempts).toBeLessThanOrEqual(nodes + 10);
+    },
+  );
+
+  it('L6: a member whose factory failed earlier gets another turn', async () => {
+    const { sim, db } = stage(engine, ({ id, sim }) => {
+      if (id !== 'n1' || sim.now < 10_000) throw new Error('offline');
+      return { who: () => id };
+    });
+    await sim.run(40_000);
+    expect(await settle(sim, db('n2').who())).toBe('n1');
+  });
+
+  it.each([false, true])(
+    'L11: a service that the leader lacks is not found (it has others: %s)',
+    async (hasOthers) => {
+      const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false });
+      if (hasOthers) service(sim.node('n1'), 'other', () => ({}));
+      await sim.run(5000);
+      const define = (id: string) => service(sim.node(id), 'lazy', () => ({ who: () => id }));
+      const lazy = define('n2');
+      expect(await settle(sim, lazy.who())).toMatchObject({ code: 'service-not-found' });
+      expect(sim.now).toBeLessThan(9000);
+      const waiting = lazy.who();
+      await sim.run(1000);
+      define('n1');
+      expect(await settle(sim, waiting)).toBe('n1');
+    },
+  );
+
+  it('L11: a signal closes a service so that it can be defined again', async () => {
+    const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false });
+    const controller = new AbortController();
+    const signals: AbortSignal[] = [];
+    const factory = ({ signal }: { signal: AbortSignal }) => {
+      signals.push(signal);
+      return { version: never };
+    };
+    const old = service(sim.node('n1'), 's', factory, { signal: controller.signal });
+    const remote = service<{ version(): number }>(sim.node('n2'), 's', null, {
+      retry: ['version'],
+    });
+    const calls = [old.version(), remote.version()].map(watch);
+    await sim.run(5000);
+    controller.abort();
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+    calls.push(
+      watch(service(sim.node('n1'), 's', () => ({ version: () => 2 })).version()),
+      watch(old.version()),
+    );
+    await sim.run(1000);
+    expect(calls.map((call) => call())).toEqual(['service-closed', 2, 2, 'service-closed']);
+  });
+
+  it('L17: a retried call stops after a few hung leaders, and calls behind it succeed', async () => {
+    const victims: string[] = [];
+    const { sim, db } = stage(
+      engine,
+      ({ id, sim }) => ({
+        block: () => {
+          victims.push(id);
+          sim.pause(id);
+          return never();
+        },
+        who: () => id,
+      }),
+      { nodes: 7, retry: ['block', 'who'] },
+    );
+    expect(String(await settle(sim, db('n7').block()))).toMatch(
+      /db\.block\(\) is not retried again/,
+    );
+    expect(victims).toHaveLength(engine === 'tabs' ? 2 : 3);
+    expect(await settle(sim, db('n7').who())).toBe(`n${victims.length + 1}`);
+  });
+
+  it('L18: a node whose earlier work is stuck reports it and yields until the work settles', async () => {
+    const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false });
+    const [one, two] = [sim.node('n1').leadership, sim.node('n2').leadership];
+    const finishes: (() => void)[] = [];
+    void one.lead(() => new Promise((finish) => finishes.push(finish)));
+    await sim.run(5000);
+    void one.transfer('n2');
+    await sim.run(8000);
+    watch(two.transfer('n1'));
+    await sim.run(15_000);
+    expect([faultsOf(sim, 'n1'), two.isSelf]).toEqual([['work-stuck'], true]);
+    finishes[0]?.();
+    await sim.run(2000);
+    await settle(sim, two.transfer('n1'));
+    expect(finishes).toHaveLength(2);
+  });
+});
