@@ -1,8 +1,8 @@
-import { BOOLEAN, checkOptions } from '../option-check.ts';
+import { BOOLEAN, checkOptions, integer } from '../option-check.ts';
 import type { SimNetwork } from './sim-network.ts';
 import { checkNumber, checkRange } from './sim-options.ts';
 
-/** The faults of a simulated network. All of them are silent: no node is told. */
+/** The faults of a simulated network. Nodes are not notified, except by `reconnect()`. */
 export class SimNet {
   readonly #network: SimNetwork;
   readonly #ids: () => readonly string[];
@@ -48,9 +48,36 @@ export class SimNet {
     this.#network.redial();
   }
 
-  /** Takes back all cuts and partitions. */
+  /**
+   * Stalls one direction of a link, like a TCP peer that stops reading. Each lane buffers up to
+   * `maxMessages` (16 by default); after that, sending returns `dropped`.
+   */
+  stall(from: string, to: string, options: { readonly maxMessages?: number } = {}): void {
+    checkOptions({ maxMessages: integer(0, MAX_BUFFERED_MESSAGES) }, options);
+    const { maxMessages = 16 } = options;
+    this.#check(from, to);
+    this.#act(`stall ${from} -> ${to} maxMessages=${maxMessages}`);
+    this.#network.stall(from, to, maxMessages);
+  }
+
+  /** Ends a stall and delivers the buffered messages in order. */
+  unstall(from: string, to: string): void {
+    this.#check(from, to);
+    this.#act(`unstall ${from} -> ${to}`);
+    this.#network.unstall(from, to);
+  }
+
+  /** Resets a link: messages in flight are lost, and both nodes see it fail and dial again. */
+  reconnect(one: string, two: string): void {
+    this.#check(one, two);
+    this.#act(`reconnect ${one} -- ${two}`);
+    this.#network.reconnect(one, two);
+  }
+
+  /** Ends all cuts, partitions and stalls. */
   heal(): void {
     this.#act('heal');
+    this.#network.unstallAll();
     this.#network.uncut();
     this.#network.redial();
   }
@@ -89,3 +116,5 @@ export class SimNet {
     throw new RangeError(`id must be one of ${this.#ids().join(', ')}, got ${stranger}`);
   }
 }
+
+const MAX_BUFFERED_MESSAGES = 4_096;

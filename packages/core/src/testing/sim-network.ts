@@ -40,6 +40,8 @@ export class SimNetwork {
   reorderRate = 0;
   /** By the id of a sender: the nodes that do not hear it. */
   readonly #cuts = new Map<string, Set<string>>();
+  /** Buffer capacity of each stalled direction, by sender id and then by receiver id. */
+  readonly #stalls = new Map<string, Map<string, number>>();
   readonly #present = new Map<string, SimTransport>();
   readonly #stats = new Map<string, Mutable<SimStats>>();
   #linkCount = 0;
@@ -89,6 +91,45 @@ export class SimNetwork {
 
   uncut(): void {
     this.#cuts.clear();
+  }
+
+  stall(from: string, to: string, maxMessages: number): void {
+    this.#stalls.set(from, (this.#stalls.get(from) ?? new Map()).set(to, maxMessages));
+  }
+
+  unstall(from: string, to: string): void {
+    if (!this.#stalls.get(from)?.delete(to)) return;
+    const link = this.#present.get(from)?.linkTo(to);
+    if (link === undefined) return;
+    for (const lane of ['control', 'data'] as const) {
+      for (const bytes of link.buffered[lane].splice(0)) this.transmit(link, bytes, lane);
+    }
+  }
+
+  unstallAll(): void {
+    for (const [from, receivers] of this.#stalls) {
+      for (const to of receivers.keys()) this.unstall(from, to);
+    }
+  }
+
+  reconnect(one: string, two: string): void {
+    const near = this.#present.get(one)?.linkTo(two);
+    const far = near?.remote;
+    if (!near || !far) return;
+    near.owner.host.arrive(() => near.owner.reset(near, far.owner));
+    far.owner.host.arrive(() => far.owner.reset(far, near.owner));
+  }
+
+  /** Transmits a message, or buffers it while its link is stalled. */
+  send(link: LinkEnd, bytes: Uint8Array, lane: Lane): SendResult {
+    const capacity = this.#stalls.get(link.owner.id)?.get((link.remote as LinkEnd).owner.id);
+    if (capacity === undefined) {
+      this.transmit(link, bytes, lane);
+      return 'sent';
+    }
+    if (link.buffered[lane].length >= capacity) return 'dropped';
+    link.buffered[lane].push(bytes.slice());
+    return 'queued';
   }
 
   /** Links that could not be made before are tried again: a cut has ended, or a host has resumed. */
@@ -219,10 +260,7 @@ export class SimTransport implements Transport {
   send(peer: string, bytes: Uint8Array, lane: Lane): SendResult {
     const link = this.#links.get(peer);
     if (link === undefined || this.host.condition === 'stopped') return 'dropped';
-    if (this.host.condition === 'running') {
-      this.#network.transmit(link, bytes, lane);
-      return 'sent';
-    }
+    if (this.host.condition === 'running') return this.#network.send(link, bytes, lane);
     // A paused host runs nothing: messages that its code still sends go out when it resumes.
     if (this.#outbox.length >= OUTBOX_MAX_COUNT) return 'dropped';
     this.#outbox.push(() => void this.send(peer, bytes, lane));
@@ -290,12 +328,23 @@ export class SimTransport implements Transport {
     if (this.#pending.delete(other)) this.#reportDiscovery();
   }
 
+  linkTo(id: string): LinkEnd | undefined {
+    return [...this.#links.values()].find((link) => link.remote?.owner.id === id);
+  }
+
+  /** Drops a link, along with the messages in flight on it, and dials its peer again. */
+  reset(link: LinkEnd, peer: SimTransport): void {
+    if (!link.isUp) return;
+    this.#down(link, 'failed');
+    if (peer.handler !== null) this.discovered([peer]);
+  }
+
   closedByRemote(link: LinkEnd): void {
     if (!link.isUp) return;
     this.#down(link, 'closed');
   }
 
-  #down(link: LinkEnd, why: 'closed' | 'replaced'): void {
+  #down(link: LinkEnd, why: 'closed' | 'failed' | 'replaced'): void {
     link.isUp = false;
     this.#links.delete(link.key);
     this.#handler?.linkDown(link.key, why);
@@ -333,6 +382,8 @@ class LinkEnd {
   isUp = true;
   /** When the latest message of each lane arrives at the other end: none overtakes it. */
   readonly arrivesAt: Record<Lane, number> = { control: 0, data: 0 };
+  /** Messages waiting for a stall to end. */
+  readonly buffered: Record<Lane, Uint8Array[]> = { control: [], data: [] };
 
   constructor(key: string, owner: SimTransport) {
     this.key = key;

@@ -28,6 +28,30 @@ describe('SimNetwork', () => {
     expect(b.heard()).toEqual(Array.from({ length: 50 }, (_, value) => value));
   });
 
+  it('buffers messages on a stalled link, and drops them once the buffer is full', () => {
+    const { stage, a, b } = pair();
+    stage.network.stall('a', 'b', 2);
+    expect([a.say(1), a.say(2), a.say(3)]).toEqual(['queued', 'queued', 'dropped']);
+    b.say(9);
+    stage.run(100);
+    expect([a.heard(), b.heard()]).toEqual([[9], []]);
+    stage.network.unstallAll();
+    a.say(4);
+    stage.run(100);
+    expect(b.heard()).toEqual([1, 2, 4]);
+  });
+
+  it('loses the messages in flight on a reconnect, and opens one new link', () => {
+    const { stage, a, b } = pair();
+    a.say(1);
+    stage.network.reconnect('a', 'b');
+    stage.run(100);
+    a.say(2);
+    stage.run(100);
+    expect(b.heard()).toEqual([2]);
+    expect(b.recorder.of('linkUp')).toHaveLength(2);
+  });
+
   it('breaks the order of a lane when reordering, and repeats messages when duplicating', () => {
     const { stage, a, b } = pair();
     stage.network.reorderRate = 0.5;
