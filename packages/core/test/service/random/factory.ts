@@ -1,0 +1,93 @@
+import type { Term } from '../../../src/index.ts';
+import type { CallContext } from '../../../src/service/index.ts';
+import type { Member } from './member.ts';
+import { injects } from './plan.ts';
+
+/** Both services have the same methods, but only the factory of `flaky` fails or hangs. */
+export const SERVICES = ['stable', 'flaky'] as const;
+export type ServiceName = (typeof SERVICES)[number];
+
+export interface Request {
+  readonly caller: string;
+  readonly sequence: number;
+}
+
+export interface Range {
+  readonly key: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+export type Methods = ReturnType<typeof createMethods>;
+
+export function keyOf({ caller, sequence }: Request): string {
+  return `${caller}#${sequence}`;
+}
+
+export async function runFactory(member: Member, name: ServiceName, term: Term): Promise<Methods> {
+  const behavior = chooseBehavior(member, name);
+  member.log(`open ${name} in epoch ${term.epoch}: ${behavior}`);
+  member.world.history.cover(`factory ${behavior}`);
+  if (behavior === 'slow') await member.sleep(100, name === 'flaky' ? 12_000 : 1500);
+  if (behavior === 'hanging') await new Promise(() => undefined);
+  if (behavior === 'failing') {
+    if (!term.signal.aborted) member.expectedFaults.add('service-failed');
+    throw Object.assign(new Error('The factory failed'), { code: 'factory-error' });
+  }
+  return createMethods(member, term);
+}
+
+function chooseBehavior({ world: { plan, history }, node, rng }: Member, name: ServiceName) {
+  if (name === 'flaky' && injects(plan, 'factories')) {
+    // n2 never recovers, so progress depends on leadership moving to a healthy member.
+    if (node.id === 'n2') return plan.seed % 2 === 0 ? 'failing' : 'hanging';
+    if (history.isActive) return rng.pick(['healthy', 'slow', 'failing', 'failing', 'hanging']);
+  }
+  return history.isActive && rng.chance(0.25) ? 'slow' : 'healthy';
+}
+
+function createMethods(member: Member, term: Term) {
+  const { history } = member.world;
+  const lastStarted = new Map<string, number>();
+
+  async function execute(request: Request, call: CallContext) {
+    const key = keyOf(request);
+    member.log(`start ${key}`);
+    const last = lastStarted.get(request.caller) ?? 0;
+    if (request.sequence < last)
+      history.fail('order', `${member.name} started ${key} after #${last}`);
+    lastStarted.set(request.caller, request.sequence);
+    const firstId = history.callIds.get(key) ?? call.id;
+    if (firstId !== call.id) history.fail('call-id', `${key} had ${firstId}, then ${call.id}`);
+    history.callIds.set(key, call.id);
+    if (member.rng.chance(0.5)) await member.sleep(1, 300);
+    return { key, write: member.rng.chance(0.3) ? member.write(term) : null };
+  }
+
+  return {
+    once(request: Request, call: CallContext) {
+      const key = keyOf(request);
+      if (history.callIds.has(key))
+        history.fail('at-most-once', `${key} ran again on ${member.name}`);
+      return execute(request, call);
+    },
+    retried(request: Request, call: CallContext) {
+      if (history.callIds.has(keyOf(request))) history.cover('retry');
+      return execute(request, call);
+    },
+    async *range({ key, from, to }: Range) {
+      member.log(`start ${key} at item ${from}`);
+      const resource = { name: `the generator of ${key}` };
+      member.resources.add(resource);
+      try {
+        // Items come in bursts, so that a short cut can swallow a whole flow-control window.
+        for (let item = from; item < to; item += 1) {
+          if (member.rng.chance(0.08)) await member.sleep(1, 800);
+          yield item;
+        }
+      } finally {
+        member.resources.delete(resource);
+      }
+    },
+  };
+}

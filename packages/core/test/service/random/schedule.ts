@@ -1,0 +1,114 @@
+import { quorum } from '../../../src/mesh/quorum.ts';
+import { SimulationError, simulate } from '../../../src/testing/index.ts';
+import { Caller } from './caller.ts';
+import { SERVICES } from './factory.ts';
+import { History, INITIAL, precedes } from './history.ts';
+import { Member, type World } from './member.ts';
+import { Nemesis } from './nemesis.ts';
+import { injects, type Plan } from './plan.ts';
+
+const FAULTS_MS = 25_000;
+/** Longer than both the default call timeout and the eviction of a crashed member. */
+const RECOVERY_MS = 40_000;
+
+/**
+ * Runs a random workload under random faults, lets the cluster recover and checks the result.
+ *
+ * @param retry - The methods that callers retry. Including `once` plants a bug for the checks to find.
+ */
+export async function runSchedule(
+  plan: Plan,
+  retry: readonly ('once' | 'retried')[] = ['retried'],
+): Promise<History> {
+  const sim = simulate({
+    seed: plan.seed,
+    nodes: plan.ids,
+    engine: plan.engine === 'tabs' ? 'tabs' : 'mesh',
+    ...(plan.engine === 'quorum' && { election: () => quorum({ voters: plan.ids.slice(0, 3) }) }),
+  });
+  const history = new History(sim);
+  const world = { plan, sim, history };
+  const members: Member[] = [];
+  const callers = new Set<Caller>();
+  const start = (id: string) => {
+    const member = new Member(world, id, members.length);
+    members.push(member);
+    const needsBoth = injects(plan, 'factories') || injects(plan, 'registration');
+    for (const name of needsBoth ? SERVICES : SERVICES.slice(0, 1)) {
+      member.register(() => {
+        const caller = new Caller(member, name, retry);
+        callers.add(caller);
+        void caller.run();
+      });
+    }
+  };
+
+  try {
+    for (const id of plan.ids) start(id);
+    await new Nemesis(world, start).run(FAULTS_MS);
+    await sim.run(RECOVERY_MS);
+    const survivors = members.filter((member) => member.isAlive);
+    for (const member of survivors) checkSettled(member);
+    checkState(world, survivors);
+    await checkProgress(
+      world,
+      [...callers].filter(({ member }) => member.isAlive),
+    );
+  } catch (error) {
+    if (!(error instanceof SimulationError)) throw error;
+    history.fail('election', error.message.split('\n', 1).join());
+  }
+  if (new Set(history.callIds.values()).size < history.callIds.size) {
+    history.fail('call-id', 'two calls had the same id');
+  }
+  return history;
+}
+
+function checkSettled({
+  world: { history },
+  name,
+  node,
+  pending,
+  resources,
+  expectedFaults,
+}: Member): void {
+  for (const label of pending) history.fail('termination', `${label} never settled`);
+  for (const resource of resources) history.fail('cleanup', `${name} still holds ${resource.name}`);
+  for (const code of expectedFaults) {
+    const wasEmitted = node.events.some((event) => event.type === 'fault' && event.code === code);
+    if (!wasEmitted) history.fail('fault-event', `${name} never emitted ${code}`);
+  }
+}
+
+function checkState({ plan, history }: World, members: readonly Member[]): void {
+  const values = members.map(({ state }) => state?.value ?? INITIAL);
+  const [value = INITIAL] = values;
+  if (values.some(({ serial }) => serial !== value.serial)) {
+    const views = members.map(({ name, state }) => `${name} has write ${state?.value.serial}`);
+    return history.fail('convergence', views.join(', '));
+  }
+  // A deposed leader's writes may be discarded, but not those of a term that is still running.
+  const leader = members.find(({ node }) => node.leadership.isSelf);
+  const last = history.writes.findLast(
+    ({ holder, epoch }) => holder === leader?.name && epoch === leader.node.leadership.epoch,
+  );
+  if (last && precedes(value, last)) {
+    history.fail('lost-write', `all have write ${value.serial}, but the last was ${last.serial}`);
+  }
+  if (plan.profile === 'handovers' && value.count !== history.writes.length) {
+    history.fail('lost-write', `${history.writes.length} increments added up to ${value.count}`);
+  }
+}
+
+async function checkProgress({ sim, history }: World, callers: readonly Caller[]): Promise<void> {
+  const outcomes = new Map<Caller, string>();
+  for (const caller of callers) {
+    void caller.call('once').then((outcome) => outcomes.set(caller, outcome));
+  }
+  const deadline = sim.now + RECOVERY_MS;
+  while (outcomes.size < callers.length && sim.now < deadline) await sim.run(500);
+  for (const caller of callers) {
+    const outcome = outcomes.get(caller) ?? 'no answer';
+    if (outcome !== 'ok') history.fail('progress', `${caller.name} got ${outcome} after recovery`);
+  }
+}
