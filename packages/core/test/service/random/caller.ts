@@ -1,11 +1,11 @@
-import { type Service, service } from '../../../src/service/index.ts';
+import { type Service, service, withLeader } from '../../../src/service/index.ts';
 import { keyOf, type Methods, type Request, runFactory, type ServiceName } from './factory.ts';
 import { precedes } from './history.ts';
 import type { Member } from './member.ts';
 import { injects } from './plan.ts';
 
 type Method = 'once' | 'retried';
-type Operation = Method | 'stream';
+type Operation = Method | 'stream' | 'resumable' | 'transaction';
 
 /** Defines one service on one member, uses it at random and checks the results. */
 export class Caller {
@@ -13,23 +13,41 @@ export class Caller {
   readonly name: string;
   readonly #service: ServiceName;
   readonly #api: Service<Methods>;
+  readonly #controller = new AbortController();
   #sequence = 0;
 
-  constructor(member: Member, name: ServiceName, retry: readonly Method[]) {
+  constructor(member: Member, name: ServiceName, retry: readonly Method[], generation: number) {
     this.member = member;
-    this.name = `${member.name}/${name}`;
+    this.name = `${member.name}/${name}${generation > 1 ? `.${generation}` : ''}`;
     this.#service = name;
     member.log(`define ${this.name}`);
-    this.#api = service(member.node, name, (term) => runFactory(member, name, term), { retry });
+    this.#api = service(member.node, name, (term) => runFactory(member, name, term), {
+      retry,
+      signal: this.#controller.signal,
+    });
+  }
+
+  get isClosed(): boolean {
+    return this.#controller.signal.aborted;
+  }
+
+  close(): void {
+    this.member.log(`close ${this.name}`);
+    this.#controller.abort();
+    void this.call('once').then((outcome) => {
+      if (outcome === 'service-closed') return;
+      this.member.world.history.fail('outcome', `${this.name} got ${outcome} after it was closed`);
+    });
   }
 
   /** Alternates between bursts, steady traffic and silences long enough for a leader to go quiet. */
   async run(): Promise<void> {
     const { rng } = this.member;
-    while (this.member.isActive) {
+    while (this.member.isActive && !this.isClosed) {
       const count = rng.chance(0.08) ? rng.int(2, 10) : 1;
       for (let index = 0; index < count; index += 1) void this.call(rng.pick(['once', 'retried']));
-      if (rng.chance(0.08)) void this.stream();
+      if (rng.chance(0.1)) void this.#stream(rng.pick(['stream', 'resumable']));
+      if (rng.chance(0.05)) void this.#transact();
       await this.member.sleep(1, rng.chance(0.08) ? 6000 : 600);
     }
   }
@@ -46,14 +64,26 @@ export class Caller {
     });
   }
 
-  stream(): Promise<string> {
+  #transact(): Promise<string> {
+    return this.#track('transaction', (request) =>
+      withLeader(this.#api, async (pinned) => {
+        for (let step = 0; step < 3; step += 1) {
+          await pinned.step(keyOf(request));
+          await this.member.sleep(1, 400);
+        }
+      }),
+    );
+  }
+
+  #stream(kind: 'stream' | 'resumable'): Promise<string> {
     const { rng, world } = this.member;
-    return this.#track('stream', async (request) => {
+    return this.#track(kind, async (request) => {
       const key = keyOf(request);
       const range = { key, from: 0, to: rng.int(0, 50) };
       const breakAt = rng.int(1, 150);
+      const resume = (last: number) => ({ ...range, from: last + 1 });
       let next = 0;
-      for await (const item of this.#api.range(range)) {
+      for await (const item of this.#api.range(range, kind === 'resumable' ? { resume } : {})) {
         if (item !== next) world.history.fail('stream', `${key} got item ${item}, not ${next}`);
         next = item + 1;
         if (next === breakAt) return;
@@ -93,13 +123,15 @@ export class Caller {
     const isDisrupted = plan.profile !== 'handovers' && plan.profile !== 'factories';
     switch (code) {
       case 'leader-lost':
-        return isDisrupted || operation === 'stream';
+        return isDisrupted || operation === 'stream' || operation === 'transaction';
       case 'timeout':
         return isDisrupted || isFlaky;
       case 'factory-error':
         return isFlaky;
       case 'service-not-found':
         return injects(plan, 'registration');
+      case 'service-closed':
+        return this.isClosed;
       case 'left':
         return !this.member.isAlive;
       default:

@@ -48,6 +48,7 @@ function chooseBehavior({ world: { plan, history }, node, rng }: Member, name: S
 
 function createMethods(member: Member, term: Term) {
   const { history } = member.world;
+  const run = Symbol();
   const lastStarted = new Map<string, number>();
 
   async function execute(request: Request, call: CallContext) {
@@ -75,8 +76,23 @@ function createMethods(member: Member, term: Term) {
       if (history.callIds.has(keyOf(request))) history.cover('retry');
       return execute(request, call);
     },
+    async step(key: string, { scope }: CallContext) {
+      member.log(`start a step of ${key}`);
+      if (!scope) return history.fail('scope', `${key} has no scope`);
+      const first = history.scopes.get(key);
+      if (first && first.run !== run) history.fail('scope', `${key} moved to ${member.name}`);
+      if (first && first.id !== scope.id) history.fail('scope', `${key} changed its scope id`);
+      history.scopes.set(key, { id: scope.id, run });
+      if (!scope.signal.aborted) {
+        const resource = { name: `the scope of ${key}` };
+        member.resources.add(resource);
+        scope.signal.addEventListener('abort', () => member.resources.delete(resource));
+      }
+      await member.sleep(1, 200);
+    },
     async *range({ key, from, to }: Range) {
       member.log(`start ${key} at item ${from}`);
+      if (from > 0) history.cover('resume');
       const resource = { name: `the generator of ${key}` };
       member.resources.add(resource);
       try {

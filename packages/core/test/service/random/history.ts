@@ -12,6 +12,8 @@ export type Property =
   | 'outcome'
   | 'progress'
   | 'read-your-writes'
+  | 'ready'
+  | 'scope'
   | 'set'
   | 'stream'
   | 'termination';
@@ -42,6 +44,8 @@ export class History {
   readonly coverage = new Map<string, number>();
   /** The `call.id` of every request that has started. */
   readonly callIds = new Map<string, string>();
+  /** The scope of each `withLeader()` block, and the factory run that served its first call. */
+  readonly scopes = new Map<string, { readonly id: string; readonly run: symbol }>();
   readonly writes: Write[] = [];
   /** Whether members still start operations and factories still misbehave. */
   isActive = true;

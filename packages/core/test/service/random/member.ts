@@ -82,6 +82,12 @@ export class Member {
     const shared = state(this.node, 'latest', INITIAL);
     this.state = shared;
     shared.subscribe(() => this.log(`see write ${shared.value.serial}`));
+    const label = `${this.name} state.ready()`;
+    this.pending.add(label);
+    shared.ready().then(
+      () => this.pending.delete(label),
+      (error) => this.isAlive && this.world.history.fail('ready', `${label} rejected: ${error}`),
+    );
     this.node.leadership
       .lead(async (term) => {
         while (!term.signal.aborted && this.world.history.isWriting) {

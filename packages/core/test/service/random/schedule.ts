@@ -1,7 +1,7 @@
 import { quorum } from '../../../src/mesh/quorum.ts';
 import { SimulationError, simulate } from '../../../src/testing/index.ts';
 import { Caller } from './caller.ts';
-import { SERVICES } from './factory.ts';
+import { SERVICES, type ServiceName } from './factory.ts';
 import { History, INITIAL, precedes } from './history.ts';
 import { Member, type World } from './member.ts';
 import { Nemesis } from './nemesis.ts';
@@ -30,16 +30,25 @@ export async function runSchedule(
   const world = { plan, sim, history };
   const members: Member[] = [];
   const callers = new Set<Caller>();
+  const define = async (member: Member, name: ServiceName, generation: number): Promise<void> => {
+    const caller = new Caller(member, name, retry, generation);
+    callers.add(caller);
+    void caller.run();
+    if (!injects(plan, 'registration')) return;
+    await member.sleep(1, 30_000);
+    if (!member.isActive) return;
+    caller.close();
+    callers.delete(caller);
+    // A hot reload defines the service again immediately; a route change, some time later.
+    if (member.rng.chance(0.5)) await member.sleep(1, 5000);
+    if (member.isAlive) await define(member, name, generation + 1);
+  };
   const start = (id: string) => {
     const member = new Member(world, id, members.length);
     members.push(member);
     const needsBoth = injects(plan, 'factories') || injects(plan, 'registration');
     for (const name of needsBoth ? SERVICES : SERVICES.slice(0, 1)) {
-      member.register(() => {
-        const caller = new Caller(member, name, retry);
-        callers.add(caller);
-        void caller.run();
-      });
+      member.register(() => void define(member, name, 1));
     }
   };
 
