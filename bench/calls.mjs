@@ -68,11 +68,15 @@ async function measure({ site, way, count }) {
 async function crash({ site, way }) {
   return withTabs({ site, way, tabs: 3 }, async (leader, caller) => {
     const id = await caller.evaluate(() => globalThis.askWho());
-    const next = caller.evaluate((former) => globalThis.untilOther(former), id);
+    // Chromium throttles the timers of a hidden tab to one per second, which would delay the polling.
+    await caller.show();
     const act = await leader.crashing();
-    const begun = performance.now();
-    await Promise.all([act(), next]);
-    return performance.now() - begun;
+    const answered = caller
+      .evaluate((former) => globalThis.untilOther(former), id)
+      .then(() => performance.now());
+    const crashedAt = performance.now();
+    const [answeredAt] = await Promise.all([answered, act()]);
+    return answeredAt - crashedAt;
   });
 }
 
