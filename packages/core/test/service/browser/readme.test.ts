@@ -1,0 +1,120 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { build, type Plugin } from 'esbuild';
+import type { Page } from 'playwright-core';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { createSignalingServer } from '../../../../signaling/src/node.ts';
+import type { DoyenNode } from '../../../src/index.ts';
+import { EVENTUALLY, setUpChromium } from './fixture.ts';
+import type { App } from './readme-app.ts';
+import { readSnippet } from './snippet.ts';
+
+declare const app: App;
+declare const node: DoyenNode;
+
+const CORE = 'packages/core/README.md';
+
+/** Resolves imports to the page's copy of the library, so that snippets can share a node. */
+const pageModules: Plugin = {
+  name: 'page-modules',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^@doyen\// }, ({ path }) => ({ path, namespace: 'page' }));
+    onLoad({ filter: /./, namespace: 'page' }, ({ path }) => ({
+      contents: `module.exports = app.modules['${path}'];`,
+    }));
+  },
+};
+
+/** Runs a snippet as a module and returns the page's output so far. */
+async function run(tab: Page, contents: string): Promise<unknown[]> {
+  const { outputFiles } = await build({
+    stdin: { contents, loader: 'ts' },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    plugins: [pageModules],
+  });
+  await tab.evaluate((code) => app.run(code), outputFiles[0]?.text ?? '');
+  return tab.evaluate(() => app.output);
+}
+
+/** Prepends the `join()` that a snippet takes from the surrounding text. */
+function withNode(snippet: string): string {
+  return `await app.join({ cluster: 'orders' });\n${snippet}`;
+}
+
+const showsFeed = (tab: Page) =>
+  expect.poll(() => tab.evaluate(() => app.output.at(-1)), EVENTUALLY).toEqual({ items: ['a'] });
+
+const openTab = setUpChromium(new URL('readme-app.ts', import.meta.url));
+
+it('L1: the search service in the root README loads its data in one tab only', async () => {
+  const snippet = readSnippet('README.md', "service(node, 'search'");
+  const [first, second] = [await openTab(), await openTab()];
+  let fetches = 0;
+  await first.context().route('**/products.json', (route) => {
+    fetches += 1;
+    return route.fulfill({ json: ['green tea', 'coffee'] });
+  });
+  for (const tab of [first, second]) expect(await run(tab, snippet)).toEqual([['green tea']]);
+  expect(fetches).toBe(1);
+});
+
+describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platform) => {
+  let signalingUrl: string;
+
+  beforeEach(async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    const signaling = createSignalingServer({ origins: '*' });
+    signaling.attach(server);
+    await once(server, 'listening');
+    signalingUrl = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
+    return async () => {
+      await signaling.close({ spreadMs: 0 });
+      server.close();
+    };
+  });
+
+  async function open(device: string): Promise<Page> {
+    if (platform === 'tabs') return openTab();
+    const tab = await openTab(device);
+    await tab.evaluate((url) => app.enableWebRtc(url), signalingUrl);
+    return tab;
+  }
+
+  it('L1: both members call the same counter', async () => {
+    const snippet = readSnippet(CORE, "service(node, 'counter'");
+    const [first, second] = [await open('a'), await open('b')];
+    expect(await run(first, snippet)).toEqual([1]);
+    expect(await run(second, snippet)).toEqual([2]);
+  });
+
+  it('L3, L7: both members insert a row and stream the changes', async () => {
+    const snippet = withNode(readSnippet(CORE, 'insertOnce'));
+    const [first, second] = [await open('a'), await open('b')];
+    expect(await run(first, snippet)).toEqual([{ id: 7 }]);
+    expect(await run(second, snippet)).toEqual([{ id: 7 }, { id: 7 }]);
+  });
+
+  it('L9: the feed can be set before any follower has confirmed the new leader', async () => {
+    const snippet = readSnippet(CORE, "state(node, 'feed'");
+    const [follower, leader] = [await open('a'), await open('b')];
+    await run(follower, `await app.join({ cluster: 'orders', candidate: false });\n${snippet}`);
+    await run(leader, withNode(snippet));
+    for (const tab of [leader, follower]) await showsFeed(tab);
+  });
+
+  it('L9: the feed reaches members that start together, and one that joins after a failover', async () => {
+    const snippet = withNode(readSnippet(CORE, "state(node, 'feed'"));
+    const tabs = [await open('a'), await open('b'), await open('c')];
+    await Promise.all(tabs.map((tab) => run(tab, snippet)));
+    for (const tab of tabs) await showsFeed(tab);
+    const roles = await Promise.all(tabs.map((tab) => tab.evaluate(() => node.leadership.isSelf)));
+    await tabs[roles.indexOf(true)]?.evaluate(() => node.leave());
+    const late = await open('d');
+    await run(late, snippet);
+    await showsFeed(late);
+    await expect.poll(() => late.evaluate(() => node.members.length), EVENTUALLY).toBe(3);
+  });
+});
