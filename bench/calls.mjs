@@ -1,4 +1,5 @@
-import { quantile, table } from './statistics.mjs';
+import { setTimeout } from 'node:timers/promises';
+import { median, quantile, spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { versionOf } from './tabs/contenders.mjs';
 import { figure } from './tabs/figure.mjs';
@@ -15,8 +16,10 @@ const WAYS = {
 const ELECTED = ['doyen', 'tab-election'];
 const PARALLEL = 32;
 const LIMIT_MS = 20_000;
+/** Long enough that a Doyen caller probes the leader before it sends. */
+const QUIET_MS = 100;
 
-/** Calls from one tab to another, and how long they wait when the one that answers crashes. */
+/** Measures calls between tabs: latency, throughput, failover, idle traffic and memory. */
 export async function run({ isSmoke }) {
   const count = isSmoke ? 200 : 5000;
   const runs = isSmoke ? 1 : 5;
@@ -24,7 +27,10 @@ export async function run({ isSmoke }) {
   try {
     const results = new Map(Object.keys(WAYS).map((way) => [way, []]));
     for (let turn = 0; turn < runs; turn += 1) {
-      for (const [way, list] of results) list.push(await measure({ site, way, count }));
+      // Rotate the order, so that no library always runs first.
+      const ways = [...results.keys()];
+      ways.push(...ways.splice(0, turn % ways.length));
+      for (const way of ways) results.get(way).push(await measure({ site, way, count }));
     }
     printCalls(results, count);
     const crashes = new Map(ELECTED.map((way) => [way, []]));
@@ -36,33 +42,90 @@ export async function run({ isSmoke }) {
       ['', 'first answer'],
       [...crashes].map(([way, times]) => [WAYS[way], figure(times, LIMIT_MS)]),
     );
+    await printIdleTraffic({ site, isSmoke });
+    await printMemory({ site, count: isSmoke ? 1000 : 100_000 });
   } finally {
     await site.close();
   }
 }
 
 function printCalls(results, count) {
-  const timesOf = (way) => results.get(way).flatMap(({ times }) => times);
-  const channelMs = quantile(timesOf('channel'), 0.5);
+  const all = (way, key) => results.get(way).flatMap((result) => result[key]);
+  const ratio = (way, baseline, key) =>
+    `${(median(all(way, key)) / median(all(baseline, key))).toFixed(2)} ×`;
   console.log(
-    `${count} calls from another tab a run; the rate is that of ${PARALLEL} at a time.\n`,
+    `Latency of one call in milliseconds: ${count} calls in a row, and single calls after ${QUIET_MS} ms of silence.\n`,
   );
-  const rows = [...results].map(([way, list]) => {
-    const [p50, p99] = [0.5, 0.99].map((share) => quantile(timesOf(way), share));
-    const rates = figure(list.map(({ rate }) => rate));
-    const ratio = `${(p50 / channelMs).toFixed(2)} ×`;
-    return [WAYS[way], p50.toFixed(2), p99.toFixed(2), ratio, rates];
-  });
-  table(['', 'p50, ms', 'p99, ms', 'p50 to the bare channel', 'calls a second'], rows);
+  table(
+    ['', 'p50', 'p99', 'p50 vs. bare channel', 'p50 after silence', 'vs. bare channel'],
+    Object.entries(WAYS).map(([way, label]) => [
+      label,
+      median(all(way, 'times')).toFixed(3),
+      quantile(all(way, 'times'), 0.99).toFixed(3),
+      ratio(way, 'channel', 'times'),
+      median(all(way, 'quietTimes')).toFixed(3),
+      ratio(way, 'channel', 'quietTimes'),
+    ]),
+  );
+  console.log(`\nThroughput with ${PARALLEL} calls in flight.\n`);
+  table(
+    ['', 'calls per second', 'vs. comlink'],
+    Object.entries(WAYS).map(([way, label]) => [
+      label,
+      spread(all(way, 'rate')),
+      ratio(way, 'comlink', 'rate'),
+    ]),
+  );
 }
 
 async function measure({ site, way, count }) {
   return withTabs({ site, way, tabs: 2 }, async (_, caller) => {
-    await caller.evaluate((some) => globalThis.measureCalls(some), Math.ceil(count / 10));
-    const times = await caller.evaluate((all) => globalThis.measureCalls(all), count);
-    const rate = await caller.evaluate((...how) => globalThis.measureRate(...how), count, PARALLEL);
-    return { times, rate };
+    const latency = (...args) =>
+      caller.evaluate((...given) => globalThis.measureCalls(...given), ...args);
+    // Each measurement follows a warm-up of the same kind.
+    await latency(count / 10);
+    const times = await latency(count);
+    const quietTimes = await latency(count / 200, QUIET_MS);
+    await measureRate(caller, count / 5);
+    return { times, quietTimes, rate: await measureRate(caller, count) };
   });
+}
+
+function measureRate(caller, count) {
+  return caller.evaluate((...args) => globalThis.measureRate(...args), count, PARALLEL);
+}
+
+async function printIdleTraffic({ site, isSmoke }) {
+  const [tabs, windowMs] = isSmoke ? [2, 500] : [10, 10_000];
+  const rows = await withTabs({ site, way: 'doyen', tabs }, async (...opened) => {
+    const inEachTab = (...args) => Promise.all(opened.map((tab) => tab.evaluate(...args)));
+    const measured = [];
+    for (const states of [0, 10]) {
+      await inEachTab((count) => globalThis.defineStates(count), states);
+      await setTimeout(windowMs / 2);
+      const rates = await inEachTab((ms) => globalThis.measureMessageRate(ms), windowMs);
+      measured.push([states, rates.reduce((sum, rate) => sum + rate).toFixed(0)]);
+    }
+    return measured;
+  });
+  console.log(`\nBroadcastChannel messages posted by ${tabs} idle tabs with one service.\n`);
+  table(['states', 'messages per second'], rows);
+}
+
+async function printMemory({ site, count }) {
+  const step = count / 4;
+  const rows = await withTabs({ site, way: 'doyen', tabs: 2 }, async (leader, caller) => {
+    const measured = [];
+    for (let calls = 0; calls <= count; calls += step) {
+      // The first round is the warm-up.
+      await measureRate(caller, step);
+      const sizes = [await leader.heapBytes(), await caller.heapBytes()];
+      measured.push([spread([calls]), ...sizes.map((bytes) => spread([bytes / 1000]))]);
+    }
+    return measured;
+  });
+  console.log('\nJavaScript heap in kB after garbage collection.\n');
+  table(['calls since warm-up', 'leader', 'caller'], rows);
 }
 
 async function crash({ site, way }) {

@@ -72,6 +72,15 @@ class Tab {
     return this.#page.evaluate(work, ...args);
   }
 
+  /** The size of the JavaScript heap after a full garbage collection. */
+  async heapBytes() {
+    const session = await this.#page.createCDPSession();
+    await session.send('HeapProfiler.collectGarbage');
+    const { usedSize } = await session.send('Runtime.getHeapUsage');
+    await session.detach();
+    return usedSize;
+  }
+
   /** Puts it in front of the others of its window. */
   async show() {
     await this.#page.bringToFront();

@@ -16,6 +16,11 @@ export async function openSite() {
     const [page] = url.slice(1).split('?');
     const script = scripts.get(page);
     response.setHeader('content-type', script ? 'text/javascript' : 'text/html');
+    if (page === 'calls' || page === 'broker.js') {
+      // Cross-origin isolation improves the resolution of performance.now() from 100 µs to 5 µs.
+      response.setHeader('cross-origin-opener-policy', 'same-origin');
+      response.setHeader('cross-origin-embedder-policy', 'require-corp');
+    }
     const tag = PAGES.includes(page) ? `<script type="module" src="/${page}.js"></script>` : '';
     response.end(script ?? `<!doctype html><title>${page}</title>${tag}`);
   });

@@ -1,10 +1,12 @@
-import { service } from '@doyen/core/service';
+import { service, state } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 import { expose, wrap } from 'comlink';
 import { Tab } from 'tab-election';
 
 const me = crypto.randomUUID();
 const methods = { echo: (value) => value, who: () => me };
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+let node;
 
 /**
  * How each way to call another tab is set up, in all tabs alike; the first one answers. Gives a function
@@ -12,7 +14,8 @@ const methods = { echo: (value) => value, who: () => me };
  */
 const ways = {
   async doyen(name) {
-    const remote = service(await join({ cluster: name }), 'bench', () => methods);
+    node = await join({ cluster: name });
+    const remote = service(node, 'bench', () => methods);
     return (method, input) => remote[method](input);
   },
 
@@ -60,10 +63,11 @@ const { way, cluster, isFirst } = Object.fromEntries(new URLSearchParams(locatio
 const call = await ways[way](cluster, isFirst === 'true');
 const input = { sql: 'select * from orders where id = ?', params: [7, 'seven'] };
 
-/** Milliseconds of each of so many calls, one after the other. */
-globalThis.measureCalls = async (count) => {
+/** Returns the latencies of `count` sequential calls, in milliseconds. */
+globalThis.measureCalls = async (count, pauseMs = 0) => {
   const times = [];
   for (let done = 0; done < count; done += 1) {
+    if (pauseMs > 0) await sleep(pauseMs);
     const begun = performance.now();
     await call('echo', input);
     times.push(performance.now() - begun);
@@ -83,6 +87,28 @@ globalThis.measureRate = async (count, parallel) => {
   };
   await Promise.all(Array.from({ length: parallel }, work));
   return (1000 * count) / (performance.now() - begun);
+};
+
+/** Defines `count` states, which the leader sets once. */
+globalThis.defineStates = (count) => {
+  for (let index = 0; index < count; index += 1) {
+    const shared = state(node, `state-${index}`, 0);
+    void node.leadership.lead((term) => shared.set(term, 1));
+  }
+};
+
+/** Returns how many BroadcastChannel messages this tab posts per second. */
+globalThis.measureMessageRate = async (windowMs) => {
+  const { postMessage } = BroadcastChannel.prototype;
+  let posted = 0;
+  BroadcastChannel.prototype.postMessage = function (message) {
+    posted += 1;
+    postMessage.call(this, message);
+  };
+  const start = performance.now();
+  await sleep(windowMs);
+  BroadcastChannel.prototype.postMessage = postMessage;
+  return (1000 * posted) / (performance.now() - start);
 };
 
 globalThis.askWho = () => call('who');
