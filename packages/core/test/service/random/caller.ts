@@ -23,6 +23,7 @@ export class Caller {
     member.log(`define ${this.name}`);
     this.#api = service(member.node, name, (term) => runFactory(member, name, term), {
       retry,
+      openTimeoutMs: 10_000,
       signal: this.#controller.signal,
     });
   }
