@@ -118,7 +118,7 @@ it('W4: nothing more happens once the page has gone', async () => {
   host.report('pagehide');
   input((s) => s.send('late'));
   await host.pass(1000);
-  expect([log, host.timerCount]).toEqual([['event statechange'], 0]);
+  expect([log, host.timerCount]).toEqual([['event closing', 'event statechange'], 0]);
   expect(script.inputs).toEqual([['lifecycle', 'pagehide']]);
   expect(engine.state).toBe('left');
 });

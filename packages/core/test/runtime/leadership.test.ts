@@ -335,7 +335,8 @@ describe('resign() and transfer()', () => {
     expect(code(await transferred)).toBe('transfer-failed');
     expect(leadership.isSelf).toBe(true);
     expect(log).toEqual(['begin 1', 'end 1 transferred', 'begin 1']);
-    expect(done).toEqual([1]);
+    // Work that had returned runs again too, because its signal has aborted.
+    expect(done).toEqual([1, 1]);
   });
 
   it('E13: work may wait for its own resign(): after 500 ms that resolves, and the work ends', async () => {

@@ -43,15 +43,13 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
   it('L10: a reply from a replaced leader is rejected', async () => {
     const { sim, db } = await start();
     intercept(sim, 'n1', (packet) =>
-      packet.epoch === 1 && packet.messages.length > 0 ? null : packet,
+      sim.node('n3').leadership.epoch === 1 && packet.messages.length > 0 ? null : packet,
     );
     const call = watch(db('n3').slow(10));
     await sim.run(500);
-    sim.pause('n3');
     sim.node('n1').parts.engine.fenced(5);
+    sim.node('n1').leadership.setCandidacy(false);
     await sim.run(15_000);
-    sim.resume('n3');
-    await sim.run(10_000);
     expect(call()).toBe('leader-lost');
   });
 
