@@ -23,8 +23,11 @@ export function useService<M extends Methods>(
   if (!node) return null;
   const services = SERVICES.get(node) ?? new Map<string, unknown>();
   SERVICES.set(node, services);
-  const known = services.get(name) ?? service(node, name, open, options);
-  services.set(name, known);
+  // A component that only calls must not keep another one from defining the service.
+  const key = `${open ? 'define' : 'call'}/${name}`;
+  const known = services.get(key) ?? service(node, name, open, options);
+  if (!services.has(key)) options?.signal?.addEventListener('abort', () => services.delete(key));
+  if (!options?.signal?.aborted) services.set(key, known);
   return known as Service<M>;
 }
 
