@@ -11,20 +11,13 @@ export async function openFeed(url) {
   const node = await join({ cluster: `feed of ${url}` });
   const feed = state(node, 'feed', { status: 'connecting', messages: [] });
   void node.leadership.lead((term) => {
-    let { value } = feed;
-    // The next leader goes on where this one ends.
-    const source = new EventSource(`${url}?after=${value.messages.at(-1)?.id ?? ''}`);
-    const tell = async (change) => {
-      value = { ...value, ...change };
-      // Asks the browser when this tab has stood still and cannot know whether it leads.
-      await term.ensure(0);
-      feed.set(term, value);
-    };
-    const change = (values) => tell(values).catch(() => source.close());
+    // Continue from the last message that the previous leader published.
+    const source = new EventSource(`${url}?after=${feed.value.messages.at(-1)?.id ?? ''}`);
+    const change = (values) => feed.set(term, { ...feed.value, ...values });
     source.onopen = () => change({ status: 'open' });
     source.onerror = () => change({ status: 'connecting' });
     source.onmessage = ({ lastEventId: id, data }) =>
-      change({ messages: [...value.messages, { id, data }].slice(-MESSAGES_MAX) });
+      change({ messages: [...feed.value.messages, { id, data }].slice(-MESSAGES_MAX) });
     term.signal.addEventListener('abort', () => source.close());
   });
   return { node, feed };

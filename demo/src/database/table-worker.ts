@@ -31,9 +31,7 @@ function methodsOf(database: Database, term: Term, content: SharedState<Content>
   let isDue = false;
   const tell = (): void => {
     isDue = false;
-    // A worker that has stood still does not know yet whether it leads: it asks again.
-    if (term.isValid()) content.set(term, database.read());
-    else if (!term.signal.aborted) changed();
+    if (!term.signal.aborted) content.set(term, database.read());
   };
   const changed = (): void => {
     if (!isDue) setTimeout(tell, TELL_MS);
