@@ -15,7 +15,7 @@ for (const file of sources) {
     if (!ts.isVariableDeclaration(node) && !ts.isPropertySignature(node)) return;
     const name = node.name.getText();
     names.add(name);
-    if (/^[A-Z0-9_]*_MAX(_[A-Z]+)*$/.test(name)) bounds.add(name);
+    if (/^([A-Z0-9_]*_)?MAX(_[A-Z]+)*$/.test(name)) bounds.add(name);
     if (file.endsWith('/limits.ts') && ts.isPropertySignature(node)) bounds.add(name);
   });
 }
@@ -28,7 +28,7 @@ test('every bound in the code is documented', () => {
 test('every documented bound is in the code', () => {
   const documented = [
     ...document.matchAll(
-      /`([A-Z0-9_]+_MAX(?:_[A-Z]+)*|[a-z]+[A-Za-z]+(?:Max|Ms|PerSec|PerMin|Burst))`/g,
+      /`([A-Z0-9_]*MAX(?:_[A-Z]+)*|[a-z]+[A-Za-z]+(?:Max|Ms|PerSec|PerMin|Burst))`/g,
     ),
   ];
   expect(documented.length).toBeGreaterThan(0);

@@ -30,6 +30,14 @@ function openDatabase() {
   const rows = new Map<string, unknown>();
   return {
     insertOnce: (id: string, row: unknown) => void rows.set(id, row),
+    begin() {
+      const entries: unknown[] = [];
+      return {
+        add: (entry: unknown) => void entries.push(entry),
+        commit: () => show(`committed ${entries.splice(0).length}`),
+        rollbackUnlessCommitted: () => show(`rolled back ${entries.length}`),
+      };
+    },
     changes: () => [...rows.values()],
   };
 }

@@ -97,11 +97,37 @@ describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platf
     expect(await run(second, snippet)).toEqual([{ id: 7 }, { id: 7 }]);
   });
 
+  it('L13: both members commit a transaction on the leader', async () => {
+    const snippet = withNode(readSnippet(CORE, "service(node, 'bank'"));
+    const [first, second] = [await open('a'), await open('b')];
+    for (const tab of [first, second]) await run(tab, snippet);
+    const once = ['committed 2', 'rolled back 0'];
+    await expect
+      .poll(() => first.evaluate(() => app.output), EVENTUALLY)
+      .toEqual([...once, ...once]);
+  });
+
+  it('L12: a stream resumes from its cursor when the leader leaves', async () => {
+    const define = withNode(`globalThis.log = service(node, 'log', () => ({
+      async *read({ after }) {
+        yield { id: after + 1 };
+        if (after === 0) await new Promise(() => {});
+      },
+    }));
+    await node.leadership.waitForLeader();`);
+    const [first, second] = [await open('a'), await open('b')];
+    for (const tab of [first, second]) await run(tab, define);
+    const output = run(second, readSnippet(CORE, 'log.read('));
+    await expect.poll(() => second.evaluate(() => app.output), EVENTUALLY).toHaveLength(1);
+    await first.evaluate(() => node.leave());
+    expect(await output).toEqual([{ id: 1 }, { id: 2 }]);
+  });
+
   it('L9: the feed can be set before any follower has confirmed the new leader', async () => {
     const snippet = readSnippet(CORE, "state(node, 'feed'");
     const [follower, leader] = [await open('a'), await open('b')];
-    await run(follower, `await app.join({ cluster: 'orders', candidate: false });\n${snippet}`);
-    await run(leader, withNode(snippet));
+    await run(follower, `await app.join({ cluster: 'orders', candidate: false });`);
+    await Promise.all([run(follower, snippet), run(leader, withNode(snippet))]);
     for (const tab of [leader, follower]) await showsFeed(tab);
   });
 
