@@ -222,6 +222,15 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     expect(first.value).toBe(7);
   });
 
+  it('L15: a factory that declares a state sees its recovered value', async () => {
+    const { sim, leader } = await withUnawareLeader();
+    const api = service(leader, 's', () => {
+      const { value } = state(leader, 'n', 0);
+      return { initial: () => value };
+    });
+    expect(await settle(sim, api.initial())).toBe(5);
+  });
+
   it('L15: overwriting a value that has not arrived yet is reported', async () => {
     const { sim, first, leader } = await withUnawareLeader();
     void leader.leadership.lead((term) => state(leader, 'n', 0).set(term, 1));

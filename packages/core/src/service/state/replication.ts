@@ -15,6 +15,8 @@ interface Round {
   isInformed: boolean;
   /** Ends when every reachable member has answered. */
   wait?: Wait;
+  /** Like `wait`, but never waits for a blocked member. */
+  briefWait?: Wait;
 }
 
 /**
@@ -44,9 +46,10 @@ export class Replication {
     return this.#ready.promise;
   }
 
-  /** Leader work waits for this. A node that knows no states has nothing to overwrite. */
+  /** Leader work waits for this. Without any known state, it waits only in case the work declares one. */
   get recovery(): Promise<void> | undefined {
-    return this.store.entries.size > 0 ? this.#round?.wait?.pending : undefined;
+    if (this.store.entries.size > 0) return this.#round?.wait?.pending;
+    return this.#isReady ? undefined : this.#round?.briefWait?.pending;
   }
 
   /** Starts or continues the exchange after a change of leader, members or sessions. */
@@ -62,6 +65,7 @@ export class Replication {
       session.send({ type: 'sync', epoch: round.epoch, versions: this.store.versions });
     }
     round.wait?.review();
+    round.briefWait?.review();
   }
 
   onMessage(session: Session, message: StateMessage): void {
@@ -122,12 +126,16 @@ export class Replication {
     const startedAt = engine.host.now();
     this.#round = round;
     round.wait = new Wait(engine.host, () => this.#recoveryTimeoutMs(round, startedAt));
+    round.briefWait = new Wait(engine.host, () =>
+      this.#recoveryTimeoutMs({ ...round, isInformed: true }, startedAt),
+    );
     void Promise.resolve(round.wait.pending).then(() => this.#onRecovered(round));
     return round;
   }
 
   #endRound(): void {
     this.#round?.wait?.end();
+    this.#round?.briefWait?.end();
     this.#round = null;
   }
 
@@ -148,7 +156,7 @@ export class Replication {
     round.answered.add(session);
     round.isInformed ||= message.isReady;
     this.#offerNewer(session, message.versions);
-    if (round.wait?.pending) round.wait.review();
+    if (round.wait?.pending) this.review();
     else this.sendAfterValues(session, { type: 'ready' });
     this.store.reportOverwritten(message.versions);
   }
