@@ -230,7 +230,6 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
         return this.leadership.handle(event);
       default:
         this.dispatchEvent(new ReportEvent(event));
-        if ('member' in event) this.leadership.reviewStuckWork();
     }
   }
 

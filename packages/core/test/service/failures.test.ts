@@ -138,6 +138,16 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     expect(await settle(sim, db('n7').who())).toBe(sim.node('n7').leadership.current?.id);
   });
 
+  it('L18: a stuck node keeps serving while the only other candidate hangs', async () => {
+    const { sim, db } = stage(engine, ({ id }) => ({ who: () => id }), { nodes: 2 });
+    void sim.node('n1').leadership.lead(never);
+    await sim.run(5000);
+    void sim.node('n1').leadership.transfer('n2');
+    await sim.run(8000);
+    sim.pause('n2');
+    expect(await settle(sim, db('n1').who())).toBe('n1');
+  });
+
   it('L18: a node whose earlier work is stuck reports it and yields until the work settles', async () => {
     const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false });
     const [one, two] = [sim.node('n1').leadership, sim.node('n2').leadership];
