@@ -61,7 +61,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
       await sim.run(200);
       if (how === 'withdraw') leadership.setCandidacy(false);
       else void leadership[how as 'transfer']('n2');
-      const calls = Promise.all([running, db('n3').slow(1), db('n1').slow(1)]);
+      const calls = Promise.all([running, db('n3').slow(1), db('n2').slow(1)]);
       expect(await settle(sim, calls)).toEqual(['n1', 'n2', 'n2']);
     },
   );
@@ -75,6 +75,16 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     await sim.run(100);
     void leadership.transfer('n2');
     expect(await settle(sim, call)).toBe('n1');
+  });
+
+  it('L2, L5: a draining scope can await calls outside of it, which keep their order', async () => {
+    const { sim, db, log, leadership } = await start();
+    const transaction = withLeader(db('n3'), async (pinned) => {
+      await pinned.put('a');
+      void leadership.transfer('n2');
+      return Promise.all([db('n3').put('b'), pinned.put('c')]);
+    });
+    expect([await settle(sim, transaction), log.join('')]).toEqual([['n1', 'n1'], 'abc']);
   });
 
   it('L5: a call that crosses leave() moves to the next leader', async () => {

@@ -53,7 +53,11 @@ export class Caller implements ExecutionOwner {
 
   get work(): Work[] {
     const running = [...this.#executions.values()].filter(({ status }) => status === 'running');
-    return [...running, ...this.#scopes.values()];
+    return [...running, ...this.scopes];
+  }
+
+  get scopes(): Work[] {
+    return [...this.#scopes.values()];
   }
 
   hasScope(scopeId: number): boolean {

@@ -22,6 +22,9 @@ interface Drain {
   /** What was running when the handover began, and still is. */
   readonly original: Set<Work>;
   readonly wait: Wait;
+  readonly startedAt: number;
+  /** How long after the start the last nested call was admitted. It gets the full drain time too. */
+  extensionMs: number;
 }
 
 /** Runs one node's services while it leads. */
@@ -80,9 +83,12 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.#isServing = false;
     const original = new Set(this.#work);
     if (original.size === 0) return void this.stop(reason);
-    const isBusy = () => original.size > 0 || this.#work.length > 0;
-    const wait = new Wait(this.#context.engine.host, () => (isBusy() ? MAX_DRAIN_MS : 0));
-    this.#drain = { original, wait };
+    const { host } = this.#context.engine;
+    const wait = new Wait(host, () => {
+      if (original.size > 0) return MAX_DRAIN_MS;
+      return this.#work.length > 0 ? MAX_DRAIN_MS + (this.#drain?.extensionMs ?? 0) : 0;
+    });
+    this.#drain = { original, wait, startedAt: host.now(), extensionMs: 0 };
     return wait.pending?.then(() => {
       if (this.#drain?.wait === wait) this.stop(reason);
     });
@@ -136,11 +142,17 @@ export class Server implements ServiceOwner, DispatchPolicy {
     return this.#replication.recovery ?? this.#context.tenure.confirmation();
   }
 
-  admits(caller: Caller, { request, activation }: Execution): boolean {
-    if (!this.#drain || caller.hasScope(request.scopeId)) return true;
-    // A method that is being drained may be waiting for a call to another service on this node.
-    const isLocal = caller.session === this.#context.sessions.local;
-    return isLocal && [...this.#drain.original].some((work) => work.activation !== activation);
+  /** The work that is being drained may itself be waiting for a call, so its node may keep calling. */
+  admits(caller: Caller, { request }: Execution): boolean {
+    const drain = this.#drain;
+    if (!drain) return true;
+    const { engine, sessions } = this.#context;
+    const mayBeNested =
+      caller.session === sessions.local
+        ? drain.original.size > 0
+        : caller.scopes.some((scope) => drain.original.has(scope));
+    if (mayBeNested) drain.extensionMs = engine.host.now() - drain.startedAt;
+    return mayBeNested || caller.hasScope(request.scopeId);
   }
 
   nextActivationId(): number {
