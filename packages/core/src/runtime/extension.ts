@@ -1,3 +1,4 @@
+import type { Member } from '../machine/member.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import type { DoyenError } from './error.ts';
 import type { LeadTerm } from './term.ts';
@@ -13,6 +14,8 @@ export interface Extension {
   start(): void;
   /** Leader work must wait for this promise. `undefined` when nothing is being recovered. */
   readonly recovery: Promise<void> | undefined;
+  /** Whether a service that works here is known to fail on a member. */
+  wouldFailOn(member: Member): boolean;
   /** A planned handover begins. Returns a promise while running calls have yet to finish. */
   drain(reason: DoyenError): Promise<void> | undefined;
   /** The node is leaving, so running calls are interrupted immediately. */

@@ -142,8 +142,12 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   }
 
   /** @internal For what is built on a node, such as services. */
-  get parts(): { readonly engine: Engine; readonly channels: Channels } {
-    return { engine: this.#engine, channels: this.#channels };
+  get parts(): {
+    readonly engine: Engine;
+    readonly channels: Channels;
+    readonly extension: Extension | undefined;
+  } {
+    return { engine: this.#engine, channels: this.#channels, extension: this.#extension };
   }
 
   /** @internal Returns the node's extension, creating it on first use. */

@@ -27,8 +27,12 @@ export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void
     const now = engine.host.now();
     sights = new Map(node.members.map((member) => [member.instance, see(member, sights, now)]));
     const own = sights.get(node.instance);
-    const best = longestVisible(sights);
-    if (!node.leadership.isSelf || own?.member.visibility !== 'hidden' || !best) return;
+    if (!node.leadership.isSelf || own?.member.visibility !== 'hidden') return;
+    const { extension } = node.parts;
+    const best = longestVisible(
+      [...sights.values()].filter(({ member }) => !extension?.wouldFailOn(member)),
+    );
+    if (!best) return;
     const dueAt = Math.max(own.since + afterMs, best.since + afterMs, triedAt + RETRY_MS);
     if (now >= dueAt) {
       triedAt = now;
@@ -54,8 +58,8 @@ function see(member: Member, before: ReadonlyMap<string, Sight>, now: number): S
   return { member, since: isSame ? last.since : now };
 }
 
-function longestVisible(sights: ReadonlyMap<string, Sight>): Sight | undefined {
-  return [...sights.values()]
+function longestVisible(sights: readonly Sight[]): Sight | undefined {
+  return sights
     .filter(({ member }) => member.visibility === 'visible')
     .filter(({ member }) => member.candidate && member.status === 'alive')
     .sort((a, b) => a.since - b.since)[0];

@@ -1,4 +1,5 @@
 import type { Failure } from '../machine/effect.ts';
+import type { Member } from '../machine/member.ts';
 import { hasMethods, shown } from '../option-check.ts';
 import { type EngineEvent, hasEnded } from '../runtime/engine.ts';
 import { DoyenError, termEndedError } from '../runtime/error.ts';
@@ -108,6 +109,10 @@ export class Endpoint implements Extension {
   start(): void {
     this.replication.review();
     this.server.start();
+  }
+
+  wouldFailOn(member: Member): boolean {
+    return this.server.placement.wouldFailOn(this.#context.sessions.with(member));
   }
 
   drain(reason: DoyenError): Promise<void> | undefined {

@@ -67,6 +67,15 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     },
   );
 
+  it('L6: preferVisible does not keep choosing a member whose factory fails', async () => {
+    const options = { nodes: 2, preferVisible: { afterMs: 1000 } };
+    const { sim } = stage(engine, ({ id }) => (id === 'n2' ? Promise.reject('404') : {}), options);
+    await sim.run(5000);
+    sim.hide('n1');
+    await sim.run(300_000);
+    expect(faultsOf(sim, 'n2')).toEqual(['service-failed']);
+  });
+
   it('L6: a member whose factory failed earlier gets another turn', async () => {
     const { sim, db } = stage(engine, ({ id, sim }) => {
       if (id !== 'n1' || sim.now < 10_000) throw new Error('offline');

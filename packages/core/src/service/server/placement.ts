@@ -34,6 +34,14 @@ export class Placement {
     }
   }
 
+  /** Whether a member has reported a failure of a service that works here. */
+  wouldFailOn(session: Session): boolean {
+    const theirs = this.#catalogs.get(session)?.failures;
+    return [...this.#services.values()].some(
+      ({ name, failures }) => failures === 0 && theirs?.get(name),
+    );
+  }
+
   get #candidates(): Session[] {
     const { engine, sessions } = this.#context;
     return sessions.peers.filter(

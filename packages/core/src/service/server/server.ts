@@ -34,7 +34,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
   readonly #services = new Map<string, HostedService>();
   readonly #callers = new Map<Session, Caller>();
   readonly #dispatcher: Dispatcher;
-  readonly #placement: Placement;
+  readonly placement: Placement;
   /** The epoch in which each session was last sent the catalog and the statuses. */
   #announced = new WeakMap<Session, number>();
   #isReviewScheduled = false;
@@ -46,7 +46,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.#context = context;
     this.#replication = replication;
     this.#dispatcher = new Dispatcher(context, this);
-    this.#placement = new Placement(context, this.#services);
+    this.placement = new Placement(context, this.#services);
   }
 
   /** Adds a service, and returns a function that removes it. */
@@ -108,7 +108,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
     queueMicrotask(() => {
       this.#isReviewScheduled = false;
       this.#announce();
-      if (this.#isServing) this.#placement.review();
+      if (this.#isServing) this.placement.review();
     });
   }
 
@@ -120,7 +120,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
   }
 
   onCatalog(session: Session, catalog: CatalogMessage): void {
-    this.#placement.onCatalog(session, catalog);
+    this.placement.onCatalog(session, catalog);
     this.review();
   }
 
