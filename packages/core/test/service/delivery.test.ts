@@ -40,6 +40,34 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     expect(log).toEqual(texts);
   });
 
+  it('L3: calls made just before and just after a long sleep both succeed', async () => {
+    const { sim, db } = await start();
+    const calls = db('n3')
+      .slow(500)
+      .then(() => db('n3').slow(1));
+    await sim.run(300);
+    sim.pause('n3');
+    await sim.run(40_000);
+    sim.resume('n3');
+    expect(await settle(sim, calls)).toBe('n1');
+  });
+
+  it('L13: a frozen caller loses its scope, and cannot continue in it', async () => {
+    const { sim, db, log, scopes } = await start();
+    const transaction = withLeader(db('n3'), async (pinned) => {
+      await pinned.put('begin');
+      await sim.sleep(2000, { node: 'n3' });
+      await pinned.put('commit');
+    });
+    await sim.run(1000);
+    sim.freeze('n3');
+    await sim.run(30_000);
+    expect(scopes[0]?.signal.aborted).toBe(true);
+    sim.thaw('n3');
+    expect(await settle(sim, transaction)).toMatchObject({ code: 'leader-lost' });
+    expect(log).toEqual(['begin']);
+  });
+
   it('L10: a reply from a replaced leader is rejected', async () => {
     const { sim, db } = await start();
     intercept(sim, 'n1', (packet) =>

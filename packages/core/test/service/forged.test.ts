@@ -62,6 +62,8 @@ function hijack(sim: Simulation, from: string, to: string) {
       seq: seq++,
       ack: 0,
       round: 0,
+      time: 0,
+      echo: 0,
       messages: [{ ...message, payload }],
       ...header,
     };

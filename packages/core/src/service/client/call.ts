@@ -174,10 +174,21 @@ export class Call {
       this.#cancelTimeout = null;
       return;
     }
+    if (!this.#cancelTimeout) this.#startTimeout();
+  }
+
+  #startTimeout(): void {
+    const { host } = this.#context.engine;
     const { timeoutMs = TIMEOUT_MS } = this.init.options;
-    this.#cancelTimeout ??= engine.host.timer(() => {
+    const dueAt = host.now() + timeoutMs;
+    const expire = (): void => {
       const message = `${this.init.operation} timed out after ${formatDuration(timeoutMs)}: ${this.#explainTimeout()}`;
       this.fail(new DoyenError('timeout', message));
+    };
+    this.#cancelTimeout = host.timer(() => {
+      // A late timer means that this node was paused, and the reply may be waiting in its queue.
+      if (host.now() - dueAt < WAKE_UP_MS) expire();
+      else this.#cancelTimeout = host.timer(expire, WAKE_UP_MS);
     }, timeoutMs);
   }
 
@@ -276,6 +287,7 @@ export class Call {
 }
 
 const TIMEOUT_MS = 30_000;
+const WAKE_UP_MS = 100;
 const MAX_HUNG_LEADERS = 2;
 const MAX_LOST_LEADERS = 3;
 /** A leader that still answers this long after a stream was sent has not been taken down by it. */

@@ -174,11 +174,11 @@ export class Client implements CallOwner {
   }
 
   #sendWaiting(): void {
-    const { engine, sessions, payloads } = this.#context;
+    const { sessions, payloads } = this.#context;
     const { leader } = sessions;
     if (!leader) return;
     // A call that was sent to a hung leader may have run. One that waits for a probe can still move.
-    const isQuiet = engine.host.now() - leader.heardAt > QUIET_MS;
+    const { isQuiet } = leader;
     for (const call of this.#waiting) {
       const { target, operation } = call.init;
       const status = this.#directory.statusOf(leader, target.service);
@@ -266,7 +266,5 @@ function lossOf(reason: string): Loss {
   return reason === 'stalled' ? 'hung' : 'failed';
 }
 
-/** A leader that has been silent for longer is probed before it is sent calls. */
-const QUIET_MS = 50;
 const MISSING_SERVICE_MS = 3000;
 const MAX_FAREWELL_MS = 5000;

@@ -16,6 +16,9 @@ export interface Packet {
   ack: number;
   /** How many times the sender has gone back to retransmit. */
   round: number;
+  /** The sender's clock, and the latest one that it has received, as in TCP timestamps (RFC 7323). */
+  time: number;
+  echo: number;
   /** The receiver must answer, even if it has nothing to send. */
   poll: boolean;
   /** Reports a gap after `ack` that was seen in the given round. */
@@ -24,9 +27,13 @@ export interface Packet {
 }
 
 export function isPacket(value: unknown): value is Packet {
-  const { generation, epoch, seq, ack, round, messages } = Object(value);
+  const { generation, epoch, seq, ack, round, time, echo, messages } = Object(value);
   const isBatch = Array.isArray(messages) && messages.length <= MAX_BATCH_MESSAGES;
-  return isBatch && [generation, epoch, seq, ack, round].every(isCount);
+  return (
+    isBatch &&
+    [generation, epoch, seq, ack, round].every(isCount) &&
+    [time, echo].every(Number.isFinite)
+  );
 }
 
 interface Outgoing {
@@ -72,6 +79,9 @@ export class RemoteSession implements Session {
   #isBlocked = false;
 
   #received = 0;
+  #peerTime = 0;
+  /** When this node sent the latest packet that the member is known to have received. */
+  #echoedTime = 0;
   #nack: Packet['nack'] = null;
   #hasSeenUnreadable = false;
 
@@ -87,6 +97,12 @@ export class RemoteSession implements Session {
     this.member = member;
     this.generation = generation;
     this.#events = events;
+  }
+
+  get isQuiet(): boolean {
+    const now = this.#engine.host.now();
+    // After a long sleep, packets that were queued all along must not pass for recent ones.
+    return now - this.heardAt > QUIET_MS || now - this.#echoedTime > STALE_ECHO_MS;
   }
 
   get isCongested(): boolean {
@@ -134,6 +150,8 @@ export class RemoteSession implements Session {
 
   receive(packet: Packet): void {
     this.heardAt = this.#engine.host.now();
+    this.#peerTime = packet.time;
+    this.#echoedTime = packet.echo;
     this.#isProbing = false;
     this.#isBlocked = false;
     this.#unansweredPolls = 0;
@@ -194,7 +212,7 @@ export class RemoteSession implements Session {
   }
 
   #transmit(): void {
-    const { codec, epoch } = this.#engine;
+    const { codec, epoch, host } = this.#engine;
     const seq = this.#acked + this.#sentCount;
     const messages = this.#takeBatch();
     // Only the last packet of a burst polls, so that the answer covers the whole burst.
@@ -206,6 +224,8 @@ export class RemoteSession implements Session {
       seq,
       ack: this.#received,
       round: this.#round,
+      time: Math.floor(host.now()),
+      echo: this.#peerTime,
       poll: (isLast && this.#wantsAck) || isWindowLow,
       nack: this.#nack,
       messages,
@@ -270,5 +290,8 @@ const MAX_BATCH_BYTES = 16 * 1024;
 const MAX_BATCH_MESSAGES = 64;
 /** More than a full window of items for the maximum number of streams. */
 const MAX_BACKLOG_MESSAGES = 262_144;
+const QUIET_MS = 50;
+/** Longer than any usable round trip, and shorter than the default suspicion window. */
+const STALE_ECHO_MS = 10_000;
 const POLL_MS = 100;
 const MAX_POLL_MS = 500;

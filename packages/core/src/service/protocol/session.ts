@@ -6,6 +6,8 @@ export interface Session {
   member: Member;
   /** When the member last sent a packet. */
   readonly heardAt: number;
+  /** Whether there is no recent proof that the member is responsive and still has this session. */
+  readonly isQuiet: boolean;
   /** Backpressure: while true, senders should not produce new calls or items. */
   readonly isCongested: boolean;
   /** Whether every message has been acknowledged. */
@@ -24,6 +26,7 @@ export interface Session {
 export class LocalSession implements Session {
   member: Member;
   readonly heardAt = Infinity;
+  readonly isQuiet = false;
   readonly isCongested = false;
   readonly isIdle = true;
   readonly isAbsent = false;

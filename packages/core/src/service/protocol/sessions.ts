@@ -81,7 +81,7 @@ export class Sessions {
     session.poll();
   }
 
-  onMemberLeave(member: Member): void {
+  disconnect(member: Member): void {
     const session = this.#remote.get(member.instance);
     if (session) this.#close(session);
   }
