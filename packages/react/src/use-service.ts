@@ -18,7 +18,7 @@ export function useService<M extends Methods>(
   node: DoyenNode | null,
   name: string,
   open: ServiceFactory<M> | null,
-  options?: ServiceOptions<M>,
+  options?: ServiceOptions<NoInfer<M>>,
 ): Service<M> | null {
   if (!node) return null;
   const services = SERVICES.get(node) ?? new Map<string, unknown>();

@@ -41,7 +41,7 @@ export function service<M extends Methods>(
   node: DoyenNode,
   name: string,
   factory: ServiceFactory<M> | null,
-  options: ServiceOptions<M> = {},
+  options: ServiceOptions<NoInfer<M>> = {},
 ): Service<M> {
   const { client, server } = endpointOf(node, 'service()');
   checkValue('name', name, NAME, 'service()');

@@ -5,7 +5,10 @@ import type { Term } from '../runtime/term.ts';
  * A service's methods: a plain object or a class instance. Each method takes one input and a
  * {@link CallContext}. Getters and names that start with `_` cannot be called.
  */
-export type Methods = object;
+export type Methods =
+  // The first member only lets TypeScript infer the type of `call`.
+  // biome-ignore lint/suspicious/noExplicitAny: `unknown` would break inputs that have a default value.
+  { readonly [name: string]: (input: any, call: CallContext) => unknown } | object;
 
 /**
  * Opens a service's resources on the leader and returns its methods. Release the resources when

@@ -1,5 +1,7 @@
 import { expectTypeOf, it } from 'vitest';
 import type { CallContext, CallOptions, Service, StreamOptions } from '../../src/service/index.ts';
+import { service } from '../../src/service/index.ts';
+import { simulate } from '../../src/testing/simulate.ts';
 
 interface Methods {
   query(input: { sql: string }, call: CallContext): Promise<number[]>;
@@ -24,4 +26,18 @@ it('L1: callers have the methods that open returns, typed by them', () => {
   expectTypeOf(db.watch).returns.toEqualTypeOf<AsyncIterable<string>>();
   expectTypeOf(db.watch).parameter(1).toEqualTypeOf<StreamOptions<string, string> | undefined>();
   expectTypeOf(db.later).returns.toEqualTypeOf<AsyncIterable<number>>();
+});
+
+it('L1: the call context is inferred', () => {
+  const api = service(
+    simulate({ seed: 1 }).node('n1'),
+    's',
+    async () => ({
+      idOf: (_: number, call) => call.id,
+      epoch: (_, { epoch }) => epoch,
+    }),
+    { retry: ['idOf'] },
+  );
+  expectTypeOf(api.idOf).toEqualTypeOf<(input: number, options?: CallOptions) => Promise<string>>();
+  expectTypeOf(api.epoch).returns.toEqualTypeOf<Promise<number>>();
 });

@@ -50,7 +50,7 @@ export class Directory {
     }
     const subject = `the leader (${leader.member.id})`;
     if (this.isMissing(leader, service)) {
-      return `${subject} has no service ${shown(service)}. Define the service on every member that can lead, or give it a cluster of its own.`;
+      return `${subject} has no service ${shown(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
     }
     const type = this.statusOf(leader, service)?.type;
     if (type === 'opening') {

@@ -26,7 +26,7 @@ export class Activation {
     }
     throw new DoyenError(
       'method-not-found',
-      `${operation} is not a method of the leader's service. The leader may be running another version of the app. Getters and names that start with "_" cannot be called.`,
+      `${operation} is not a method of the leader's service. Check that the factory returns it, and that the leader runs the same version of the app. Getters and names that start with "_" cannot be called.`,
     );
   }
 
