@@ -22,7 +22,7 @@ export interface ServiceOptions<M extends Methods> {
    * Methods that are safe to run more than once. If the leader is lost during such a call, the next
    * leader runs it again with the same `call.id`. Other interrupted calls reject with `leader-lost`.
    */
-  readonly retry?: readonly (keyof M & string)[];
+  readonly retry?: readonly ((keyof M & string) | (Methods extends M ? string : never))[];
   /**
    * Closes the service on this node, so that its name can be defined again. The factory's
    * `term.signal` aborts, and calls through this handle reject with `service-closed`.

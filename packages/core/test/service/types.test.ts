@@ -40,4 +40,7 @@ it('L1: the call context is inferred', () => {
   );
   expectTypeOf(api.idOf).toEqualTypeOf<(input: number, options?: CallOptions) => Promise<string>>();
   expectTypeOf(api.epoch).returns.toEqualTypeOf<Promise<number>>();
+  const options = { retry: ['typo'] } as const;
+  // @ts-expect-error: `retry` accepts only the service's methods.
+  service(simulate({ seed: 1 }).node('n1'), 's', () => ({ ping: () => 1 }), options);
 });
