@@ -10,6 +10,8 @@ import { injects, type Plan } from './plan.ts';
 const FAULTS_MS = 25_000;
 /** Longer than both the default call timeout and the eviction of a crashed member. */
 const RECOVERY_MS = 40_000;
+/** The longest that a member whose factory has failed waits for another turn. */
+const MAX_BACKOFF_MS = 600_000;
 
 /**
  * Runs a random workload under random faults, lets the cluster recover and checks the result.
@@ -111,11 +113,18 @@ function checkState({ plan, history }: World, members: readonly Member[]): void 
 
 async function checkProgress({ sim, history }: World, callers: readonly Caller[]): Promise<void> {
   const outcomes = new Map<Caller, string>();
-  for (const caller of callers) {
-    void caller.call('once').then((outcome) => outcomes.set(caller, outcome));
-  }
-  const deadline = sim.now + RECOVERY_MS;
-  while (outcomes.size < callers.length && sim.now < deadline) await sim.run(500);
+  const backoffEnd = sim.now + MAX_BACKOFF_MS;
+  const probe = async (caller: Caller) => {
+    let outcome = await caller.call('once');
+    // Once every member has failed, calls fail fast until a recovered member gets its next turn.
+    while (outcome === 'factory-error' && sim.now < backoffEnd) {
+      await caller.member.sleep(5000);
+      outcome = await caller.call('once');
+    }
+    outcomes.set(caller, outcome);
+  };
+  for (const caller of callers) void probe(caller);
+  while (outcomes.size < callers.length && sim.now < backoffEnd + RECOVERY_MS) await sim.run(500);
   for (const caller of callers) {
     const outcome = outcomes.get(caller) ?? 'no answer';
     if (outcome !== 'ok') history.fail('progress', `${caller.name} got ${outcome} after recovery`);
