@@ -285,6 +285,8 @@ export class Presence {
       return;
     const channel = this.#listen([this.#seat, seat].sort().join('/'), (message) => {
       if (isMessage(message)) this.#heard(peer, message);
+      // Chromium delivers some undeserializable messages as `null` instead of firing `messageerror`.
+      else if (message === null) channel.onmessageerror?.();
     });
     const peer = new Peer(seat, channel, (error) => this.#lost('channel-failed', error));
     channel.onmessageerror = () => {
