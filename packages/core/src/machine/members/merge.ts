@@ -87,12 +87,20 @@ function update(view: View, entry: Entry, record: MemberRecord, from: string): v
   }
   // If this node has a link to the member, it believes only what the member says of itself.
   const isDisputed = record.status !== 'alive' || (instance !== from && bestLink(view, instance));
+  if (isDisputed && from === view.claim?.instance) awaitSuccessor(view, record);
   if (isDisputed) return accuse(view, entry, record, from);
   roster.store(view, record);
   roster.heard(view, instance);
   const isSeen = SEEN_BY_USERS.some((field) => before[field] !== record[field]);
   if (isSeen) roster.announce(view, instance, 'memberupdate');
   if (before.yielded !== record.yielded) view.change ??= 'update';
+}
+
+/** A forwarded claim is not trusted, but it delays an election. Only once per epoch, so it cannot prevent one. */
+function awaitSuccessor(view: View, { claimed }: MemberRecord): void {
+  const epoch = epochOf(view);
+  if (claimed <= epoch || view.succession.epoch === epoch) return;
+  view.succession = { epoch, until: view.now + 2 * view.intervalMs };
 }
 
 function admit(view: View, record: MemberRecord, from: string, link: Link): void {
