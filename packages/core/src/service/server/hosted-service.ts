@@ -38,6 +38,8 @@ export class HostedService {
   failingSince: number | null = null;
   /** How often this node has handed over since the factory last succeeded. */
   handovers = 0;
+  /** Whether the latest failure was a timeout. */
+  hasTimedOut = false;
   readonly #context: Context;
   readonly #owner: ServiceOwner;
   readonly #factory: ServiceFactory<Methods>;
@@ -155,8 +157,9 @@ export class HostedService {
   #onFailed(term: LeadTerm, error: unknown): void {
     const { engine, payloads, fault } = this.#context;
     const backoffMs = Math.min(RETRY_MS * 2 ** this.failures, MAX_RETRY_MS);
+    this.hasTimedOut = term.signal.aborted;
     // After a timeout, calls keep waiting for the next attempt. They have timeouts of their own.
-    if (!term.signal.aborted)
+    if (!this.hasTimedOut)
       this.#error = packError(payloads, error, `the factory of ${shown(this.name)}`);
     this.failures += 1;
     this.failingSince ??= engine.host.now();

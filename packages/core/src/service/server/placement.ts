@@ -70,7 +70,9 @@ export class Placement {
   #findTarget(failing: HostedService): Session | undefined {
     const working = [...this.#services.values()].filter(({ failures }) => failures === 0);
     const turnMs = Math.min(TURN_MS * 2 ** failing.handovers, MAX_TURN_MS);
-    let fewestFailures = this.#failingMs(failing) >= turnMs ? Infinity : 1;
+    // Timeouts double, so they space out the turns by themselves.
+    const isTurnOver = failing.hasTimedOut || this.#failingMs(failing) >= turnMs;
+    let fewestFailures = isTurnOver ? Infinity : 1;
     let target: Session | undefined;
     for (const session of this.#candidates) {
       const theirs = this.#failuresOf(session);
