@@ -113,7 +113,8 @@ describe('applications under adversity', () => {
       await sim.sleep(30_000);
       throw new Error('late');
     };
-    const led = leadership.lead(work, { drainMs: 1000 }).catch((error: unknown) => error);
+    // Within `drainMs`, the work does not count as stuck (L18).
+    const led = leadership.lead(work, { drainMs: 60_000 }).catch((error: unknown) => error);
     await sim.run(100);
     sim.freeze('n1');
     await sim.run(3000);
