@@ -4,7 +4,8 @@ export function explainCloneFailure(value: unknown, path: string): string {
   try {
     const leaf = findUncloneableLeaf(root);
     if (leaf) {
-      return `${shorten(leaf.path)} cannot be sent: it is ${describe(leaf.value)}. Remove it, or replace it with plain data.`;
+      const key = shorten(leaf.path.slice(leaf.path.lastIndexOf('.') + 1));
+      return `${shorten(leaf.path)} cannot be sent: it is ${describe(leaf.value)}. Remove "${key}", or replace it with plain data.`;
     }
     return `${shorten(findProxy(root).path)} cannot be sent: it is or contains a Proxy, such as reactive state. Pass a plain copy, for example from toRaw() in Vue or $state.snapshot() in Svelte.`;
   } catch {
