@@ -3,7 +3,8 @@ import { join } from '@doyen/core/tabs';
 import sqlite3InitModule from '@sqlite.org/sqlite-wasm';
 
 // The node is in the worker that holds the files: a page that hangs stops nobody.
-const node = await join({ cluster: 'notes', id: self.name });
+// SQLite blocks the worker, so allow for a slow query or a migration before it counts as hung.
+const node = await join({ cluster: 'notes', id: self.name, hangTimeoutMs: 20_000 });
 const notes = state(node, 'notes', []);
 
 service(node, 'notes', async (term) => {
