@@ -21,13 +21,13 @@ async function compareLinks(pairs) {
   const { port } = await server.listen();
   const signaling = `ws://127.0.0.1:${port}/v1`;
   const kinds = [
-    { name: 'without a secret', links: [], secret: () => undefined },
-    { name: 'with a secret', links: [], secret: createSecret },
+    { name: 'without a secret', links: [], options: () => ({}) },
+    { name: 'with a secret', links: [], options: () => ({ secret: createSecret() }) },
   ];
   // The first link of each kind also loads its code, and does not count.
   for (let turn = 0; turn <= pairs; turn += 1)
-    for (const { links, secret } of turn % 2 ? kinds : kinds.toReversed()) {
-      const link = await measure({ signaling, secret: secret() }, `pair-${turn}`);
+    for (const { links, options } of turn % 2 ? kinds : kinds.toReversed()) {
+      const link = await measure({ signaling, ...options() }, `pair-${turn}`);
       if (turn > 0) links.push(link);
     }
   await server.close({ spreadMs: 0 });

@@ -22,6 +22,7 @@ export interface WebRtcOptions {
   /**
    * Keeps the cluster to those who know this text, which `createSecret()` makes. The signaling server then
    * reads no signal, and no peer becomes a member before it has proved that it knows the secret.
+   * An explicit `undefined` throws; omit the option for an open cluster.
    * @defaultValue none: everybody who knows the name of the cluster can join
    */
   readonly secret?: string;
@@ -55,7 +56,7 @@ const LINKS_MAX = 64;
 /** Throws `TypeError` or `RangeError` naming the option. */
 export function checkOptions(options: WebRtcOptions): CheckedOptions {
   checkRequired(RULES, options, ['signaling'], 'webrtc()');
-  if (options.secret !== undefined) checkSecret(options.secret);
+  if ('secret' in options) checkSecret(options.secret, 'webrtc()');
   return { ...options, linksMax: options.linksMax ?? LINKS_MAX };
 }
 

@@ -16,7 +16,12 @@ export function createSecret(): string {
  *
  * @throws TypeError when it is no text, else RangeError.
  */
-export function checkSecret(secret: unknown): void {
+export function checkSecret(secret: unknown, operation: string): void {
+  if (secret === undefined) {
+    throw new TypeError(
+      `${operation}: secret is undefined. Pass the result of createSecret(), or omit the option to let anyone join.`,
+    );
+  }
   const expected = 'secret must be 32 random bytes as createSecret() makes them';
   if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${shown(secret)}`);
   if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret))

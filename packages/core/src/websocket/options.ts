@@ -11,7 +11,8 @@ export interface WebSocketOptions {
   readonly url?: string;
   /**
    * Keeps the cluster to members that know this text, which `createSecret()` makes: a socket becomes a link
-   * only after both ends have proved it. It does not encrypt: a server between them that ends TLS can read.
+   * only after both ends have proved it. It protects only the handshake: a TLS-terminating proxy can read and
+   * forge messages. An explicit `undefined` throws; omit the option for an open cluster.
    */
   readonly secret?: string;
   /** Subprotocols that this node offers when it dials, such as a token. The server must accept one. */
@@ -27,7 +28,7 @@ export type CheckedOptions = WebSocketOptions & Required<Pick<WebSocketOptions, 
 /** Fills in the defaults. @throws TypeError or RangeError that names the option. */
 export function resolveOptions(options: WebSocketOptions): CheckedOptions {
   checkOptions(RULES, options, 'websocket()');
-  if (options.secret !== undefined) checkSecret(options.secret);
+  if ('secret' in options) checkSecret(options.secret, 'websocket()');
   return { ...options, linksMax: options.linksMax ?? LINKS_MAX };
 }
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../src/testing/recorder.ts';
 import type { Transport } from '../../src/transport/transport.ts';
-import { createSecret } from '../../src/websocket/index.ts';
+import { createSecret, websocket } from '../../src/websocket/index.ts';
 import { Lab } from './lab.ts';
 
 const secret = createSecret();
@@ -98,4 +98,10 @@ describe('a WebSocket between members that share a secret', () => {
     expect(members.flatMap((member) => member.of('linkUp'))).toEqual([]);
     await other.close();
   });
+});
+
+it('W6: an explicitly undefined secret throws instead of opening the cluster', () => {
+  expect(() => websocket({ secret: undefined as never })).toThrow(
+    'websocket(): secret is undefined',
+  );
 });
