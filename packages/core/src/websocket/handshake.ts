@@ -5,7 +5,8 @@ import { CLOSE } from './socket.ts';
 
 /** Each end of a socket introduces its node by this. */
 export interface Greeting {
-  readonly cluster: string;
+  /** Never sent by a node with a secret, whose proof covers the name instead. */
+  readonly cluster?: string;
   readonly id: string;
   readonly instance: string;
   /** Members that share a secret make one for each socket and put it into their proofs, which so count only there. */
@@ -38,7 +39,8 @@ export class Handshake {
   }
 
   greet(): void {
-    this.#send(JSON.stringify({ v: VERSION, ...this.#own }));
+    const cluster = this.#secret ? undefined : this.#own.cluster;
+    this.#send(JSON.stringify({ v: VERSION, ...this.#own, cluster }));
   }
 
   /** Takes the next message of the other end. Gives the reason why it cannot become a link, or `null`. */
@@ -46,10 +48,12 @@ export class Handshake {
     if (this.#other) return this.#judge(data, this.#other);
     const other = readGreeting(data);
     if (!other) return [CLOSE.malformed, 'no greeting'];
-    if (other.cluster !== this.#own.cluster) return [CLOSE.otherCluster, 'another cluster'];
+    if (!other.nonce !== !this.#own.nonce) return UNPROVED;
+    // With a secret, a distinct refusal would let an unauthenticated client test guesses at the name.
+    if (!this.#secret && other.cluster !== this.#own.cluster)
+      return [CLOSE.otherCluster, 'another cluster'];
     // The address may lead back to the node that dials it.
     if (other.instance === this.#own.instance) return [CLOSE.itself, 'itself'];
-    if (!other.nonce !== !this.#own.nonce) return UNPROVED;
     this.#other = other;
     if (this.#hasDialled) this.greet();
     if (this.#secret) this.#send(this.#secret.prove(...this.#parts(this.#own, other)));
@@ -70,7 +74,8 @@ export class Handshake {
    * and pass on the proof of each to the other.
    */
   #parts(sender: Greeting, receiver: Greeting): string[] {
-    const { cluster, id, instance, nonce = '' } = sender;
+    const { cluster = '' } = this.#own;
+    const { id, instance, nonce = '' } = sender;
     const role = (sender === this.#own) === this.#hasDialled ? 'dialler' : 'listener';
     return ['socket', role, cluster, id, instance, nonce, receiver.instance, receiver.nonce ?? ''];
   }
@@ -81,7 +86,7 @@ function readGreeting(data: unknown): Greeting | null {
   if (typeof data !== 'string' || data.length > GREETING_LENGTH_MAX) return null;
   try {
     const { v, cluster, id, instance, nonce } = Object(JSON.parse(data));
-    if (v !== VERSION || ![cluster, id, instance, nonce ?? id].every(isName)) return null;
+    if (v !== VERSION || ![id, instance, nonce ?? cluster].every(isName)) return null;
     return { cluster, id, instance, nonce };
   } catch {
     return null;
@@ -92,4 +97,4 @@ const VERSION = 1;
 /** Four names of 128 bytes each, of which JSON may write every one as six characters. */
 const GREETING_LENGTH_MAX = 4096;
 
-const UNPROVED: Refusal = [CLOSE.unproved, 'another secret'];
+const UNPROVED: Refusal = [CLOSE.unproved, 'another secret or cluster'];

@@ -64,6 +64,34 @@ describe('a WebSocket between members that share a secret', () => {
     await transport.close();
   });
 
+  it.each(['orders', 'payroll'])(
+    'W6: a client that guesses the cluster name %s learns nothing',
+    async (cluster) => {
+      start(lab.listener, 'edge');
+      const received: string[] = [];
+      const code = await intrude((data) => {
+        received.push(String(data));
+        return JSON.stringify({ v: 1, cluster, id: 'eve', instance: 'eve', nonce: 'n' });
+      });
+      expect([code, received.length]).toEqual([4401, 2]);
+      expect(received.join()).not.toContain('orders');
+    },
+  );
+
+  it('W6: the same secret does not link different clusters', async () => {
+    const listener = start(lab.listener, 'edge');
+    const transport = lab.dialer({ secret });
+    transport.start(new Recorder(), {
+      cluster: 'payroll',
+      id: 'ada',
+      instance: 'ada',
+      signal: end.signal,
+    });
+    await listener.until('a fault', () => listener.of('fault').length === 1, 5000);
+    expect(listener.of('linkUp')).toEqual([]);
+    await transport.close();
+  });
+
   it('W6: a proof counts on no other socket, and not for the end that made it', async () => {
     const listener = start(lab.listener, 'edge');
     const sent: unknown[] = [];
