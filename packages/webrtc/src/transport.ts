@@ -6,7 +6,7 @@ import {
   type TransportHandler,
   type TransportStartOptions,
 } from '@doyen/core';
-import { watchPage } from '@doyen/core/transport';
+import { declareSecret, watchPage } from '@doyen/core/transport';
 import { Links } from './links.ts';
 import { type CheckedOptions, checkOptions, type WebRtcOptions } from './options.ts';
 import { openRoom, type Room } from './room.ts';
@@ -48,6 +48,7 @@ class WebRtcTransport implements Transport {
     const { secret } = this.#options;
     if (secret === undefined) return enter(openRoom(cluster));
     const { signal: end } = this.#end;
+    declareSecret(secret, instance, end);
     // Pages without a secret do not load the ciphers.
     import('./private-room.ts').then(
       ({ PrivateRoom }) => end.aborted || enter(new PrivateRoom(secret, cluster)),

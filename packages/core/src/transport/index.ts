@@ -10,6 +10,8 @@ export { Quota } from '../machine/links/quota.ts';
 /** @internal Shared with `@doyen/webrtc`. */
 export { ANYTHING, checkRequired, FUNCTION, hasMethods, type Rules } from '../option-check.ts';
 export { Backoff } from './backoff.ts';
+/** @internal Shared with `@doyen/webrtc`. */
+export { declareSecret } from './declare-secret.ts';
 export { Joiner } from './frames.ts';
 export { type FrameChannel, Lanes } from './lanes.ts';
 /** @internal Shared with `@doyen/webrtc`. */

@@ -1,6 +1,7 @@
 import { checkValue, hasMethods, type Rule } from '../option-check.ts';
 import { DoyenError } from '../runtime/error.ts';
 import { Backoff } from '../transport/backoff.ts';
+import { declareSecret } from '../transport/declare-secret.ts';
 import type { SharedSecret } from '../transport/proof.ts';
 import type {
   Lane,
@@ -73,6 +74,7 @@ class SocketTransport implements WebSocketTransport {
     own.signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     const { secret } = this.#options;
     if (secret === undefined) return this.#begin({ handler, own });
+    declareSecret(secret, own.instance, this.#end.signal);
     // Members without a secret do not load the code for it.
     import('../transport/proof.ts').then(
       ({ SharedSecret }) => this.#begin({ handler, own, secret: new SharedSecret(secret) }),

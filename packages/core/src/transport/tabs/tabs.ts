@@ -1,4 +1,5 @@
 import { DoyenError } from '../../runtime/error.ts';
+import { RoomScope } from '../room-scope.ts';
 import type {
   Lane,
   SendResult,
@@ -15,6 +16,8 @@ import { type ResolvedOptions, resolveOptions, type TabsOptions } from './option
  * Links between the tabs, frames and workers of one origin in one browser, without a server: a
  * BroadcastChannel carries, and a Web Lock that each node holds shows within milliseconds when it
  * has died. Frames inside other sites are in a partition of their own and meet only each other.
+ *
+ * If another transport of the node has a `secret`, only nodes with the same secrets are linked.
  *
  * Where there are no Web Locks (an insecure context, Node) silence alone shows a death, and a fault
  * `no-web-locks` says so. A worker is not told when its page goes into the back/forward cache: as a
@@ -39,6 +42,7 @@ class ChannelTransport implements TabsTransport {
   readonly #timers: WorkerTimer;
   #start: Start | null = null;
   #links: Links | null = null;
+  #scope: RoomScope | null = null;
   #cutKeys: string[] = [];
   #openCount = 0;
   #linkCount = 0;
@@ -60,6 +64,8 @@ class ChannelTransport implements TabsTransport {
     const { signal } = options;
     if (signal.aborted || this.#end.signal.aborted) return;
     signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
+    this.#scope = RoomScope.of(options.instance, this.#end.signal);
+    this.#scope.addEventListener('change', () => this.#reopen(), { signal: this.#end.signal });
     this.#open();
     watchPage({ hide: () => this.#cut(), show: () => this.#reopen() }, this.#end.signal);
   }
@@ -80,12 +86,13 @@ class ChannelTransport implements TabsTransport {
   }
 
   #open(): void {
-    if (!this.#start || this.#end.signal.aborted) return;
+    const scope = this.#scope?.name ?? null;
+    if (scope === null || !this.#start || this.#end.signal.aborted) return;
     const { handler, options, channelClass } = this.#start;
     const { name, linksMax, locks = globalThis.navigator?.locks ?? null } = this.#options;
     this.#openCount += 1;
     this.#links = new Links({
-      root: `${name}/${encodeURIComponent(options.cluster)}`,
+      root: `${name}/${encodeURIComponent(options.cluster)}${scope && `#${scope}`}`,
       id: options.id,
       instance: options.instance,
       number: this.#openCount,
@@ -109,8 +116,7 @@ class ChannelTransport implements TabsTransport {
   }
 
   /**
-   * The page is back from the cache, or has lost its lock. Other nodes hold this one dead, so it opens new
-   * links.
+   * Replaces all links after the page returns from the cache, the node loses its lock, or its scope changes.
    */
   #reopen(): void {
     if (this.#links) this.#cut();

@@ -1,0 +1,48 @@
+/**
+ * The private rooms that one node belongs to, shared by all of its transports. `tabs()` links only nodes
+ * with the same scope, because it would otherwise relay between rooms (W6). Emits `change`.
+ */
+export class RoomScope extends EventTarget {
+  readonly #tags = new Set<string>();
+  #pendingTags = 0;
+  #users = 0;
+
+  /**
+   * Returns the scope of a node, and retains it until `signal` aborts.
+   *
+   * Scopes are looked up by instance in a global registry. Anything passed along with a transport or its
+   * start options could be dropped by a wrapper, which would silently merge rooms.
+   */
+  static of(instance: string, signal: AbortSignal): RoomScope {
+    const key = Symbol.for('doyen.roomScopes');
+    const scopes: Map<string, RoomScope> = Reflect.get(globalThis, key) ?? new Map();
+    Reflect.set(globalThis, key, scopes);
+    const scope = scopes.get(instance) ?? new RoomScope();
+    scopes.set(instance, scope);
+    scope.retain(signal, () => scopes.delete(instance));
+    return scope;
+  }
+
+  /** Identifies the rooms: empty without a secret, and `null` while a tag is being derived. */
+  get name(): string | null {
+    return this.#pendingTags > 0 ? null : [...this.#tags].sort().join('+');
+  }
+
+  /** Counts a user until `signal` aborts, then calls `onUnused` if it was the last. */
+  retain(signal: AbortSignal, onUnused: () => void): void {
+    this.#users += 1;
+    signal.addEventListener('abort', () => {
+      this.#users -= 1;
+      if (this.#users === 0) onUnused();
+    });
+  }
+
+  /** Adds a room. If `tag` rejects, the name stays `null`, so the node links to no tab. */
+  async add(tag: Promise<string>): Promise<void> {
+    this.#pendingTags += 1;
+    this.dispatchEvent(new Event('change'));
+    this.#tags.add(await tag);
+    this.#pendingTags -= 1;
+    this.dispatchEvent(new Event('change'));
+  }
+}

@@ -1,0 +1,60 @@
+import { combine, type Transport } from '@doyen/core';
+import { tabs } from '@doyen/core/tabs';
+import { websocket } from '@doyen/core/websocket';
+import wrtc from '@roamhq/wrtc';
+import { expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
+import { Recorder } from '../../core/src/testing/recorder.ts';
+import { createSecret, webrtc } from '../src/index.ts';
+
+const rtc = (secret: string) =>
+  webrtc({ signaling: 'ws://127.0.0.1:9/v1', secret, rtc: wrtc, WebSocket });
+
+/** Forwards nothing but the documented interface. */
+const wrap = (inner: Transport): Transport => ({
+  start: (handler, { cluster, id, instance, signal }) =>
+    inner.start(handler, { cluster, id, instance, signal }),
+  send: (peer, bytes, lane) => inner.send(peer, bytes, lane),
+  close: () => inner.close(),
+});
+
+function start(id: string, transport: Transport, instance = crypto.randomUUID()): Recorder {
+  const recorder = new Recorder();
+  transport.start(recorder, {
+    cluster: 'private-tabs',
+    id,
+    instance,
+    signal: new AbortController().signal,
+  });
+  onTestFinished(() => transport.close());
+  return recorder;
+}
+
+it.each<[string, (secret: string) => Transport]>([
+  ['webrtc()', (secret) => combine(tabs(), rtc(secret))],
+  ['websocket()', (secret) => combine(websocket({ secret }), tabs())],
+  [
+    'nested and wrapped transports',
+    (secret) => combine(wrap(combine(tabs())), combine(wrap(rtc(secret)))),
+  ],
+])('W6: tabs link only within their room with %s', async (_, transport) => {
+  const open = start('open', tabs());
+  const [one, two] = [createSecret(), createSecret()];
+  const nodes = [one, two, one, two].map((secret, index) =>
+    start(`tab-${index}`, transport(secret)),
+  );
+  for (const node of nodes) await node.until('a link', () => node.links.length > 0, 5000);
+  expect(nodes.map((node) => node.of('linkUp'))).toMatchObject(
+    [2, 3, 0, 1].map((index) => [{ id: `tab-${index}` }]),
+  );
+  expect(open.of('linkUp')).toEqual([]);
+});
+
+it('W6: a private transport that starts late first cuts the links to other tabs', async () => {
+  const instance = crypto.randomUUID();
+  start('open', tabs());
+  const node = start('ada', tabs(), instance);
+  await node.until('a link', () => node.links.length === 1, 5000);
+  start('ada', websocket({ secret: createSecret() }), instance);
+  expect(node.links).toEqual([]);
+});
