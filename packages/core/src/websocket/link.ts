@@ -5,12 +5,15 @@ import type { SharedSecret } from '../transport/proof.ts';
 import type { Lane, LinkDownReason, SendResult } from '../transport/transport.ts';
 import { type Greeting, Handshake } from './handshake.ts';
 import { attempt, CLOSE, OPEN, type Socket } from './socket.ts';
+import { TICK_MS, Watchdog } from './watchdog.ts';
 
 /** How a link ended: the code and reason are those with which one end closed the socket. */
 export interface Ending {
   readonly why: LinkDownReason;
   readonly code: number;
   readonly reason: string;
+  /** The socket stayed silent although the listener is reachable, so there is no need to back off. */
+  readonly isHalfOpen?: boolean;
 }
 
 export interface LinkEvents {
@@ -37,6 +40,9 @@ export class Link {
   readonly #joiner = new Joiner();
   readonly #lanes: Lanes;
   readonly #cancels = new Set<() => void>();
+  readonly #watchdog: Watchdog | undefined;
+  /** Time since this end last sent anything, counted in ticks. */
+  #idleMs = 0;
   #heardAt = performance.now();
   /** This node has called `close()`, and is told nothing any more. */
   #isClosing = false;
@@ -48,6 +54,8 @@ export class Link {
     readonly own: Greeting;
     readonly secret: SharedSecret | undefined;
     readonly hasDialled: boolean;
+    /** Opens another socket to the same listener. Only the dialing end has it. */
+    readonly connect?: (() => Socket) | undefined;
     readonly timer: (callback: () => void, delayMs: number) => () => void;
     readonly events: LinkEvents;
   }) {
@@ -59,6 +67,13 @@ export class Link {
     this.#timer = parts.timer;
     this.#events = parts.events;
     this.#lanes = new Lanes(this.#channel());
+    this.#watchdog =
+      parts.connect &&
+      new Watchdog({
+        connect: parts.connect,
+        ping: () => this.#write(PING),
+        onDead: () => this.#refuse(CLOSE.silent, 'silent', { isHalfOpen: true }),
+      });
     this.#listen(hasDialled);
     this.#watch(GREETING_MS);
   }
@@ -107,9 +122,37 @@ export class Link {
     if (this.#isOver || this.#isClosing) return;
     this.#heardAt = performance.now();
     if (!this.isUp) return this.#meet(data);
+    if (typeof data === 'string') return this.#onText(data);
+    this.#watchdog?.reset();
     const message = data instanceof ArrayBuffer ? this.#joiner.push(new Uint8Array(data)) : null;
     if (message instanceof Uint8Array) this.#events.message(message);
     else if (message !== 'partial') this.#refuse(CLOSE.malformed, 'no frame');
+  }
+
+  #onText(text: string): void {
+    if (!this.hasDialled && text === PING) return this.#keepAlive();
+    const expectedBytes = Number(/^next (\d{1,5})$/.exec(text)?.[1]);
+    if (this.#watchdog && expectedBytes <= FRAME_BYTES_MAX) this.#watchdog.reset(expectedBytes);
+    else this.#refuse(CLOSE.malformed, 'no frame');
+  }
+
+  #tick(): void {
+    this.#after(TICK_MS, () => this.#tick());
+    this.#idleMs += TICK_MS;
+    if (this.hasDialled) this.#watchdog?.tick();
+    // The listener does not wait for a ping, which may be queued behind a large upload.
+    else if (this.#idleMs >= KEEPALIVE_MS) this.#keepAlive();
+  }
+
+  #keepAlive(): void {
+    // A peer that pings without reading must not make the buffer grow.
+    if (!this.#socket.bufferedAmount) this.#write('next 0');
+  }
+
+  #write(data: string | Uint8Array): boolean {
+    const socket = this.#socket;
+    this.#idleMs = 0;
+    return !this.#isOver && socket.readyState === OPEN && attempt(() => socket.send(data));
   }
 
   #meet(data: unknown): void {
@@ -118,6 +161,7 @@ export class Link {
     if (refusal) return this.#refuse(...refusal);
     if (!met) return;
     this.isUp = true;
+    this.#after(TICK_MS, () => this.#tick());
     this.#events.up(met);
   }
 
@@ -130,9 +174,9 @@ export class Link {
     });
   }
 
-  #refuse(code: number, reason: string): void {
+  #refuse(code: number, reason: string, details?: Pick<Ending, 'isHalfOpen'>): void {
     attempt(() => this.#socket.close(code, reason));
-    this.#down({ why: 'failed', code, reason });
+    this.#down({ why: 'failed', code, reason, ...details });
   }
 
   #down(ending: Ending): void {
@@ -143,6 +187,7 @@ export class Link {
 
   #end(): void {
     this.#isOver = true;
+    this.#watchdog?.reset();
     for (const cancel of this.#cancels) cancel();
   }
 
@@ -156,8 +201,11 @@ export class Link {
 
   #channel(): FrameChannel {
     const socket = this.#socket;
-    const send = (frame: Uint8Array): boolean =>
-      !this.#isOver && socket.readyState === OPEN && attempt(() => socket.send(frame));
+    const send = (frame: Uint8Array): boolean => {
+      // A WebSocket reports no progress within a message, so a slow download would look like silence.
+      if (!this.hasDialled && frame.length > ANNOUNCE_BYTES) this.#write(`next ${frame.length}`);
+      return this.#write(frame);
+    };
     const drain = (drained: () => void): void =>
       this.#after(DRAIN_MS, () => {
         if ((socket.bufferedAmount ?? 0) > FRAME_BYTES_MAX) drain(drained);
@@ -184,3 +232,7 @@ const SILENT_MS = 120_000;
 /** A node that leaves waits so long for the other end to close the socket, too. */
 const CLOSING_MS = 500;
 const DRAIN_MS = 4;
+const KEEPALIVE_MS = 1500;
+/** Smaller frames arrive before the watchdog acts, even on the slowest supported link. */
+const ANNOUNCE_BYTES = 4096;
+const PING = 'ping';

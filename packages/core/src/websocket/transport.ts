@@ -125,18 +125,23 @@ class SocketTransport implements WebSocketTransport {
     return this.#timers.set(callback, delayMs);
   }
 
-  #dial(): void {
+  #connect(): Socket {
     const { url = '', protocols = [], WebSocket = globalThis.WebSocket } = this.#options;
+    return new WebSocket(url, [protocols].flat() as string[]) as Socket;
+  }
+
+  #dial(): void {
     if (this.#end.signal.aborted) return;
     const dialledAt = performance.now();
     const ended = (ending: Ending): void => {
       if (this.#end.signal.aborted) return;
-      if (performance.now() - dialledAt > SETTLED_MS) this.#backoff.reset();
+      const isSettled = performance.now() - dialledAt > SETTLED_MS;
+      if (isSettled || ending.isHalfOpen) this.#backoff.reset();
       this.#tellOfOutage(ending);
       this.#cancelNext = this.timer(() => this.#dial(), this.#backoff.nextDelayMs());
     };
     try {
-      this.#link(new WebSocket(url, [protocols].flat() as string[]) as Socket, ended);
+      this.#link(this.#connect(), ended);
     } catch (error) {
       // A browser refuses `ws:` addresses to a page that came over https.
       ended({ why: 'failed', code: 1006, reason: String(error) });
@@ -155,6 +160,7 @@ class SocketTransport implements WebSocketTransport {
       own: { cluster, id, instance },
       secret,
       hasDialled: ended !== undefined,
+      connect: ended && (() => this.#connect()),
       timer: (callback, delayMs) => this.timer(callback, delayMs),
       events: {
         up: (greeting) => {
@@ -197,7 +203,8 @@ class SocketTransport implements WebSocketTransport {
   #tellOfOutage({ code, reason }: Ending): void {
     if (this.#isAway || code === CLOSE.done) return;
     this.#isAway = true;
-    const fault = code >= 4000 ? 'websocket-refused' : 'websocket-unreachable';
+    const fault =
+      code >= 4000 && code !== CLOSE.silent ? 'websocket-refused' : 'websocket-unreachable';
     const why = reason === '' ? code : `${code}, ${reason}`;
     const message = `no link to ${this.#options.url} (${why}); it is dialled again`;
     this.#start?.handler.fault(fault, message);
