@@ -287,7 +287,7 @@ export class Instances {
 
 // After one missed beat more, an instance takes another one for dead, or the backplane for silent.
 const SILENT_BEATS_MAX = 3;
-const SUBSCRIBE_BEATS = 10;
+const SUBSCRIBE_BEATS = 5;
 const REPORT_BEATS = 60;
 // Half of the text that may wait for Redis. An instance keeps the other half for messages other than signals.
 const BUSY_LENGTH = 8 * 1024 * 1024;

@@ -10,6 +10,7 @@ import {
 interface NodeRedis {
   publish(channel: string, text: string): Promise<unknown>;
   duplicate(): {
+    publish(channel: string, text: string): Promise<unknown>;
     readonly isOpen: boolean;
     on(event: 'error', listener: () => void): unknown;
     connect(): Promise<unknown>;
@@ -26,6 +27,7 @@ interface IoRedis {
     on(event: 'error', listener: () => void): unknown;
     on(event: 'message', listener: (channel: string, text: string) => void): unknown;
     subscribe(...channels: string[]): Promise<unknown>;
+    publish(channel: string, text: string): Promise<unknown>;
     disconnect(): void;
   };
 }
@@ -38,7 +40,7 @@ export interface RedisBackplaneOptions extends BackplaneOptions {
 
 /**
  * Instances share their rooms over the channels of Redis or Valkey; nothing is stored there. The backplane
- * publishes with the client that it is handed, and makes a second connection like it to listen.
+ * duplicates the client twice, to publish and to subscribe, and replaces both connections if they go silent.
  *
  * @throws TypeError or RangeError naming the option.
  */
@@ -56,6 +58,8 @@ export function redisBackplane(options: RedisBackplaneOptions): Backplane {
 class RedisBackplane implements Backplane {
   readonly namespace: string;
   readonly #client: NodeRedis | IoRedis;
+  /** One for each active subscription. The application's own client cannot be replaced if it goes silent. */
+  #publishers: Publisher[] = [];
   #waitingLength = 0;
 
   constructor({ client, namespace = DEFAULT_NAMESPACE }: RedisBackplaneOptions) {
@@ -67,7 +71,7 @@ class RedisBackplane implements Backplane {
     if (this.#waitingLength > WAITING_LENGTH_MAX) throw new Error('Redis does not answer');
     this.#waitingLength += text.length;
     try {
-      await this.#client.publish(channel, text);
+      await (this.#publishers.at(-1) ?? this.#client).publish(channel, text);
     } finally {
       this.#waitingLength -= text.length;
     }
@@ -79,20 +83,51 @@ class RedisBackplane implements Backplane {
     signal: AbortSignal,
   ): Promise<void> {
     if ('call' in this.#client) {
-      const subscriber = this.#client.duplicate();
-      signal.addEventListener('abort', () => subscriber.disconnect());
-      subscriber.on('error', connectsAgain);
+      const [publisher, subscriber] = [this.#client.duplicate(), this.#client.duplicate()];
+      for (const connection of [publisher, subscriber]) {
+        signal.addEventListener('abort', () => connection.disconnect());
+        connection.on('error', connectsAgain);
+      }
+      this.#addPublisher(publisher, signal);
       subscriber.on('message', (_, text) => deliver(text));
       await subscriber.subscribe(...channels);
     } else {
-      const subscriber = this.#client.duplicate();
-      signal.addEventListener('abort', () => subscriber.isOpen && subscriber.destroy());
-      subscriber.on('error', connectsAgain);
-      await subscriber.connect();
+      const [publisher, subscriber] = [this.#client.duplicate(), this.#client.duplicate()];
+      for (const connection of [publisher, subscriber]) {
+        signal.addEventListener('abort', () => connection.isOpen && connection.destroy());
+        connection.on('error', connectsAgain);
+      }
+      this.#addPublisher(publisher, signal);
+      await Promise.all([publisher.connect(), subscriber.connect()]);
       await subscriber.subscribe([...channels], deliver);
     }
   }
+
+  #addPublisher(connection: Publisher, signal: AbortSignal): void {
+    const pending = new Set<(error: Error) => void>();
+    const publisher: Publisher = {
+      publish: (channel, text) =>
+        new Promise((resolve, reject) => {
+          pending.add(reject);
+          void connection
+            .publish(channel, text)
+            .then(resolve, reject)
+            .finally(() => pending.delete(reject));
+        }),
+    };
+    this.#publishers.push(publisher);
+    signal.addEventListener('abort', () => {
+      this.#publishers = this.#publishers.filter((other) => other !== publisher);
+      // A client that is closed while reconnecting may never settle its queue, which counts toward the limit.
+      const error = new Error(
+        'Publishing to Redis failed: the connection was closed before Redis replied.',
+      );
+      for (const reject of pending) reject(error);
+    });
+  }
 }
+
+type Publisher = Pick<Backplane, 'publish'>;
 
 // While Redis is away its client keeps all texts in memory, so the backplane refuses more than this.
 const WAITING_LENGTH_MAX = 16 * 1024 * 1024;
