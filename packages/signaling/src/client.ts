@@ -33,6 +33,8 @@ const READY_TIMEOUT_MS = 30_000;
 const PONG_TIMEOUT_MS = 10_000;
 // The client resets its backoff only after so long in a room: an overloaded server may drop it before.
 const UPTIME_RESET_MS = 10_000;
+// A room that moves is no sign of overload, and a flapping broker moves rooms every few seconds (S5).
+const DRAINED_UPTIME_RESET_MS = 2_000;
 const HEARTBEAT_MIN_MS = 1_000;
 const HEARTBEAT_MAX_MS = 60_000;
 // The server takes 64 KiB a second. When more bytes than this wait to be sent, the network is stuck.
@@ -296,7 +298,8 @@ export class SignalingClient extends SignalingEventTarget {
 
   /** Gives up the socket, if it has not ended by itself, and tries again later. */
   #retry(): void {
-    const isSettled = performance.now() - this.#readyAtMs >= UPTIME_RESET_MS;
+    const resetMs = this.#spreadMs === undefined ? UPTIME_RESET_MS : DRAINED_UPTIME_RESET_MS;
+    const isSettled = performance.now() - this.#readyAtMs >= resetMs;
     if (this.#state === 'ready' && isSettled) this.#backoff.reset();
     this.#disconnect();
     this.#after(this.#backoff.next(this.#spreadMs), () => void this.#connect());

@@ -258,6 +258,18 @@ describe('losing the socket', () => {
     expect(chiSquare).toBeLessThan(27.9);
   });
 
+  test('S5: the backoff does not grow when a room moves every few seconds', async () => {
+    const client = await connect();
+    for (let moves = 0; moves < 8; moves += 1) {
+      FakeSocket.last.admit();
+      await vi.advanceTimersByTimeAsync(3_000);
+      FakeSocket.last.tell({ type: 'draining', spreadMs: 1_000 });
+      FakeSocket.last.end(1012);
+      await vi.advanceTimersByTimeAsync(1_000);
+      expect(client.state).toBe('connecting');
+    }
+  });
+
   test('S22: a server that sends its clients away again and again does not keep them busy', async () => {
     await connect();
     for (let i = 0; i < 60; i += 1) {
