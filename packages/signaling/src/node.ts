@@ -88,8 +88,12 @@ export interface SignalingServer {
   metricsText(): string;
   /**
    * Removes members from their rooms at once and for good: all that have every property given. Their clients do not
-   * come back by themselves; `authorize` decides whether they may. Resolves when the instances that share rooms have
-   * been told, and rejects when the backplane fails.
+   * come back by themselves; `authorize` decides whether they may.
+   *
+   * With a backplane, an instance that has been silent for over a minute is presumed dead and is not waited for.
+   *
+   * @returns A promise that resolves once every instance has confirmed the removal. It rejects after about 5 s if
+   * the broker or an instance is unreachable; the member may then still be connected, so call it again.
    * @throws TypeError or RangeError naming the property.
    */
   remove(who: Removal): Promise<void>;

@@ -10,6 +10,7 @@ import {
   type SocketMessage,
   type SocketNews,
 } from './messages.ts';
+import { Removals } from './removals.ts';
 
 /** The link between this instance and another one. */
 export interface Link {
@@ -51,6 +52,14 @@ export class Instances {
   readonly #options: InstancesOptions;
   readonly #id: string;
   readonly #links = new Map<string, Link>();
+  /** Instances that went silent without leaving, and for how many beats. They may still serve clients. */
+  readonly #missing = new Map<string, number>();
+  readonly #removals = new Removals({
+    instances: () => [this.#id, ...this.#links.keys(), ...this.#missing.keys()],
+    problem: () => this.problem,
+    send: (to, request, who) =>
+      void this.#publish(to, { type: 'remove', from: this.#id, request, who }),
+  });
   #subscription = new AbortController();
   /** The highest generation of any link so far. An end that does not list a link counts as generation 0. */
   #generation = 1;
@@ -121,10 +130,8 @@ export class Instances {
   /** Tells the others that this instance lives, and forgets silent ones. The host calls it once a second. */
   beat(): void {
     this.#beat += 1;
-    for (const link of this.#links.values()) {
-      link.silence += 1;
-      if (link.silence > SILENT_BEATS_MAX) this.#forget(link);
-    }
+    this.#countSilence();
+    this.#removals.beat();
     if (this.#isDeaf) {
       this.#report(new Error(this.problem));
       // Some clients lose their subscriptions with the connection, and do not tell.
@@ -140,15 +147,15 @@ export class Instances {
    * broker has taken that message, or after a second.
    */
   async leave(): Promise<void> {
+    this.#removals.close();
     this.#links.clear();
     await within(LEAVE_TIMEOUT_MS, this.#publish('all', { type: 'leave', from: this.#id }));
     this.#subscription.abort();
   }
 
-  /** Has the other instances remove members of their rooms. Rejects when the broker does not take the message. */
-  async remove(who: Removal): Promise<void> {
-    const message: InstanceMessage = { type: 'remove', from: this.#id, who };
-    await this.#options.backplane.publish(this.#channel('all'), JSON.stringify(message));
+  /** Removes members at every instance. Rejects unless all of them confirm in time. */
+  remove(who: Removal): Promise<void> {
+    return this.#removals.request(who);
   }
 
   get #living(): Link[] {
@@ -162,6 +169,21 @@ export class Instances {
   get #isSettled(): boolean {
     // Between two beats of this instance every other one has sent a beat, too.
     return this.#echo >= 2 || this.#isDeaf;
+  }
+
+  #countSilence(): void {
+    for (const [id, beats] of this.#missing) {
+      // Silence says nothing about another instance while this one cannot hear the broker.
+      if (this.#isDeaf) this.#missing.set(id, 0);
+      else if (beats < MAX_MISSING_BEATS) this.#missing.set(id, beats + 1);
+      else this.#missing.delete(id);
+    }
+    for (const link of this.#links.values()) {
+      link.silence += 1;
+      if (link.silence <= SILENT_BEATS_MAX) continue;
+      if (this.#missing.size < INSTANCES_MAX) this.#missing.set(link.id, 0);
+      this.#forget(link);
+    }
   }
 
   #receive(text: string): void {
@@ -182,6 +204,15 @@ export class Instances {
     }
     if (message.type === 'remove') {
       this.#options.onRemove(message.who);
+      void this.#publish(message.from, {
+        type: 'removed',
+        from: this.#id,
+        request: message.request,
+      });
+      return;
+    }
+    if (message.type === 'removed') {
+      this.#removals.confirm(message.request, message.from);
       return;
     }
     const link = this.#links.get(message.from);
@@ -233,6 +264,7 @@ export class Instances {
     const counts = { silence: 0, beat: 0, sent: 0, received: 0, announced: 0 };
     const link = { id, generation: this.#generation, isUp: false, ...counts };
     this.#links.set(id, link);
+    this.#missing.delete(id);
     return link;
   }
 
@@ -287,6 +319,8 @@ export class Instances {
 
 // After one missed beat more, an instance takes another one for dead, or the backplane for silent.
 const SILENT_BEATS_MAX = 3;
+// A crash looks like a partition. Without this limit, one crash would make every later removal fail.
+const MAX_MISSING_BEATS = 60;
 const SUBSCRIBE_BEATS = 5;
 const REPORT_BEATS = 60;
 // Half of the text that may wait for Redis. An instance keeps the other half for messages other than signals.

@@ -55,7 +55,9 @@ const instanceMessage = v.variant('type', [
     ),
   }),
   v.object({ type: v.literal('leave'), from: id }),
-  v.object({ type: v.literal('remove'), from: id, who }),
+  v.object({ type: v.literal('remove'), from: id, request: count, who }),
+  // To the instance that requested a removal.
+  v.object({ type: v.literal('removed'), from: id, request: count }),
   // To the owner of a room: what happened to a socket.
   v.object({ type: v.literal('open'), ...stamp, room, address: v.string() }),
   v.object({ type: v.literal('message'), ...stamp, text: v.string() }),

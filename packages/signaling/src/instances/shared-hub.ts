@@ -158,7 +158,7 @@ export class SharedHub<C extends object> {
     return this.#carry(this.#hub.remove(who));
   }
 
-  /** Has all other instances do the same. Rejects when the broker does not take the message. */
+  /** Has all other instances do the same. Rejects unless all of them confirm in time. */
   removeElsewhere(who: Removal): Promise<void> {
     return this.#instances.remove(who);
   }

@@ -235,3 +235,42 @@ test('S10: an instance knows 128 others, and says when there are more', () => {
   simulation.pass(4);
   expect(simulation.mistakes).toEqual([]);
 });
+
+test('S28: a removal that the broker loses is repeated', async () => {
+  const { simulation, home, room, person } = apart();
+  simulation.broker.isDown = true;
+  const removed = home.hub.removeElsewhere({ room });
+  simulation.broker.isDown = false;
+  simulation.pass(1);
+  await removed;
+  expect(person.closed).toEqual([4401]);
+});
+
+test('S28: a removal rejects while the broker is down', async () => {
+  const { simulation, home, room } = apart();
+  simulation.broker.isDown = true;
+  simulation.pass(100);
+  const removed = home.hub.removeElsewhere({ room });
+  simulation.pass(6);
+  await expect(removed).rejects.toThrow('remove() timed out after 5 s: the backplane');
+});
+
+test('S28: a removal rejects while an instance is missing, until it is presumed dead', async () => {
+  const { simulation, home, owner, room } = apart();
+  simulation.kill(owner);
+  simulation.pass(30);
+  const early = home.hub.removeElsewhere({ room });
+  simulation.pass(40);
+  await expect(early).rejects.toThrow('1 of the instances did not confirm');
+  const late = home.hub.removeElsewhere({ room });
+  simulation.broker.deliver();
+  await late;
+});
+
+test('S28: a removal rejects when its server closes', async () => {
+  const { simulation, home, room } = apart();
+  const removed = home.hub.removeElsewhere({ room });
+  simulation.close(home);
+  await expect(removed).rejects.toThrow('this server has closed');
+  await expect(home.hub.removeElsewhere({ room })).rejects.toThrow('this server has closed');
+});
