@@ -22,7 +22,8 @@ export type ErrorSource = 'authorize' | 'iceServers' | 'address' | 'log' | 'serv
 /** Options by which an application decides who may enter a room, the same for every host. */
 export interface AccessOptions {
   /**
-   * Decides whether a client may enter a room; a client is refused when this throws. With this option
+   * Decides whether a client may enter a room; if this throws, a new client is refused permanently, while
+   * one that is reconnecting or renewing its permission retries with backoff. With this option
    * clients without an `Origin` need a token. Without it every client that knows a room id may enter.
    */
   readonly authorize?: (
@@ -62,8 +63,18 @@ export const ACCESS: Rules<AccessOptions> = {
 };
 
 /** Asks the application whether a client may enter, and which ICE servers it gets. */
-export async function judge(options: AccessOptions, request: AuthorizeRequest): Promise<Verdict> {
-  const permission = await permissionOf(options, request);
+export async function judge(
+  options: AccessOptions,
+  request: AuthorizeRequest,
+  { isReturning } = { isReturning: false },
+): Promise<Verdict> {
+  let permission: Permission | undefined;
+  try {
+    permission = await permissionOf(options, request);
+  } catch (error) {
+    report(options, error, 'authorize');
+    if (isReturning) return { isAllowed: false, isRetryable: true };
+  }
   if (permission === undefined) return { isAllowed: false };
   const { user, expiresAt } = permission;
   const servers = await iceServersFor(options, request);
@@ -102,12 +113,7 @@ async function permissionOf(
   const { authorize } = options;
   if (authorize === undefined) return {};
   if (request.origin === undefined && request.token === undefined) return undefined;
-  try {
-    return readPermission(await authorize(request));
-  } catch (error) {
-    report(options, error, 'authorize');
-    return undefined;
-  }
+  return readPermission(await authorize(request));
 }
 
 /** The address that the application names for a request, or else the one that the host has `seen`. */

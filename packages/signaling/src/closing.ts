@@ -12,6 +12,7 @@ const REFUSALS = {
   'too many rooms': CLOSE.overloaded,
   'slow reader': CLOSE.overloaded,
   'authorization timed out': CLOSE.overloaded,
+  'authorization unavailable': CLOSE.overloaded,
   malformed: CLOSE.malformed,
   unauthorized: CLOSE.unauthorized,
   removed: CLOSE.unauthorized,

@@ -190,8 +190,9 @@ export class DurableRoom implements SignalingRoom {
     return deliver(this.#hub, socket, effect, { bufferedBytesMax, now: Date.now() });
   }
 
-  async #authorize({ id, ...known }: Visitor, { token }: HelloMessage): Promise<void> {
-    const verdict = await judge(this.#options, { ...known, token });
+  async #authorize({ id, ...known }: Visitor, { token, resume }: HelloMessage): Promise<void> {
+    const isReturning = resume !== undefined;
+    const verdict = await judge(this.#options, { ...known, token }, { isReturning });
     // A client that has pinged on its resumed socket knows its new token, so the former one ends first.
     this.#hearPings();
     this.#apply(this.#hub.authorized(id, verdict, Date.now()));

@@ -21,7 +21,13 @@ export interface SignalOrigin {
 }
 
 /** Answer to an `authorize` effect. */
-export type Verdict = AllowedVerdict | { readonly isAllowed: false };
+export type Verdict =
+  | AllowedVerdict
+  | {
+      readonly isAllowed: false;
+      /** The check itself failed for a returning client, which should retry instead of giving up. */
+      readonly isRetryable?: boolean;
+    };
 
 /** A client may enter. */
 export interface AllowedVerdict {

@@ -11,7 +11,7 @@ export interface ConnectionState<C> {
   readonly address: string;
   /** The user that the application has named. */
   readonly user: string | undefined;
-  readonly phase: 'greeted' | 'authorizing' | 'refused' | 'joined';
+  readonly phase: 'greeted' | 'authorizing' | 'refused' | 'deferred' | 'joined';
   /** When the phase ends by itself; while joined, when the application's permission ends. */
   readonly deadline: number;
   readonly badMessages: number;

@@ -179,7 +179,8 @@ export class Hub<C> {
     if (verdict.isAllowed) this.#enter(connection, verdict, now);
     else {
       this.#revision += 1;
-      connection.phase = 'refused';
+      // Both are delayed alike, because `authorize` may also throw for a guessed token.
+      connection.phase = verdict.isRetryable ? 'deferred' : 'refused';
       connection.deadline = now + this.#sockets.refused(connection.address, now);
     }
     return this.#drain();
@@ -495,5 +496,6 @@ const EXPIRY = {
   greeted: 'no hello',
   authorizing: 'authorization timed out',
   refused: 'unauthorized',
+  deferred: 'authorization unavailable',
   joined: 'permission expired',
 } as const;

@@ -319,8 +319,9 @@ class NodeSignalingServer implements SignalingServer {
   async #authorize(socket: WebSocket, hello: HelloMessage): Promise<void> {
     const known = this.#requests.get(socket);
     if (known === undefined) return;
-    const verdict = await judge(this.#options, { ...known, token: hello.token });
-    if (!verdict.isAllowed) this.#metrics.refuse('unauthorized');
+    const isReturning = hello.resume !== undefined;
+    const verdict = await judge(this.#options, { ...known, token: hello.token }, { isReturning });
+    if (!verdict.isAllowed && !verdict.isRetryable) this.#metrics.refuse('unauthorized');
     this.#apply(this.#hub.authorized(socket, verdict, now()));
   }
 }

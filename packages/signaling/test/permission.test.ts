@@ -1,6 +1,9 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { WebSocket } from 'ws';
 import { judge } from '../src/access.ts';
+import { connectSignaling, roomIdOf } from '../src/index.ts';
 import { createSignalingServer } from '../src/node.ts';
+import { until } from './once.ts';
 
 const request = { room: 'r', token: 't', origin: undefined, address: 'a' };
 
@@ -42,3 +45,23 @@ test('S28: members to remove have to be named', async () => {
   ] as const)
     await expect(server.remove(who as object)).rejects.toThrow(message);
 });
+
+test('S28: a renewal is retried when authorize throws', async () => {
+  const authorize = vi
+    .fn()
+    .mockImplementationOnce(() => ({ expiresAt: Date.now() + 2_000 }))
+    .mockRejectedValueOnce(new Error('login service is down'))
+    .mockReturnValue(true);
+  const server = createSignalingServer({ authorize, onError: () => undefined });
+  const { url } = await server.listen();
+  const client = connectSignaling({ url, room: roomIdOf('renewal'), token: () => 't', WebSocket });
+  onTestFinished(() => {
+    client.close();
+    return server.close();
+  });
+  await until(
+    () => authorize.mock.calls.length > 1 && ['ready', 'failed'].includes(client.state),
+    25_000,
+  );
+  expect([client.state, authorize.mock.calls.length]).toEqual(['ready', 3]);
+}, 30_000);

@@ -26,7 +26,7 @@ const verdict: v.GenericSchema<unknown, Verdict> = v.union([
     user: v.exactOptional(v.string()),
     validMs: v.exactOptional(count),
   }),
-  v.object({ isAllowed: v.literal(false) }),
+  v.object({ isAllowed: v.literal(false), isRetryable: v.exactOptional(v.boolean()) }),
 ]);
 
 /** `Instances` adds these fields. The number is that of the socket at the instance to which its client is connected. */
