@@ -321,7 +321,7 @@ export class Instances {
 const SILENT_BEATS_MAX = 3;
 // A crash looks like a partition. Without this limit, one crash would make every later removal fail.
 const MAX_MISSING_BEATS = 60;
-const SUBSCRIBE_BEATS = 5;
+const SUBSCRIBE_BEATS = 6;
 const REPORT_BEATS = 60;
 // Half of the text that may wait for Redis. An instance keeps the other half for messages other than signals.
 const BUSY_LENGTH = 8 * 1024 * 1024;
