@@ -79,6 +79,7 @@ describe('options of quorum()', () => {
     ],
     [{ voters, rankStepMs: -1 }, 'rankStepMs must be an integer, 0 or more, got -1'],
     [{ voters, backoffFactor: 0.9 }, 'backoffFactor must be a number from 1 to 10, got 0.9'],
+    [{ voters, maxBackoffMs: 0 }, 'maxBackoffMs must be an integer, 1 or more, got 0'],
     [{ voters, removeAfterMs: -1 }, 'removeAfterMs must be an integer, 0 or more, got -1'],
     [{ voters, votersMin: 0 }, 'votersMin must be an integer, 1 to 15, got 0'],
   ])('Q0: %o is a RangeError that says %s', (options, message) => {

@@ -67,13 +67,10 @@ export class FollowerRole {
 
   /** When this voter stands if `rank` others come before it. */
   standsAt(rank: number, isThrottled: boolean): number {
-    const { electionTimeoutMs, rankStepMs, backoffFactor } = this.#settings;
+    const { electionTimeoutMs, rankStepMs, backoffFactor, maxBackoffMs } = this.#settings;
     const [shortest, longest] = electionTimeoutMs;
     const stepMs = isThrottled ? Math.max(rankStepMs, RANK_STEP_THROTTLED_MS) : rankStepMs;
-    const randomMs = Math.min(
-      (longest - shortest) * backoffFactor ** this.#failures,
-      LONGEST_DRAW_MS,
-    );
+    const randomMs = Math.min((longest - shortest) * backoffFactor ** this.#failures, maxBackoffMs);
     return this.#openAt + rank * stepMs + this.#draw * randomMs;
   }
 
@@ -86,7 +83,5 @@ export class FollowerRole {
   }
 }
 
-/** The longest random part of the timeout, however often this voter has failed (Q5). */
-const LONGEST_DRAW_MS = 10_000;
 /** The rank step where timers fire only once a second: two voters must not stand at the same tick. */
 const RANK_STEP_THROTTLED_MS = 1200;

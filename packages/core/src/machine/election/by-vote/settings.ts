@@ -32,6 +32,11 @@ export interface QuorumOptions<Evidence = unknown> {
   readonly rankStepMs?: number;
   /** By how much the random part of the timeout grows with each failure. @defaultValue 1.5 */
   readonly backoffFactor?: number;
+  /**
+   * Caps the random part of the election timeout, which grows by `backoffFactor` after each failed campaign.
+   * A lower cap ends an outage sooner; a higher one makes split votes less likely. @defaultValue 10 000
+   */
+  readonly maxBackoffMs?: number;
   /** Whether a node asks if it would be elected before it stands. @defaultValue true */
   readonly preVote?: boolean;
   /**
