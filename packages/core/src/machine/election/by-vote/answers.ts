@@ -69,6 +69,11 @@ export class Answers {
     return answer !== undefined && isHeld(answer, config);
   }
 
+  /** Whether an answer acknowledges a heartbeat sent within one lease, and since the last stall. */
+  isRecent({ sentAt }: Answer, now: number): boolean {
+    return sentAt >= this.#since && now < sentAt + this.#leaseMs;
+  }
+
   /** When a voter has answered last; `-Infinity` for never. */
   heardAt(voter: Voter): number {
     return this.#ofVoter(voter)?.at ?? NEVER_YET;

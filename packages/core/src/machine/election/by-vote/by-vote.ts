@@ -36,6 +36,8 @@ export class QuorumElection extends Election implements Voting {
   readonly #asLeader: LeaderRole;
   /** The voters, and this node's role among them, as the application was told last. */
   #told: { readonly config: VoterConfig | null; readonly role: VoterRole };
+  /** When this node's last long stall ended. */
+  #resumedAt = -Infinity;
 
   constructor(view: View, settings: QuorumSettings) {
     super(view, settings.electionTimeoutMs[0]);
@@ -128,7 +130,11 @@ export class QuorumElection extends Election implements Voting {
     this.#asFollower.heard(this.#asFollower.leader);
     const { view, bars } = this;
     if (gapMs <= view.options.detection.leaderSuspicionMinMs) return;
-    if (bars.has('stalled') && others(view).some(isAble)) bar(view, bars, 'stalled', STEADY_MS);
+    const isRepeated = view.now - gapMs < this.#resumedAt + STEADY_MS;
+    this.#resumedAt = view.now;
+    // A leader that keeps resuming just before the election timeout would never be replaced (Q13).
+    const isUnsteady = bars.has('stalled') || (isRepeated && this.#asLeader.isPublic);
+    if (isUnsteady && others(view).some(isAble)) bar(view, bars, 'stalled', STEADY_MS);
     this.#asLeader.doubt();
   }
 

@@ -203,14 +203,16 @@ export class LeaderRole {
     this.#parts.founding.tellAll();
   }
 
-  /** A leader that does not want to lead hands over to a voter that does and knows as much (Q3). */
+  /** An unwilling or stalling leader hands over to a responsive candidate that has caught up (Q3, Q13). */
   #passOn({ answers, isPublic }: Term): void {
     const { bars, view, evidence, offer, transfer } = this.#parts;
-    if (!bars.has('unwilling') || !isPublic || offer.to !== null) return;
+    const shouldHandOver = bars.has('unwilling') || bars.has('stalled');
+    if (!shouldHandOver || !isPublic || offer.to !== null) return;
     const own = evidence.read();
     for (const { record } of others(view)) {
-      const theirs = answers.of(record.id)?.evidence ?? '';
-      if (evidence.compare(theirs, own) >= 0 && transfer(record.id)) return;
+      const answer = answers.of(record.id);
+      if (!answer || !answers.isRecent(answer, view.now)) continue;
+      if (evidence.compare(answer.evidence, own) >= 0 && transfer(record.id)) return;
     }
   }
 
