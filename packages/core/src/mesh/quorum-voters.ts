@@ -7,6 +7,13 @@ import { leftError } from '../runtime/leadership.ts';
 import type { Driver } from './driver.ts';
 import { Voters, votingOf } from './voters.ts';
 
+const ADVICE: Partial<Record<ChangeRefusal, string>> = {
+  'learner-behind':
+    "Its evidence() did not reach the leader's within 10 s. Replicate the state to it, then call voters.add() again.",
+  'voters-behind':
+    "Voters whose evidence() is behind the leader's would form a majority. Replicate the state to them, then try again.",
+};
+
 /** A change of the voters failed; `rule` says why. Nothing has changed, except perhaps with `lost`. */
 export class VotersRefusedError extends DoyenError {
   static {
@@ -17,7 +24,8 @@ export class VotersRefusedError extends DoyenError {
   readonly rule: ChangeRefusal;
 
   constructor(rule: ChangeRefusal, change: VotersChange) {
-    super('voters-refused', `cannot ${change.kind} ${change.id}: ${rule}`);
+    const summary = `cannot ${change.kind} ${change.id}: ${rule}`;
+    super('voters-refused', ADVICE[rule] ? `${summary}. ${ADVICE[rule]}` : summary);
     this.rule = rule;
   }
 }

@@ -31,6 +31,9 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
   /**
    * Makes a member a voter, once it has answered some beats and has stored who votes. Resolves when
    * most voters have stored the change.
+   *
+   * With `evidence`, the member is a non-voting learner until it has caught up with the leader. The application
+   * replicates its state; after 10 s the change is refused with the rule `learner-behind`.
    * @throws VotersRefusedError; DoyenError `left`. Nothing changed then.
    */
   add(id: string): Promise<void> {
@@ -39,6 +42,9 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
 
   /**
    * Takes the vote of a node, whether it lives or not.
+   *
+   * With `evidence`, waits while voters that are behind the leader would form a majority. After 10 s the
+   * change is refused with the rule `voters-behind`.
    * @throws VotersRefusedError; DoyenError `left`. Nothing changed then.
    */
   remove(id: string): Promise<void> {

@@ -74,6 +74,11 @@ export class Answers {
     return sentAt >= this.#since && now < sentAt + this.#leaseMs;
   }
 
+  /** The evidence that a voter last reported; '' if it has not answered. */
+  evidenceOf(voter: Voter): string {
+    return this.#ofVoter(voter)?.evidence ?? '';
+  }
+
   /** When a voter has answered last; `-Infinity` for never. */
   heardAt(voter: Voter): number {
     return this.#ofVoter(voter)?.at ?? NEVER_YET;

@@ -37,8 +37,13 @@ export class Evidence {
 
   /** This node has won: its term bears the newest evidence of the voters that have granted it. */
   elected(granted: readonly string[]): void {
-    const usable = granted.filter((json) => this.#isComparable(json));
-    this.#newest = usable.reduce((one, other) => (this.compare(one, other) < 0 ? other : one), '');
+    this.#newest = this.newestOf(granted);
+  }
+
+  /** Returns the newest comparable evidence, or '' if there is none. */
+  newestOf(all: readonly string[]): string {
+    const usable = all.filter((json) => this.#isComparable(json));
+    return usable.reduce((one, other) => (this.compare(one, other) < 0 ? other : one), '');
   }
 
   #isComparable(json: string): boolean {

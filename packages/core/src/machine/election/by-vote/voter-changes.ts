@@ -2,6 +2,7 @@ import { wake } from '../../context.ts';
 import type { View } from '../../members/view.ts';
 import type { Answers } from './answers.ts';
 import { type Ballot, isHeld, refusalOf } from './ballot.ts';
+import type { Evidence } from './evidence.ts';
 import type { QuorumSettings } from './settings.ts';
 import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
 import type { ChangeDone, ChangeRefusal, VotersChange } from './voting.ts';
@@ -10,6 +11,7 @@ interface ChangesParts {
   readonly view: View;
   readonly settings: QuorumSettings;
   readonly answers: Answers;
+  readonly evidence: Evidence;
   reconfigure(voters: readonly Voter[]): void;
 }
 
@@ -19,6 +21,8 @@ interface Request extends VotersChange {
   readonly until: number;
   /** The config that carries the change out is written. */
   isWritten: boolean;
+  /** The evidence that voters must reach. It is fixed, so continuous writes cannot starve the change. */
+  target?: string;
 }
 
 /** How the leader of one term changes the voters, one at a time: for the application (Q9), or by itself (Q12). */
@@ -29,6 +33,8 @@ export class VoterChanges {
   readonly #returning = new Set<string>();
   readonly #begunAt: number;
   #changedAt: number;
+  /** Consecutive automatic changes that were refused. */
+  #refusedCount = 0;
 
   constructor(parts: ChangesParts) {
     this.#parts = parts;
@@ -63,10 +69,14 @@ export class VoterChanges {
       return;
     }
     const refusal = this.#advance(request, ballot, config, isHandingOver);
-    const isOpen = refusal !== null && PASSING.includes(refusal);
+    const isAutomatic = request.done === null;
+    // Catching up can take arbitrarily long, so an automatic change makes way for the application's.
+    const isPreempted = isAutomatic && this.#requests.length > 1 && BEHIND.includes(refusal);
+    const isOpen = PASSING.includes(refusal) || (BEHIND.includes(refusal) && !isPreempted);
     if (isOpen && view.now < request.until) {
       return wake(view, Math.min(request.until, view.now + POLL_MS));
     }
+    if (isAutomatic) this.#refusedCount = refusal ? this.#refusedCount + 1 : 0;
     request.done?.(refusal);
     this.#requests.shift();
     if (!config.voters.some(({ id }) => id === request.id)) answers.forget(request.id);
@@ -89,6 +99,8 @@ export class VoterChanges {
     if (refusal) return refusal;
     // The leader waits for most of the new voters to answer: without them it could not undo the change.
     if (this.#isServed(voters)) {
+      const lag = this.#checkEvidence(request, ballot.self, config, voters);
+      if (lag) return lag;
       this.#parts.reconfigure(voters);
       this.#changedAt = this.#parts.view.now;
       request.isWritten = true;
@@ -96,6 +108,29 @@ export class VoterChanges {
       if (kind === 'remove' && done) this.#returning.delete(id);
     }
     return 'config-quorum';
+  }
+
+  /**
+   * Keeps committed evidence in every majority of `voters` (Q14; Ongaro's dissertation, sections 4.1 and 4.2.1).
+   *
+   * Evidence up to the target is checked here. Anything newer is committed by a majority of `config`, which
+   * overlaps every majority of `voters` because the two differ by one voter.
+   */
+  #checkEvidence(
+    request: Request,
+    self: Voter,
+    config: VoterConfig,
+    voters: readonly Voter[],
+  ): ChangeRefusal | null {
+    const { answers, evidence } = this.#parts;
+    const own = evidence.read();
+    const evidenceOf = (voter: Voter) =>
+      isSameVoter(voter, self) ? own : answers.evidenceOf(voter);
+    request.target ??= evidence.newestOf([own]) || evidence.newestOf(config.voters.map(evidenceOf));
+    const { target } = request;
+    const behind = voters.filter((voter) => evidence.compare(evidenceOf(voter), target) < 0);
+    if (behind.some(({ id }) => id === request.id)) return 'learner-behind';
+    return behind.length >= majorityOf(voters.length) ? 'voters-behind' : null;
   }
 
   /** The voters and a new one, `null` if it is one already, or why it cannot be one yet. */
@@ -115,28 +150,32 @@ export class VoterChanges {
     if (now >= this.#changedAt + SETTLE_MS) {
       // Even if this change is refused at once, the leader waits before it tries the next one.
       this.#changedAt = now;
-      const change = this.#wanted(config, now);
+      const wanted = [...this.#wanted(config, now)];
+      // Rotate, so that a change that keeps failing does not block the others.
+      const change = wanted[this.#refusedCount % wanted.length];
       if (change) this.ask(change, null);
     }
     wake(this.#parts.view, this.#changedAt + SETTLE_MS);
   }
 
-  #wanted({ voters }: VoterConfig, now: number): VotersChange | null {
+  /** Yields the automatic changes that are due, most urgent first. */
+  *#wanted({ voters }: VoterConfig, now: number): Generator<VotersChange> {
     // Remove first, then add: the other way round the newcomer would be needed at once (Q9).
     const replaced = voters.find((voter) => this.#isReplaced(voter));
     if (replaced) {
       this.#returning.add(replaced.id);
-      return { kind: 'remove', id: replaced.id };
+      yield { kind: 'remove', id: replaced.id };
     }
     for (const id of this.#returning) {
+      if (id === replaced?.id) continue;
       if (voters.some((voter) => voter.id === id)) this.#returning.delete(id);
       // The leader adds a newcomer that has gone again when it is back; until then it makes other changes.
-      else if (this.#isHere(id)) return { kind: 'add', id };
+      else if (this.#isHere(id)) yield { kind: 'add', id };
     }
     const { removeAfterMs, votersMin } = this.#parts.settings;
-    if (removeAfterMs === null || voters.length <= votersMin) return null;
+    if (removeAfterMs === null || voters.length <= votersMin) return;
     const gone = voters.find((voter) => this.#isGone(voter, now - removeAfterMs));
-    return gone && this.#isServed(voters) ? { kind: 'remove', id: gone.id } : null;
+    if (gone && this.#isServed(voters)) yield { kind: 'remove', id: gone.id };
   }
 
   /** Whether a node answers under this voter's id with another storage: the old one is gone for good. */
@@ -170,7 +209,9 @@ function without(id: string, { voters }: VoterConfig): readonly Voter[] | null {
 }
 
 /** These pass once the nodes that a change needs have answered. */
-const PASSING: readonly ChangeRefusal[] = ['no-storage', 'not-following', 'config-quorum'];
+const PASSING: readonly (ChangeRefusal | null)[] = ['no-storage', 'not-following', 'config-quorum'];
+/** These pass once the application has replicated its state. */
+const BEHIND: readonly (ChangeRefusal | null)[] = ['learner-behind', 'voters-behind'];
 /** The leader refuses a change when they have not after so long. */
 const CHANGE_MS = 10_000;
 const POLL_MS = 250;

@@ -50,6 +50,10 @@ export type ChangeRefusal =
   | 'no-storage'
   /** The member did not answer enough of the leader's beats. */
   | 'not-following'
+  /** The new voter's evidence did not catch up with the leader's in time (Q14). */
+  | 'learner-behind'
+  /** Voters whose evidence is behind the leader's would form a majority after the change (Q14). */
+  | 'voters-behind'
   /** The leader is handing over. */
   | 'transfer-pending'
   /** Too many other changes are waiting already. */
