@@ -71,6 +71,7 @@ export interface FaultEvent extends Event {
    * `floor-failed`: the epoch to start above is unknown, so this node cannot lead.
    * `epoch-out-of-reach`: a floor or a fence names an epoch that no cluster can have reached.
    * `election-mismatch`: another node elects in another way, so the two are no members for each other.
+   * `other-version`: another node runs an incompatible version of Doyen, so it cannot be a member.
    * `close-failed`: the transport did not close in order.
    * `send-failed`: the transport threw an error, and the message is lost; told once.
    * `service-failed`: a service's factory threw or timed out on this node, and will be retried.

@@ -4,6 +4,16 @@ const KEPT_BYTES = 64 * 1024;
 /** Thrown for bytes that are no message of this version. Never leaves the machine. */
 export class CodecError extends Error {}
 
+/** Thrown for a message that starts with another version byte. */
+export class VersionError extends CodecError {
+  readonly version: number;
+
+  constructor(version: number, expected: number) {
+    super(`wire version ${version}, but this node uses version ${expected}`);
+    this.version = version;
+  }
+}
+
 /** How values of one type travel: one description for both ways. */
 export interface Field<T> {
   write(value: T): void;
@@ -193,7 +203,8 @@ export function messages<M extends { readonly type: string }>(
       bodyOf(message.type).write(message);
     },
     read: () => {
-      if (byte.read() !== version) throw new CodecError('unknown version');
+      const received = byte.read();
+      if (received !== version) throw new VersionError(received, version);
       const type = kind.read();
       const message: { type: string } = bodyOf(type).read();
       message.type = type;
