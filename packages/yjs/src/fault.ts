@@ -7,7 +7,11 @@ export interface ProviderFault {
    * - `leader-absent`: the leader has not opened this room, or has disconnected, so nobody connects
    *   to the server.
    * - `fenced`: the server's gate knows a newer leader than this one; see `high`.
-   * - `refused`: the server closed the connection for good; see `closeCode`. The leader tries again in 30 s.
+   * - `refused`: the server closed the connection for good; see `closeCode`. The leader tries again in 30 s,
+   *   or sooner after 4401 and 4403 if `params` is a function. With `closeCode` 0, `params()` or the
+   *   `WebSocket` constructor threw; see `cause`.
+   * - `connect-failed`: the server is unreachable or rejects the handshake, or `params()` does not settle.
+   * - `sync-failed`: the socket opens, but the server does not answer in the y-websocket protocol.
    */
   readonly code:
     | 'malformed'
@@ -15,7 +19,9 @@ export interface ProviderFault {
     | 'too-large'
     | 'leader-absent'
     | 'fenced'
-    | 'refused';
+    | 'refused'
+    | 'connect-failed'
+    | 'sync-failed';
   readonly message: string;
   /** Id of the member that it came from. */
   readonly member?: string;

@@ -18,8 +18,8 @@ export interface ProviderOptions {
   /** Cursors and names. @defaultValue a new one, which `destroy()` destroys too */
   readonly awareness?: Awareness;
   /**
-   * Query parameters of the connection, such as a token. A function is asked at the beginning of
-   * each term, and again when the server has closed the connection for good.
+   * Query parameters of the connection, such as a token. The leader calls a function before every
+   * connection attempt, so it should return a token that is valid now.
    */
   readonly params?: Params | (() => Params | Promise<Params>);
   /**

@@ -3,9 +3,10 @@ import { FencedError } from '@doyen/core/fence';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './fault.ts';
-import { CLOSE, decodeRefusal, PARAMS } from './gate-protocol.ts';
+import { CLOSE, decodeRefusal, PARAMS, type Refusal } from './gate-protocol.ts';
 import type { ServerState } from './message.ts';
 import { isParams, type ProviderOptions, shown } from './options.ts';
+import { REFUSED_RETRY_MS, Retries, type Stage } from './retries.ts';
 import { Uplink, type UplinkListener } from './uplink.ts';
 
 /** Who is told what happens to a seat. */
@@ -38,14 +39,18 @@ export class Seat<Marks> {
    * @throws FencedError when the gate knows a newer leader of which this node does not hear.
    */
   async occupy(term: Term): Promise<void> {
+    const retries = new Retries(this.#target.url, this.#listener.fault);
     let isGuest = false;
     while (!term.signal.aborted) {
-      const ending = await this.#connect(term, isGuest);
+      const ending = await this.#connect(term, isGuest, retries);
       if (term.signal.aborted) return;
-      this.#isRefused = true;
+      this.#isRefused = ending.type === 'threw' || isFinal(ending.code);
       this.#listener.changed();
       try {
-        isGuest = await this.#recover(term, ending, isGuest);
+        const isFenced = ending.type === 'closed' && ending.code === CLOSE.fenced;
+        const refusal = isFenced ? decodeRefusal(ending.reason) : undefined;
+        if (refusal) isGuest = await this.#recover(term, refusal);
+        else await sleep(this.#handleEnding(ending, retries), term.signal);
       } finally {
         this.#isRefused = false;
       }
@@ -71,24 +76,34 @@ export class Seat<Marks> {
     this.#uplink?.forget(clients);
   }
 
-  /** Connects, and resolves when the server closes the connection for good, or the term is over. */
-  async #connect(term: Term, isGuest: boolean): Promise<Ending> {
+  /** Makes one connection attempt with fresh params. Resolves when the connection or the term ends. */
+  async #connect(term: Term, isGuest: boolean, retries: Retries): Promise<Ending> {
+    const watchdog = setTimeout(
+      () => retries.reportStuck(this.#uplink?.stage ?? 'params'),
+      STUCK_MS,
+    );
     const { params = {} } = this.#target;
     try {
       const own = typeof params === 'function' ? await unlessOver(params(), term.signal) : params;
       if (!isParams(own))
         throw new TypeError(`params must give an object of strings, got ${shown(own)}`);
       if (term.signal.aborted) return OVER;
-      return await this.#converse(term, { ...own, ...seatParams(term, isGuest) });
+      return await this.#converse(term, { ...own, ...seatParams(term, isGuest) }, retries);
     } catch (cause) {
-      return { code: 0, reason: 'connecting failed', cause };
+      return { type: 'threw', cause };
+    } finally {
+      clearTimeout(watchdog);
     }
   }
 
-  #converse(term: Term, params: Readonly<Record<string, string>>): Promise<Ending> {
+  #converse(
+    term: Term,
+    params: Readonly<Record<string, string>>,
+    retries: Retries,
+  ): Promise<Ending> {
     const { url, room, WebSocket = globalThis.WebSocket } = this.#target;
     const { signal } = term;
-    return new Promise((resolve, reject) => {
+    return new Promise((resolve) => {
       const end = (ending: Ending): void => {
         signal.removeEventListener('abort', abort);
         this.#uplink = null;
@@ -99,11 +114,15 @@ export class Seat<Marks> {
       };
       // The socket closes in this very turn: the page may be going away, and two sockets must not overlap.
       const abort = (): void => end(OVER);
-      const uplink = new Uplink<Marks>(
+      const uplink: Uplink<Marks> = new Uplink<Marks>(
         { ...this.#content, url, room, WebSocket, params },
         {
           ...this.#listener,
-          closed: end,
+          changed: () => {
+            if (uplink.server.isSynced) retries.reset();
+            this.#listener.changed();
+          },
+          closed: (closing) => end({ type: 'closed', ...closing, stage: uplink.stage }),
           malformed: (cause) =>
             this.#fault('malformed', 'Received a malformed message from the server.', { cause }),
         },
@@ -112,31 +131,30 @@ export class Seat<Marks> {
       signal.addEventListener('abort', abort, { once: true });
       try {
         uplink.open();
-      } catch (error) {
-        end(OVER);
-        reject(error);
+      } catch (cause) {
+        end({ type: 'threw', cause });
       }
     });
   }
 
-  /** Waits until it makes sense to connect again; gives whether to do so as a guest. */
-  async #recover(
-    { token, signal }: Term,
-    { code, reason, cause }: Ending,
-    isGuest: boolean,
-  ): Promise<boolean> {
-    const refusal = code === CLOSE.fenced ? decodeRefusal(reason) : undefined;
-    if (!refusal) {
-      const message = `the server closed with ${code} ${JSON.stringify(reason)}`;
-      this.#fault('refused', message, { closeCode: code, cause });
-      await sleep(RETRY_MS, signal);
-      return isGuest;
-    }
+  /** Reports the ending if necessary, and returns the delay before the next attempt. */
+  #handleEnding(ending: Ending, retries: Retries): number {
+    if (ending.type === 'threw') return retries.threw(ending.cause);
+    const { code, reason, stage } = ending;
+    if (!isFinal(code)) return retries.dropped(stage);
+    const message = `the server closed with ${code} ${JSON.stringify(reason)}`;
+    this.#fault('refused', message, { closeCode: code });
+    const canRefresh = AUTH_CODES.includes(code) && typeof this.#target.params === 'function';
+    return canRefresh ? retries.rejected() : REFUSED_RETRY_MS;
+  }
+
+  /** Waits out a refusal by the gate, and returns whether to reconnect as a guest. */
+  async #recover({ token, signal }: Term, refusal: Refusal): Promise<boolean> {
     const { high, verdict, isHeld, forgetMs } = refusal;
     const error = new FencedError(token, { verdict, high });
-    this.#fault('fenced', error.message, { high, closeCode: code, cause: error });
+    this.#fault('fenced', error.message, { high, closeCode: CLOSE.fenced, cause: error });
     if (!isHeld && forgetMs !== undefined) {
-      await sleep(Math.min(forgetMs, RETRY_MS), signal);
+      await sleep(Math.min(forgetMs, REFUSED_RETRY_MS), signal);
       return false;
     }
     // The news of the newer leader may only be late: when it comes, this term ends by itself.
@@ -154,11 +172,19 @@ export class Seat<Marks> {
   }
 }
 
-/** How a connection ended for good. */
-interface Ending {
-  readonly code: number;
-  readonly reason: string;
-  readonly cause?: unknown;
+/** How a connection attempt ended. */
+type Ending =
+  | {
+      readonly type: 'closed';
+      readonly code: number;
+      readonly reason: string;
+      readonly stage: Stage;
+    }
+  | { readonly type: 'threw'; readonly cause: unknown };
+
+/** By y-websocket's convention, these close codes mean that repeating the request is pointless. */
+function isFinal(code: number): boolean {
+  return code >= 4400 && code < 4500;
 }
 
 /** What `promise` gives, or nothing as soon as `signal` aborts: the next term must not wait. */
@@ -205,8 +231,10 @@ function sleep(ms: number, signal: AbortSignal): Promise<void> {
 }
 
 /** The term is over. */
-const OVER: Ending = { code: 0, reason: '' };
+const OVER: Ending = { type: 'closed', code: 0, reason: '', stage: 'params' };
 /** A newer leader of which this node has not heard after so long is one that it cannot hear. */
 const HEARSAY_MS = 5_000;
-/** A leader that the server has refused for good asks again after so long: the reason may be gone. */
-const RETRY_MS = 30_000;
+/** Close codes that mirror HTTP 401 and 403. A fresh token may fix them. */
+const AUTH_CODES = [4401, CLOSE.unauthorized];
+/** An attempt that has not started syncing after this long is reported, but continues. */
+const STUCK_MS = 10_000;

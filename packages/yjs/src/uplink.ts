@@ -7,6 +7,7 @@ import type * as Y from 'yjs';
 import { Custody } from './custody.ts';
 import { CLOSE } from './gate-protocol.ts';
 import type { ServerState } from './message.ts';
+import type { Stage } from './retries.ts';
 
 /** A `WebSocket` class. */
 export type WebSocketConstructor = new (url: string, protocols?: string[]) => object;
@@ -28,7 +29,7 @@ export interface UplinkListener<Marks> {
   changed(): void;
   /** The server takes the connection. */
   connected(): void;
-  /** The server closed the connection for good. */
+  /** The connection has ended. An uplink never reconnects. */
   closed(closing: { readonly code: number; readonly reason: string }): void;
   /** Called when the socket has closed; with `null` when this node has closed it. */
   socketClosed(event: CloseEvent | null): void;
@@ -41,7 +42,7 @@ export interface UplinkListener<Marks> {
 }
 
 /**
- * The connection of a leader to a y-websocket server. It is y-websocket's own provider, set right
+ * One connection attempt of a leader to a y-websocket server. It is y-websocket's own provider, set right
  * where that thinks of one user only: see docs/adr/0006.
  */
 export class Uplink<Marks> {
@@ -50,8 +51,10 @@ export class Uplink<Marks> {
   readonly #doc: Y.Doc;
   readonly #listener: UplinkListener<Marks>;
   #custody: Custody<Marks> | null = null;
-  /** The server has sent a message, and so takes the connection: a gate refuses a socket after it opens. */
-  #isHeard = false;
+  /** Only a sync message shows that the server accepts the connection: a gate refuses a socket after it opens. */
+  #stage: Stage = 'handshake';
+  /** y-websocket closed a silent socket, for which it emits no `closed` event. */
+  #isTimedOut = false;
   #isClosed = false;
 
   constructor(options: UplinkOptions, listener: UplinkListener<Marks>) {
@@ -65,12 +68,17 @@ export class Uplink<Marks> {
       params: { ...params },
       // y-websocket takes changes of other tabs for changes of the server, and would not send them there.
       disableBc: true,
+      // The seat reconnects, because it must await fresh params first.
+      shouldReconnect: () => false,
       WebSocketPolyfill: options.WebSocket as typeof WebSocket,
     });
     this.#amend();
     this.#provider.on('status', ({ status }) => this.#statusChanged(status));
     this.#provider.on('sync', () => this.#changed());
-    this.#provider.on('connection-close', (event) => listener.socketClosed(event));
+    this.#provider.on('connection-close', (event) => {
+      this.#isTimedOut = event === null;
+      listener.socketClosed(event);
+    });
     this.#provider.on('connection-error', (event) => listener.socketFailed(event));
     this.#provider.on('closed', (closing) => {
       if (!this.#isClosed) listener.closed(closing);
@@ -87,9 +95,13 @@ export class Uplink<Marks> {
     return this.#provider;
   }
 
+  get stage(): Stage {
+    return this.#stage;
+  }
+
   get server(): ServerState {
     const { wsconnected, shouldConnect, synced } = this.#provider;
-    if (wsconnected && this.#isHeard) return { status: 'connected', isSynced: synced };
+    if (wsconnected && this.#stage === 'syncing') return { status: 'connected', isSynced: synced };
     return { status: shouldConnect ? 'connecting' : 'disconnected', isSynced: false };
   }
 
@@ -155,10 +167,11 @@ export class Uplink<Marks> {
     provider.awareness = this.#awareness;
     this.#custody?.close();
     this.#custody = null;
-    this.#isHeard = false;
     if (this.#isClosed) return;
+    if (this.#isTimedOut) return this.#listener.closed({ code: ABNORMAL_CLOSURE, reason: '' });
     if (status === 'connecting') this.#guard();
     if (status === 'connected') {
+      this.#stage = 'open';
       const { marks, confirmed } = this.#listener;
       const ask = (stateVector: Uint8Array): void => this.#ask(stateVector);
       this.#custody = new Custody({ doc: this.#doc, ask, marks, confirmed });
@@ -173,9 +186,9 @@ export class Uplink<Marks> {
     const { onopen, onmessage } = ws;
     ws.onopen = (event) => this.#try(() => onopen?.call(ws, event));
     ws.onmessage = (event) => {
+      const before = this.#stage;
       this.#try(() => onmessage?.call(ws, event));
-      if (this.#isHeard || this.#isClosed || ws !== this.#provider.ws) return;
-      this.#isHeard = true;
+      if (this.#stage === before || this.#isClosed || ws !== this.#provider.ws) return;
       this.#listener.connected();
       this.#changed();
     };
@@ -192,6 +205,7 @@ export class Uplink<Marks> {
   #hear(decoder: decoding.Decoder): void {
     const type = decoding.readVarUint(decoder);
     const payload = decoding.readVarUint8Array(decoder);
+    this.#stage = 'syncing';
     if (type === messageYjsSyncStep1) this.#custody?.heardStateVector(payload);
     if (type === messageYjsSyncStep2) this.#custody?.heardState(payload);
   }
@@ -218,3 +232,4 @@ export class Uplink<Marks> {
 const NOBODY = { getStates: () => new Map() } as unknown as Awareness;
 /** `WebSocket.OPEN`; the class may be missing. */
 const OPEN = 1;
+const ABNORMAL_CLOSURE = 1006;

@@ -1,0 +1,75 @@
+import type { ProviderFault } from './fault.ts';
+
+/** How far a connection attempt got: awaiting `params()`, opening the socket, open, or exchanging sync messages. */
+export type Stage = 'params' | 'handshake' | 'open' | 'syncing';
+
+/** Paces one term's connection attempts, and reports each kind of failure once per outage (Y12, Y13). */
+export class Retries {
+  readonly #url: string;
+  readonly #onFault: (fault: ProviderFault) => void;
+  readonly #reported = new Set<ProviderFault['code']>();
+  #failures = 0;
+  #rejections = 0;
+
+  constructor(url: string, onFault: (fault: ProviderFault) => void) {
+    // The URL may contain credentials, which must not reach logs.
+    const { origin, pathname } = new URL(url);
+    this.#url = origin + pathname;
+    this.#onFault = onFault;
+  }
+
+  /** Ends the outage: the document has synced. */
+  reset(): void {
+    this.#failures = 0;
+    this.#rejections = 0;
+    this.#reported.clear();
+  }
+
+  /** Records a socket that closed without a final close code, and returns the delay before the next attempt. */
+  dropped(stage: Stage): number {
+    this.#failures += 1;
+    if (this.#failures > QUIET_FAILURES) this.reportStuck(stage);
+    return Math.min(100 * 2 ** this.#failures, MAX_RECONNECT_MS);
+  }
+
+  /** Records rejected credentials, and returns the delay before trying fresh ones. */
+  rejected(): number {
+    this.#rejections += 1;
+    return Math.min(250 * 2 ** this.#rejections, REFUSED_RETRY_MS);
+  }
+
+  /** Records an exception from `params()` or the `WebSocket` constructor, and returns the delay. */
+  threw(cause: unknown): number {
+    const message = `Connecting to ${this.#url} failed in params() or the WebSocket constructor. See the cause.`;
+    this.#report({ code: 'refused', message, closeCode: 0, cause });
+    return MAX_RECONNECT_MS;
+  }
+
+  /** Reports that attempts do not get past `stage`. */
+  reportStuck(stage: Stage): void {
+    if (stage === 'syncing') return;
+    const code = stage === 'open' ? 'sync-failed' : 'connect-failed';
+    this.#report({ code, message: `Connecting to ${this.#url} failed: ${PROBLEMS[stage]}` });
+  }
+
+  #report(fault: ProviderFault): void {
+    if (this.#reported.has(fault.code)) return;
+    this.#reported.add(fault.code);
+    this.#onFault(fault);
+  }
+}
+
+const PROBLEMS = {
+  params: 'params() has not settled. Give the work that it awaits a timeout.',
+  // Browsers do not expose the HTTP status of a failed handshake.
+  handshake:
+    'the server is unreachable or rejected the WebSocket handshake. Check the url, and the credentials in params.',
+  open: 'the socket opened, but the server did not start syncing. Check that it accepts your params and speaks the y-websocket protocol (Hocuspocus does not).',
+};
+
+/** The delay after a final close code, in case the reason has gone away. */
+export const REFUSED_RETRY_MS = 30_000;
+/** Matches y-websocket's default. */
+const MAX_RECONNECT_MS = 2500;
+/** These take 3 s, so a quick server restart is not a fault. */
+const QUIET_FAILURES = 4;
