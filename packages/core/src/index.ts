@@ -20,6 +20,7 @@ export {
 } from './machine/election/strategy.ts';
 export type { Member } from './machine/member.ts';
 export type { Detection } from './machine/options.ts';
+export type { Tiebreak } from './machine/wire/record.ts';
 export { join } from './mesh/join.ts';
 export type { MeshNode } from './mesh/mesh-node.ts';
 export { DEFAULTS, type JoinOptions } from './mesh/options.ts';

@@ -77,6 +77,7 @@ export interface FaultEvent extends Event {
    * `service-failed`: a service's factory threw or timed out on this node, and will be retried.
    * `service-slow`: a service's factory has not resolved after 10 s.
    * `state-dropped`: a state's value could not be decoded here, or there are too many states.
+   * `tiebreaker-failed`: the `setTiebreaker()` callback threw, or its result was invalid or unstable.
    * `state-overwritten`: this leader set a state before it had received the cluster's value.
    * `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one.
    * Transports add their own codes.

@@ -91,6 +91,7 @@ export class Endpoint implements Extension {
         if (hasEnded(event.state)) this.#close(event.error);
         return;
       case 'change':
+        this.replication.onLeaderChange(event.reason === 'merged');
         sessions.forgetAbsent();
         this.#review();
         return sessions.replayEarlyPackets();

@@ -2,7 +2,7 @@
 import { isPlausible, violation, wake } from '../context.ts';
 import { bestLink, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
-import { compareRecords, type MemberRecord } from '../wire/record.ts';
+import { compareRecords, MEMBERS_MAX, type MemberRecord } from '../wire/record.ts';
 import { accuse } from './detector.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { refuseDuplicate, takeRival, vouch } from './refusals.ts';
@@ -115,5 +115,3 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
 }
 
 const SEEN_BY_USERS = ['startedAt', 'candidate', 'hidden', 'meta'] as const;
-/** Bounds the roster that a hostile peer can fill (M11). A mesh of browsers ceases to work long before. */
-export const MEMBERS_MAX = 1024;

@@ -100,7 +100,10 @@ export function store(view: View, record: MemberRecord): Entry {
   if (status === 'alive') {
     living.set(id, entry);
     renewMember(view, entry);
-  } else if (living.get(id) === entry) living.delete(id);
+  } else if (living.get(id) === entry) {
+    living.delete(id);
+    entry.alliedUntil = Math.min(entry.alliedUntil, view.now);
+  }
   for (const oldest of known.values()) {
     if (known.size - living.size <= TOMBSTONES_MAX) break;
     if (entryOf(view, oldest.instance)) continue;

@@ -68,9 +68,16 @@ export type StateMessage =
   | { type: 'sync'; epoch: number; versions: NamedVersion[] }
   /** `isReady`: the sender has had the cluster's values before. */
   | { type: 'synced'; epoch: number; versions: NamedVersion[]; isReady: boolean }
-  | { type: 'value'; name: string; version: Version; payload: Payload }
+  | ({ type: 'value'; name: string; version: Version; payload: Payload } & Origin)
   /** The leader has finished its recovery and has sent all its values. */
   | { type: 'ready' };
+
+/** The term that a sender was following when it queued a value. */
+export interface Origin {
+  epoch: number;
+  /** The leader's instance, or `''` if there was none. */
+  leader: string;
+}
 
 /** Orders a state's values. `holder` breaks ties, since a partition can yield two leaders in one epoch. */
 export type Version = readonly [epoch: number, count: number, holder: string];
@@ -131,6 +138,6 @@ const SCHEMAS: {
   catalog: { services: isNamedList(isCount) },
   sync: { epoch: isCount, versions: isNamedList(isVersion) },
   synced: { epoch: isCount, versions: isNamedList(isVersion), isReady: isBoolean },
-  value: { name: isName, version: isVersion },
+  value: { name: isName, version: isVersion, epoch: isCount, leader: isName },
   ready: {},
 };

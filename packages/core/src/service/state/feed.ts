@@ -1,4 +1,4 @@
-import { MAX_NAMES, type Message, type Version } from '../protocol/messages.ts';
+import { MAX_NAMES, type Message, type Origin, type Version } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
 import { type Entry, isNewer } from './store.ts';
 
@@ -8,6 +8,7 @@ import { type Entry, isNewer } from './store.ts';
  */
 export class Feed {
   readonly #session: Session;
+  readonly #origin: () => Origin;
   /** The versions that the member has, or is about to receive. */
   readonly #known = new Map<string, Version>();
   readonly #dirty = new Set<Entry>();
@@ -15,7 +16,8 @@ export class Feed {
   readonly #deferred: Message[] = [];
   #inFlight = 0;
 
-  constructor(session: Session) {
+  constructor(session: Session, origin: () => Origin) {
+    this.#origin = origin;
     this.#session = session;
   }
 
@@ -58,7 +60,7 @@ export class Feed {
       const { version, payload } = published;
       this.note(name, version);
       this.#inFlight += 1;
-      this.#session.send({ type: 'value', name, version, payload }, () => {
+      this.#session.send({ type: 'value', name, version, payload, ...this.#origin() }, () => {
         this.#inFlight -= 1;
         this.#sendIfIdle();
       });

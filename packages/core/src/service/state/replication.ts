@@ -4,6 +4,7 @@ import type { Message, NamedVersion, StateMessage } from '../protocol/messages.t
 import type { Session } from '../protocol/session.ts';
 import { Wait } from '../wait.ts';
 import { Feed } from './feed.ts';
+import { Side } from './side.ts';
 import { type Entry, Store } from './store.ts';
 
 /** One epoch's exchange of versions with every member. */
@@ -29,6 +30,7 @@ interface Round {
 export class Replication {
   readonly store: Store;
   readonly #context: Context;
+  readonly #side: Side;
   readonly #feeds = new Map<Session, Feed>();
   readonly #ready = withResolvers<void>();
   #isReady = false;
@@ -36,6 +38,7 @@ export class Replication {
 
   constructor(context: Context) {
     this.#context = context;
+    this.#side = new Side(context);
     this.store = new Store(context, (entry) => this.#onPublish(entry));
     // Only callers of `state.ready()` should see a rejection.
     this.#ready.promise.catch(() => undefined);
@@ -55,6 +58,7 @@ export class Replication {
   /** Starts or continues the exchange after a change of leader, members or sessions. */
   review(): void {
     const { engine, sessions, tenure } = this.#context;
+    this.#side.review();
     const isCollecting = tenure.epoch > 0 || sessions.leader?.isAbsent;
     if (!isCollecting || this.#round?.epoch !== engine.epoch) this.#endRound();
     if (!isCollecting) return;
@@ -68,8 +72,17 @@ export class Replication {
     round.briefWait?.review();
   }
 
+  onLeaderChange(hasLostMerge: boolean): void {
+    this.#side.advance();
+    if (!hasLostMerge) return;
+    this.#side.forgetLeaders();
+    this.#endRound();
+    this.store.abandon();
+  }
+
   onMessage(session: Session, message: StateMessage): void {
     const { engine, sessions } = this.#context;
+    this.#side.advance();
     if (message.type === 'synced') this.#onSynced(session, message);
     else if (message.type === 'sync') {
       const feed = this.#offerNewer(session, message.versions);
@@ -77,6 +90,7 @@ export class Replication {
       feed.flush();
       session.send({ type: 'synced', epoch: message.epoch, versions, isReady: this.#isReady });
     } else if (message.type === 'value') {
+      if (!this.#side.includes(session, message)) return;
       const { name, version, payload } = message;
       const [epoch] = version;
       // Anyone may pass on a value from an earlier term. Only the leader speaks for the current one.
@@ -172,6 +186,7 @@ export class Replication {
   #markReady(): void {
     this.#isReady = true;
     this.#ready.resolve();
+    this.store.discardAbandoned();
   }
 
   /** A follower forwards a late value from an earlier term to the leader, which distributes it. */
@@ -191,7 +206,7 @@ export class Replication {
   }
 
   #feedOf(session: Session): Feed {
-    const feed = this.#feeds.get(session) ?? new Feed(session);
+    const feed = this.#feeds.get(session) ?? new Feed(session, () => this.#side.origin);
     this.#feeds.set(session, feed);
     return feed;
   }

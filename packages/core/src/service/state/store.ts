@@ -15,6 +15,8 @@ export interface Entry {
   published: (Snapshot & { readonly version: Version }) | null;
   /** A value that this leader set while its term was unconfirmed. */
   held: Snapshot | null;
+  /** The value from before a lost merge. It stays readable until the winner's arrives, but is never sent. */
+  abandoned: Snapshot | null;
   /** The term in which this node set the state without having seen an earlier value, or 0. */
   createdInEpoch: number;
   onChange?: () => void;
@@ -51,7 +53,7 @@ export class Store {
         `state(): cannot create ${shown(name)}: a cluster has at most ${MAX_NAMES} states. Keep related values in one state, for example in a Map.`,
       );
     }
-    const entry: Entry = { name, published: null, held: null, createdInEpoch: 0 };
+    const entry: Entry = { name, published: null, held: null, abandoned: null, createdInEpoch: 0 };
     this.entries.set(name, entry);
     return entry;
   }
@@ -84,6 +86,23 @@ export class Store {
     for (const entry of this.#held) {
       this.#held.delete(entry);
       entry.held = null;
+      entry.onChange?.();
+    }
+  }
+
+  /** Withdraws every value from replication after a lost merge, whatever its version (E20). */
+  abandon(): void {
+    for (const entry of this.entries.values()) {
+      entry.abandoned = entry.published ?? entry.abandoned;
+      entry.published = null;
+    }
+  }
+
+  /** Resets the states for which the winning side turned out to have no value. */
+  discardAbandoned(): void {
+    for (const entry of this.entries.values()) {
+      if (!entry.abandoned) continue;
+      entry.abandoned = null;
       entry.onChange?.();
     }
   }
@@ -122,6 +141,7 @@ export class Store {
 
   #publish(entry: Entry, snapshot: Snapshot, version: Version): void {
     entry.published = { ...snapshot, version };
+    entry.abandoned = null;
     this.#onPublish(entry);
     entry.onChange?.();
   }
