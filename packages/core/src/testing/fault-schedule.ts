@@ -20,6 +20,7 @@ export interface FaultScheduleOptions {
 /** Something that happens, or the end of it; `reload` is a restart of a node that runs. */
 export type Fault =
   | (typeof FAULTS)[number]
+  | (typeof RANK_FAULTS)[number]
   | (typeof VOTING_FAULTS)[number]
   | (typeof TABS_FAULTS)[number];
 
@@ -49,7 +50,7 @@ export function knownFaults({
   readonly tabs: boolean;
 }): readonly Fault[] {
   if (tabs) return TABS_FAULTS;
-  return voting ? [...FAULTS, ...VOTING_FAULTS] : FAULTS;
+  return voting ? [...FAULTS, ...VOTING_FAULTS] : [...FAULTS, ...RANK_FAULTS];
 }
 
 /** Writes a story, and knows what state it has brought each node into. */
@@ -214,6 +215,29 @@ class Author {
     this.#tell('meta', () => `${this.#whole(0, 999)}`);
   }
 
+  /** Gives each running node its own tiebreaker, which may be faulty. */
+  tiebreaker(): void {
+    for (const id of this.#in('up')) {
+      const kind = this.#pick([
+        '1',
+        '9',
+        'members',
+        'members',
+        'rising',
+        'invalid',
+        'throws',
+        'off',
+      ]);
+      this.lines.push(`tiebreaker ${id} ${kind} createdAt=${this.#whole(1, 3)}`);
+    }
+  }
+
+  /** The signaling server reports on a node, rightly or wrongly. */
+  hint(): void {
+    const id = this.#pick(['leader', this.#pick(this.#ids)]);
+    this.lines.push(`hint ${id} ${this.#pick(['away', 'away', 'present', 'unreachable'])}`);
+  }
+
   cut(): void {
     const [one, two] = [this.#pick(this.#ids), this.#pick(this.#ids)];
     if (one === two) return;
@@ -373,6 +397,14 @@ const FAULTS = [
   'loss',
   'latency',
   'disorder',
+] as const satisfies readonly (keyof Author)[];
+
+/** Additional faults for elections without a quorum. */
+const RANK_FAULTS = [
+  'tiebreaker',
+  'tiebreaker',
+  'hint',
+  'hint',
 ] as const satisfies readonly (keyof Author)[];
 
 /** What can happen besides where voters decide. */

@@ -15,7 +15,7 @@ interface Claimed {
  */
 export class Lineage {
   readonly #byEpoch = new Map<number, Claimed[]>();
-  /** Instances that have given a lead up. */
+  /** Instances that have stepped down or lost a merge, and so need not preempt (E7, E18). */
   readonly #yielded = new Set<string>();
   readonly #strategy: Strategy;
   #complaint: string | null = null;
@@ -34,7 +34,10 @@ export class Lineage {
         // A claim is made one above the highest that its leader has seen.
         if (!this.#mayBeTaken(epoch - 1, previous.instance, leader))
           this.#complaint ??= `E7: ${leader.id} takes the lead of ${previous.id} in epoch ${epoch}`;
-      } else if (previous?.instance === instance && GIVEN_UP.includes(reason)) {
+      } else if (
+        reason === 'merged' ||
+        (previous?.instance === instance && GIVEN_UP.includes(reason))
+      ) {
         this.#yielded.add(instance);
       }
     });

@@ -1,4 +1,5 @@
 import { highestId, oldestNode, type Strategy } from '../machine/election/strategy.ts';
+import type { Hint } from '../transport/transport.ts';
 import type { CounterFailure } from './sim-counter.ts';
 import type { SimNet } from './sim-net.ts';
 import type { SimClockFault, SimNodeOptions } from './sim-node.ts';
@@ -79,6 +80,8 @@ const COMMANDS = new Map<string, Command>([
   ['hide', toRunning((sim, id) => sim.hide(id))],
   ['show', toRunning((sim, id) => sim.show(id))],
   ['proof', (sim, [id = '']) => sim.proof(id)],
+  ['hint', hint],
+  ['tiebreaker', toAwake(setTiebreaker)],
   ['throttle', toRunning((sim, id, [ms]) => sim.throttle(id, Number(ms)))],
   ['clock', toRunning((sim, id, _, values) => sim.clock(id, clockOptions(values)))],
   [
@@ -117,8 +120,7 @@ type NodeCommand = (
  */
 function toRunning(act: NodeCommand): Command {
   return (sim, [name = '', ...words], values) => {
-    const leading = () => sim.awake.find((id) => sim.node(id).leadership.isSelf);
-    const id = name === 'leader' ? leading() : sim.node(name).id;
+    const id = resolveId(sim, name);
     if (id === undefined || !sim.running.includes(id)) return undefined;
     return act(sim, id, words, values);
   };
@@ -143,6 +145,35 @@ async function expectAgreement(sim: Simulation, words: readonly string[], values
 function add(sim: Simulation, [id = '']: readonly string[], values: Values): void {
   if (sim.running.includes(id)) sim.crash(id);
   sim.add(id, nodeOptions(values));
+}
+
+/** `hint n1 away`. Unlike most commands, it also applies to a node that has crashed. */
+function hint(sim: Simulation, [name = '', kind]: readonly string[]): void {
+  const id = resolveId(sim, name);
+  if (id !== undefined) sim.hint(id, kind as Exclude<Hint, 'gone'>);
+}
+
+function resolveId(sim: Simulation, name: string): string | undefined {
+  if (name !== 'leader') return sim.node(name).id;
+  return sim.awake.find((id) => sim.node(id).leadership.isSelf);
+}
+
+/** `tiebreaker n1 9 createdAt=2`. The count may also be `members`, `rising`, `invalid`, `throws` or `off`. */
+function setTiebreaker(
+  sim: Simulation,
+  id: string,
+  [kind]: readonly string[],
+  values: Values,
+): void {
+  const node = sim.node(id);
+  let reads = 0;
+  const count = (): number => {
+    if (kind === 'throws') throw new Error('simulated failure');
+    if (kind === 'rising') return ++reads;
+    return kind === 'members' ? node.members.length : Number(kind);
+  };
+  const createdAt = Number(values.get('createdAt') ?? 0);
+  node.leadership.setTiebreaker(kind === 'off' ? null : () => ({ nodeCount: count(), createdAt }));
 }
 
 /** Ends all faults. */

@@ -1,4 +1,5 @@
 import type { MeshNode } from '../mesh/mesh-node.ts';
+import type { Hint } from '../transport/transport.ts';
 import type { Identity } from './checkers.ts';
 import type { SimHost, SimHostParts } from './sim-host.ts';
 import type { SimNodeOptions } from './sim-node.ts';
@@ -20,8 +21,8 @@ export interface SimPlace {
   crashed(): void;
   /** The host runs again after it stood still. */
   resumed(): void;
-  /** Tells all nodes that have a link to this one that it has ended. */
-  proveEnd(): void;
+  /** Delivers a hint about this node to every node that has a link to it. */
+  hintOthers(kind: Hint): void;
 }
 
 /** Who is told what passes between the nodes. */

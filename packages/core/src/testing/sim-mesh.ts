@@ -63,7 +63,7 @@ export class SimMesh implements SimEnvironment {
       },
       crashed: () => transport.crash(),
       resumed: () => transport.resumed(),
-      proveEnd: () => transport.hintOthers('gone'),
+      hintOthers: (kind) => transport.hintOthers(kind),
     };
   }
 

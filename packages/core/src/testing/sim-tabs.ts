@@ -56,7 +56,7 @@ export class SimTabs implements SimEnvironment {
       // The page gives back its locks by itself, which is all the proof that there is.
       crashed: () => undefined,
       resumed: () => undefined,
-      proveEnd: () => undefined,
+      hintOthers: () => undefined,
     };
   }
 

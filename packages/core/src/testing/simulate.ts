@@ -1,6 +1,7 @@
 import { DEFAULTS } from '../mesh/options.ts';
 import { BOOLEAN, checkOptions, checkValue, DURATION, FUNCTION } from '../option-check.ts';
 import { DEFAULT_HANG_TIMEOUT_MS } from '../tabs/engine.ts';
+import type { Hint } from '../transport/transport.ts';
 import { allCheckers, type Checker, type Observation } from './checkers.ts';
 import { Scheduler } from './scheduler.ts';
 import { Settling } from './settling.ts';
@@ -309,7 +310,14 @@ export class Simulation {
     const process = this.#process(id);
     this.#act(`proof ${id}`);
     if (process.isUp) process.crash();
-    this.#scheduler.schedule(this.now, () => process.place.proveEnd());
+    this.#scheduler.schedule(this.now, () => process.place.hintOthers('gone'));
+  }
+
+  /** @internal Reports a node's presence to its peers, as a signaling server would. */
+  hint(id: string, kind: Exclude<Hint, 'gone'>): void {
+    const { place } = this.#process(id);
+    this.#act(`hint ${id} ${kind}`);
+    this.#scheduler.schedule(this.now, () => place.hintOthers(kind));
   }
 
   /** A resource with a fence that nodes can act on with their `term.token`. */

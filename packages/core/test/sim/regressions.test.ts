@@ -28,19 +28,22 @@ describe('regressions', () => {
   });
 });
 
+/** These seeds were found before the following faults existed, which would change their schedules. */
+const without = ['tiebreaker', 'hint'] as const;
+
 it.each([
   ['gives up a leader', { seed: 10_000_613, nodes: 16, forMs: 90_000 }],
   ['evicts a member', { seed: 50_000_015, nodes: 10, forMs: 180_000 }],
 ])('M5, M16: no node %s that it has just heard', { timeout: TIMEOUT_MS }, async (_, options) => {
-  expect((await runSchedule(options)).error).toBeNull();
+  expect((await runSchedule({ ...options, without })).error).toBeNull();
 });
 
 it('E6, M1: the last claim of a replaced instance counts where it is heard of only later', async () => {
-  expect((await runSchedule({ seed: 1453, nodes: 3, forMs: 60_000 })).error).toBeNull();
+  expect((await runSchedule({ seed: 1453, nodes: 3, forMs: 60_000, without })).error).toBeNull();
 });
 
 it('M18: a dead instance that a sleeper vouches for does not take the place of its restart', async () => {
-  expect((await runSchedule({ seed: 5326, nodes: 4, forMs: 60_000 })).error).toBeNull();
+  expect((await runSchedule({ seed: 5326, nodes: 4, forMs: 60_000, without })).error).toBeNull();
 });
 
 /** Plays a script with five nodes, which must all agree in the end. */
