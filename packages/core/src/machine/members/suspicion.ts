@@ -2,8 +2,15 @@ import type { Entry } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import type { View } from './view.ts';
 
+/** When this node gives up on a suspected leader. Links recover one by one, so leaving isolation restarts the window (M10). */
+export function leaderLapsesAt(view: View, leader: Entry): number {
+  const startedAt = Math.max(leader.suspectedAt, view.lastIsolatedAt);
+  const evictedAt = leader.suspectedAt + view.options.detection.suspicionMs;
+  return Math.min(startedAt + leaderSuspicionMs(view, leader), evictedAt);
+}
+
 /** How long this node suspects a leader before it gives it up: the shorter, the more members confirm it (M16). */
-export function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
+function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
   if (hint === 'away') return 0;
   const { suspicionMs, leaderSuspicionMinMs } = view.options.detection;
   const asked = unsuspected(view);
