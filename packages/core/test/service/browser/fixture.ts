@@ -1,5 +1,9 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Browser, BrowserContext, Page, Route } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, expect } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
+import { createSignalingServer } from '../../../../signaling/src/node.ts';
 import { withResolvers } from '../../../src/runtime/promise.ts';
 import { launch, openSite, type Site } from '../../store/browser/lab.ts';
 
@@ -45,6 +49,25 @@ export function setUpChromium(entry: URL): (profile?: string) => Promise<Page> {
     await tab.waitForFunction(() => 'app' in globalThis);
     return tab;
   };
+}
+
+/** Runs a signaling server for each test in the enclosing suite. Returns a getter for its URL. */
+export function setUpSignaling(): () => string {
+  let signalingUrl: string;
+
+  beforeEach(async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    const signaling = createSignalingServer({ origins: '*' });
+    signaling.attach(server);
+    await once(server, 'listening');
+    signalingUrl = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
+    return async () => {
+      await signaling.close({ spreadMs: 0 });
+      server.close();
+    };
+  });
+
+  return () => signalingUrl;
 }
 
 /** Blocks a tab's main thread. Resolves once it is blocked, with a function that unblocks it. */

@@ -1,12 +1,8 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { build, type Plugin } from 'esbuild';
 import type { Page } from 'playwright-core';
-import { beforeEach, describe, expect, it } from 'vitest';
-import { createSignalingServer } from '../../../../signaling/src/node.ts';
+import { describe, expect, it } from 'vitest';
 import type { DoyenNode } from '../../../src/index.ts';
-import { EVENTUALLY, setUpChromium } from './fixture.ts';
+import { EVENTUALLY, setUpChromium, setUpSignaling } from './fixture.ts';
 import type { App } from './readme-app.ts';
 import { readSnippet } from './snippet.ts';
 
@@ -62,24 +58,12 @@ it('L1: the search service in the root README loads its data in one tab only', a
 });
 
 describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platform) => {
-  let signalingUrl: string;
-
-  beforeEach(async () => {
-    const server = createServer().listen(0, '127.0.0.1');
-    const signaling = createSignalingServer({ origins: '*' });
-    signaling.attach(server);
-    await once(server, 'listening');
-    signalingUrl = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
-    return async () => {
-      await signaling.close({ spreadMs: 0 });
-      server.close();
-    };
-  });
+  const signalingUrl = setUpSignaling();
 
   async function open(device: string): Promise<Page> {
     if (platform === 'tabs') return openTab();
     const tab = await openTab(device);
-    await tab.evaluate((url) => app.enableWebRtc(url), signalingUrl);
+    await tab.evaluate((url) => app.enableWebRtc(url), signalingUrl());
     return tab;
   }
 
