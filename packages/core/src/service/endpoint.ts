@@ -58,6 +58,7 @@ export class Endpoint implements Extension {
     this.replication = new Replication(this.#context);
     this.client = new Client(this.#context);
     this.server = new Server(this.#context, this.replication);
+    engine.beforeOutbid?.(() => this.server.drain(termEndedError(engine.epoch, 'higher-epoch')));
     if (hasEnded(engine.state)) this.#close();
     else this.#review();
   }
