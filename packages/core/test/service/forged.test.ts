@@ -40,6 +40,7 @@ const messages = fc.array(
     reason: likely('resigned', 'stalled'),
     services: likely([['db', 0]], []),
     name: likely('n'),
+    leader: likely('', 'z'),
     version: likely([1, 9, 'z'], [1e9, 9, 'z']),
     versions: likely([['n', [1, 9, 'z']]]),
     payload: fc.oneof(odd, fc.constant({ kind: 'error', name: { toString: 1 }, fields: 7 })),
