@@ -65,6 +65,8 @@ export type Observation =
   | { readonly type: 'frozen'; readonly node: Identity; readonly isSelf: boolean }
   /** A node ended: it said so (`left`), its links closed (`closed`), or it just stopped. */
   | { readonly type: 'ended'; readonly node: Identity; readonly how: 'left' | 'closed' | 'crashed' }
+  /** The signaling server has reported that it lost a node. */
+  | { readonly type: 'away'; readonly node: Identity }
   | { readonly type: 'started'; readonly node: Identity }
   | { readonly type: 'failed'; readonly node: Identity; readonly code: string | undefined }
   | { readonly type: 'fence'; readonly name: string; readonly entry: FenceEntry }
@@ -109,6 +111,7 @@ export function allCheckers(options: CheckerOptions): Checker {
     memberleave: [roster, evictions, ...departures],
     heard: [evictions, rivals],
     read: [epochs, self, rivals, size],
+    away: [evictions],
     candidacy: [self],
     term: [termChecker()],
     stalled: [stalls],
@@ -330,6 +333,7 @@ export function evictionChecker(
 ): Checker {
   const { suspicionMs, leaderSuspicionMinMs } = options;
   const heard = new Map<string, Map<string, number>>();
+  const away = new Set<string>();
   const judge = (what: string, of: Identity, by: Identity, local: number, minMs: number) => {
     const silence = local - (heard.get(by.instance)?.get(of.instance) ?? -Infinity);
     // Half a millisecond for the arithmetic of clock rates.
@@ -337,7 +341,8 @@ export function evictionChecker(
     return `M5: ${by.id} ${what} ${of.id} after ${Math.round(silence)} ms of silence`;
   };
   return (observed) => {
-    if (observed.type === 'heard') {
+    if (observed.type === 'away') away.add(observed.node.instance);
+    else if (observed.type === 'heard') {
       const { node, from, local } = observed;
       const known = heard.get(node.instance);
       if (known !== undefined) known.set(from.instance, local);
@@ -347,7 +352,8 @@ export function evictionChecker(
       return judge('evicts', member, node, local, suspicionMs);
     } else if (observed.type === 'change' && observed.reason === 'silent' && observed.previous) {
       const { node, previous, local } = observed;
-      return judge('gives up', previous, node, local, QUIET_MS + leaderSuspicionMinMs);
+      const minMs = away.has(previous.instance) ? AWAY_QUIET_MS : QUIET_MS + leaderSuspicionMinMs;
+      return judge('gives up', previous, node, local, minMs);
     }
     return null;
   };
@@ -452,3 +458,5 @@ const UNDECIDED_MS = 8_000;
 const ROBBED_MS = 50;
 /** Without a byte for so long a member can be suspected. */
 const QUIET_MS = 1_500;
+/** The shorter silence that suffices for a leader that the signaling server has lost (M17). */
+const AWAY_QUIET_MS = 1_000;
