@@ -75,6 +75,8 @@ export class SignalingClient extends SignalingEventTarget {
   #timer: Alarm | undefined;
   /** Runs while the client waits for an answer to a ping. */
   #silence: Alarm | undefined;
+  /** Runs while the client waits for an answer to `probe()`. */
+  #probe: Alarm | undefined;
   #state: SignalingState = 'connecting';
   #code: number | undefined;
   #reason = '';
@@ -150,6 +152,13 @@ export class SignalingClient extends SignalingEventTarget {
   reconnectNow(): void {
     if (this.#state === 'waiting') void this.#connect();
     else if (this.#state === 'ready') this.#ping();
+  }
+
+  /** @internal Pings the server, and reconnects unless it responds within `timeoutMs`. */
+  probe(timeoutMs: number): void {
+    if (this.#state !== 'ready' || this.#probe) return;
+    this.#write(PING);
+    this.#probe = new Alarm(() => void this.#connect(), timeoutMs);
   }
 
   /** Leaves the room for good. Idempotent. */
@@ -325,6 +334,8 @@ export class SignalingClient extends SignalingEventTarget {
   #stopSilence(): void {
     this.#silence?.cancel();
     this.#silence = undefined;
+    this.#probe?.cancel();
+    this.#probe = undefined;
   }
 
   #setState(state: SignalingState): void {

@@ -19,6 +19,8 @@ export interface ContactHost {
   readonly post: (route: string, signal: Signal) => void;
   /** Somebody has opened a link under the id of a node, and does not know the secret. */
   unproved(id: string): void;
+  /** Checks that the signaling connection is alive, and reconnects if it is not. */
+  probeSignaling(): void;
   /** The contact has gained or lost a link, or a try to get one has failed. */
   changed(): void;
 }
@@ -53,6 +55,8 @@ export class Contact {
   #retry: Alarm | undefined;
   /** Tries in a row that have brought no link. */
   #failures = 0;
+  /** When the other end last called for an offer while the link still looked healthy from here. */
+  #declinedCallAtMs = -Infinity;
 
   constructor(host: ContactHost, instance: string, id: string) {
     this.#host = host;
@@ -109,6 +113,11 @@ export class Contact {
     else this.#dialLater();
   }
 
+  /** Signaling has reconnected, so any signals sent to repair a stale link may have been lost. */
+  resumeRepair(): void {
+    if (this.#open?.link.isStale) this.#dial();
+  }
+
   send(bytes: Uint8Array, lane: Lane): SendResult {
     return this.#open ? this.#open.link.send(bytes, lane) : 'dropped';
   }
@@ -143,7 +152,8 @@ export class Contact {
   /** Makes a link, or asks the other end for an offer. */
   #dial(): void {
     const route = this.#route;
-    if (this.#open || this.#attempt || route === undefined) return;
+    const isHealthy = this.#open && !this.#open.link.isStale;
+    if (isHealthy || this.#attempt || route === undefined) return;
     const attempt = mintNumber();
     if (this.#offers) {
       this.#begin(attempt, route);
@@ -157,15 +167,31 @@ export class Contact {
 
   #dialLater(): void {
     this.#retry?.cancel();
-    if (!this.isPending) return;
+    const callsForRepair = !this.#offers && this.#open?.link.isStale;
+    if (!this.isPending && !callsForRepair) return;
     const offerMs = this.#offers ? 0 : OFFER_MS;
     this.#retry = new Alarm(() => this.#dial(), offerMs + this.#backoff.nextDelayMs());
+  }
+
+  /**
+   * Replaces the link only if it has stalled at both ends: one end calls, and the other offers.
+   * A paused peer does neither, so it keeps its link and costs no connections (W10).
+   */
+  #stalled(): void {
+    if (this.#route === undefined) return;
+    this.#host.probeSignaling();
+    this.#backoff.reset();
+    if (!this.#offers || performance.now() - this.#declinedCallAtMs < OFFER_MS) this.#dial();
   }
 
   /** The other end offers a link, or calls for an offer: what this end tries at the moment has not reached it. */
   #answer(route: string, signal: Signal): void {
     const isCall = signal.kind === 'call';
-    if (isCall !== this.#offers || !this.#mayReplace(route, isCall)) return;
+    if (isCall !== this.#offers) return;
+    if (!this.#mayReplace(route, isCall)) {
+      if (isCall) this.#declinedCallAtMs = performance.now();
+      return;
+    }
     if (!this.#mayStart(signal.attempt, route)) return;
     this.#endAttempt();
     this.#begin(isCall ? mintNumber() : signal.attempt, route)?.receive(route, signal);
@@ -204,6 +230,7 @@ export class Contact {
         open: () => this.#opened(attempt),
         message: (bytes) => host.handler.message(attempt.key, bytes),
         unproved: () => host.unproved(this.id),
+        stalled: () => this.#stalled(),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
         down: (why) => (this.#attempt === attempt ? this.#failed() : this.#down(attempt, why)),
       }),

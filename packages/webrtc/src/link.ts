@@ -3,6 +3,7 @@ import { type FrameChannel, Joiner, Lanes } from '@doyen/core/transport';
 import { Alarm } from '@doyen/signaling';
 import SimplePeer, { type PeerSignal } from 'simple-peer/simplepeer.min.js';
 import type { Binding } from './binding.ts';
+import { Heartbeat, PING, PONG } from './heartbeat.ts';
 import { type Candidate, parseCandidate } from './signal.ts';
 
 /** A checked signal for, or from, the connection, in the form that simple-peer has for it. */
@@ -26,6 +27,8 @@ export interface LinkEvents {
   message(bytes: Uint8Array): void;
   /** The other end has opened the channel, but not proved that it knows the secret. `down` follows. */
   unproved(): void;
+  /** A ping went unanswered: the path is dead, or the other end is paused. */
+  stalled(): void;
   /** ICE hears nothing: it may recover by itself. */
   unreachable(): void;
   /** Called once when the link is lost, but not after `close()`. */
@@ -42,13 +45,16 @@ export class Link {
   readonly #binding: Binding | undefined;
   readonly #joiner = new Joiner();
   readonly #lanes: Lanes;
+  readonly #heartbeat = new Heartbeat({
+    idle: () => this.#sendByte(PING),
+    stalled: () => this.#events.stalled(),
+  });
   #timeout: Alarm;
   /** Resolves when there is a connection, or never will be. */
   readonly #connecting: Promise<void>;
   #peer: SimplePeer | null = null;
   #state: 'connecting' | 'open' | 'closed' = 'connecting';
   #ice = 'new';
-  #heardAtMs = 0;
   #busyUntilMs = 0;
 
   constructor(options: LinkOptions, events: LinkEvents) {
@@ -61,7 +67,7 @@ export class Link {
 
   /** Whether the link is silent or cut off, so that the other end may have lost it already. */
   get isStale(): boolean {
-    return this.#ice === 'disconnected' || performance.now() - this.#heardAtMs > SILENT_MS;
+    return this.#ice === 'disconnected' || this.#heartbeat.isStalled;
   }
 
   signal(signal: LinkSignal): void {
@@ -83,6 +89,7 @@ export class Link {
     const peer = this.#peer;
     this.#state = 'closed';
     this.#timeout.cancel();
+    this.#heartbeat.stop();
     if (!peer) return;
     // An empty buffer is not enough: implementations keep a second one that they do not tell of.
     const endMs = performance.now() + lingerMs;
@@ -129,11 +136,11 @@ export class Link {
    * an implementation that tells of a change before its state has changed never shows that last state.
    */
   #awaitLoss(): void {
-    const heardAtMs = this.#heardAtMs;
+    const { receivedAtMs } = this.#heartbeat;
     this.#timeout.cancel();
     this.#timeout = new Alarm(() => {
       if (this.#ice !== 'disconnected') return;
-      if (heardAtMs === this.#heardAtMs) this.#fail();
+      if (receivedAtMs === this.#heartbeat.receivedAtMs) this.#fail();
       else this.#awaitLoss();
     }, LOST_MS);
   }
@@ -168,7 +175,7 @@ export class Link {
 
   #open(): void {
     this.#state = 'open';
-    this.#heardAtMs = performance.now();
+    this.#heartbeat.received();
     this.#timeout.cancel();
     this.#events.open();
   }
@@ -178,10 +185,17 @@ export class Link {
     this.#connected();
     if (this.#state === 'connecting') return this.#judge(chunk);
     if (this.#state !== 'open') return;
-    this.#heardAtMs = performance.now();
+    this.#heartbeat.received();
+    if (chunk.length === 1 && chunk[0] === PING) return this.#sendByte(PONG);
+    if (chunk.length === 1 && chunk[0] === PONG) return;
     const message = chunk instanceof Uint8Array ? this.#joiner.push(chunk) : 'malformed';
     if (message === 'malformed') this.#fail();
     else if (message !== 'partial') this.#events.message(message);
+  }
+
+  /** Skips the byte if frames are already waiting: they show just as well that this end is alive. */
+  #sendByte(byte: number): void {
+    if (this.#peer?.bufferSize === 0) attempt(() => this.#peer?.send(Uint8Array.of(byte)));
   }
 
   /** The first message of the other end must be its proof. */
@@ -201,6 +215,7 @@ export class Link {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
     this.#timeout.cancel();
+    this.#heartbeat.stop();
     this.#events.down(why);
   }
 
@@ -233,9 +248,6 @@ const CONNECT_TIMEOUT_MS = 10_000;
 
 /** What Chromium takes from `disconnected` to `failed`; an outage of 9 s, told after 7, has healed. */
 const LOST_MS = 10_000;
-
-/** Three heartbeats of the core. */
-const SILENT_MS = 3_000;
 
 const LINGER_STEP_MS = 10;
 /** A few messages leave at once; the tail of a stream waits for an acknowledgement, up to 200 ms. */

@@ -88,6 +88,10 @@ export class Links implements ContactHost {
     return new Link({ initiator: isOffer, rtc, iceServers, binding }, events);
   }
 
+  probeSignaling(): void {
+    this.#signaling.probe(PROBE_TIMEOUT_MS);
+  }
+
   unproved(id: string): void {
     const message = `${id} is in the room, but has not proved that it knows the secret; it was refused.`;
     this.#complain('peer-unproved', message);
@@ -112,6 +116,9 @@ export class Links implements ContactHost {
     for (const type of ['ready', 'joined', 'away', 'back', 'left'] as const) {
       signaling.addEventListener(type, () => this.#update());
     }
+    signaling.addEventListener('ready', () => {
+      for (const contact of this.#all) contact.resumeRepair();
+    });
     signaling.addEventListener('error', ({ code, ref, cause }) => {
       if (ref === undefined) this.#refused(cause === undefined ? code : `${code} (${cause})`);
       else if (UNDELIVERED.has(code)) this.#routes.get(ref)?.routeFailed(ref);
@@ -192,6 +199,9 @@ export class Links implements ContactHost {
 
 /** In this time a node may begin twice as many connections as it may have links. */
 const BEGUN_MS = 10_000;
+
+/** Whatever killed a link's path, such as a new NAT address, may have killed the signaling socket too. */
+const PROBE_TIMEOUT_MS = 2_000;
 
 /** Answers to a signal that did not reach its peer. */
 const UNDELIVERED: ReadonlySet<string> = new Set(['no_such_peer', 'rate_limited']);

@@ -210,6 +210,7 @@ describe('a channel', () => {
           open: () => note('open'),
           message: () => note('message'),
           unproved: () => note('unproved'),
+          stalled: () => undefined,
           unreachable: () => undefined,
           down: () => note('down'),
         },

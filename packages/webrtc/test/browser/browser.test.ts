@@ -14,11 +14,12 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { WebSocket } from 'ws';
 import { Recorder } from '../../../core/src/testing/recorder.ts';
 import { webrtc } from '../../src/index.ts';
-import type { TestPage } from './app/main.ts';
+import type { TestMember, TestPage } from './app/main.ts';
 import { buildPeer, type Lab, openLab } from './lab.ts';
 import { APP } from './site.ts';
 
 declare const page: TestPage;
+declare const member: TestMember;
 
 const DETECTION = { heartbeatIntervalMs: 500, suspicionMs: 8_000, leaderSuspicionMinMs: 1_000 };
 
@@ -145,6 +146,35 @@ describe('Chromium', () => {
       await untilNode(node, 'node', 1);
       await tab.close();
       expect(seen).toEqual(['leave']);
+    });
+
+    it('W10: paused pages keep their link, whichever end offered it', async () => {
+      const tabs = await Promise.all([lab.open(), lab.open()]);
+      for (const [index, tab] of tabs.entries()) {
+        const options = { cluster: 'paused', id: `tab-${index}`, signaling: lab.site.signaling };
+        await tab.evaluate((given) => page.start({ ...given, rtc: page.rtc }), options);
+      }
+      // A paused leader steps down (E8). Whoever leads, equal answers mean that a call has crossed the link.
+      const isAgreed = async () => {
+        const [one, two] = await Promise.all(
+          tabs.map((tab) => tab.evaluate(() => member.api.leaderId())),
+        );
+        return one === two;
+      };
+      const countConnections = () =>
+        Promise.all(tabs.map((tab) => tab.evaluate(() => page.connections.made.length)));
+      await expect.poll(isAgreed, { timeout: 30_000 }).toBe(true);
+      const before = await countConnections();
+      for (const tab of tabs) {
+        const session = await tab.context().newCDPSession(tab);
+        await session.send('Debugger.enable');
+        const paused = new Promise((resolve) => session.once('Debugger.paused', resolve));
+        await Promise.all([session.send('Debugger.pause'), paused]);
+        await new Promise((resolve) => setTimeout(resolve, 4_000));
+        await session.send('Debugger.resume');
+        await expect.poll(isAgreed, { timeout: 30_000 }).toBe(true);
+      }
+      expect(await countConnections()).toEqual(before);
     });
 
     it('W4: a page in the back/forward cache has no links, and has them again when it is back', async () => {

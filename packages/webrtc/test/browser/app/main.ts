@@ -1,7 +1,8 @@
 import { type DoyenNode, join } from '@doyen/core';
+import { service } from '@doyen/core/service';
 import { Alarm, connectSignaling } from '@doyen/signaling';
 import { Recorder } from '../../../../core/src/testing/recorder.ts';
-import { webrtc } from '../../../src/index.ts';
+import { type WebRtcOptions, webrtc } from '../../../src/index.ts';
 
 /** What a test knows of the connections of a page. */
 const connections = {
@@ -22,9 +23,28 @@ class RecordedConnection extends RTCPeerConnection {
   }
 }
 
+/** Joins with default timings and a service, and resolves once a leader is known. */
+async function startMember(cluster: string, id: string, options: WebRtcOptions) {
+  const node = await join({ cluster, id, transport: webrtc(options) });
+  const methods = { leaderId: () => id, echo: (text: string) => text };
+  const api = service(node, 'test', () => methods, { retry: ['leaderId'] });
+  await node.leadership.waitForLeader();
+  const changes: { leader: string | undefined; atMs: number }[] = [];
+  node.leadership.addEventListener('change', ({ leader }) => {
+    changes.push({ leader: leader?.id, atMs: Date.now() });
+  });
+  return { node, api, changes };
+}
+
+export type TestMember = Awaited<ReturnType<typeof startMember>>;
+
 /** What tests do in a page. */
 const page = {
   join,
+  /** Sets the global `member`. */
+  async start({ cluster, id, ...options }: WebRtcOptions & { cluster: string; id: string }) {
+    Object.assign(globalThis, { member: await startMember(cluster, id, options) });
+  },
   webrtc,
   connectSignaling,
   Alarm,
