@@ -98,7 +98,12 @@ export class Contact {
     this.#routes.delete(route);
     this.#newest.delete(route);
     if (!isAway) this.routeFailed(route);
-    else if (this.#open?.route === route) this.#host.handler.hint(this.#open.key, 'away');
+    else this.reportAway(route);
+  }
+
+  /** The server reports that the instance has disconnected from `route`. */
+  reportAway(route: string): void {
+    if (this.#open?.route === route) this.#host.handler.hint(this.#open.key, 'away');
   }
 
   /** No signal reaches the other end over this route. */
@@ -177,8 +182,10 @@ export class Contact {
    * Replaces the link only if it has stalled at both ends: one end calls, and the other offers.
    * A paused peer does neither, so it keeps its link and costs no connections (W10).
    */
-  #stalled(): void {
+  #stalled({ key, route }: Attempt): void {
     if (this.#route === undefined) return;
+    // Not when the link opens: the node ignores hints until it knows the member behind a link.
+    if (this.#routes.has(route)) this.#host.handler.hint(key, 'present');
     this.#host.probeSignaling();
     this.#backoff.reset();
     if (!this.#offers || performance.now() - this.#declinedCallAtMs < OFFER_MS) this.#dial();
@@ -230,7 +237,7 @@ export class Contact {
         open: () => this.#opened(attempt),
         message: (bytes) => host.handler.message(attempt.key, bytes),
         unproved: () => host.unproved(this.id),
-        stalled: () => this.#stalled(),
+        stalled: () => this.#stalled(attempt),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
         down: (why) => (this.#attempt === attempt ? this.#failed() : this.#down(attempt, why)),
       }),

@@ -113,6 +113,10 @@ export class Links implements ContactHost {
   #listen(): void {
     const signaling = this.#signaling;
     signaling.addEventListener('statechange', () => this.#stateChanged());
+    // A closing page may get its goodbye to the server but not to its peers. Must run before #update().
+    signaling.addEventListener('left', ({ peer, reason }) => {
+      if (reason === 'bye') this.#routes.get(peer)?.reportAway(peer);
+    });
     for (const type of ['ready', 'joined', 'away', 'back', 'left'] as const) {
       signaling.addEventListener(type, () => this.#update());
     }

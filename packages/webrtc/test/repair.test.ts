@@ -68,3 +68,22 @@ describe.concurrent('link repair', () => {
     expect([a, b].flatMap(({ recorder }) => recorder.of('message'))).toEqual([]);
   });
 });
+
+describe.concurrent('signaling hints', () => {
+  const untilHint = (end: End, kind: string) =>
+    end.until(kind, () => end.recorder.of('hint').some((hint) => hint.kind === kind));
+
+  it('W11: a silent peer that never left the room is present', async ({ room }) => {
+    const { rtc, breakPath } = breakableRtc();
+    const ends = await room.pair({}, { rtc });
+    breakPath();
+    await Promise.all(ends.map((end) => untilHint(end, 'present')));
+  });
+
+  it('W11: a peer whose goodbye reaches only the server is away', async ({ room }) => {
+    const watched = watchedSockets();
+    const [, b] = await room.pair({ WebSocket: watched.WebSocket });
+    watched.sockets[0]?.send('{"type":"bye"}');
+    await untilHint(b, 'away');
+  });
+});
