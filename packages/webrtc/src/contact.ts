@@ -55,6 +55,7 @@ export class Contact {
   #retry: Alarm | undefined;
   /** Tries in a row that have brought no link. */
   #failures = 0;
+  #failureCause: unknown;
   /** When the other end last called for an offer while the link still looked healthy from here. */
   #declinedCallAtMs = -Infinity;
 
@@ -76,6 +77,11 @@ export class Contact {
   /** The instance is in the room, but the last tries have brought no link. */
   get isUnreachable(): boolean {
     return this.isPending && this.#failures >= FAILURES_TO_TELL;
+  }
+
+  /** Why the last attempt failed, or `undefined` if it found no network path. */
+  get failureCause(): unknown {
+    return this.#failureCause;
   }
 
   get isIdle(): boolean {
@@ -108,7 +114,8 @@ export class Contact {
 
   /** No signal reaches the other end over this route. */
   routeFailed(route: string): void {
-    if (this.#attempt?.route === route) this.#failed();
+    if (this.#attempt?.route !== route) return;
+    this.#failed(new Error('the signaling server did not deliver a signal'));
   }
 
   /** The instance or the network is back: dials without waiting. */
@@ -239,7 +246,8 @@ export class Contact {
         unproved: () => host.unproved(this.id),
         stalled: () => this.#stalled(attempt),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
-        down: (why) => (this.#attempt === attempt ? this.#failed() : this.#down(attempt, why)),
+        down: (why, cause) =>
+          this.#attempt === attempt ? this.#failed(cause) : this.#down(attempt, why),
       }),
     );
     this.#attempt = attempt;
@@ -276,7 +284,8 @@ export class Contact {
     this.#host.changed();
   }
 
-  #failed(): void {
+  #failed(cause: unknown): void {
+    this.#failureCause = cause;
     this.#failures += 1;
     this.#endAttempt();
     this.#dialLater();

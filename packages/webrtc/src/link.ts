@@ -31,8 +31,8 @@ export interface LinkEvents {
   stalled(): void;
   /** ICE hears nothing: it may recover by itself. */
   unreachable(): void;
-  /** Called once when the link is lost, but not after `close()`. */
-  down(why: LinkDownReason): void;
+  /** Called once when the link is lost, but not after `close()`. `cause` is absent if the network is to blame. */
+  down(why: LinkDownReason, cause?: unknown): void;
 }
 
 /**
@@ -55,13 +55,14 @@ export class Link {
   #peer: SimplePeer | null = null;
   #state: 'connecting' | 'open' | 'closed' = 'connecting';
   #ice = 'new';
+  #hasRemoteDescription = false;
   #busyUntilMs = 0;
 
   constructor(options: LinkOptions, events: LinkEvents) {
     this.#events = events;
     this.#binding = options.binding;
     this.#lanes = new Lanes(this.#channel());
-    this.#timeout = new Alarm(() => this.#fail(), CONNECT_TIMEOUT_MS);
+    this.#timeout = new Alarm(() => this.#timedOut(), CONNECT_TIMEOUT_MS);
     this.#connecting = options.iceServers().then((servers) => this.#connect(options, servers));
   }
 
@@ -71,7 +72,10 @@ export class Link {
   }
 
   signal(signal: LinkSignal): void {
-    if (signal.type !== 'candidate') this.#binding?.described('other', signal.sdp);
+    if (signal.type !== 'candidate') {
+      this.#hasRemoteDescription = true;
+      this.#binding?.described('other', signal.sdp);
+    }
     void this.#connecting.then(() => attempt(() => this.#peer?.signal(signal)));
   }
 
@@ -107,21 +111,23 @@ export class Link {
       const peer = new SimplePeer({ initiator, config: { iceServers }, ...(rtc && { wrtc: rtc }) });
       this.#peer = peer;
       this.#listen(peer);
-    } catch {
+    } catch (error) {
       // Out of connections, or refused ICE servers: the same as a connection that failed.
-      this.#fail();
+      this.#fail(error);
     }
   }
 
   #listen(peer: SimplePeer): void {
-    let error: string | undefined;
+    let code: string | undefined;
+    let cause: Error | undefined;
     peer.on('signal', (data) => this.#emitSignal(data));
     peer.on('connect', () => this.#connected());
     peer.on('data', (chunk) => this.#receive(chunk));
-    peer.on('error', ({ code }) => {
-      error = code ?? 'unknown';
+    peer.on('error', (error) => {
+      code = error.code ?? 'unknown';
+      if (!NETWORK_ERRORS.includes(code)) cause = error;
     });
-    peer.on('close', () => this.#down(this.#isClean(error) ? 'closed' : 'failed'));
+    peer.on('close', () => this.#down(this.#isClean(code) ? 'closed' : 'failed', cause));
     peer.on('iceStateChange', (ice) => {
       const isNews = ice === 'disconnected' && this.#ice !== ice && this.#state === 'open';
       this.#ice = ice;
@@ -202,21 +208,26 @@ export class Link {
   #judge(chunk: Uint8Array): void {
     if (this.#binding?.isProof(chunk)) return this.#open();
     this.#events.unproved();
-    this.#fail();
+    this.#fail(new Error('the peer did not prove that it knows the secret'));
   }
 
-  #fail(): void {
+  #timedOut(): void {
+    if (this.#hasRemoteDescription) this.#fail();
+    else this.#fail(new Error('the peer did not answer the offer'));
+  }
+
+  #fail(cause?: unknown): void {
     const peer = this.#peer;
-    this.#down('failed');
+    this.#down('failed', cause);
     peer?.destroy();
   }
 
-  #down(why: LinkDownReason): void {
+  #down(why: LinkDownReason, cause: unknown): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
     this.#timeout.cancel();
     this.#heartbeat.stop();
-    this.#events.down(why);
+    this.#events.down(why, cause);
   }
 
   #channel(): FrameChannel {
@@ -253,4 +264,5 @@ const LINGER_STEP_MS = 10;
 /** A few messages leave at once; the tail of a stream waits for an acknowledgement, up to 200 ms. */
 const SETTLE_MS = { control: 20, data: 300 };
 
+const NETWORK_ERRORS = ['ERR_ICE_CONNECTION_FAILURE', 'ERR_CONNECTION_FAILURE'];
 const CLEAN_ERRORS = ['ERR_DATA_CHANNEL', 'ERR_ICE_CONNECTION_CLOSED'];

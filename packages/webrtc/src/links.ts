@@ -102,7 +102,7 @@ export class Links implements ContactHost {
     for (const { isIdle, instance } of this.#all) if (isIdle) this.#contacts.delete(instance);
     const unreachable = this.#all.find((contact) => contact.isUnreachable);
     // Otherwise this node would seem to be alone.
-    if (unreachable) this.#complain('peer-unreachable', `${unreachable.id} ${UNREACHABLE}`);
+    if (unreachable) this.#reportUnreachable(unreachable);
     else this.#complaints.delete('peer-unreachable');
     const pending = this.#all.filter((contact) => contact.isPending).length;
     if (pending === this.#pending) return;
@@ -164,6 +164,15 @@ export class Links implements ContactHost {
     }
   }
 
+  #reportUnreachable({ id, failureCause }: Contact): void {
+    const detail =
+      failureCause === undefined
+        ? 'no network path was found. Some networks need a TURN server: see iceServers'
+        : `${String(failureCause)}. Check that the peer is running, and the webrtc() options at both ends`;
+    const message = `webrtc() cannot connect to ${id} and will keep retrying: ${detail}.`;
+    this.#complain('peer-unreachable', message, failureCause);
+  }
+
   #refused(why: string): void {
     this.#complain('signaling-refused', `${this.#options.signaling}: ${why}.`);
   }
@@ -194,10 +203,10 @@ export class Links implements ContactHost {
     return [];
   }
 
-  #complain(code: string, message: string): void {
+  #complain(code: string, message: string, cause?: unknown): void {
     if (this.#isClosed || this.#complaints.has(code)) return;
     this.#complaints.add(code);
-    this.handler.fault(code, message);
+    this.handler.fault(code, message, cause);
   }
 }
 
@@ -209,6 +218,3 @@ const PROBE_TIMEOUT_MS = 2_000;
 
 /** Answers to a signal that did not reach its peer. */
 const UNDELIVERED: ReadonlySet<string> = new Set(['no_such_peer', 'rate_limited']);
-
-const UNREACHABLE =
-  'is in the room, but no link to it comes up; trying on. Some networks need a TURN server: see iceServers.';

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { join } from '@doyen/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { exchange, openRoom, type Room, scriptedRtc, watchedRtc, watchedSockets } from './room.ts';
@@ -246,6 +248,30 @@ describe('links', () => {
     const [a, b] = await room.pair({ iceServers });
     expect(a.faults).toEqual(['ice-servers-failed']);
     await exchange(a, b);
+  });
+
+  it('W12: a failing WebRTC implementation is reported as the cause, without blaming TURN', async () => {
+    const { rtc } = watchedRtc();
+    const error = new Error('unsupported description');
+    rtc.RTCPeerConnection.prototype.setLocalDescription = () => Promise.reject(error);
+    // The lowest instance, so the node offers.
+    room.start('a', { instance: '!' });
+    const node = await join({ cluster: room.cluster, transport: room.transport('b', { rtc }) });
+    const [fault] = await once(node as EventTarget, 'fault');
+    await node.leave();
+    expect(fault.code).toBe('peer-unreachable');
+    expect(fault.cause).toBe(error);
+    expect(fault.message).toContain('unsupported description');
+    expect(fault.message).not.toContain('TURN');
+  });
+
+  it('W12: an ICE failure suggests a TURN server', async () => {
+    const { rtc, setIceState } = scriptedRtc();
+    setIceState('failed');
+    room.start('a');
+    const b = room.start('b', { rtc });
+    await b.until('the fault', () => b.faults.includes('peer-unreachable'));
+    expect(b.recorder.of('fault')[0]?.message).toContain('TURN');
   });
 
   it('W5: a peer of the room to which no link comes up is told of, once, until one does', async () => {

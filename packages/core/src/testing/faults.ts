@@ -146,8 +146,8 @@ class Faulty implements FaultyTransport, TransportHandler {
     this.#report(() => this.#handler?.lifecycle(kind));
   }
 
-  fault(code: string, message: string): void {
-    this.#report(() => this.#handler?.fault(code, message));
+  fault(code: string, message: string, cause?: unknown): void {
+    this.#report(() => this.#handler?.fault(code, message, cause));
   }
 
   #report(report: () => void): void {

@@ -89,7 +89,7 @@ class CombinedTransport implements Transport {
       message: (peer, bytes) => handler.message(keyOf(peer), bytes),
       hint: (peer, kind) => handler.hint(keyOf(peer), kind),
       lifecycle: (kind) => handler.lifecycle(kind),
-      fault: (code, message) => handler.fault(code, message),
+      fault: (code, message, cause) => handler.fault(code, message, cause),
       discovery: (pending) => {
         this.#pending[index] = pending;
         this.#reportDiscovery(handler);

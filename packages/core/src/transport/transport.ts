@@ -82,6 +82,6 @@ export interface TransportHandler {
   discovery(pending: number): void;
   /** The transport knows that the page or process of this node stops or goes on (fault injection, tabs). */
   lifecycle(kind: Lifecycle): void;
-  /** Tells the application, by a code and a message, of a problem that does not stop the node. */
-  fault(code: string, message: string): void;
+  /** Reports a problem that does not stop the node. `cause` is the underlying error, if there is one. */
+  fault(code: string, message: string, cause?: unknown): void;
 }
