@@ -50,6 +50,8 @@ export class Contact {
   readonly #newest = new Map<string, number>();
   /** The try that has brought a link. */
   #open: Attempt | null = null;
+  /** The most recent link, even if it has ended: it often closes just before the server reports its peer away. */
+  #lastLink: Pick<Attempt, 'key' | 'route'> | undefined;
   /** The try under way. */
   #attempt: Attempt | null = null;
   #retry: Alarm | undefined;
@@ -109,7 +111,7 @@ export class Contact {
 
   /** The server reports that the instance has disconnected from `route`. */
   reportAway(route: string): void {
-    if (this.#open?.route === route) this.#host.handler.hint(this.#open.key, 'away');
+    if (this.#lastLink?.route === route) this.#host.handler.hint(this.#lastLink.key, 'away');
   }
 
   /** No signal reaches the other end over this route. */
@@ -265,6 +267,7 @@ export class Contact {
     attempt.end();
     this.#attempt = null;
     this.#open = attempt;
+    this.#lastLink = { key: attempt.key, route: attempt.route };
     this.#failures = 0;
     this.#host.handler.linkUp(attempt.key, { id: this.id });
     if (replaced) {

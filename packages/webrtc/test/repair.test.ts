@@ -80,6 +80,19 @@ describe.concurrent('signaling hints', () => {
     await Promise.all(ends.map((end) => untilHint(end, 'present')));
   });
 
+  it('W11: a peer is away even if its link has closed first', async ({ room, expect }) => {
+    const watched = watchedSockets();
+    const [a, b] = await room.pair({ WebSocket: watched.WebSocket });
+    const { key } = b;
+    const socket = watched.sockets[0] as WebSocket;
+    Object.assign(socket, { send: () => undefined, close: () => undefined });
+    await a.transport.close();
+    await b.untilLinks(0);
+    socket.terminate();
+    await untilHint(b, 'away');
+    expect(b.recorder.of('hint').at(-1)?.peer).toBe(key);
+  });
+
   it('W11: a peer whose goodbye reaches only the server is away', async ({ room }) => {
     const watched = watchedSockets();
     const [, b] = await room.pair({ WebSocket: watched.WebSocket });

@@ -5,7 +5,7 @@ import type { Hint, Lifecycle, LinkDownReason } from './input.ts';
 import { bestLink, closeLink, createLink, type Link } from './links/links.ts';
 import type { Member } from './member.ts';
 import { type Outgoing, sendData, takeData } from './members/channels.ts';
-import { beginAmnesty, isAmnesty, pollDetector, takeHint, unlinked } from './members/detector.ts';
+import { beginAmnesty, handleHint, isAmnesty, pollDetector, unlinked } from './members/detector.ts';
 import { hasMetAll, pollHello, pollNews } from './members/gossip.ts';
 import { open, takePing } from './members/inbox.ts';
 import { beginLeave, pollLeave } from './members/leave.ts';
@@ -171,13 +171,12 @@ export class Machine {
   }
 
   linkDown(peer: string, why: LinkDownReason): void {
-    unlinked(this.#view, closeLink(this.#view, peer), why === 'closed');
+    unlinked(this.#view, peer, why === 'closed');
     wake(this.#view);
   }
 
   hint(peer: string, kind: Hint): void {
-    const entry = entryOf(this.#view, this.#view.links.get(peer)?.instance);
-    if (entry) takeHint(this.#view, entry, kind);
+    handleHint(this.#view, peer, kind);
     wake(this.#view);
   }
 

@@ -74,6 +74,7 @@ export interface TransportHandler {
   linkDown(peer: string, why: LinkDownReason): void;
   /** `bytes` must not be changed afterwards: the application gets a view of them. */
   message(peer: string, bytes: Uint8Array): void;
+  /** Reports what is known about the node behind a link. `away` may also follow `linkDown(peer, 'closed')`. */
   hint(peer: string, kind: Hint): void;
   /**
    * Discovery has answered, and `pending` of the peers that it named are still being linked. Called

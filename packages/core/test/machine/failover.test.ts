@@ -17,6 +17,8 @@ describe('a crashed leader that signaling has lost', () => {
     const begun = network.now;
     for (const id of dead) {
       for (const to of ['x', 'y']) {
+        if (then === 'an earlier close')
+          network.at(to).input(begun, (it) => it.linkDown(id, 'closed'));
         network.at(to).input(begun, (it) => it.hint(id, 'away'));
         if (then === 'a late packet') network.tell(id, to, asMessage());
         if (then === 'a close') network.at(to).input(begun, (it) => it.linkDown(id, 'closed'));
@@ -29,6 +31,10 @@ describe('a crashed leader that signaling has lost', () => {
   const sequels = ['nothing', 'a late packet', 'a close'];
   it.each(sequels)('M17: is succeeded within 1.5 s when %s follows the hint', (then) => {
     expect(failoverMs(['a'], then)).toBeLessThan(1500);
+  });
+
+  it('M17, W11: is succeeded within 1.5 s when its links close just before the hint', () => {
+    expect(failoverMs(['a'], 'an earlier close')).toBeLessThan(1500);
   });
 
   it.each(sequels)('M10: with its whole browser, within 5 s when %s follows', (then) => {
