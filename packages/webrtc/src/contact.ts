@@ -210,7 +210,8 @@ export class Contact {
     }
     if (!this.#mayStart(signal.attempt, route)) return;
     this.#endAttempt();
-    this.#begin(isCall ? mintNumber() : signal.attempt, route)?.receive(route, signal);
+    if (isCall) this.#begin(mintNumber(), route);
+    else this.#begin(signal.attempt, route)?.receive(route, signal);
   }
 
   /**

@@ -149,6 +149,21 @@ describe('links', () => {
     expect(lost).toBe(1);
   });
 
+  it('W5: a call whose number equals that of the resulting offer still leads to a link', async () => {
+    let hasCalled = false;
+    class Colliding extends WebSocket {
+      override send(data: string): void {
+        if (data.includes('\\"call\\"')) {
+          hasCalled = true;
+          // Both ends share a counter in this process, so the offer gets the next number.
+          super.send(data.replace(/(?<=attempt\\":)\d+/, (number) => `${Number(number) + 1}`));
+        } else if (hasCalled || !data.includes('offer')) super.send(data);
+      }
+    }
+    await room.pair({ WebSocket: Colliding }, { WebSocket: Colliding });
+    expect(hasCalled).toBe(true);
+  });
+
   it('W5: with the server gone, links carry on; with a new one, they stay and others can join', async () => {
     const [a, b] = await room.pair();
     await room.stopServer();
