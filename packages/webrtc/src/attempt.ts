@@ -37,6 +37,8 @@ export class Attempt {
   #isDescribed = false;
   #candidatesHeard = 0;
   #batch: Candidate[] = [];
+  /** The first batch does not wait, because ICE cannot start without it. */
+  #batchMs = 0;
   #batchTimer: Alarm | undefined;
 
   /** `connect` makes the link, and gives it `onSignal` for its `signal` events. */
@@ -82,7 +84,7 @@ export class Attempt {
   #emit(signal: LinkSignal): void {
     if (signal.type === 'candidate') {
       this.#batch.push(signal.candidate);
-      this.#batchTimer ??= new Alarm(() => this.#flush(), BATCH_MS);
+      this.#batchTimer ??= new Alarm(() => this.#flush(), this.#batchMs);
     } else {
       this.#post({ kind: signal.type, sdp: signal.sdp });
     }
@@ -90,6 +92,7 @@ export class Attempt {
 
   #flush(): void {
     this.#batchTimer = undefined;
+    this.#batchMs = BATCH_MS;
     while (this.#batch.length > 0) {
       this.#post({ kind: 'ice', candidates: this.#batch.splice(0, CANDIDATES_MAX) });
     }
@@ -106,9 +109,7 @@ type SignalBody =
   | { readonly kind: 'offer' | 'answer'; readonly sdp: string }
   | { readonly kind: 'ice'; readonly candidates: readonly Candidate[] };
 
-/**
- * The browser finds most candidates at once. One message for all keeps a full room within the server's rate.
- */
+/** Batching candidates keeps a full room within the server's rate limit. */
 const BATCH_MS = 50;
 
 /** A machine with many interfaces and several servers has some dozens. */

@@ -57,8 +57,9 @@ describe('links', () => {
   it('W1: a link costs each end few signals, since candidates go together', async () => {
     const [ofA, ofB] = [watchedSockets(), watchedSockets()];
     await room.pair({ WebSocket: ofA.WebSocket }, { WebSocket: ofB.WebSocket });
-    expect(ofA.signals.length).toBeLessThanOrEqual(3);
-    expect(ofB.signals.length).toBeLessThanOrEqual(3);
+    // The description, the first candidates, and up to two batches.
+    expect(ofA.signals.length).toBeLessThanOrEqual(4);
+    expect(ofB.signals.length).toBeLessThanOrEqual(4);
   });
 
   it('W3: a message of 5 MB arrives, and heartbeats overtake it', async () => {
