@@ -173,7 +173,10 @@ function closeTests(it: Test): void {
     one.transport.send(stage.onlyLink(one), Uint8Array.of(42), 'control');
     await one.transport.close();
     await stage.until(two, 'the link down', () => isDown(two, farKey));
-    const last = two.recorder.reports.filter((report) => 'peer' in report).slice(-2);
+    // Hints travel outside the link, so they are not ordered with it.
+    const last = two.recorder.reports
+      .filter((report) => 'peer' in report && report.type !== 'hint')
+      .slice(-2);
     equal(last.map(({ type }) => type).join(), 'message,linkDown', 'last reports');
     equal(two.recorder.of('linkDown')[0]?.why, 'closed', 'why the link went down');
   });
