@@ -12,6 +12,8 @@ export interface ContactHost {
   /** Whether only nodes that know the secret can make signals. The server or a stranger may send old ones again. */
   readonly isPrivate: boolean;
   readonly handler: TransportHandler;
+  /** Whether this node is connected to the signaling server. Otherwise its routes may be out of date. */
+  readonly isInRoom: boolean;
   /** Whether this node may begin one more link now, which then counts as begun. */
   hasRoom(): boolean;
   /** `other`: the instance at the other end. */
@@ -192,7 +194,7 @@ export class Contact {
    * A paused peer does neither, so it keeps its link and costs no connections (W10).
    */
   #stalled({ key, route }: Attempt): void {
-    if (this.#route === undefined) return;
+    if (!this.#host.isInRoom || this.#route === undefined) return;
     // Not when the link opens: the node ignores hints until it knows the member behind a link.
     if (this.#routes.has(route)) this.#host.handler.hint(key, 'present');
     this.#host.probeSignaling();

@@ -50,6 +50,10 @@ export class Links implements ContactHost {
     return this.#room.bind !== undefined;
   }
 
+  get isInRoom(): boolean {
+    return this.#signaling.state === 'ready';
+  }
+
   /** Keys of the open links. */
   get keys(): readonly string[] {
     return this.#all.flatMap((contact) => contact.key ?? []);

@@ -80,6 +80,17 @@ describe.concurrent('signaling hints', () => {
     await Promise.all(ends.map((end) => untilHint(end, 'present')));
   });
 
+  it('W11: no peer is present while the server is down', async ({ room, expect }) => {
+    const { rtc, breakPath } = breakableRtc();
+    const [a] = await room.pair({}, { rtc });
+    await room.stopServer();
+    await a.until('the fault', () => a.faults.includes('signaling-unreachable'));
+    const before = a.recorder.of('hint');
+    breakPath();
+    await sleep(3_500);
+    expect(a.recorder.of('hint')).toEqual(before);
+  });
+
   it('W11: a peer is away even if its link has closed first', async ({ room, expect }) => {
     const watched = watchedSockets();
     const [a, b] = await room.pair({ WebSocket: watched.WebSocket });
