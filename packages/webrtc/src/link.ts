@@ -4,6 +4,8 @@ import { Alarm } from '@doyen/signaling';
 import SimplePeer, { type PeerSignal } from 'simple-peer/simplepeer.min.js';
 import type { Binding } from './binding.ts';
 import { Heartbeat, PING, PONG } from './heartbeat.ts';
+import type { RtcImplementation } from './options.ts';
+import { withPlainDescriptions } from './plain-descriptions.ts';
 import { type Candidate, parseCandidate } from './signal.ts';
 
 /** A checked signal for, or from, the connection, in the form that simple-peer has for it. */
@@ -15,7 +17,7 @@ export interface LinkOptions {
   readonly initiator: boolean;
   readonly iceServers: () => Promise<readonly object[]>;
   /** `RTCPeerConnection` and its kin where the platform has none. */
-  readonly rtc: object | undefined;
+  readonly rtc: RtcImplementation | undefined;
   /** Both ends exchange its proofs before the link counts as open. Open rooms have none. */
   readonly binding: Binding | undefined;
 }
@@ -108,7 +110,11 @@ export class Link {
     if (this.#state === 'closed') return;
     const { initiator, rtc } = options;
     try {
-      const peer = new SimplePeer({ initiator, config: { iceServers }, ...(rtc && { wrtc: rtc }) });
+      const peer = new SimplePeer({
+        initiator,
+        config: { iceServers },
+        ...(rtc && { wrtc: withPlainDescriptions(rtc) }),
+      });
       this.#peer = peer;
       this.#listen(peer);
     } catch (error) {
