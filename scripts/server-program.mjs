@@ -10,17 +10,23 @@ const START_LIMIT_MS = 20_000;
 export class ServerProgram extends Program {
   #ready;
 
-  /** @param {{ name: string, variable: string, ready: RegExp }} options the line that tells it is `ready` */
+  /** @param {{ name: string, variable: string, packages?: string[], ready: RegExp }} options the line that tells it is `ready` */
   constructor({ ready, ...options }) {
     super(options);
     this.#ready = ready;
   }
 
-  /** Starts the program. Gives the line by which it says that it is ready. */
-  async start(args) {
+  /**
+   * Starts the program, and returns the line in which it reports that it is ready.
+   *
+   * @param {string[]} args
+   * @param {string[]} wrapper a command that executes the program, such as `ip netns exec NAME`
+   */
+  async start(args, wrapper = []) {
     const binary = await this.find();
     if (!binary) throw new Error(this.advice);
-    const child = spawn(binary, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const [file, ...rest] = [...wrapper, binary, ...args];
+    const child = spawn(file, rest, { stdio: ['ignore', 'pipe', 'pipe'] });
     const end = () => child.kill('SIGKILL');
     process.once('exit', end);
     const exited = once(child, 'exit').then(() => process.off('exit', end));

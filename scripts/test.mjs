@@ -7,6 +7,7 @@ import path from 'node:path';
 import { chromium, firefox, webkit, xvfb } from './browsers.mjs';
 import { command, forwardSignals } from './command.mjs';
 import { nats } from './nats.mjs';
+import { canCreateNamespaces, coturn, iproute2, nftables } from './network-programs.mjs';
 import { provide } from './program.mjs';
 import { redis } from './redis.mjs';
 import { playwrightTally, summaryLine, Tally, vitestTally } from './tally.mjs';
@@ -48,6 +49,7 @@ async function main() {
 const programs = [
   ...[chromium, redis, nats],
   ...(process.platform === 'linux' ? [firefox, webkit, xvfb] : []),
+  ...(canCreateNamespaces ? [coturn, iproute2, nftables] : []),
 ];
 
 /** Takes one step after the other from the list. */

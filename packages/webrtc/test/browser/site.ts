@@ -6,6 +6,7 @@ import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSignalingServer, type SignalingServer } from '@doyen/signaling/node';
 import { build, defaultClientConditions, type InlineConfig } from 'vite';
+import type { Network } from '../../../../scripts/network.mjs';
 
 /** The app of the tests and a signaling server, under one address. */
 export class Site {
@@ -20,7 +21,8 @@ export class Site {
   }
 
   get origin(): string {
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    const { address, port } = this.#server.address() as AddressInfo;
+    return `http://${address}:${port}`;
   }
 
   get signaling(): string {
@@ -44,8 +46,8 @@ export class Site {
   }
 }
 
-/** Builds the app as any Vite user would. */
-export async function openSite(): Promise<Site> {
+/** Builds the app as any Vite user would, and serves it on loopback or in `network`. */
+export async function openSite(network?: Network): Promise<Site> {
   const folder = await mkdtemp(join(tmpdir(), 'doyen-webrtc-'));
   await build({
     ...APP,
@@ -59,7 +61,8 @@ export async function openSite(): Promise<Site> {
   });
   const signaling = createSignalingServer();
   signaling.attach(server);
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  if (network) await network.listen(server);
+  else await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return new Site({ server, folder, signaling });
 }
 

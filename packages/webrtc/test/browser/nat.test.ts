@@ -1,0 +1,72 @@
+import { type Browser, chromium, type Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { Network, TURN_SERVER } from '../../../../scripts/network.mjs';
+import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
+import type { TestMember, TestPage } from './app/main.ts';
+import { openSite, type Site } from './site.ts';
+
+declare const page: TestPage;
+declare const member: TestMember;
+
+const [HOST, GUEST] = [1, 2];
+/** A repair takes 3 to 5 s, and waiting for ICE to fail takes at least 15 s. The margin is for busy machines. */
+const REPAIR_LIMIT_MS = 12_000;
+
+describe.runIf(canCreateNamespaces)('two browsers behind symmetric NATs, with coturn', () => {
+  const browsers: Browser[] = [];
+  let network: Network;
+  let site: Site;
+  let turn: { kill(): Promise<void> };
+  let host: Page;
+  let guest: Page;
+
+  beforeAll(async () => {
+    network = new Network();
+    for (const id of [HOST, GUEST]) network.addHostBehindNat(id);
+    [site, turn] = await Promise.all([openSite(network), network.startTurn()]);
+    for (const id of [HOST, GUEST])
+      browsers.push(await chromium.launch(network.chromiumOptions(id)));
+  });
+
+  afterAll(async () => {
+    await Promise.allSettled([...browsers.map((browser) => browser.close()), turn?.kill()]);
+    network?.close();
+    await site?.close();
+  });
+
+  beforeEach(async ({ task }) => {
+    const start = async (browser: Browser, id: string) => {
+      const tab = await browser.newPage();
+      await tab.goto(site.origin);
+      const options = { signaling: site.signaling, iceServers: [TURN_SERVER] };
+      await tab.evaluate((given) => page.start(given), { ...options, cluster: task.id, id });
+      return tab;
+    };
+    host = await start(browsers[0] as Browser, 'host');
+    guest = await start(browsers[1] as Browser, 'guest');
+    await expect.poll(askLeader, { timeout: 30_000 }).toBe('host');
+  });
+
+  afterEach(() => Promise.all([host.close(), guest.close()]));
+
+  const askLeader = () => guest.evaluate(() => member.api.leaderId());
+  const changes = () => Promise.all([host, guest].map((tab) => tab.evaluate(() => member.changes)));
+
+  async function restartTurn(): Promise<void> {
+    await turn.kill();
+    turn = await network.startTurn();
+  }
+
+  it.each([
+    ['a TURN restart', restartTurn],
+    ['a new NAT address for the guest', () => network.changeNatAddress(GUEST)],
+    ['a new NAT address for the host', () => network.changeNatAddress(HOST)],
+  ])('W10: calls resume under the same leader after %s', async (_, breakPath) => {
+    const before = await changes();
+    await breakPath();
+    const startMs = performance.now();
+    expect(await askLeader()).toBe('host');
+    expect(performance.now() - startMs).toBeLessThan(REPAIR_LIMIT_MS);
+    expect(await changes()).toEqual(before);
+  });
+});

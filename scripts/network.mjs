@@ -1,0 +1,148 @@
+// A private internet made of Linux network namespaces, for tests and benchmarks. It has no route to the real one.
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { headlessOptions } from './chromium-options.mjs';
+import { coturn, iproute2, nftables } from './network-programs.mjs';
+
+/** The address of all servers. They run in the `hub` namespace, which routes between the others. */
+export const SERVER_ADDRESS = '10.23.0.1';
+export const TURN_SERVER = { urls: `turn:${SERVER_ADDRESS}`, username: 'test', credential: 'test' };
+
+const NAT_RULES = `table ip nat {
+  chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade fully-random; }
+  chain in { type filter hook input priority 0; iifname "eth0" drop; }
+  chain through { type filter hook forward priority 0; iifname "eth0" ct state new drop; }
+}`;
+
+const pathOf = (program) => process.env[program.variable] ?? program.name;
+const ip = (args, input) => execFileSync(pathOf(iproute2), args, { input, encoding: 'utf8' });
+
+/** Hosts are identified by a number from 1 to 254. */
+export class Network {
+  #folder = mkdtempSync(path.join(tmpdir(), 'doyen-net-'));
+  #names = [];
+  #lastOctet = 2;
+
+  constructor() {
+    process.once('exit', this.close);
+    this.#create('hub');
+    this.#configure('hub', `addr add ${SERVER_ADDRESS}/32 dev lo`);
+  }
+
+  /** Adds a host with a public address. */
+  addHost(host) {
+    this.#attach(`host${host}`, 'hub', `10.23.${host}`);
+  }
+
+  /** Adds a host behind its own symmetric NAT. Two such hosts can only connect through TURN. */
+  addHostBehindNat(host) {
+    this.#attach(`nat${host}`, 'hub', `10.23.${host}`);
+    this.#attach(`host${host}`, `nat${host}`, `192.168.${host}`);
+    this.#setRules(`nat${host}`, NAT_RULES);
+  }
+
+  /** Moves the host's NAT to a new public address, which drops its mappings without notifying the host. */
+  changeNatAddress(host) {
+    this.#configure(
+      `nat${host}`,
+      'addr flush dev eth0',
+      `addr add 10.23.${host}.${++this.#lastOctet}/24 dev eth0`,
+      `route add default via 10.23.${host}.1`,
+    );
+  }
+
+  /** Drops this percentage of a public host's packets in each direction, on arrival so that no sender is told. */
+  setLoss(host, percent) {
+    const rules = (device) => `table ip loss {
+      chain in { type filter hook prerouting priority 0; iifname "${device}" numgen random mod 100 < ${percent} drop; }
+    }`;
+    this.#setRules('hub', rules(`host${host}`));
+    this.#setRules(`host${host}`, rules('eth0'));
+  }
+
+  /** Returns launch options that start Chromium on a host. */
+  chromiumOptions(host, ...flags) {
+    const options = headlessOptions('--no-proxy-server', ...flags);
+    const words = [pathOf(iproute2), ...this.#inside(`host${host}`), options.executablePath];
+    const executablePath = path.join(this.#folder, `chromium-${host}`);
+    writeFileSync(executablePath, `#!/bin/sh\nexec '${words.join("' '")}' "$@"\n`, { mode: 0o755 });
+    return { ...options, executablePath };
+  }
+
+  /** Makes a server of this process listen on `SERVER_ADDRESS`, using a socket that a child opens in the hub. */
+  async listen(server) {
+    const script = `const server = net.createServer().listen(0, '${SERVER_ADDRESS}', () => process.send('', server))`;
+    const child = spawn(
+      pathOf(iproute2),
+      [...this.#inside('hub'), process.execPath, '-e', script],
+      {
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      },
+    );
+    const [, socket] = await once(child, 'message');
+    child.kill();
+    await Promise.all([once(child, 'exit'), once(server.listen(socket), 'listening')]);
+  }
+
+  /** Starts coturn as `TURN_SERVER`. */
+  startTurn() {
+    const args = [
+      ...['-n', '--no-cli', '--no-tls', '--no-dtls', '--log-file=stdout'],
+      ...['--lt-cred-mech', '--realm=test', '--user=test:test'],
+      ...[`--listening-ip=${SERVER_ADDRESS}`, `--relay-ip=${SERVER_ADDRESS}`],
+      ...[`--pidfile=${this.#folder}/turn.pid`, `--userdb=${this.#folder}/turn.db`],
+    ];
+    return coturn.start(args, [pathOf(iproute2), ...this.#inside('hub')]);
+  }
+
+  /** Removes the namespaces, along with their devices and rules. */
+  close = () => {
+    process.off('exit', this.close);
+    for (const name of this.#names.splice(0)) ip(['netns', 'delete', this.#namespace(name)]);
+    rmSync(this.#folder, { recursive: true, force: true });
+  };
+
+  #create(name) {
+    ip(['netns', 'add', this.#namespace(name)]);
+    this.#names.push(name);
+    this.#configure(name, 'link set lo up');
+    ip([...this.#inside(name), 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward']);
+  }
+
+  #attach(name, gateway, subnet) {
+    this.#create(name);
+    this.#configure(
+      gateway,
+      `link add ${name} type veth peer name eth0 netns ${this.#namespace(name)}`,
+      `addr add ${subnet}.1/24 dev ${name}`,
+      `link set ${name} up`,
+    );
+    this.#configure(
+      name,
+      // An IPv6 address would appear a moment later, and Chromium aborts requests when addresses change.
+      'link set eth0 addrgenmode none',
+      `addr add ${subnet}.2/24 dev eth0`,
+      'link set eth0 up',
+      `route add default via ${subnet}.1`,
+    );
+  }
+
+  #configure(name, ...commands) {
+    ip(['-netns', this.#namespace(name), '-batch', '-'], `${commands.join('\n')}\n`);
+  }
+
+  #setRules(name, rules) {
+    ip([...this.#inside(name), pathOf(nftables), `flush ruleset\n${rules}`]);
+  }
+
+  #inside(name) {
+    return ['netns', 'exec', this.#namespace(name)];
+  }
+
+  #namespace(name) {
+    return `${path.basename(this.#folder)}-${name}`;
+  }
+}
