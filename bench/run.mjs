@@ -16,6 +16,7 @@ const PARTS = [
   'fences',
   'mesh',
   'crashes',
+  'connect',
   'tabs',
   'takeover',
   'calls',
