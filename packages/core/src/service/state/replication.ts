@@ -34,6 +34,8 @@ export class Replication {
   readonly #feeds = new Map<Session, Feed>();
   readonly #ready = withResolvers<void>();
   #isReady = false;
+  /** The leader that this node last lost a merge to. */
+  #winner: { instance: string; isStranger: boolean } | null = null;
   #round: Round | null = null;
 
   constructor(context: Context) {
@@ -75,6 +77,9 @@ export class Replication {
   onLeaderChange(hasLostMerge: boolean): void {
     this.#side.advance();
     if (!hasLostMerge) return;
+    const { engine } = this.#context;
+    const instance = engine.leader?.instance ?? '';
+    this.#winner = { instance, isStranger: engine.isStranger?.(instance) === true };
     this.#side.forgetLeaders();
     this.#endRound();
     this.store.abandon();
@@ -186,6 +191,9 @@ export class Replication {
   #markReady(): void {
     this.#isReady = true;
     this.#ready.resolve();
+    // A newcomer never had the values, and a departed winner cannot send them: ours may be the last copy.
+    const hasWinnerGone = this.#winner?.instance !== this.#context.engine.leader?.instance;
+    if (this.#winner?.isStranger || hasWinnerGone) this.store.restoreIfEmpty();
     this.store.discardAbandoned();
   }
 

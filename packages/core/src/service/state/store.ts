@@ -16,7 +16,7 @@ export interface Entry {
   /** A value that this leader set while its term was unconfirmed. */
   held: Snapshot | null;
   /** The value from before a lost merge. It stays readable until the winner's arrives, but is never sent. */
-  abandoned: Snapshot | null;
+  abandoned: Entry['published'];
   /** The term in which this node set the state without having seen an earlier value, or 0. */
   createdInEpoch: number;
   onChange?: () => void;
@@ -95,6 +95,14 @@ export class Store {
     for (const entry of this.entries.values()) {
       entry.abandoned = entry.published ?? entry.abandoned;
       entry.published = null;
+    }
+  }
+
+  /** Puts the abandoned values back, unless the winning side has values that they would mix with. */
+  restoreIfEmpty(): void {
+    if (this.versions.length > 0) return;
+    for (const entry of this.entries.values()) {
+      if (entry.abandoned) this.#publish(entry, entry.abandoned, entry.abandoned.version);
     }
   }
 
