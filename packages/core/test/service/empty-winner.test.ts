@@ -54,3 +54,18 @@ it('E20: the last copy survives when the winner crashes before sending its value
   expect(sim.running).toEqual(['n2']);
   expect(values()).toEqual(new Set(['room']));
 });
+
+it('E16: a host that froze before anyone joined still beats a returning guest', async () => {
+  const { sim } = await room(1);
+  sim.freeze('n1');
+  await sim.run(3000);
+  sim.thaw('n1');
+  await sim.run(15_000);
+  sim.add('n2');
+  await sim.run(5000);
+  sim.net.partition([['n2']]);
+  await sim.run(30_000);
+  sim.net.heal();
+  await sim.run(15_000);
+  expect(sim.node('n2').leadership.current?.id).toBe('n1');
+});
