@@ -5,7 +5,7 @@ const IN_BROWSERS = ['packages/*/test/**/browser/**/*.test.ts'];
 const WITH_SERVERS = [
   'packages/core/test/fence/redis-fence.test.ts',
   'packages/signaling/test/hosts/{nats,redis}.test.ts',
-  'packages/signaling/test/instances/failures.test.ts',
+  'packages/signaling/test/cluster/failures.test.ts',
   'packages/signaling/test/process.test.ts',
 ];
 /**

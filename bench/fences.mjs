@@ -16,7 +16,7 @@ import { fileStore } from '../packages/core/dist/store/index.js';
 import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
 import { chromiumOptions } from '../scripts/chromium-options.mjs';
 import { provide } from '../scripts/program.mjs';
-import { redis as program, startRedis } from '../scripts/redis.mjs';
+import { redis as program, startRedis } from '../test-support/brokers/redis.mjs';
 import { median, spread, table } from './statistics.mjs';
 
 /** Each writes the same few bytes in the same way: alone, through a fence, and for a new leader. */

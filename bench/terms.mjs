@@ -1,6 +1,6 @@
 import { quorum } from '../packages/core/dist/index.js';
 import { simulate } from '../packages/core/dist/testing/index.js';
-import { seededRandom } from '../packages/core/dist/testing/sim-random.js';
+import { seededRandom } from '../packages/core/dist/testing/simulator/sim-random.js';
 import { command } from '../scripts/command.mjs';
 import { root } from '../scripts/workspace.mjs';
 import { run as runFences } from './fences.mjs';

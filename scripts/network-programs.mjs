@@ -1,6 +1,7 @@
 // The programs that network.mjs runs. This file loads before the dependencies are installed.
+
+import { ServerProgram } from '../test-support/brokers/server-program.mjs';
 import { Program } from './program.mjs';
-import { ServerProgram } from './server-program.mjs';
 
 export const canCreateNamespaces = process.platform === 'linux' && process.getuid?.() === 0;
 

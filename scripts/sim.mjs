@@ -40,9 +40,9 @@ const withinMs = number('within', 0) * 1000;
 forwardSignals();
 await build();
 const { runSchedule, scenarioOf, shrinkSchedule } = await import(
-  '../packages/core/dist/testing/schedule-run.js'
+  '../test-support/fault-schedules/schedule-run.js'
 );
-const { knownFaults } = await import('../packages/core/dist/testing/fault-schedule.js');
+const { knownFaults } = await import('../test-support/fault-schedules/fault-schedule.js');
 
 const faults = new Set(knownFaults({ voting: values.quorum, tabs: values.tabs }));
 for (const fault of values.without) {

@@ -4,12 +4,12 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { nats } from '../test-support/brokers/nats.mjs';
+import { redis } from '../test-support/brokers/redis.mjs';
 import { chromium, firefox, webkit, xvfb } from './browsers.mjs';
 import { command, forwardSignals } from './command.mjs';
-import { nats } from './nats.mjs';
 import { canCreateNamespaces, coturn, iproute2, nftables } from './network-programs.mjs';
 import { provide } from './program.mjs';
-import { redis } from './redis.mjs';
 import { playwrightTally, summaryLine, Tally, vitestTally } from './tally.mjs';
 import { install, nodeProblem, root, tool } from './workspace.mjs';
 

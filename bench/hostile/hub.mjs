@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Hub, resolveLimits } from '../../packages/signaling/dist/hub.js';
+import { Hub, resolveLimits } from '../../packages/signaling/dist/hub/hub.js';
 
 const SEATS = 256;
 const ROOMS = 32;

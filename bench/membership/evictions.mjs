@@ -1,4 +1,4 @@
-import { seededRandom } from '../../packages/core/dist/testing/sim-random.js';
+import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
 import { DoyenCluster } from './doyen-cluster.mjs';
 import { startCluster } from './protocols.mjs';
 import { silence } from './silence.mjs';

@@ -1,4 +1,4 @@
-import { seededRandom } from '../../packages/core/dist/testing/sim-random.js';
+import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
 import { startCluster } from './protocols.mjs';
 
 const SETTLE_MS = 30_000;

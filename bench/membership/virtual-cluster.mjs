@@ -1,9 +1,9 @@
-import { Scheduler } from '../../packages/core/dist/testing/scheduler.js';
-import { SimClock } from '../../packages/core/dist/testing/sim-clock.js';
-import { SimHost } from '../../packages/core/dist/testing/sim-host.js';
-import { SimNet } from '../../packages/core/dist/testing/sim-net.js';
-import { SimNetwork } from '../../packages/core/dist/testing/sim-network.js';
-import { seededRandom } from '../../packages/core/dist/testing/sim-random.js';
+import { Scheduler } from '../../packages/core/dist/testing/simulator/scheduler.js';
+import { SimClock } from '../../packages/core/dist/testing/simulator/sim-clock.js';
+import { SimHost } from '../../packages/core/dist/testing/simulator/sim-host.js';
+import { SimNet } from '../../packages/core/dist/testing/simulator/sim-net.js';
+import { SimNetwork } from '../../packages/core/dist/testing/simulator/sim-network.js';
+import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
 
 /** All links are up by then; the protocols begin. */
 const LINKED_MS = 1000;

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { Broker } from '../../scripts/broker.mjs';
+import { Broker } from '../../test-support/brokers/broker.mjs';
 import { versionOf } from '../tabs/contenders.mjs';
 import { until } from '../until.mjs';
 import { Process } from './process.mjs';

@@ -2,10 +2,10 @@ import ts from 'typescript-6';
 import { expect, test } from 'vitest';
 import { files, isProduct, parse, read, visit } from './source.ts';
 
-// docs/LIMITS.md names every bound by its constant or option.
+// docs/reference/LIMITS.md names every bound by its constant or option.
 
 const sources = files.filter((file) => /^packages\/[^/]+\/src\//.test(file) && isProduct(file));
-const document = read('docs/LIMITS.md');
+const document = read('docs/reference/LIMITS.md');
 
 /** Constants and options whose names say that they are a bound. */
 const bounds = new Set<string>();

@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runSchedule } from '../../packages/core/src/testing/schedule-run.ts';
 import { playScenario } from '../../packages/core/test/sim/scenario.ts';
+import { runSchedule } from '../../test-support/fault-schedules/schedule-run.ts';
 import { command } from '../command.mjs';
 import { root } from '../workspace.mjs';
 

@@ -12,14 +12,14 @@ function definedRules(text: string): string[] {
 }
 
 function specification(): { built: string[]; all: string[] } {
-  const text = read('docs/SPEC.md');
+  const text = read('docs/internals/SPEC.md');
   const [built = ''] = text.split(NOT_BUILT);
   return { built: definedRules(built), all: definedRules(text) };
 }
 
-describe('docs/SPEC.md', () => {
+describe('docs/internals/SPEC.md', () => {
   test('ends with what is not built yet', () => {
-    expect(read('docs/SPEC.md').split('\n')).toContain(NOT_BUILT);
+    expect(read('docs/internals/SPEC.md').split('\n')).toContain(NOT_BUILT);
   });
 
   test('defines each rule once among what is built', () => {
@@ -59,7 +59,7 @@ describe('SECURITY.md', () => {
   });
 });
 
-describe('docs/CASES.md', () => {
+describe('docs/internals/CASES.md', () => {
   test('gives each case a test that exists, or a reason', () => {
     const known = new Set(titles.map(({ text }) => text));
     expect(cases().length).toBeGreaterThan(0);
@@ -82,7 +82,7 @@ function rowsOf(file: string): string[][] {
 
 /** The case is named in the first column, its proof stands in the last. */
 function cases(): { name: string; proof: string }[] {
-  return rowsOf('docs/CASES.md')
+  return rowsOf('docs/internals/CASES.md')
     .filter(([name = '']) => name !== 'Case' && !/^:?-+:?$/.test(name))
     .map((row) => ({ name: row[0] ?? '', proof: row.at(-1) ?? '' }));
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startRedis } from '../../../scripts/redis.mjs';
+import { startRedis } from '../../../test-support/brokers/redis.mjs';
 import { redisJournal } from '../checkpoints.mjs';
 import { STEPS } from '../job.mjs';
 import { Cast } from './cast.mjs';

@@ -3,6 +3,8 @@
  *
  * @packageDocumentation
  */
+
+export { DoyenError, type DoyenErrorCode } from './base/error.ts';
 export type {
   ChangeReason,
   FailureCode,
@@ -27,8 +29,7 @@ export { DEFAULTS, type JoinOptions } from './mesh/options.ts';
 export { type Quorum, type QuorumOptions, quorum } from './mesh/quorum.ts';
 export { VotersRefusedError } from './mesh/quorum-voters.ts';
 export { Voters, type VotersEventMap } from './mesh/voters.ts';
-export type { Channel, ChannelEventMap, ChannelSender } from './runtime/channel.ts';
-export { DoyenError, type DoyenErrorCode } from './runtime/error.ts';
+export type { Channel, ChannelEventMap, ChannelSender } from './node/channel.ts';
 export type {
   ChannelMessageEvent,
   DroppedEvent,
@@ -43,11 +44,11 @@ export type {
   StateChangeEvent,
   TypedEventTarget,
   ViolationEvent,
-} from './runtime/event.ts';
-export type { LeadFence, LeadOptions, Work } from './runtime/lead.ts';
-export type { Leadership, LeadershipEventMap } from './runtime/leadership.ts';
-export type { DoyenNode, NodeEventMap } from './runtime/node.ts';
-export type { Term, Token } from './runtime/term.ts';
+} from './node/event.ts';
+export type { LeadFence, LeadOptions, Work } from './node/lead.ts';
+export type { Leadership, LeadershipEventMap } from './node/leadership.ts';
+export type { DoyenNode, NodeEventMap } from './node/node.ts';
+export type { Term, Token } from './node/term.ts';
 export { combine } from './transport/combine.ts';
 export { MemoryNetwork, type MemoryOptions, memory } from './transport/memory.ts';
 export type {

@@ -2,7 +2,7 @@ import { join, MemoryNetwork, memory } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
 import { eventsOf, settled } from './rules/cluster.ts';
 
-// Cases of docs/CASES.md that no test of a rule covers.
+// Cases of docs/internals/CASES.md that no test of a rule covers.
 
 describe('one process', () => {
   it('M18: of two living nodes with one id one fails with a code, and nobody else is disturbed', async () => {

@@ -1,8 +1,7 @@
 /** Discovery for Doyen: the protocol, and the client that speaks it. Runs wherever a WebSocket does. */
-export { Alarm } from './alarm.ts';
-export { SignalingClient, type SignalingState } from './client.ts';
-export type { ClientMessage, HelloMessage } from './client-messages.ts';
-export { connectSignaling, type SignalingOptions } from './connect.ts';
+export { Alarm } from './client/alarm.ts';
+export { SignalingClient, type SignalingState } from './client/client.ts';
+export { connectSignaling, type SignalingOptions } from './client/connect.ts';
 export {
   type ClientErrorCode,
   LeftEvent,
@@ -12,7 +11,9 @@ export {
   SignalingErrorEvent,
   type SignalingEventMap,
   StateChangeEvent,
-} from './events.ts';
+} from './client/events.ts';
+export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
+export type { ClientMessage, HelloMessage } from './protocol/client-messages.ts';
 export {
   CLOSE,
   DATA_BYTES_MAX,
@@ -28,6 +29,5 @@ export {
   PONG,
   type ServerMessage,
   SUBPROTOCOL,
-} from './protocol.ts';
-export { roomIdOf } from './room-id.ts';
-export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './socket.ts';
+} from './protocol/protocol.ts';
+export { roomIdOf } from './protocol/room-id.ts';

@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test } from 'vitest';
 import { roomIdOf } from '../src/index.ts';
-import { createSignalingServer, type SignalingServerOptions } from '../src/node.ts';
+import { createSignalingServer, type SignalingServerOptions } from '../src/node/server.ts';
 import { until } from './once.ts';
 import { RawSocket, rawExchange, upgradeOf } from './raw-socket.ts';
 

@@ -6,9 +6,9 @@ import {
   type LogEvent,
   type Removal,
   type Verdict,
-} from '../src/hub.ts';
-import { resolveLimits, type SignalingLimits } from '../src/limits.ts';
-import { PING, PONG } from '../src/protocol.ts';
+} from '../src/hub/hub.ts';
+import { resolveLimits, type SignalingLimits } from '../src/hub/limits.ts';
+import { PING, PONG } from '../src/protocol/protocol.ts';
 
 /** A decoded server message; tests look at whatever fields they expect. */
 export interface Told {

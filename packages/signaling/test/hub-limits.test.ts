@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { DEFAULT_LIMITS, resolveLimits, type SignalingLimits } from '../src/limits.ts';
+import { DEFAULT_LIMITS, resolveLimits, type SignalingLimits } from '../src/hub/limits.ts';
 import { HubDriver, ROOM } from './hub-driver.ts';
 
 interface LimitCase {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { roomIdOf } from '../src/index.ts';
-import type { SignalingServer } from '../src/node.ts';
+import type { SignalingServer } from '../src/node/server.ts';
 import { until } from './once.ts';
 import { parsePrometheus } from './prometheus.ts';
 import { rawExchange, upgradeOf } from './raw-socket.ts';

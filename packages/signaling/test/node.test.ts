@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { roomIdOf } from '../src/index.ts';
-import { createSignalingServer } from '../src/node.ts';
+import { createSignalingServer } from '../src/node/server.ts';
 import { until } from './once.ts';
 import { RawSocket, rawExchange, upgradeOf } from './raw-socket.ts';
 import { starting } from './start.ts';

@@ -1,4 +1,4 @@
-import type { SignalingEventMap } from '../src/events.ts';
+import type { SignalingEventMap } from '../src/client/events.ts';
 import type { SignalingClient } from '../src/index.ts';
 
 /** The next event of a kind; fails loudly instead of hanging. */

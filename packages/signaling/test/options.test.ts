@@ -1,14 +1,14 @@
 import { createServer, type Server } from 'node:http';
 import { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
-import { type RoomContext, signalingRoom } from '../src/cloudflare.ts';
+import { type RoomContext, signalingRoom } from '../src/cloudflare/worker.ts';
 import { connectSignaling, roomIdOf, type SignalingOptions } from '../src/index.ts';
 import {
   createSignalingServer,
   type ListenOptions,
   natsBackplane,
   redisBackplane,
-} from '../src/node.ts';
+} from '../src/node/server.ts';
 import { FakeSocket } from './fake-socket.ts';
 
 const REDIS = new Redis({ lazyConnect: true });

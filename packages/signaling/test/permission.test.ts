@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { judge } from '../src/access.ts';
+import { judge } from '../src/hub/access.ts';
 import { connectSignaling, roomIdOf } from '../src/index.ts';
-import { createSignalingServer } from '../src/node.ts';
+import { createSignalingServer } from '../src/node/server.ts';
 import { until } from './once.ts';
 
 const request = { room: 'r', token: 't', origin: undefined, address: 'a' };

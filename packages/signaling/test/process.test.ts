@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { startRedis } from '../../../scripts/redis.mjs';
+import { startRedis } from '../../../test-support/brokers/redis.mjs';
 import { connectSignaling, roomIdOf } from '../src/index.ts';
 import { until } from './once.ts';
 import { parsePrometheus } from './prometheus.ts';
@@ -272,7 +272,7 @@ test('S2: the example of the README runs as it stands', LIMIT, async () => {
 });
 
 test(
-  'S23: the server of docs/SIGNALING.md asks the application, and knows a TURN server',
+  'S23: the server of docs/guide/SIGNALING.md asks the application, and knows a TURN server',
   LIMIT,
   async () => {
     const app = createServer(({ url, headers }, response) => {
@@ -281,7 +281,7 @@ test(
     });
     await new Promise<void>((resolve) => app.listen(0, '127.0.0.1', resolve));
     const APP = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
-    const file = await bundleExample('../../../docs/SIGNALING.md');
+    const file = await bundleExample('../../../docs/guide/SIGNALING.md');
     const TURN = 'turn:turn.example';
     const { child, exited, said } = run(file, { APP, PORT: '0', TURN, TURN_SECRET: 'secret' });
     const url = `${await said(/(ws:\S+)/)}/rooms/${ROOM}`;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseServerMessage, type ServerMessage } from '../src/protocol.ts';
+import { parseServerMessage, type ServerMessage } from '../src/protocol/protocol.ts';
 
 const peers = [{ peer: 'a', meta: 'm', away: true }] as const;
 const MESSAGES: readonly ServerMessage[] = [

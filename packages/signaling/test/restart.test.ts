@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { connectSignaling, roomIdOf, type SignalingClient } from '../src/index.ts';
-import { createSignalingServer, type SignalingServer } from '../src/node.ts';
+import { createSignalingServer, type SignalingServer } from '../src/node/server.ts';
 import { once, until } from './once.ts';
 import { isWhole } from './whole.ts';
 

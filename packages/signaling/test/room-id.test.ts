@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isRoomId, roomIdOf } from '../src/index.ts';
-import { sha256 } from '../src/sha256.ts';
+import { sha256 } from '../src/protocol/sha256.ts';
 
 const digestOfNode = (text: string) => createHash('sha256').update(text).digest('base64url');
 

@@ -1,5 +1,5 @@
 import { afterEach } from 'vitest';
-import { createSignalingServer, type SignalingServerOptions } from '../src/node.ts';
+import { createSignalingServer, type SignalingServerOptions } from '../src/node/server.ts';
 import { RawSocket } from './raw-socket.ts';
 
 /** Has each test of a file begin with `start()`, and end whatever it has started, the last first. */

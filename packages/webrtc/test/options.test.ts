@@ -2,7 +2,7 @@ import { DoyenError } from '@doyen/core';
 import wrtc from '@roamhq/wrtc';
 import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../core/src/testing/recorder.ts';
+import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { createSecret, type WebRtcOptions, webrtc } from '../src/index.ts';
 
 const signaling = 'ws://127.0.0.1:9/v1';

@@ -4,7 +4,7 @@ import { websocket } from '@doyen/core/websocket';
 import wrtc from '@roamhq/wrtc';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../core/src/testing/recorder.ts';
+import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { createSecret, webrtc } from '../src/index.ts';
 
 const rtc = (secret: string) =>

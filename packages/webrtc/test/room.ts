@@ -3,7 +3,7 @@ import type { WebSocketConstructor } from '@doyen/signaling';
 import { createSignalingServer, type SignalingServer } from '@doyen/signaling/node';
 import wrtc from '@roamhq/wrtc';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../core/src/testing/recorder.ts';
+import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../src/index.ts';
 
 /** A signaling server and transports that meet on it, with WebRTC as Chromium has it. */

@@ -7,4 +7,4 @@ export type { ProviderFault } from './fault.ts';
 export type { Status } from './message.ts';
 export type { ProviderOptions } from './options.ts';
 export { type DoyenProvider, doyenProvider, type ProviderEvents } from './provider.ts';
-export type { WebSocketConstructor } from './uplink.ts';
+export type { WebSocketConstructor } from './upstream/uplink.ts';

@@ -1,6 +1,6 @@
 import type { DoyenNode } from '@doyen/core';
 import type { Awareness } from 'y-protocols/awareness';
-import type { WebSocketConstructor } from './uplink.ts';
+import type { WebSocketConstructor } from './upstream/uplink.ts';
 
 /** Options of `doyenProvider()`. */
 export interface ProviderOptions {

@@ -5,7 +5,7 @@ import type * as Y from 'yjs';
 import type { ProviderFault } from './fault.ts';
 import type { Status } from './message.ts';
 import { checkOptions, type ProviderOptions, shown } from './options.ts';
-import { Participation } from './participation.ts';
+import { Participation } from './room-session.ts';
 
 /** Events of a {@link DoyenProvider}, by the names that y-websocket has for them. */
 export interface ProviderEvents {

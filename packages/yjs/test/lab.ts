@@ -5,7 +5,7 @@ import { docs, setupWSConnection } from '@y/websocket-server/utils';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import { type DoyenProvider, doyenProvider, type ProviderFault } from '../src/index.ts';
-import { type Gate, gate } from '../src/server.ts';
+import { type Gate, gate } from '../src/server/index.ts';
 import { enter, exit, own, runAs } from './virtual-platform.ts';
 import { Wires } from './wire.ts';
 

@@ -4,8 +4,8 @@ import { docs, setupWSConnection } from '@y/websocket-server/utils';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import { readClaim, roomOf } from '../src/gate-request.ts';
-import { type Gate, gate } from '../src/server.ts';
+import { readClaim, roomOf } from '../src/server/gate-request.ts';
+import { type Gate, gate } from '../src/server/index.ts';
 
 /** A connection, as the server has seen it. */
 export interface Visit {

@@ -1,4 +1,4 @@
-import type { Token } from './token.ts';
+import type { Token } from '../base/token.ts';
 
 /**
  * The guard at a resource: it lets only the newest leader act there (X1). Each kind of resource has effects of

@@ -1,5 +1,5 @@
-import { DoyenError } from '../runtime/error.ts';
-import type { Token } from './token.ts';
+import { DoyenError } from '../base/error.ts';
+import type { Token } from '../base/token.ts';
 import type { FenceRefusal } from './verdict.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { checkValue, FUNCTION } from '../option-check.ts';
+import type { Token } from '../base/token.ts';
+import { checkValue, FUNCTION } from '../base/validation.ts';
 import { type GuardAnswer, type GuardOptions, HttpGuard } from './http-guard.ts';
 import { FENCE_HEADER } from './http-header.ts';
 import type { ReadBody } from './request-bodies.ts';
-import type { Token } from './token.ts';
 
 /**
  * Puts a fence before a handler of requests, as servers of the fetch kind have them.

@@ -1,5 +1,6 @@
-import { checkRequired, FUNCTION, type Rule, type Rules, shown } from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
+import { checkToken, type Token } from '../base/token.ts';
+import { checkRequired, FUNCTION, type Rule, type Rules, shown } from '../base/validation.ts';
 import type { Fence } from './fence.ts';
 import { FencedError } from './fenced-error.ts';
 import {
@@ -9,7 +10,6 @@ import {
   HIGH_HEADER,
   REFUSED_HEADER,
 } from './http-header.ts';
-import { checkToken, type Token } from './token.ts';
 import type { FenceRefusal } from './verdict.ts';
 
 /** Options of `httpFence()`. */

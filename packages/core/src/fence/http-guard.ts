@@ -1,6 +1,7 @@
+import { DoyenError } from '../base/error.ts';
+import type { Token } from '../base/token.ts';
+import { checkRequired, FUNCTION, type Rules, withMethods } from '../base/validation.ts';
 import { isPlausibleEpoch } from '../machine/wire/epoch.ts';
-import { checkRequired, FUNCTION, type Rules, withMethods } from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
 import type { FunctionFence } from './fence.ts';
 import { FencedError } from './fenced-error.ts';
 import {
@@ -11,7 +12,6 @@ import {
   REFUSED_HEADER,
 } from './http-header.ts';
 import { BodyRefused, type ReadBody, RequestBodies } from './request-bodies.ts';
-import type { Token } from './token.ts';
 
 /** Options of `fetchGuard()` and `nodeGuard()`. */
 export interface GuardOptions<Request = unknown> {

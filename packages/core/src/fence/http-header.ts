@@ -1,6 +1,6 @@
-import { shown } from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
-import { checkToken, type Token } from './token.ts';
+import { DoyenError } from '../base/error.ts';
+import { checkToken, type Token } from '../base/token.ts';
+import { shown } from '../base/validation.ts';
 
 /** What a client asks of a fence: to be opened, to let an effect happen, or for its mark. */
 export type FenceRequest =

@@ -3,6 +3,8 @@
  *
  * @packageDocumentation
  */
+
+export type { Token } from '../base/token.ts';
 export { isPlausibleEpoch } from '../machine/wire/epoch.ts';
 export { type Fence, type FunctionFence, floorOf } from './fence.ts';
 export { FencedError } from './fenced-error.ts';
@@ -24,5 +26,4 @@ export {
   redisFence,
 } from './redis-fence.ts';
 export { type StoreFenceOptions, storeFence } from './store-fence.ts';
-export type { Token } from './token.ts';
 export { type FenceRefusal, type FenceVerdict, judge } from './verdict.ts';

@@ -1,8 +1,8 @@
-import { checkRequired, NAME, type Rule, type Rules, withMethods } from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
+import { checkToken, type Token } from '../base/token.ts';
+import { checkRequired, NAME, type Rule, type Rules, withMethods } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
 import { checkEffect, type FenceOptions, raised, storedMark } from './mark.ts';
-import { checkToken, type Token } from './token.ts';
 
 /** Options of `indexedDbFence()`. */
 export interface IndexedDbFenceOptions extends FenceOptions {

@@ -1,7 +1,7 @@
-import { checkValue, FUNCTION } from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
+import { checkToken, type Token } from '../base/token.ts';
+import { checkValue, FUNCTION } from '../base/validation.ts';
 import { FencedError } from './fenced-error.ts';
-import { checkToken, type Token } from './token.ts';
 import { verdictOn } from './verdict.ts';
 
 /** Options of every kind of fence. */

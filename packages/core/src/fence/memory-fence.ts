@@ -1,8 +1,8 @@
-import { checkOptions, NAME } from '../option-check.ts';
+import { checkToken, type Token } from '../base/token.ts';
+import { checkOptions, NAME } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
 import { checkEffect, type FenceOptions, raised } from './mark.ts';
 import { Section } from './section.ts';
-import { checkToken, type Token } from './token.ts';
 
 /**
  * A fence for a resource that ends with this page or process. Effects run one at a time: an

@@ -1,4 +1,4 @@
-import { checkValue, FUNCTION } from '../option-check.ts';
+import { checkValue, FUNCTION } from '../base/validation.ts';
 import { type GuardAnswer, type Guarded, type GuardOptions, HttpGuard } from './http-guard.ts';
 import { FENCE_HEADER } from './http-header.ts';
 

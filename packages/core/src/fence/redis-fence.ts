@@ -1,3 +1,5 @@
+import { DoyenError } from '../base/error.ts';
+import { checkToken, type Token } from '../base/token.ts';
 import {
   checkRequired,
   checkValue,
@@ -6,13 +8,11 @@ import {
   type Rule,
   type Rules,
   shown,
-} from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
+} from '../base/validation.ts';
 import type { Fence } from './fence.ts';
 import { FencedError } from './fenced-error.ts';
 import { type FenceOptions, storedMark } from './mark.ts';
 import { REDIS_SCRIPT } from './redis-script.ts';
-import { checkToken, type Token } from './token.ts';
 import type { FenceVerdict } from './verdict.ts';
 
 /** What a fence needs of a client; those of the packages `redis` and `ioredis` have it. */

@@ -1,4 +1,4 @@
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
 
 /**
  * Hands each chunk of a request's body to `add`, which returns whether the chunk was kept. Rejects when

@@ -1,4 +1,4 @@
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
 
 /** Lets one piece of work run at a time, in the order in which they came; the first at once. */
 export class Section {

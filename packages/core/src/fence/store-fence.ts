@@ -1,9 +1,9 @@
-import { checkRequired, NAME, type Rules, withMethods } from '../option-check.ts';
+import { checkToken, type Token } from '../base/token.ts';
+import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
 import type { Store } from '../store/store.ts';
 import type { FunctionFence } from './fence.ts';
 import { checkEffect, type FenceOptions, raised, storedMark } from './mark.ts';
 import { Section } from './section.ts';
-import { checkToken, type Token } from './token.ts';
 
 /** Options of `storeFence()`. */
 export interface StoreFenceOptions extends FenceOptions {

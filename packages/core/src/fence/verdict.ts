@@ -1,4 +1,4 @@
-import { checkToken, type Token } from './token.ts';
+import { checkToken, type Token } from '../base/token.ts';
 
 /** Why a fence refuses a token. */
 export type FenceRefusal = 'stale' | 'conflict' | 'foreign';

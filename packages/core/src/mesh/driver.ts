@@ -1,7 +1,7 @@
+import { DoyenError } from '../base/error.ts';
 import type { Effect, MachineEvent, SendEffect, StoreEffect } from '../machine/effect.ts';
 import type { Machine } from '../machine/machine.ts';
-import { DoyenError } from '../runtime/error.ts';
-import type { Host } from '../runtime/host.ts';
+import type { Host } from '../platform/host.ts';
 import type { SendResult, Transport } from '../transport/transport.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { byRank } from '../machine/election/by-rank/by-rank.ts';
 import { Machine } from '../machine/machine.ts';
-import type { Host } from '../runtime/host.ts';
-import { preferVisible } from '../runtime/prefer-visible.ts';
-import { systemHost } from '../runtime/system-host.ts';
-import { ID_LENGTH, uid } from '../runtime/uid.ts';
+import { preferVisible } from '../node/prefer-visible.ts';
+import type { Host } from '../platform/host.ts';
+import { systemHost } from '../platform/system-host.ts';
+import { ID_LENGTH, uid } from '../platform/uid.ts';
 import { MeshEngine, type NamedOptions } from './mesh-engine.ts';
 import { MeshNode } from './mesh-node.ts';
 import { type JoinOptions, type ResolvedOptions, resolveOptions } from './options.ts';

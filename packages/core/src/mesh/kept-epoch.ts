@@ -1,4 +1,4 @@
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
 import type { Driver } from './driver.ts';
 import { problemOf, type StoredRecord } from './stored-record.ts';
 

@@ -1,4 +1,4 @@
-import { DoyenNode, type NodeParts } from '../runtime/node.ts';
+import { DoyenNode, type NodeParts } from '../node/node.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 import type { Voters } from './voters.ts';
 

@@ -1,5 +1,3 @@
-import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
-import type { Detection } from '../machine/options.ts';
 import {
   ANYTHING,
   BOOLEAN,
@@ -14,9 +12,11 @@ import {
   type Rules,
   SIGNAL,
   withMethods,
-} from '../option-check.ts';
-import { plainMeta } from '../runtime/meta.ts';
-import { checkPreferVisible } from '../runtime/prefer-visible.ts';
+} from '../base/validation.ts';
+import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
+import type { Detection } from '../machine/options.ts';
+import { plainMeta } from '../node/meta.ts';
+import { checkPreferVisible } from '../node/prefer-visible.ts';
 import type { Store } from '../store/store.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Quorum } from './quorum.ts';

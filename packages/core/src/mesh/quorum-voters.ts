@@ -1,9 +1,9 @@
+import { DoyenError } from '../base/error.ts';
+import { checkValue, NAME } from '../base/validation.ts';
 import type { VoterConfig } from '../machine/election/by-vote/voter-config.ts';
 import type { ChangeRefusal, VoterRole, VotersChange } from '../machine/election/by-vote/voting.ts';
-import { checkValue, NAME } from '../option-check.ts';
-import { hasEnded } from '../runtime/engine.ts';
-import { DoyenError } from '../runtime/error.ts';
-import { leftError } from '../runtime/leadership.ts';
+import { hasEnded } from '../node/engine.ts';
+import { leftError } from '../node/leadership.ts';
 import type { Driver } from './driver.ts';
 import { Voters, votingOf } from './voters.ts';
 

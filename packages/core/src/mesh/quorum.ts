@@ -1,9 +1,3 @@
-import { QuorumElection } from '../machine/election/by-vote/by-vote.ts';
-import type { QuorumOptions, QuorumSettings } from '../machine/election/by-vote/settings.ts';
-import { VOTERS_MAX } from '../machine/election/by-vote/voter-config.ts';
-import type { Elect } from '../machine/election/election.ts';
-import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
-import { compareText } from '../machine/wire/record.ts';
 import {
   ANYTHING,
   BOOLEAN,
@@ -14,7 +8,13 @@ import {
   integer,
   NAME,
   type Rules,
-} from '../option-check.ts';
+} from '../base/validation.ts';
+import { QuorumElection } from '../machine/election/by-vote/by-vote.ts';
+import type { QuorumOptions, QuorumSettings } from '../machine/election/by-vote/settings.ts';
+import { VOTERS_MAX } from '../machine/election/by-vote/voter-config.ts';
+import type { Elect } from '../machine/election/election.ts';
+import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
+import { compareText } from '../machine/wire/record.ts';
 import type { Driver } from './driver.ts';
 import { QuorumVoters } from './quorum-voters.ts';
 import type { Voters } from './voters.ts';

@@ -1,6 +1,6 @@
-import { learnFloor } from '../runtime/floor.ts';
-import type { DoyenNode } from '../runtime/node.ts';
-import { uid } from '../runtime/uid.ts';
+import { learnFloor } from '../node/min-epoch.ts';
+import type { DoyenNode } from '../node/node.ts';
+import { uid } from '../platform/uid.ts';
 import type { Driver } from './driver.ts';
 import { KeptEpoch } from './kept-epoch.ts';
 import type { MeshEngine } from './mesh-engine.ts';

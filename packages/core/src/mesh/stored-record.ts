@@ -1,7 +1,7 @@
+import { DoyenError } from '../base/error.ts';
+import { abortable } from '../base/promise.ts';
 import type { StorageProblem } from '../machine/election/by-vote/voting.ts';
-import { DoyenError } from '../runtime/error.ts';
-import type { Host } from '../runtime/host.ts';
-import { abortable } from '../runtime/promise.ts';
+import type { Host } from '../platform/host.ts';
 import type { Store } from '../store/store.ts';
 
 /** Keeps one record in the application's store, one write after the other, each within its time. */

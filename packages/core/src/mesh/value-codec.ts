@@ -1,7 +1,7 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
-import type { ValueCodec } from '../runtime/engine.ts';
-import { createError } from '../runtime/error-class.ts';
+import { createError } from '../base/error-class.ts';
+import type { ValueCodec } from '../node/engine.ts';
 
 /**
  * Encodes values as closely to a structured clone as bytes allow: Date, Map, Set, BigInt, RegExp,

@@ -1,8 +1,8 @@
+import { checkValue, NAME } from '../base/validation.ts';
 import type { VoterConfig } from '../machine/election/by-vote/voter-config.ts';
 import type { VoterRole, VotersChange, Voting } from '../machine/election/by-vote/voting.ts';
 import type { Machine } from '../machine/machine.ts';
-import { checkValue, NAME } from '../option-check.ts';
-import { TypedEventTarget } from '../runtime/event.ts';
+import { TypedEventTarget } from '../node/event.ts';
 
 /** Events of {@link Voters}. */
 export interface VotersEventMap {

@@ -1,4 +1,4 @@
-import type { ExtensionHost } from '../runtime/extension.ts';
+import type { ExtensionHost } from '../node/extension.ts';
 import type { Payloads } from './protocol/payload.ts';
 import type { Sessions } from './protocol/sessions.ts';
 import type { Tenure } from './tenure.ts';

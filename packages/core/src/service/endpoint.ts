@@ -1,11 +1,11 @@
+import { DoyenError, termEndedError } from '../base/error.ts';
+import { hasMethods, shown } from '../base/validation.ts';
 import type { Failure } from '../machine/effect.ts';
 import type { Member } from '../machine/member.ts';
-import { hasMethods, shown } from '../option-check.ts';
-import { type EngineEvent, hasEnded } from '../runtime/engine.ts';
-import { DoyenError, termEndedError } from '../runtime/error.ts';
-import { EXTENSION_CHANNEL, type Extension, type ExtensionHost } from '../runtime/extension.ts';
-import type { DoyenNode } from '../runtime/node.ts';
-import type { Term } from '../runtime/term.ts';
+import { type EngineEvent, hasEnded } from '../node/engine.ts';
+import { EXTENSION_CHANNEL, type Extension, type ExtensionHost } from '../node/extension.ts';
+import type { DoyenNode } from '../node/node.ts';
+import type { Term } from '../node/term.ts';
 import { Client } from './client/client.ts';
 import type { Context } from './context.ts';
 import type { Message } from './protocol/messages.ts';

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 
-export { DoyenError, type DoyenErrorCode } from '../runtime/error.ts';
+export { DoyenError, type DoyenErrorCode } from '../base/error.ts';
 export { service, withLeader } from './service.ts';
 export { type SharedState, state } from './state.ts';
 export type {

@@ -1,3 +1,4 @@
+import { DoyenError } from '../base/error.ts';
 import {
   checkOptions,
   checkValue,
@@ -8,9 +9,8 @@ import {
   type Rules,
   SIGNAL,
   shown,
-} from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
-import type { DoyenNode } from '../runtime/node.ts';
+} from '../base/validation.ts';
+import type { DoyenNode } from '../node/node.ts';
 import type { Scope, Target } from './client/call.ts';
 import type { Client } from './client/client.ts';
 import { endpointOf } from './endpoint.ts';

@@ -1,5 +1,5 @@
-import type { Engine } from '../runtime/engine.ts';
-import { type Deferred, withResolvers } from '../runtime/promise.ts';
+import { type Deferred, withResolvers } from '../base/promise.ts';
+import type { Engine } from '../node/engine.ts';
 
 /**
  * Tracks whether this node may act as the leader. After a pause, a term is unconfirmed: it has not

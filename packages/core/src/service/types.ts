@@ -1,5 +1,5 @@
 import type { Member } from '../machine/member.ts';
-import type { Term } from '../runtime/term.ts';
+import type { Term } from '../node/term.ts';
 
 /**
  * A service's methods: a plain object or a class instance. Each method takes one input and a

@@ -1,5 +1,5 @@
-import type { Engine } from '../runtime/engine.ts';
-import { withResolvers } from '../runtime/promise.ts';
+import { withResolvers } from '../base/promise.ts';
+import type { Engine } from '../node/engine.ts';
 
 /** Waits for other members, with a deadline that moves as they answer, fail or leave. */
 export class Wait {

@@ -1,4 +1,4 @@
-import { checkValue, withMethods } from '../option-check.ts';
+import { checkValue, withMethods } from '../base/validation.ts';
 import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';

@@ -1,4 +1,4 @@
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
 import { type FilePlace, isMissing, type OpenFile, placeOf } from './file-system.ts';
 import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord, RECORD_BYTES_MAX } from './record.ts';

@@ -1,5 +1,5 @@
-import { checkOptions, type Rules, TEXT, withMethods } from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
+import { checkOptions, type Rules, TEXT, withMethods } from '../base/validation.ts';
 import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';

@@ -1,4 +1,4 @@
-import { DoyenError } from '../runtime/error.ts';
+import { DoyenError } from '../base/error.ts';
 import { isBytes, isRecord, RECORD_BYTES_MAX } from './record.ts';
 import type { Store } from './store.ts';
 

@@ -1,5 +1,5 @@
-import { DoyenError } from '../runtime/error.ts';
-import { randomKey } from './random-key.ts';
+import { DoyenError } from '../base/error.ts';
+import { randomKey } from '../platform/random-key.ts';
 
 /**
  * A random text that all tabs, frames and workers of this browser get, now and after restarts, over

@@ -1,6 +1,6 @@
 import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../machine/effect.ts';
 import type { Member } from '../machine/member.ts';
-import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../runtime/engine.ts';
+import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../node/engine.ts';
 import type { SendResult } from '../transport/transport.ts';
 import type { Browser, PageEvent } from './browser.ts';
 import { LeaderLock, type LeaderLockListener } from './leader-lock.ts';

@@ -4,11 +4,11 @@
  * @packageDocumentation
  */
 
-export type { DoyenNode } from '../runtime/node.ts';
-export type { Locks } from '../transport/tabs/locks.ts';
-export type { TabsOptions } from '../transport/tabs/options.ts';
-export { type TabsTransport, tabs } from '../transport/tabs/tabs.ts';
-export { type TimerWorker, WORKER_SCRIPT } from '../transport/worker-timer.ts';
+export type { DoyenNode } from '../node/node.ts';
+export { type TimerWorker, WORKER_SCRIPT } from '../platform/worker-timer.ts';
+export type { Locks } from '../transport/broadcast/locks.ts';
+export type { TabsOptions } from '../transport/broadcast/options.ts';
+export { type TabsTransport, tabs } from '../transport/broadcast/tabs.ts';
 export { browserKey } from './browser-key.ts';
 export { type JoinTabsOptions, join } from './join.ts';
 export { tabKey } from './tab-key.ts';

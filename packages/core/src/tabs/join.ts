@@ -1,4 +1,4 @@
-import type { Member } from '../machine/member.ts';
+import { DoyenError } from '../base/error.ts';
 import {
   ANYTHING,
   BOOLEAN,
@@ -8,12 +8,12 @@ import {
   NAME,
   type Rules,
   SIGNAL,
-} from '../option-check.ts';
-import { DoyenError } from '../runtime/error.ts';
-import { learnFloor } from '../runtime/floor.ts';
-import { plainMeta } from '../runtime/meta.ts';
-import { DoyenNode } from '../runtime/node.ts';
-import { checkPreferVisible, preferVisible } from '../runtime/prefer-visible.ts';
+} from '../base/validation.ts';
+import type { Member } from '../machine/member.ts';
+import { plainMeta } from '../node/meta.ts';
+import { learnFloor } from '../node/min-epoch.ts';
+import { DoyenNode } from '../node/node.ts';
+import { checkPreferVisible, preferVisible } from '../node/prefer-visible.ts';
 import type { Browser } from './browser.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, TabsEngine } from './engine.ts';
 import { systemBrowser } from './system-browser.ts';

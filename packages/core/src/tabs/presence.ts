@@ -1,6 +1,6 @@
 import type { FailureCode } from '../machine/effect.ts';
 import type { Member } from '../machine/member.ts';
-import type { EngineEvent, OutgoingMessage } from '../runtime/engine.ts';
+import type { EngineEvent, OutgoingMessage } from '../node/engine.ts';
 import type { SendResult } from '../transport/transport.ts';
 import type { Browser, TabChannel } from './browser.ts';
 import {

@@ -1,5 +1,5 @@
-import { TIMER_MS_MAX } from '../runtime/host.ts';
-import { nextTask } from '../runtime/next-task.ts';
+import { TIMER_MS_MAX } from '../platform/host.ts';
+import { nextTask } from '../platform/next-task.ts';
 import type { Browser, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
 

@@ -1,10 +1,10 @@
 import { join } from '../mesh/join.ts';
 import { DEFAULTS } from '../mesh/options.ts';
-import type { DoyenNode } from '../runtime/node.ts';
-import { tabs } from '../transport/tabs/tabs.ts';
+import type { DoyenNode } from '../node/node.ts';
+import { randomKey } from '../platform/random-key.ts';
+import { tabs } from '../transport/broadcast/tabs.ts';
 import { countEpoch } from './count-epoch.ts';
 import type { JoinTabsOptions } from './join.ts';
-import { randomKey } from './random-key.ts';
 
 /**
  * Joins the tabs of this browser where it has no Web Locks: they watch each other over messages. The

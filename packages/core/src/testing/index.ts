@@ -1,28 +1,28 @@
-export type { ContractSuite } from './contract-suite.ts';
-export { type FaultyTransport, faults } from './faults.ts';
+export type { ContractSuite } from './contracts/contract-suite.ts';
 export {
   type FenceBench,
   type FenceCapabilities,
   type FenceClient,
   type FenceContractOptions,
   fenceContract,
-} from './fence-contract.ts';
-export type { FenceEntry, FenceVerdict, SimFence } from './sim-fence.ts';
-export type { SimNet } from './sim-net.ts';
-export type { SimStats } from './sim-network.ts';
-export type { SimClockFault, SimEvent, SimNode, SimNodeOptions } from './sim-node.ts';
-export type { SimulateOptions } from './sim-options.ts';
-export type { SimStore, StoreFailure } from './sim-store.ts';
-export { type Simulation, SimulationError, simulate } from './simulate.ts';
+} from './contracts/fence-contract.ts';
 export {
   type StoreBench,
   type StoreCapabilities,
   type StoreContractOptions,
   storeContract,
-} from './store-contract.ts';
+} from './contracts/store-contract.ts';
 export {
   type TransportBench,
   type TransportCapabilities,
   type TransportContractOptions,
   transportContract,
-} from './transport-contract.ts';
+} from './contracts/transport-contract.ts';
+export { type FaultyTransport, faults } from './faults.ts';
+export type { FenceEntry, FenceVerdict, SimFence } from './simulator/sim-fence.ts';
+export type { SimNet } from './simulator/sim-net.ts';
+export type { SimStats } from './simulator/sim-network.ts';
+export type { SimClockFault, SimEvent, SimNode, SimNodeOptions } from './simulator/sim-node.ts';
+export type { SimulateOptions } from './simulator/sim-options.ts';
+export type { SimStore, StoreFailure } from './simulator/sim-store.ts';
+export { type Simulation, SimulationError, simulate } from './simulator/simulate.ts';

@@ -1,5 +1,5 @@
+import { checkValue, withMethods } from '../base/validation.ts';
 import { type Redeliver, Redelivery } from '../machine/members/redelivery.ts';
-import { checkValue, withMethods } from '../option-check.ts';
 import type {
   Lane,
   SendResult,

@@ -6,15 +6,15 @@
  */
 
 /** @internal Shared with `@doyen/webrtc`. */
-export { Quota } from '../machine/links/quota.ts';
+export { ANYTHING, checkRequired, FUNCTION, hasMethods, type Rules } from '../base/validation.ts';
 /** @internal Shared with `@doyen/webrtc`. */
-export { ANYTHING, checkRequired, FUNCTION, hasMethods, type Rules } from '../option-check.ts';
-export { Backoff } from './backoff.ts';
+export { Quota } from '../machine/links/quota.ts';
+export { Backoff } from '../platform/backoff.ts';
+/** @internal Shared with `@doyen/webrtc`. */
+export { watchPage } from '../platform/page-lifecycle.ts';
 /** @internal Shared with `@doyen/webrtc`. */
 export { declareSecret } from './declare-secret.ts';
 export { Joiner } from './frames.ts';
 export { type FrameChannel, Lanes } from './lanes.ts';
 /** @internal Shared with `@doyen/webrtc`. */
 export { checkSecret, createSecret } from './secret.ts';
-/** @internal Shared with `@doyen/webrtc`. */
-export { watchPage } from './watch-page.ts';

@@ -1,4 +1,4 @@
-import { checkOptions, type Rules } from '../option-check.ts';
+import { checkOptions, type Rules } from '../base/validation.ts';
 import type {
   Lane,
   SendResult,

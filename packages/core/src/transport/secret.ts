@@ -1,4 +1,4 @@
-import { shown } from '../option-check.ts';
+import { shown } from '../base/validation.ts';
 
 /**
  * A new secret for `webrtc({ secret })` and `websocket({ secret })`: 32 random bytes as 43 letters, to be

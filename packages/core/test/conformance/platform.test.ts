@@ -10,7 +10,7 @@ import { websocket } from '@doyen/core/websocket';
 import rtc from '@roamhq/wrtc';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { createSignalingServer } from '../../../signaling/src/node.ts';
+import { createSignalingServer } from '../../../signaling/src/node/server.ts';
 import { webrtc } from '../../../webrtc/src/index.ts';
 
 /** Joins a host and a guest, and returns the guest's proxy for the host's service. */

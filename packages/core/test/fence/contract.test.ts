@@ -10,7 +10,7 @@ import {
   type FenceBench,
   type FenceClient,
   fenceContract,
-} from '../../src/testing/fence-contract.ts';
+} from '../../src/testing/contracts/fence-contract.ts';
 
 /** A resource on which everything can be done wrong that a fence must do right. */
 class LaxResource implements FenceBench {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { type Fence, httpFence } from '../../src/fence/index.ts';
-import type { FenceBench, FenceClient } from '../../src/testing/fence-contract.ts';
+import type { FenceBench, FenceClient } from '../../src/testing/contracts/fence-contract.ts';
 
 /** Effects on a list behind HTTP. */
 export function httpClient(

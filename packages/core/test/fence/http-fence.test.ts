@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fenceHeader, parseFenceHeader } from '../../src/fence/http-header.ts';
 import { fetchGuard, httpFence, memoryFence } from '../../src/fence/index.ts';
 import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
-import { fenceContract } from '../../src/testing/fence-contract.ts';
+import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { buildServer, HttpBench, httpClient } from './http-bench.ts';
 import { token } from './token.ts';
 

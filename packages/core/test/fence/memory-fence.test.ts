@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { withResolvers } from '../../src/base/promise.ts';
 import { floorOf, memoryFence } from '../../src/fence/index.ts';
-import { withResolvers } from '../../src/runtime/promise.ts';
-import { type FenceClient, fenceContract } from '../../src/testing/fence-contract.ts';
+import { type FenceClient, fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { listClient } from './list-client.ts';
 import { token } from './token.ts';
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { startRedis } from '../../../../scripts/redis.mjs';
+import { startRedis } from '../../../../test-support/brokers/redis.mjs';
 import { type RedisClient, redisFence } from '../../src/fence/index.ts';
-import type { FenceBench, FenceClient } from '../../src/testing/fence-contract.ts';
+import type { FenceBench, FenceClient } from '../../src/testing/contracts/fence-contract.ts';
 
 /** A client of either package, connected. */
 export interface Connection {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type FenceVerdict, judge, redisFence, type Token } from '../../src/fence/index.ts';
 import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
-import { fenceContract } from '../../src/testing/fence-contract.ts';
+import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { type Connection, ioRedis, nodeRedis, RedisBench, RedisServer } from './redis-bench.ts';
 import { token } from './token.ts';
 

@@ -6,7 +6,7 @@ import {
   type FenceBench,
   type FenceClient,
   fenceContract,
-} from '../../src/testing/fence-contract.ts';
+} from '../../src/testing/contracts/fence-contract.ts';
 import { listClient } from './list-client.ts';
 import { token } from './token.ts';
 

@@ -13,7 +13,7 @@ import type {
 import { VOTERS_MAX } from '../../src/machine/election/by-vote/voter-config.ts';
 import { CodecError } from '../../src/machine/wire/fields.ts';
 import { BALLOT_BYTES_MAX } from '../../src/machine/wire/message.ts';
-import { between, seededRandom } from '../../src/testing/sim-random.ts';
+import { between, seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { SCHEDULES } from '../sim/schedules.ts';
 import { ballots } from './voter-arbitraries.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { member } from '../runtime/scripted-machine.ts';
-import { stage } from '../runtime/stage.ts';
-import { settle } from '../runtime/virtual-host.ts';
+import { member } from '../node/scripted-machine.ts';
+import { stage } from '../node/stage.ts';
+import { settle } from '../node/virtual-host.ts';
 
 it('E8: the signals of a term abort before anything else of the same drain is told', async () => {
   const { input, leadership, log, engine } = stage();

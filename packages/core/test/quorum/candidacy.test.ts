@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,

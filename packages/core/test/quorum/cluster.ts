@@ -1,7 +1,11 @@
 import { type QuorumOptions, quorum } from '../../src/mesh/quorum.ts';
-import type { Term } from '../../src/runtime/term.ts';
-import type { SimNode } from '../../src/testing/sim-node.ts';
-import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/simulate.ts';
+import type { Term } from '../../src/node/term.ts';
+import type { SimNode } from '../../src/testing/simulator/sim-node.ts';
+import {
+  type SimulateOptions,
+  type Simulation,
+  simulate,
+} from '../../src/testing/simulator/simulate.ts';
 
 /** What the test knows better than the node: its own options of `quorum()`, and those of the rest. */
 export interface VotingOptions extends Partial<SimulateOptions> {

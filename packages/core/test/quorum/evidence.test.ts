@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type QuorumOptions, quorum } from '../../src/mesh/quorum.ts';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { eventsOf, isLed, leaderOf, nextLeader, termOf, voting } from './cluster.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Term } from '../../src/runtime/term.ts';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Term } from '../../src/node/term.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,

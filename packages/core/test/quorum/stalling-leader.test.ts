@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { leaderOf, led, runWatched } from './cluster.ts';
 
 async function stall(sim: Simulation, id: string, times: number, awakeMs = 1000): Promise<void> {

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { oldestNode } from '../../src/machine/election/strategy.ts';
 import { Machine } from '../../src/machine/machine.ts';
-import { type Simulation, simulate } from '../../src/testing/simulate.ts';
+import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,

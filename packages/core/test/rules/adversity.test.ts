@@ -1,6 +1,6 @@
 // Faults that need no liar: dead links, slow clocks, stalls and restarts, each at the worst moment.
 import { describe, expect, it } from 'vitest';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from '../machine/machine-network.ts';
 import { cluster } from './cluster.ts';
 

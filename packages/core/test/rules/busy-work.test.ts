@@ -2,7 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
-import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/simulate.ts';
+import {
+  type SimulateOptions,
+  type Simulation,
+  simulate,
+} from '../../src/testing/simulator/simulate.ts';
 import { SCHEDULES } from '../sim/schedules.ts';
 
 /**

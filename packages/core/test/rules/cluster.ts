@@ -1,6 +1,6 @@
 import { oldestNode } from '../../src/machine/election/strategy.ts';
-import type { SimulateOptions, Simulation } from '../../src/testing/simulate.ts';
-import { simulate } from '../../src/testing/simulate.ts';
+import type { SimulateOptions, Simulation } from '../../src/testing/simulator/simulate.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 /** A simulated cluster under `oldestNode()`, unless told otherwise. */
 export function cluster(options: Partial<SimulateOptions> = {}): Simulation {

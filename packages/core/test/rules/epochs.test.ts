@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
 import { memoryStore, type Store } from '../../src/store/index.ts';
-import type { SimulateOptions, Simulation } from '../../src/testing/simulate.ts';
-import { simulate } from '../../src/testing/simulate.ts';
+import type { SimulateOptions, Simulation } from '../../src/testing/simulator/simulate.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const ELECTIONS: [string, SimulateOptions['election']][] = [

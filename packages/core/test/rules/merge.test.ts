@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { highestId, type Tiebreak } from '../../src/index.ts';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { eventsOf, follows, settled } from './cluster.ts';
 
 /** Cuts `side` off until both sides have a leader, then heals. Returns the time of the heal. */

@@ -2,7 +2,7 @@
 // was thrown away, so the time-out never learnt, pings went over others, and each of those was handed to
 // several helpers: at 12 nodes 22.8 kB/s a node instead of 0.6.
 import { expect, it } from 'vitest';
-import { simulate } from '../../src/testing/simulate.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 it('M13: a slow network without losses costs little more than a fast one', async () => {
   const sim = simulate({ seed: 2, nodes: 12 });

@@ -1,4 +1,4 @@
-import type { Socket } from '../../src/websocket/index.ts';
+import type { Socket } from '../../src/transport/websocket/index.ts';
 import { testLinks } from './links.ts';
 
 /** What is used of Deno here. */

@@ -3,7 +3,7 @@ import {
   type WebSocketOptions,
   type WebSocketTransport,
   websocket,
-} from '../../src/websocket/index.ts';
+} from '../../src/transport/websocket/index.ts';
 import { type Result, resultsOf } from './results.ts';
 
 /** What a runtime must have: a server whose sockets go to `accept`. */

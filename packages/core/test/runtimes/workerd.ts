@@ -1,6 +1,6 @@
 import { type DurableObjectStorage, durableObjectStore } from '../../src/store/index.ts';
 import { storeContract } from '../../src/testing/index.ts';
-import type { Socket } from '../../src/websocket/index.ts';
+import type { Socket } from '../../src/transport/websocket/index.ts';
 import { testLinks } from './links.ts';
 import { type Result, resultsOf } from './results.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { service } from '../../src/service/index.ts';
-import { type SimulateOptions, simulate } from '../../src/testing/simulate.ts';
+import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 import { type CallContext, ENGINES, type Place, settle, stage, watch } from './stage.ts';
 
 describe.each(ENGINES)('calls over the %s engine', (engine) => {

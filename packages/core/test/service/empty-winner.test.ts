@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { highestId, oldestNode } from '../../src/index.ts';
 import { state } from '../../src/service/index.ts';
-import { simulate } from '../../src/testing/simulate.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 /** A room whose first leader has set one value. */
 async function room(nodes: number, election = oldestNode) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { service } from '../../src/service/index.ts';
-import { simulate } from '../../src/testing/simulate.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 import { ENGINES, faultsOf, settle, stage, watch } from './stage.ts';
 
 const never = () => new Promise<never>(() => undefined);

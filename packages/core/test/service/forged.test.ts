@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { EXTENSION_CHANNEL } from '../../src/runtime/extension.ts';
+import { EXTENSION_CHANNEL } from '../../src/node/extension.ts';
 import { state } from '../../src/service/index.ts';
 import { Payloads } from '../../src/service/protocol/payload.ts';
-import type { Simulation } from '../../src/testing/simulate.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { type CallContext, ENGINES, intercept, settle, stage, watch } from './stage.ts';
 
 const odd = fc.constantFrom<unknown>(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { highestId, oldestNode, type Term } from '../../src/index.ts';
 import { state } from '../../src/service/index.ts';
-import { type SimulateOptions, simulate } from '../../src/testing/simulate.ts';
+import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 import { stage, watch } from './stage.ts';
 
 /** Six members share one state, except `stateless`. */

@@ -1,8 +1,12 @@
-import type { Term } from '../../src/runtime/term.ts';
+import type { Term } from '../../src/node/term.ts';
 import { type CallContext, type Service, service } from '../../src/service/index.ts';
 import type { Message } from '../../src/service/protocol/messages.ts';
 import type { Packet } from '../../src/service/protocol/remote-session.ts';
-import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/simulate.ts';
+import {
+  type SimulateOptions,
+  type Simulation,
+  simulate,
+} from '../../src/testing/simulator/simulate.ts';
 
 export type { CallContext };
 

@@ -1,7 +1,7 @@
 import { expectTypeOf, it } from 'vitest';
 import type { CallContext, CallOptions, Service, StreamOptions } from '../../src/service/index.ts';
 import { service } from '../../src/service/index.ts';
-import { simulate } from '../../src/testing/simulate.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 interface Methods {
   query(input: { sql: string }, call: CallContext): Promise<number[]>;

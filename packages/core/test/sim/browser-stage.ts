@@ -1,9 +1,13 @@
-import { withResolvers } from '../../src/runtime/promise.ts';
-import { Scheduler } from '../../src/testing/scheduler.ts';
-import { Settling } from '../../src/testing/settling.ts';
-import { SimBrowser, type SimBrowserParts, type SimPage } from '../../src/testing/sim-browser.ts';
-import { SimClock } from '../../src/testing/sim-clock.ts';
-import { seededRandom } from '../../src/testing/sim-random.ts';
+import { withResolvers } from '../../src/base/promise.ts';
+import { Scheduler } from '../../src/testing/simulator/scheduler.ts';
+import { Settling } from '../../src/testing/simulator/settling.ts';
+import {
+  SimBrowser,
+  type SimBrowserParts,
+  type SimPage,
+} from '../../src/testing/simulator/sim-browser.ts';
+import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
+import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 
 /** A simulated browser without any node, and a log of what its pages are told. */
 export class BrowserStage {

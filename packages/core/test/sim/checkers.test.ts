@@ -18,7 +18,7 @@ import {
   sizeChecker,
   stallChecker,
   termChecker,
-} from '../../src/testing/checkers.ts';
+} from '../../src/testing/simulator/checkers.ts';
 
 // A checker that cannot fail proves nothing: each is fed what must not happen.
 

@@ -1,4 +1,4 @@
-import { runSchedule } from '../../src/testing/schedule-run.ts';
+import { runSchedule } from '../../../../test-support/fault-schedules/schedule-run.ts';
 import { SCHEDULES } from './schedules.ts';
 
 /**

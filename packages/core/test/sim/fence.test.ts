@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SimFence } from '../../src/testing/sim-fence.ts';
+import { SimFence } from '../../src/testing/simulator/sim-fence.ts';
 
 describe('SimFence', () => {
   it('X1: admits the newest holder, and says why it refuses others', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SimClock } from '../../src/testing/sim-clock.ts';
+import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
 import { Stage } from './stage.ts';
 
 describe('SimHost', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Report } from '../../src/testing/recorder.ts';
+import type { Report } from '../../src/testing/contracts/recorder.ts';
 import { Stage, type Station } from './stage.ts';
 
 describe('SimNetwork', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runSchedule } from '../../src/testing/schedule-run.ts';
-import { perform } from '../../src/testing/script.ts';
-import { simulate } from '../../src/testing/simulate.ts';
+import { runSchedule } from '../../../../test-support/fault-schedules/schedule-run.ts';
+import { perform } from '../../../../test-support/fault-schedules/script.ts';
+import { simulate } from '../../src/testing/simulator/simulate.ts';
 import { TIMEOUT_MS } from './failures.ts';
 
 // Stories that random faults have told once. Each is what was left after narrowing it down.

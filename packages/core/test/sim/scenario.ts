@@ -1,5 +1,5 @@
-import { views } from '../../src/testing/script.ts';
-import { Story } from '../../src/testing/story.ts';
+import { views } from '../../../../test-support/fault-schedules/script.ts';
+import { Story } from '../../../../test-support/fault-schedules/story.ts';
 
 /**
  * Plays a scenario, and gives its text with what really happened.

@@ -1,12 +1,16 @@
 import { highestId } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
-import { faultSchedule } from '../../src/testing/fault-schedule.ts';
-import { Lineage } from '../../src/testing/lineage.ts';
-import { runSchedule, scenarioOf, shrinkSchedule } from '../../src/testing/schedule-run.ts';
-import { perform } from '../../src/testing/script.ts';
-import type { SimNode } from '../../src/testing/sim-node.ts';
-import { SimulationError, simulate } from '../../src/testing/simulate.ts';
-import { Story } from '../../src/testing/story.ts';
+import { faultSchedule } from '../../../../test-support/fault-schedules/fault-schedule.ts';
+import { Lineage } from '../../../../test-support/fault-schedules/lineage.ts';
+import {
+  runSchedule,
+  scenarioOf,
+  shrinkSchedule,
+} from '../../../../test-support/fault-schedules/schedule-run.ts';
+import { perform } from '../../../../test-support/fault-schedules/script.ts';
+import { Story } from '../../../../test-support/fault-schedules/story.ts';
+import type { SimNode } from '../../src/testing/simulator/sim-node.ts';
+import { SimulationError, simulate } from '../../src/testing/simulator/simulate.ts';
 
 describe('fault schedules', () => {
   it('are the same for the same seed, end in calm, and leave out what they are told to', () => {

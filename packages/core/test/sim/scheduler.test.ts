@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Scheduler } from '../../src/testing/scheduler.ts';
+import { Scheduler } from '../../src/testing/simulator/scheduler.ts';
 
 describe('Scheduler', () => {
   it('takes tasks by time, and those of one instant in the order of scheduling', () => {

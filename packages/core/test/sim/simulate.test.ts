@@ -1,7 +1,7 @@
 import { highestId, oldestNode } from '@doyen/core';
 import { type SimNode, type SimulateOptions, SimulationError, simulate } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
-import { agrees } from '../../src/testing/script.ts';
+import { agrees } from '../../../../test-support/fault-schedules/script.ts';
 
 describe('simulate', () => {
   it('gives the same bytes for the same seed, every message included, and others for another', async () => {

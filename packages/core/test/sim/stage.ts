@@ -1,9 +1,9 @@
-import { Recorder } from '../../src/testing/recorder.ts';
-import { Scheduler } from '../../src/testing/scheduler.ts';
-import { SimClock } from '../../src/testing/sim-clock.ts';
-import { SimHost } from '../../src/testing/sim-host.ts';
-import { SimNetwork, type SimTransport } from '../../src/testing/sim-network.ts';
-import { seededRandom } from '../../src/testing/sim-random.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
+import { Scheduler } from '../../src/testing/simulator/scheduler.ts';
+import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
+import { SimHost } from '../../src/testing/simulator/sim-host.ts';
+import { SimNetwork, type SimTransport } from '../../src/testing/simulator/sim-network.ts';
+import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 
 /** A simulated transport with what it has reported, and no node on top of it. */
 export interface Station {

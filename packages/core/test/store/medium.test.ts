@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withResolvers } from '../../src/runtime/promise.ts';
+import { withResolvers } from '../../src/base/promise.ts';
 import { type Medium, storeOn } from '../../src/store/medium.ts';
 
 const BYTE = Uint8Array.of(1);

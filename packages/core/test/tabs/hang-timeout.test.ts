@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { join } from '../../src/tabs/index.ts';
-import { type SimulateOptions, simulate } from '../../src/testing/simulate.ts';
+import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 
 /** Blocks the first tab and returns how long the second one takes to replace it. */
 async function failoverMs(options: Partial<SimulateOptions>): Promise<number> {

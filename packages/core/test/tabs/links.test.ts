@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Transport } from '../../src/index.ts';
 import { type TabsOptions, tabs } from '../../src/tabs/index.ts';
-import { Recorder } from '../../src/testing/recorder.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { VirtualLocks } from './virtual-locks.ts';
 
 interface Actor {

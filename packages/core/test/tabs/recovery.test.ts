@@ -4,7 +4,7 @@ import type { DoyenNode } from '../../src/index.ts';
 import { state } from '../../src/service/index.ts';
 import type { TabsEngine } from '../../src/tabs/engine.ts';
 import { createTabsNode, type JoinTabsOptions, join } from '../../src/tabs/join.ts';
-import type { SimPage } from '../../src/testing/sim-browser.ts';
+import type { SimPage } from '../../src/testing/simulator/sim-browser.ts';
 import { BrowserStage } from '../sim/browser-stage.ts';
 
 const enter = (page: SimPage, options: Partial<JoinTabsOptions> = {}): DoyenNode =>

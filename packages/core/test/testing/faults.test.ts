@@ -1,6 +1,6 @@
 import { type FaultyTransport, faults, transportContract } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
-import { Recorder, type Report } from '../../src/testing/recorder.ts';
+import { Recorder, type Report } from '../../src/testing/contracts/recorder.ts';
 import { MemoryNetwork, memory } from '../../src/transport/memory.ts';
 
 describe('faults', () => {

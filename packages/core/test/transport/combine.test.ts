@@ -10,7 +10,7 @@ import {
   type TransportHandler,
 } from '../../src/index.ts';
 import { tabs } from '../../src/tabs/index.ts';
-import { Recorder } from '../../src/testing/recorder.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
 
 describe('combine, met over the first', () => {
   transportContract({

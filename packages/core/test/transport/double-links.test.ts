@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { combine, type DoyenNode, highestId, type JoinOptions } from '../../src/index.ts';
-import { Cluster } from '../runtime/cluster.ts';
+import { Cluster } from '../node/cluster.ts';
 import { Wire } from './wire.ts';
 
 /** Two nodes that cannot be members of one cluster, with two links between them. */

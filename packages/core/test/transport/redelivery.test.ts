@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { combine, type DoyenNode } from '../../src/index.ts';
 import { faults } from '../../src/testing/faults.ts';
-import { Cluster } from '../runtime/cluster.ts';
+import { Cluster } from '../node/cluster.ts';
 import { Wire } from './wire.ts';
 
 /** How a link ends. */

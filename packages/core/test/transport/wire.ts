@@ -5,7 +5,7 @@ import type {
   Transport,
   TransportHandler,
 } from '../../src/transport/transport.ts';
-import type { VirtualHost } from '../runtime/virtual-host.ts';
+import type { VirtualHost } from '../node/virtual-host.ts';
 
 /** Index of one of the two ends of a wire. */
 type Side = 0 | 1;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type TimerWorker, WorkerTimer } from '../../src/transport/worker-timer.ts';
+import { type TimerWorker, WorkerTimer } from '../../src/platform/worker-timer.ts';
 
 /** A worker that answers when it is told to. */
 class HandWorker implements TimerWorker {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Recorder } from '../../src/testing/recorder.ts';
-import { websocket } from '../../src/websocket/index.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
+import { websocket } from '../../src/transport/websocket/index.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../src/testing/recorder.ts';
-import { type WebSocketTransport, websocket } from '../../src/websocket/index.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
+import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
 import { Lab } from './lab.ts';
 
 describe('what sockets may do', () => {

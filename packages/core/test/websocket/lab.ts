@@ -5,7 +5,7 @@ import {
   type WebSocketOptions,
   type WebSocketTransport,
   websocket,
-} from '../../src/websocket/index.ts';
+} from '../../src/transport/websocket/index.ts';
 
 /** A WebSocket server whose sockets go to one listening transport. */
 export class Lab {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Link } from '../../src/websocket/link.ts';
+import { Link } from '../../src/transport/websocket/link.ts';
 
 it('W8: a link that closes does not wait for its data once the other end has gone', async () => {
   const timers: (() => void)[] = [];

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../src/testing/recorder.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import type { Transport } from '../../src/transport/transport.ts';
-import { createSecret, websocket } from '../../src/websocket/index.ts';
+import { createSecret, websocket } from '../../src/transport/websocket/index.ts';
 import { Lab } from './lab.ts';
 
 const secret = createSecret();

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { combine, type DoyenNode, join, type Transport } from '../../src/index.ts';
-import { Recorder } from '../../src/testing/recorder.ts';
-import { type WebSocketTransport, websocket } from '../../src/websocket/index.ts';
+import { Recorder } from '../../src/testing/contracts/recorder.ts';
+import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
 import { Lab } from './lab.ts';
 
 /** Guards against hanging; a busy machine is slow at times. */

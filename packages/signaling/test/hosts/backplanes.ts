@@ -1,7 +1,7 @@
 import { connect } from '@nats-io/transport-node';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { type Backplane, natsBackplane, redisBackplane } from '../../src/node.ts';
+import { type Backplane, natsBackplane, redisBackplane } from '../../src/node/server.ts';
 
 /** The address of a broker, and the namespace of the instances that share rooms there. */
 export interface Place {

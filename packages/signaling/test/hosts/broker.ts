@@ -1,5 +1,5 @@
-import { Broker as BrokerProgram } from '../../../../scripts/broker.mjs';
-import type { Backplane } from '../../src/node.ts';
+import { Broker as BrokerProgram } from '../../../../test-support/brokers/broker.mjs';
+import type { Backplane } from '../../src/node/server.ts';
 import { type ClientName, CONNECT, type Connected } from './backplanes.ts';
 
 /** A real broker, and the connections of one kind of client to it. */

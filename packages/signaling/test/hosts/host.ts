@@ -1,4 +1,4 @@
-import type { HubMetrics, Removal } from '../../src/hub.ts';
+import type { HubMetrics, Removal } from '../../src/hub/hub.ts';
 import type { OptionsName } from './options.ts';
 
 /** A signaling server of whatever kind, as the contract needs it. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { vi } from 'vitest';
-import { createSignalingServer, type SignalingServer } from '../../src/node.ts';
+import { createSignalingServer, type SignalingServer } from '../../src/node/server.ts';
 import type { Host } from './host.ts';
 import { heard, OPTIONS } from './options.ts';
 

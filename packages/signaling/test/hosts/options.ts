@@ -1,4 +1,4 @@
-import type { AccessOptions, AuthorizeRequest } from '../../src/access.ts';
+import type { AccessOptions, AuthorizeRequest } from '../../src/hub/access.ts';
 
 /** What the hooks below were told since the last look. */
 export const heard: unknown[] = [];

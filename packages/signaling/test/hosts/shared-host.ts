@@ -1,7 +1,11 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { HubMetrics, Removal } from '../../src/hub.ts';
-import { type Backplane, createSignalingServer, type SignalingServer } from '../../src/node.ts';
+import type { HubMetrics, Removal } from '../../src/hub/hub.ts';
+import {
+  type Backplane,
+  createSignalingServer,
+  type SignalingServer,
+} from '../../src/node/server.ts';
 import { until } from '../once.ts';
 import type { ClientName } from './backplanes.ts';
 import { Broker } from './broker.ts';

@@ -5,7 +5,7 @@ import {
   removeMembers,
   type SignalingRoom,
   signalingRoom,
-} from '../../src/cloudflare.ts';
+} from '../../src/cloudflare/worker.ts';
 import { heard, OPTIONS, type OptionsName } from './options.ts';
 
 // The worker of the tests. Rooms with other options are objects of another class, and stand under

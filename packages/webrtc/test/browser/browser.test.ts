@@ -12,7 +12,7 @@ import type { Page } from 'playwright-core';
 import { createServer } from 'vite';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../../core/src/testing/recorder.ts';
+import { Recorder } from '../../../core/src/testing/contracts/recorder.ts';
 import { webrtc } from '../../src/index.ts';
 import type { TestMember, TestPage } from './app/main.ts';
 import { buildPeer, type Lab, openLab } from './lab.ts';

@@ -1,7 +1,7 @@
 import { createSecret } from '@doyen/webrtc';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { TestBrowser } from '../../../core/test/browsers/browser.ts';
-import { launch } from '../../../core/test/browsers/firefox.ts';
+import type { TestBrowser } from '../../../../test-support/browsers/browser.ts';
+import { launch } from '../../../../test-support/browsers/firefox.ts';
 import type { TestMember, TestPage } from './app/main.ts';
 import { type Lab, openLab } from './lab.ts';
 

@@ -6,7 +6,7 @@ import {
   type Rule,
   type Rules,
   SIGNAL,
-} from '../../option-check.ts';
+} from '../../base/validation.ts';
 import type { StreamOptions } from '../types.ts';
 
 export type AnyCallOptions = StreamOptions<unknown, unknown>;

@@ -1,4 +1,4 @@
-import { DoyenError } from '../../runtime/error.ts';
+import { DoyenError } from '../../base/error.ts';
 import { type Context, formatDuration } from '../context.ts';
 import { type Reply, STREAM_WINDOW } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';

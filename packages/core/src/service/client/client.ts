@@ -1,4 +1,4 @@
-import { DoyenError } from '../../runtime/error.ts';
+import { DoyenError } from '../../base/error.ts';
 import type { Context } from '../context.ts';
 import {
   type CatalogMessage,

@@ -1,4 +1,4 @@
-import { shown } from '../../option-check.ts';
+import { shown } from '../../base/validation.ts';
 import type { Context } from '../context.ts';
 import { type CatalogMessage, MAX_NAMES, type StatusMessage } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';

@@ -1,4 +1,4 @@
-import { type Deferred, withResolvers } from '../../runtime/promise.ts';
+import { type Deferred, withResolvers } from '../../base/promise.ts';
 
 /** What a call returns. The caller cannot know in advance whether a method streams, so this is both. */
 export type CallResult = Promise<unknown> & AsyncIterable<unknown>;

@@ -1,5 +1,5 @@
-import { MESSAGE_BYTES_MAX } from '../../runtime/channel.ts';
-import type { ValueCodec } from '../../runtime/engine.ts';
+import { MESSAGE_BYTES_MAX } from '../../node/channel.ts';
+import type { ValueCodec } from '../../node/engine.ts';
 import { explainCloneFailure } from './clone-failure.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { DoyenError, type DoyenErrorCode } from '../../runtime/error.ts';
-import { createError, errorClassOf } from '../../runtime/error-class.ts';
+import { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
+import { createError, errorClassOf } from '../../base/error-class.ts';
 import type { Payload, Payloads } from './payload.ts';
 
 /** A thrown value in transit. Errors are taken apart because a structured clone drops their own fields. */

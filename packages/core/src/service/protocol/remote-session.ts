@@ -1,6 +1,6 @@
 import type { Member } from '../../machine/member.ts';
-import type { Engine } from '../../runtime/engine.ts';
-import { EXTENSION_CHANNEL } from '../../runtime/extension.ts';
+import type { Engine } from '../../node/engine.ts';
+import { EXTENSION_CHANNEL } from '../../node/extension.ts';
 import { isCount, isMessage, type Message } from './messages.ts';
 import type { Session } from './session.ts';
 

@@ -1,6 +1,6 @@
 import type { Member } from '../../machine/member.ts';
-import { type Engine, hasEnded } from '../../runtime/engine.ts';
-import { isBounce } from '../../runtime/extension.ts';
+import { type Engine, hasEnded } from '../../node/engine.ts';
+import { isBounce } from '../../node/extension.ts';
 import type { Message } from './messages.ts';
 import { isPacket, type Packet, RemoteSession } from './remote-session.ts';
 import { LocalSession, type Session } from './session.ts';

@@ -1,4 +1,4 @@
-import { DoyenError } from '../../runtime/error.ts';
+import { DoyenError } from '../../base/error.ts';
 import type { CallContext, Methods } from '../types.ts';
 
 export type Method = (input: unknown, call: CallContext) => unknown;

@@ -1,4 +1,4 @@
-import { DoyenError } from '../../runtime/error.ts';
+import { DoyenError } from '../../base/error.ts';
 import type { Context } from '../context.ts';
 import { type CallRequest, MAX_CALLS, type ReplyBody, type Request } from '../protocol/messages.ts';
 import { packError } from '../protocol/remote-error.ts';

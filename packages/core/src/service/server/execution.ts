@@ -1,4 +1,4 @@
-import { type DoyenError, fencedEpochOf } from '../../runtime/error.ts';
+import { type DoyenError, fencedEpochOf } from '../../base/error.ts';
 import type { Context } from '../context.ts';
 import { type CallRequest, type ReplyBody, STREAM_WINDOW } from '../protocol/messages.ts';
 import { packError } from '../protocol/remote-error.ts';

@@ -1,7 +1,7 @@
-import { shown } from '../../option-check.ts';
-import { DoyenError, fencedEpochOf } from '../../runtime/error.ts';
-import { abortable } from '../../runtime/promise.ts';
-import type { LeadTerm } from '../../runtime/term.ts';
+import { DoyenError, fencedEpochOf } from '../../base/error.ts';
+import { abortable } from '../../base/promise.ts';
+import { shown } from '../../base/validation.ts';
+import type { LeadTerm } from '../../node/term.ts';
 import { type Context, formatDuration } from '../context.ts';
 import type { StatusMessage } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';

@@ -1,5 +1,5 @@
-import { shown } from '../../option-check.ts';
-import { DoyenError } from '../../runtime/error.ts';
+import { DoyenError } from '../../base/error.ts';
+import { shown } from '../../base/validation.ts';
 import type { Context } from '../context.ts';
 import {
   type CatalogMessage,

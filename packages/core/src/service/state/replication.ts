@@ -1,4 +1,4 @@
-import { withResolvers } from '../../runtime/promise.ts';
+import { withResolvers } from '../../base/promise.ts';
 import type { Context } from '../context.ts';
 import type { Message, NamedVersion, StateMessage } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';

@@ -1,4 +1,4 @@
-import { shown } from '../../option-check.ts';
+import { shown } from '../../base/validation.ts';
 import type { Context } from '../context.ts';
 import { MAX_NAMES, type NamedVersion, type Version } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';

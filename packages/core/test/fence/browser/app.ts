@@ -1,6 +1,6 @@
 // What the pages of the tests run.
 import { createFenceStore, indexedDbFence, type Token } from '../../../src/fence/index.ts';
-import { fenceContract } from '../../../src/testing/fence-contract.ts';
+import { fenceContract } from '../../../src/testing/contracts/fence-contract.ts';
 
 const contract = new Map<string, () => Promise<void>>();
 

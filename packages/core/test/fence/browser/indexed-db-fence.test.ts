@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { memoryFence } from '../../../src/fence/index.ts';
-import { fenceContract } from '../../../src/testing/fence-contract.ts';
+import { fenceContract } from '../../../src/testing/contracts/fence-contract.ts';
 import { launch, launchMortal, openSite, type Site } from '../../store/browser/lab.ts';
 import { listClient } from '../list-client.ts';
 import { token } from '../token.ts';

@@ -3,8 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser, BrowserContext, Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
-import { createSignalingServer } from '../../../../signaling/src/node.ts';
-import { withResolvers } from '../../../src/runtime/promise.ts';
+import { createSignalingServer } from '../../../../signaling/src/node/server.ts';
+import { withResolvers } from '../../../src/base/promise.ts';
 import { launch, openSite, type Site } from '../../store/browser/lab.ts';
 
 /** A generous polling deadline, which only guards against hanging. */

@@ -1,4 +1,4 @@
-import { between, type Random, seededRandom } from '../../../src/testing/sim-random.ts';
+import { between, type Random, seededRandom } from '../../../src/testing/simulator/sim-random.ts';
 
 export const ENGINES = ['tabs', 'mesh', 'quorum'] as const;
 export type Engine = (typeof ENGINES)[number];

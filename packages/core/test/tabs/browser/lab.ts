@@ -4,7 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { headlessOptions } from '../../../../../scripts/chromium-options.mjs';
-import { createSignalingServer, type SignalingServer } from '../../../../signaling/src/node.ts';
+import {
+  createSignalingServer,
+  type SignalingServer,
+} from '../../../../signaling/src/node/server.ts';
 
 /** A browser with profiles that know nothing of each other, and a site of one page. */
 export class Lab {

@@ -1,7 +1,7 @@
 import { type DoyenNode, join } from '@doyen/core';
 import { service } from '@doyen/core/service';
 import { Alarm, connectSignaling } from '@doyen/signaling';
-import { Recorder } from '../../../../core/src/testing/recorder.ts';
+import { Recorder } from '../../../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../../../src/index.ts';
 
 /** What a test knows of the connections of a page. */

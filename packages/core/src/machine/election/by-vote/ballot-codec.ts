@@ -19,7 +19,7 @@ import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
 import { VOTERS_MAX, type Voter, type VoterConfig } from './voter-config.ts';
 import type { Stander } from './voter-record.ts';
 
-/** One message of voters as bytes: version, type, fields in the order of docs/PROTOCOL.md. */
+/** One message of voters as bytes: version, type, fields in the order of docs/internals/PROTOCOL.md. */
 export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESSAGE, message);
 
 /** Throws `CodecError` for anything but exactly one message; reads nothing outside of `bytes`. */

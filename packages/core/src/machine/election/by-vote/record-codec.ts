@@ -9,7 +9,7 @@ export interface RecordOwner {
   readonly id: string;
 }
 
-/** A record as it is stored: version, owner, fields in the order of docs/PROTOCOL.md, checksum. */
+/** A record as it is stored: version, owner, fields in the order of docs/internals/PROTOCOL.md, checksum. */
 export function encodeRecord(record: VoterRecord, { cluster, id }: RecordOwner): Uint8Array {
   const body = toBytes(LAYOUT, { version: VERSION, cluster, id, record });
   const checksum = checksumOf(body);

@@ -1,5 +1,5 @@
 import { LeaderLog } from '../../../../../../bench/tabs/leader-log.mjs';
-import type { TestBrowser, TestTab } from '../../../browsers/browser.ts';
+import type { TestBrowser, TestTab } from '../../../../../../test-support/browsers/browser.ts';
 import type { Report } from './page.ts';
 
 /** The tabs of one cluster, as their pages tell of themselves. */

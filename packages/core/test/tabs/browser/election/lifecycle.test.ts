@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { TestBrowser } from '../../../../../../test-support/browsers/browser.ts';
+import { launch } from '../../../../../../test-support/browsers/chromium.ts';
 import type { Tab } from '../../../../../webrtc/test/browser/chromium.ts';
-import type { TestBrowser } from '../../../browsers/browser.ts';
-import { launch } from '../../../browsers/chromium.ts';
 import { openSite, type Site } from '../../../store/browser/lab.ts';
 import { Cluster } from './cluster.ts';
 import type { ElectionPage, Report } from './page.ts';

@@ -1,0 +1,268 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+
+import { DoyenError } from '../base/error.ts';
+import { abortable, withResolvers } from '../base/promise.ts';
+import { checkOptions, SIGNAL } from '../base/validation.ts';
+import type { NodeState } from '../machine/effect.ts';
+import type { Member } from '../machine/member.ts';
+import { type Channel, Channels } from './channel.ts';
+import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
+import {
+  type DroppedEvent,
+  type FaultEvent,
+  type Listener,
+  type MemberEvent,
+  type MemberLeaveEvent,
+  ReportEvent,
+  type StateChangeEvent,
+  TypedEventTarget,
+  type ViolationEvent,
+} from './event.ts';
+import { EXTENSION_CHANNEL, type Extension, type ExtensionHost, isBounce } from './extension.ts';
+import { FaultWarnings } from './fault-warnings.ts';
+import { Leadership } from './leadership.ts';
+import { plainMeta } from './meta.ts';
+
+/** Events of a {@link DoyenNode}. Nothing is replayed for late listeners: read the state. */
+export interface NodeEventMap {
+  /** A member is in the roster from here on; also a member that comes back. */
+  memberjoin: MemberEvent;
+  /** A member is quiet, and not evicted yet. */
+  membersuspect: MemberEvent;
+  /** A suspect was heard again. */
+  memberalive: MemberEvent;
+  /** A member's record changed: `meta`, `visibility`, `startedAt`. */
+  memberupdate: MemberEvent;
+  /** A member is out of the roster. Precedes the `change` of leadership that it causes. */
+  memberleave: MemberLeaveEvent;
+  /** A member is reached another way: `link` is `direct` or `relayed`. */
+  linkchange: MemberEvent;
+  statechange: StateChangeEvent;
+  /** Input broke a rule and was ignored. */
+  violation: ViolationEvent;
+  /** A problem that the node survives. Logged with `console.warn` if there is no listener. */
+  fault: FaultEvent;
+  /** A channel's message was lost, as the application did not listen and the buffer was full. */
+  dropped: DroppedEvent;
+}
+
+/** What a node is made of. */
+export interface NodeParts {
+  readonly cluster: string;
+  readonly id: string;
+  readonly instance: string;
+  readonly engine: Engine;
+  /** The node leaves when it aborts. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** One participant of a cluster, as `join()` gives it. */
+export class DoyenNode extends TypedEventTarget<NodeEventMap> {
+  /** Id of this node. */
+  readonly id: string;
+  /** Random uid of this start of the node. */
+  readonly instance: string;
+  /** Name of the cluster. */
+  readonly cluster: string;
+  /** Who leads, and what this node does while it leads. */
+  readonly leadership: Leadership;
+  readonly #engine: Engine;
+  readonly #channels: Channels;
+  readonly #ready = withResolvers<void>();
+  readonly #warnings = new FaultWarnings();
+  #extension: Extension | undefined;
+  #leaving: Promise<void> | undefined;
+
+  /**
+   * Starts the engine.
+   * @internal Use `join()`.
+   */
+  constructor({ cluster, id, instance, engine, signal }: NodeParts) {
+    super();
+    this.cluster = cluster;
+    this.id = id;
+    this.instance = instance;
+    this.#engine = engine;
+    this.#channels = new Channels(engine);
+    this.leadership = new Leadership(
+      engine,
+      this.#channels,
+      { cluster, holder: instance },
+      this.#fault,
+    );
+    // The platform must not report a rejection of `ready()` when the application does not wait for it.
+    this.#ready.promise.catch(() => undefined);
+    engine.start((event) => this.#handle(event));
+    signal?.addEventListener('abort', () => void this.leave(), { signal: engine.lifetime.signal });
+  }
+
+  /** Changes with each `statechange` event; `left` and `failed` are final. */
+  get state(): NodeState {
+    return this.#engine.state;
+  }
+
+  /** @internal Whether it has left or failed, and so does nothing any more. */
+  get isOver(): boolean {
+    return hasEnded(this.state);
+  }
+
+  /** This node and every member it knows, sorted by id. Frozen; the same object until something changes. */
+  get members(): readonly Member[] {
+    return this.#engine.members;
+  }
+
+  /**
+   * Resolves when the node has met another member, or knows that it is alone.
+   * @throws the reason of `signal` when that aborts; DoyenError when the node has left or failed.
+   */
+  async ready(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    checkOptions({ signal: SIGNAL }, options, 'node.ready()');
+    await abortable(this.#ready.promise, options.signal);
+  }
+
+  /** Round trip to a member in milliseconds; `undefined` until measured, and over a relay. */
+  rtt(memberId: string): number | undefined {
+    return this.#engine.rtt(memberId);
+  }
+
+  /**
+   * Tells the others what this node says of itself: JSON, copied here; `undefined` takes it back.
+   * @throws TypeError when it is no JSON; RangeError above 1 KiB. Nothing changed then.
+   */
+  setMeta(meta: unknown): void {
+    this.#engine.setMeta(plainMeta(meta));
+  }
+
+  /**
+   * Application messages of one name; the same object for the same name.
+   * @throws RangeError when the name is not 1 to 128 bytes of UTF-8 without control characters, and
+   * above 256 channels.
+   */
+  channel(name: string): Channel {
+    return this.#channels.channel(name);
+  }
+
+  /** @internal For what is built on a node, such as services. */
+  get parts(): {
+    readonly engine: Engine;
+    readonly channels: Channels;
+    readonly extension: Extension | undefined;
+  } {
+    return { engine: this.#engine, channels: this.#channels, extension: this.#extension };
+  }
+
+  /** @internal Returns the node's extension, creating it on first use. */
+  extend<T extends Extension>(create: (host: ExtensionHost) => T): T {
+    if (!this.#extension) {
+      this.#extension = create({
+        engine: this.#engine,
+        instance: this.instance,
+        createTerm: (epoch) => this.leadership.createTerm(epoch),
+        transfer: (memberId) => this.leadership.transfer(memberId),
+        fault: this.#fault,
+      });
+      this.leadership.attach(this.#extension);
+    }
+    return this.#extension as T;
+  }
+
+  /**
+   * Leaves the cluster and closes the node's links. Idempotent.
+   *
+   * The current term ends immediately, with the reason `left`. A leader first waits up to 2 s for its
+   * last replies and state values to be acknowledged, then up to 1 s for its goodbye.
+   */
+  leave(): Promise<void> {
+    this.#leaving ??= this.leadership.retire()?.then(() => this.#engine.leave());
+    return this.#leaving ?? this.#engine.leave();
+  }
+
+  override addEventListener<Type extends keyof NodeEventMap>(
+    type: Type,
+    listener: Listener<NodeEventMap[Type] & Event> | null,
+    options?: AddEventListenerOptions | boolean,
+  ): void {
+    const tracked = type === 'fault' && listener ? this.#warnings.wrap(listener) : listener;
+    super.addEventListener(type, tracked, options);
+  }
+
+  override removeEventListener<Type extends keyof NodeEventMap>(
+    type: Type,
+    listener: Listener<NodeEventMap[Type] & Event> | null,
+    options?: EventListenerOptions | boolean,
+  ): void {
+    const tracked = type === 'fault' && listener ? this.#warnings.wrap(listener) : listener;
+    super.removeEventListener(type, tracked, options);
+  }
+
+  override dispatchEvent(event: Event): boolean {
+    const result = super.dispatchEvent(event);
+    if (event.type === 'fault') {
+      this.#warnings.warnIfUnhandled(event as FaultEvent, this.cluster, this.#engine.host.now());
+    }
+    return result;
+  }
+
+  /** The same as `leave()`, for `await using`, where the platform knows that. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.leave();
+  }
+
+  readonly #fault: ExtensionHost['fault'] = (code, message, cause) => {
+    this.dispatchEvent(new ReportEvent({ type: 'fault', code, message, cause }));
+  };
+
+  #handle(event: EngineEvent): void {
+    // Term signals abort before anything else can observe the end of the term.
+    if (event.type === 'termend') this.leadership.handle(event);
+    this.#extension?.onEvent(event);
+    switch (event.type) {
+      case 'termend':
+      case 'unreadable':
+      case 'introduced':
+        return;
+      case 'closing':
+        return void this.leadership.retire();
+      case 'statechange':
+        return this.#changeState(event);
+      case 'message':
+        return this.#onMessage(event);
+      case 'gap':
+      case 'stale':
+        return this.#channels.report(event);
+      case 'termstart':
+      case 'change':
+        return this.leadership.handle(event);
+      default:
+        this.dispatchEvent(new ReportEvent(event));
+    }
+  }
+
+  #onMessage(message: EngineEvent & { readonly type: 'message' }): void {
+    const { channel, from, data } = message;
+    if (channel !== EXTENSION_CHANNEL) {
+      if (!this.#channels.deliver(message)) this.#dropped(message);
+    } else if (!this.#extension && !isBounce(data)) {
+      this.#engine.send({ channel, to: from.id, data: new Uint8Array(), epoch: 0 });
+    }
+  }
+
+  #changeState(event: EngineEvent & { readonly type: 'statechange' }): void {
+    const { state } = event;
+    const error = event.error && new DoyenError(event.error.code, event.error.message);
+    if (state === 'joined') this.#ready.resolve();
+    this.dispatchEvent(new ReportEvent({ ...event, error }));
+    if (!hasEnded(state)) return;
+    this.#ready.reject(
+      error ?? new DoyenError('left', 'The node left the cluster before it was ready.'),
+    );
+    this.leadership.close(error ?? null);
+  }
+
+  #dropped(message: EngineEvent & { readonly type: 'message' }): void {
+    const { channel, from, data } = message;
+    const lost = { type: 'dropped', channel, from, sizeBytes: data.length };
+    this.#channels.report(lost);
+    this.dispatchEvent(new ReportEvent(lost));
+  }
+}

@@ -1,0 +1,77 @@
+import { checkParts, integer, type Rules } from '../base/validation.ts';
+import type { Member } from '../machine/member.ts';
+import type { DoyenNode } from './node.ts';
+
+/** The option `preferVisible` of `join()`. */
+export interface PreferVisible {
+  readonly afterMs: number;
+}
+
+/** @throws TypeError or RangeError that names what is wrong with the option. */
+export function checkPreferVisible(given: PreferVisible | undefined): void {
+  if (given !== undefined) checkParts('preferVisible', RULES, given, ['afterMs'], 'join()');
+}
+
+/**
+ * Keeps the lead with a page that can be seen: a leader that has been hidden for `afterMs` hands over
+ * to the member that has been visible for the longest time, and at least for as long. Both times count,
+ * so that the lead stays while a user switches pages faster than that, and one switch moves it once.
+ */
+export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void {
+  const { engine } = node.parts;
+  let sights = new Map<string, Sight>();
+  let triedAt = -Infinity;
+  let cancel = (): void => undefined;
+  const look = (): void => {
+    cancel();
+    const now = engine.host.now();
+    sights = new Map(node.members.map((member) => [member.instance, see(member, sights, now)]));
+    const own = sights.get(node.instance);
+    if (!node.leadership.isSelf || own?.member.visibility !== 'hidden') return;
+    const { extension } = node.parts;
+    const best = longestVisible(
+      [...sights.values()].filter(({ member }) => !extension?.wouldFailOn(member)),
+    );
+    if (!best) return;
+    const dueAt = Math.max(own.since + afterMs, best.since + afterMs, triedAt + RETRY_MS);
+    if (now >= dueAt) {
+      triedAt = now;
+      // When the handover fails, this node leads on.
+      node.leadership.transfer(best.member.id).catch(() => undefined);
+    }
+    cancel = engine.host.timer(look, now < dueAt ? dueAt - now : RETRY_MS);
+  };
+  for (const type of MEMBER_EVENTS) node.addEventListener(type, look);
+  node.leadership.addEventListener('change', look);
+  look();
+}
+
+/** A member, and since when its page has been visible or hidden. */
+interface Sight {
+  readonly member: Member;
+  readonly since: number;
+}
+
+function see(member: Member, before: ReadonlyMap<string, Sight>, now: number): Sight {
+  const last = before.get(member.instance);
+  const isSame = last?.member.visibility === member.visibility;
+  return { member, since: isSame ? last.since : now };
+}
+
+function longestVisible(sights: readonly Sight[]): Sight | undefined {
+  return sights
+    .filter(({ member }) => member.visibility === 'visible')
+    .filter(({ member }) => member.candidate && member.status === 'alive')
+    .sort((a, b) => a.since - b.since)[0];
+}
+
+const RULES: Rules<PreferVisible> = { afterMs: /* @__PURE__ */ integer(0) };
+const MEMBER_EVENTS = [
+  'memberjoin',
+  'memberupdate',
+  'membersuspect',
+  'memberalive',
+  'memberleave',
+] as const;
+/** A handover interrupts the work of the leader also when it fails, so the leader does not soon try again. */
+const RETRY_MS = 30_000;

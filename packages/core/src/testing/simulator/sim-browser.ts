@@ -1,0 +1,234 @@
+import type { Lifecycle } from '../../machine/input.ts';
+import { uid } from '../../platform/uid.ts';
+import type { Browser, PageEvent, TabChannel } from '../../tabs/browser.ts';
+import type { Scheduler } from './scheduler.ts';
+import { type ChannelPage, SimChannels } from './sim-channels.ts';
+import { type CounterFailure, SimCounter } from './sim-counter.ts';
+import { SimHost, type SimHostParts } from './sim-host.ts';
+import { type LockClaim, SimLockManager } from './sim-lock-manager.ts';
+import { SimPageLocks } from './sim-page-locks.ts';
+import { SimPipe, type SimPipeTiming } from './sim-pipe.ts';
+import { between, type Random } from './sim-random.ts';
+
+/** Options of a {@link SimBrowser}. */
+export interface SimBrowserParts {
+  readonly scheduler: Scheduler;
+  readonly random: Random;
+  /** Shortest and longest time of a message between a page and the browser, or another page. */
+  readonly latencyMs: readonly [number, number];
+  /** Tells of thefts as WebKit does: see {@link SimPageLocks}. @defaultValue false */
+  readonly isWebKit?: boolean;
+  readonly watcher: SimBrowserWatcher;
+}
+
+/** Who is told what happens in a simulated browser. */
+export interface SimBrowserWatcher {
+  /** For the trace: a page gets or loses a lock, or `sim` has done something. */
+  told(id: string, what: string): void;
+  /** A message reaches a page. */
+  delivered(to: SimPage, from: SimPage, data: unknown): void;
+}
+
+/** One simulated browser: what its pages share, and how that fails. */
+export class SimBrowser {
+  /** @internal */
+  readonly counter: SimCounter;
+  /** @internal */
+  readonly manager: SimLockManager;
+  /** @internal */
+  readonly channels: SimChannels<SimPage>;
+  /** @internal */
+  readonly timing: SimPipeTiming;
+  /** @internal */
+  readonly isWebKit: boolean;
+  readonly #watcher: SimBrowserWatcher;
+  #pageCount = 0;
+
+  /** @internal */
+  constructor({ scheduler, random, latencyMs, isWebKit = false, watcher }: SimBrowserParts) {
+    this.timing = { scheduler, random, latencyMs };
+    this.isWebKit = isWebKit;
+    this.#watcher = watcher;
+    this.counter = new SimCounter(scheduler, random);
+    this.manager = new SimLockManager((clientId, what) => watcher.told(idOf(clientId), what));
+    this.channels = new SimChannels(this.timing, (to, from, data) => {
+      watcher.delivered(to, from, data);
+    });
+  }
+
+  /** From now on the durable counter of the pages fails like this; `null` repairs it. */
+  failCounter(failure: CounterFailure): void {
+    this.#watcher.told('sim', `counter ${failure ?? 'ok'}`);
+    this.counter.failure = failure;
+  }
+
+  /**
+   * Foreign code of the origin steals every held lock whose name ends like this, and keeps it for so
+   * many milliseconds.
+   */
+  steal(ending: string, holdMs = 0): void {
+    this.#watcher.told('sim', `steal ${ending} for ${holdMs} ms`);
+    const { held = [] } = this.manager.snapshot();
+    const names = new Set(held.map(({ name = '' }) => name));
+    for (const name of names) if (name.endsWith(ending)) this.#steal(name, holdMs);
+  }
+
+  /** @internal Opens a page. */
+  page(id: string, host: SimHostParts): SimPage {
+    this.#pageCount += 1;
+    return new SimPage(this, id, `${this.#pageCount}/${id}`, host);
+  }
+
+  #steal(name: string, holdMs: number): void {
+    const claim: LockClaim = {
+      name,
+      mode: 'exclusive',
+      clientId: '0/thief',
+      how: 'steal',
+      answered: () => undefined,
+      stolen: () => undefined,
+    };
+    this.manager.ask(claim);
+    const { scheduler } = this.timing;
+    scheduler.schedule(scheduler.now + holdMs, () => this.manager.giveBack(claim));
+  }
+}
+
+/** Pages of one id, one after the other, are different clients. */
+function idOf(clientId: string): string {
+  return clientId.slice(clientId.indexOf('/') + 1);
+}
+
+/** One page of a simulated browser, or one worker of it. */
+export class SimPage extends SimHost implements Browser, ChannelPage {
+  readonly id: string;
+  readonly locks: SimPageLocks;
+  /** The last number that the counter gave this page; `null` when the counter failed. */
+  counted: number | null = null;
+  readonly #browser: SimBrowser;
+  readonly #clientId: string;
+  readonly #toBrowser: SimPipe;
+  #listener: (event: PageEvent) => void = () => undefined;
+  #isHidden = false;
+  /** After a hang the tasks from this source wait until then. */
+  #late: { readonly source: Source; readonly until: number } | null = null;
+
+  /** @internal */
+  constructor(browser: SimBrowser, id: string, clientId: string, host: SimHostParts) {
+    super(host);
+    this.id = id;
+    this.#browser = browser;
+    this.#clientId = clientId;
+    this.#toBrowser = new SimPipe(browser.timing);
+    const { scheduler } = browser.timing;
+    this.locks = new SimPageLocks({
+      manager: browser.manager,
+      clientId,
+      tell: (happen) => {
+        if (!this.isStopped) this.#toBrowser.send(happen);
+      },
+      toPage: new SimPipe(browser.timing),
+      arrive: (happen) => this.#arriveFrom('locks', happen),
+      afterwards: (happen) => void scheduler.schedule(scheduler.now, () => this.arrive(happen)),
+      isWebKit: browser.isWebKit,
+    });
+  }
+
+  get isStopped(): boolean {
+    return this.condition === 'stopped';
+  }
+
+  openChannel(name: string): TabChannel {
+    return this.#browser.channels.open(name, this);
+  }
+
+  count(above: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.#browser.counter.count(above, (outcome) => {
+        this.arrive(() => {
+          this.counted = typeof outcome === 'number' ? outcome : null;
+          if (typeof outcome === 'number') resolve(outcome);
+          else reject(outcome);
+        });
+      });
+    });
+  }
+
+  /** As `performance.now()`, which knows nothing of the wall clock. */
+  override now(): number {
+    return this.clock.now();
+  }
+
+  uid(): string {
+    return uid(this);
+  }
+
+  watchPage(listener: (event: PageEvent) => void, signal: AbortSignal): void {
+    this.watchLifecycle((kind) => {
+      if (kind === 'pageshow') listener('resume');
+      else if (kind !== 'online') listener(kind);
+    }, signal);
+    this.#listener = listener;
+    signal.addEventListener('abort', () => {
+      this.#listener = () => undefined;
+    });
+  }
+
+  /** A worker wakes a hidden page, whose own timers may be slow. */
+  override lifecycle(kind: Lifecycle): void {
+    super.lifecycle(kind);
+    if (kind !== 'hidden' && kind !== 'visible') return;
+    const wasHidden = this.#isHidden;
+    this.#isHidden = kind === 'hidden';
+    if (this.#isHidden && !wasHidden) this.#tick();
+  }
+
+  arriveMessage(happen: () => void): void {
+    this.#arriveFrom('channels', happen);
+  }
+
+  override resume(first: () => void): void {
+    const { random, scheduler } = this.#browser.timing;
+    const source = SOURCES[between(random, [0, SOURCES.length - 1])];
+    this.#late = source ? { source, until: scheduler.now + LATE_MS } : null;
+    super.resume(first);
+  }
+
+  /** The page is gone: its locks are free. */
+  override stop(): void {
+    if (this.isStopped) return;
+    super.stop();
+    const { manager, channels } = this.#browser;
+    channels.ended(this);
+    this.#toBrowser.send(() => manager.ended(this.#clientId));
+  }
+
+  #tick(): void {
+    const { scheduler } = this.#browser.timing;
+    scheduler.schedule(scheduler.now + TICK_MS, () => {
+      if (!this.#isHidden || this.isStopped) return;
+      if (this.condition === 'running') this.arrive(() => this.#listener('tick'));
+      this.#tick();
+    });
+  }
+
+  /** Within one source tasks keep their order; no browser promises one between locks and channels. */
+  #arriveFrom(source: Source, happen: () => void): void {
+    this.arrive(() => {
+      const { scheduler } = this.#browser.timing;
+      const isLate = this.#late?.source === source && this.#late.until >= scheduler.now;
+      if (!isLate) return happen();
+      scheduler.schedule(this.#late?.until ?? 0, () => this.arrive(happen));
+    });
+  }
+}
+
+/** As the shipped worker does. */
+const TICK_MS = 500;
+
+type Source = 'locks' | 'channels';
+
+/** Which source is late after a hang; half of the time none is. */
+const SOURCES: readonly (Source | null)[] = ['locks', 'channels', null, null];
+/** Long enough for all that has waited from the other source. */
+const LATE_MS = 1;

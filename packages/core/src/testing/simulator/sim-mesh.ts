@@ -1,0 +1,99 @@
+import { createNode } from '../../mesh/join.ts';
+import { resolveOptions } from '../../mesh/options.ts';
+import type { Scheduler } from './scheduler.ts';
+import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
+import { SimHost, type SimHostParts } from './sim-host.ts';
+import { SimNet } from './sim-net.ts';
+import { SimNetwork } from './sim-network.ts';
+import { electionMode } from './sim-node.ts';
+import { between, type Random, seededRandom } from './sim-random.ts';
+import { SimStore } from './sim-store.ts';
+import { describeBytes } from './trace.ts';
+
+/** Computers with a network between them, and a durable store each. */
+export class SimMesh implements SimEnvironment {
+  readonly net: SimNet;
+  readonly network: SimNetwork;
+  readonly #cluster: string;
+  readonly #scheduler: Scheduler;
+  readonly #diskRandom: Random;
+  readonly #watcher: SimEnvironmentWatcher;
+  readonly #stores = new Map<string, SimStore>();
+
+  constructor(parts: {
+    readonly seed: number;
+    readonly cluster: string;
+    readonly latencyMs: readonly [number, number];
+    readonly scheduler: Scheduler;
+    readonly watcher: SimEnvironmentWatcher;
+    /** Ids of all nodes that were ever started. */
+    ids(): readonly string[];
+  }) {
+    const { seed, cluster, latencyMs, scheduler, watcher, ids } = parts;
+    this.#cluster = cluster;
+    this.#scheduler = scheduler;
+    this.#watcher = watcher;
+    this.#diskRandom = seededRandom(seed, DISK_STREAM);
+    this.network = new SimNetwork({
+      scheduler,
+      random: seededRandom(seed, 1),
+      latencyMs,
+      watcher: {
+        delivered: (to, from, lane, bytes) => {
+          watcher.heard(to, from, to.host.now(), () => `${lane} ${describeBytes(bytes)}`);
+        },
+        closed: (transport) => watcher.closed(transport),
+      },
+    });
+    this.net = new SimNet(this.network, ids, (what) => watcher.told('sim', what));
+  }
+
+  place(id: string, parts: SimHostParts): SimPlace {
+    const host = new SimHost(parts);
+    const transport = this.network.transport(id, host);
+    return {
+      host,
+      start: ({ election: elect, voter = true, clock: _clock, ...options }) => {
+        const election = elect?.();
+        const isVoter = voter && electionMode(election) === 'quorum';
+        const store = isVoter && this.store(id).for((happen) => host.arrive(happen));
+        const made = { ...options, ...(store && { store }), ...(election && { election }) };
+        const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
+        return createNode(resolved, host);
+      },
+      crashed: () => transport.crash(),
+      resumed: () => transport.resumed(),
+      hintOthers: (kind) => transport.hintOthers(kind),
+    };
+  }
+
+  /** A host runs again: links that could not be made are tried anew. */
+  resumed(): void {
+    this.network.redial();
+  }
+
+  /** The durable store of a node: it survives its crashes. */
+  store(id: string): SimStore {
+    const known = this.#stores.get(id);
+    if (known !== undefined) return known;
+    const store = new SimStore({
+      act: (what) => this.#watcher.told('sim', `store ${id} ${what}`),
+      later: (happen) => {
+        const delayMs = between(this.#diskRandom, DISK_MS);
+        this.#scheduler.schedule(this.#scheduler.now + delayMs, happen);
+      },
+    });
+    this.#stores.set(id, store);
+    return store;
+  }
+
+  /** What the node had stored is gone. */
+  forget(id: string): void {
+    this.#stores.delete(id);
+  }
+}
+
+/** A durable write of a small record, on flash. */
+const DISK_MS = [1, 8] as const;
+/** Its own stream of the seed: how often a disk is asked shall not change what the network does. */
+const DISK_STREAM = 2 ** 31;

@@ -1,0 +1,120 @@
+import { BOOLEAN, checkOptions, integer } from '../../base/validation.ts';
+import type { SimNetwork } from './sim-network.ts';
+import { checkNumber, checkRange } from './sim-options.ts';
+
+/** The faults of a simulated network. Nodes are not notified, except by `reconnect()`. */
+export class SimNet {
+  readonly #network: SimNetwork;
+  readonly #ids: () => readonly string[];
+  readonly #act: (what: string) => void;
+
+  /** @internal */
+  constructor(network: SimNetwork, ids: () => readonly string[], act: (what: string) => void) {
+    this.#network = network;
+    this.#ids = ids;
+    this.#act = act;
+  }
+
+  /** Nothing passes between two nodes; with `oneWay`, nothing from the first to the second. */
+  cut(from: string, to: string, options: { readonly oneWay?: boolean } = {}): void {
+    checkOptions({ oneWay: BOOLEAN }, options, 'sim.net.cut()');
+    const { oneWay = false } = options;
+    this.#check(from, to);
+    this.#act(`cut ${from} ${oneWay ? '->' : '--'} ${to}`);
+    this.#network.cut(from, to, oneWay);
+  }
+
+  /** Takes back the cuts between two nodes, in both directions. */
+  join(one: string, two: string): void {
+    this.#check(one, two);
+    this.#act(`join ${one} -- ${two}`);
+    this.#network.join(one, two);
+  }
+
+  /**
+   * Nothing passes between nodes of different groups, and nothing else is cut. The nodes that are in none of
+   * these groups form one more. Nodes that are added later hear all others.
+   */
+  partition(groups: readonly (readonly string[])[]): void {
+    this.#check(...groups.flat());
+    this.#act(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`);
+    const groupOf = (id: string) => groups.findIndex((group) => group.includes(id));
+    this.#network.uncut();
+    for (const [index, one] of this.#ids().entries()) {
+      for (const two of this.#ids().slice(index + 1)) {
+        if (groupOf(one) !== groupOf(two)) this.#network.cut(one, two, false);
+      }
+    }
+    this.#network.redial();
+  }
+
+  /**
+   * Stalls one direction of a link, like a TCP peer that stops reading. Each lane buffers up to
+   * `maxMessages` (16 by default); after that, sending returns `dropped`.
+   */
+  stall(from: string, to: string, options: { readonly maxMessages?: number } = {}): void {
+    checkOptions({ maxMessages: integer(0, MAX_BUFFERED_MESSAGES) }, options);
+    const { maxMessages = 16 } = options;
+    this.#check(from, to);
+    this.#act(`stall ${from} -> ${to} maxMessages=${maxMessages}`);
+    this.#network.stall(from, to, maxMessages);
+  }
+
+  /** Ends a stall and delivers the buffered messages in order. */
+  unstall(from: string, to: string): void {
+    this.#check(from, to);
+    this.#act(`unstall ${from} -> ${to}`);
+    this.#network.unstall(from, to);
+  }
+
+  /** Resets a link: messages in flight are lost, and both nodes see it fail and dial again. */
+  reconnect(one: string, two: string): void {
+    this.#check(one, two);
+    this.#act(`reconnect ${one} -- ${two}`);
+    this.#network.reconnect(one, two);
+  }
+
+  /** Ends all cuts, partitions and stalls. */
+  heal(): void {
+    this.#act('heal');
+    this.#network.unstallAll();
+    this.#network.uncut();
+    this.#network.redial();
+  }
+
+  /** Each message is lost with this probability. */
+  loss(rate: number): void {
+    checkNumber('rate', rate, 0, 1);
+    this.#act(`loss ${rate}`);
+    this.#network.lossRate = rate;
+  }
+
+  /** From now on messages take from `low` to `high` milliseconds. */
+  latency(range: readonly [low: number, high: number]): void {
+    checkRange('latency', range);
+    this.#act(`latency ${range.join('-')}`);
+    this.#network.latencyMs = range;
+  }
+
+  /** Each message arrives twice with this probability. */
+  duplicate(rate: number): void {
+    checkNumber('rate', rate, 0, 1);
+    this.#act(`duplicate ${rate}`);
+    this.#network.duplicateRate = rate;
+  }
+
+  /** Each message is late with this probability, so that later ones overtake it. */
+  reorder(rate: number): void {
+    checkNumber('rate', rate, 0, 1);
+    this.#act(`reorder ${rate}`);
+    this.#network.reorderRate = rate;
+  }
+
+  #check(...ids: readonly string[]): void {
+    const stranger = ids.find((id) => !this.#ids().includes(id));
+    if (stranger === undefined) return;
+    throw new RangeError(`id must be one of ${this.#ids().join(', ')}, got ${stranger}`);
+  }
+}
+
+const MAX_BUFFERED_MESSAGES = 4_096;

@@ -1,0 +1,161 @@
+import type { Strategy } from '../../machine/election/strategy.ts';
+import type { Member } from '../../machine/member.ts';
+import type { Detection } from '../../machine/options.ts';
+import { MeshNode } from '../../mesh/mesh-node.ts';
+import type { JoinOptions } from '../../mesh/options.ts';
+import type { Quorum } from '../../mesh/quorum.ts';
+import type { Observation } from './checkers.ts';
+import type { SimHost } from './sim-host.ts';
+
+/** One public event of a node, with ids in place of members. */
+export interface SimEvent {
+  /** Virtual milliseconds. */
+  readonly at: number;
+  readonly type: string;
+  /** Of `change`: id of the leader, `null` for nobody. */
+  readonly leader?: string | null;
+  readonly previous?: string | null;
+  readonly epoch?: number;
+  /** Of events about a member: its id. */
+  readonly member?: string;
+  readonly reason?: string;
+  /** Of `statechange`. */
+  readonly state?: string;
+  /** Of `violation`: the rule; of `fault`: the code. */
+  readonly code?: string;
+}
+
+/** A node in a simulation: the public node, and what it has reported so far. */
+export type SimNode = MeshNode & {
+  /** Public events of the node and of its leadership, oldest first. */
+  readonly events: readonly SimEvent[];
+};
+
+/** Options of one simulated node; those of the simulation unless given. */
+export interface SimNodeOptions
+  extends Partial<Omit<JoinOptions, 'cluster' | 'transport' | 'id' | 'election' | 'signal'>> {
+  readonly election?: () => Strategy | Quorum;
+  readonly detection?: Partial<Detection>;
+  /** As in `join()` from `@doyen/core/tabs`. Only for `engine: 'tabs'`. */
+  readonly hangTimeoutMs?: number;
+  /** `false`: it has no store, so that it only observes where voters decide. */
+  readonly voter?: boolean;
+  /** How its clocks are wrong from the beginning on, as in `sim.clock()`. */
+  readonly clock?: SimClockFault;
+}
+
+/** How the clocks of a node are wrong. */
+export interface SimClockFault {
+  /** How far the wall clock jumps, in milliseconds; negative is back. @defaultValue 0 */
+  readonly jumpMs?: number;
+  /** How fast its monotonic clock and its timers run from now on; 1 is right. */
+  readonly rate?: number;
+}
+
+/** Who is told what happens to a node. */
+export interface SimNodeWatcher {
+  recorded(event: SimEvent): void;
+  observed(observation: Observation): void;
+  now(): number;
+}
+
+/** Records what the node reports, and tells the watcher what the checkers want to know. */
+export function watchNode(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): SimNode {
+  const events: SimEvent[] = [];
+  record(node, (event) => {
+    const dated = { at: watcher.now(), ...event };
+    events.push(dated);
+    watcher.recorded(dated);
+  });
+  observe(node, host, watcher);
+  return Object.defineProperty(node, 'events', { value: events, enumerable: true }) as SimNode;
+}
+
+/** How the leader is found: by votes, or by rank. */
+export function electionMode(election: JoinOptions['election']): 'quorum' | 'rank' {
+  return election && 'elect' in election ? 'quorum' : 'rank';
+}
+
+/** What the checkers may read of a node after something happened to it. */
+export function readOf(node: MeshNode): Observation {
+  const { isSelf, epoch, current } = node.leadership;
+  return {
+    type: 'read',
+    node,
+    isSelf,
+    epoch,
+    leader: current,
+    isOver: node.isOver,
+    memberCount: node.members.length,
+  };
+}
+
+function record(node: MeshNode, add: (event: Omit<SimEvent, 'at'>) => void): void {
+  for (const type of MEMBER_EVENTS) {
+    node.addEventListener(type, ({ member }) => add({ type, member: member.id }));
+  }
+  node.addEventListener('memberleave', ({ type, member, reason }) => {
+    add({ type, member: member.id, reason });
+  });
+  node.addEventListener('statechange', ({ type, state }) => add({ type, state }));
+  node.addEventListener('violation', ({ type, rule, detail }) => {
+    add({ type, code: rule, reason: detail });
+  });
+  node.addEventListener('fault', ({ type, code, message }) => add({ type, code, reason: message }));
+  if (node instanceof MeshNode) recordVoters(node, add);
+  node.leadership.addEventListener('change', ({ type, leader, previous, epoch, reason }) => {
+    add({ type, leader: idOf(leader), previous: idOf(previous), epoch, reason });
+  });
+  node.leadership.addEventListener('overrun', ({ type, epoch }) => add({ type, epoch }));
+}
+
+function recordVoters(node: MeshNode, add: (event: Omit<SimEvent, 'at'>) => void): void {
+  node.voters.addEventListener('change', () => {
+    const { config, role } = node.voters;
+    const voters = config?.voters.map(({ id }) => id).join(' ') ?? 'unknown';
+    const version = config ? ` ${config.epoch}.${config.version}` : '';
+    add({ type: 'voters', state: role, reason: `${voters}${version}` });
+  });
+}
+
+function observe(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): void {
+  watcher.observed({ type: 'started', node });
+  const leave = node.leave.bind(node);
+  // The test, the node's own code and its signal all call this function. No simulated page goes for good.
+  node.leave = () => {
+    watcher.observed({ type: 'ended', node, how: 'left' });
+    return leave();
+  };
+  const { leadership } = node;
+  const setCandidacy = leadership.setCandidacy.bind(leadership);
+  leadership.setCandidacy = (isCandidate) => {
+    setCandidacy(isCandidate);
+    watcher.observed({ type: 'candidacy', node, isCandidate });
+  };
+  node.addEventListener('statechange', ({ state, error }) => {
+    if (state === 'failed') watcher.observed({ type: 'failed', node, code: error?.code });
+  });
+  node.addEventListener('memberjoin', ({ member }) => {
+    watcher.observed({ type: 'memberjoin', node, member });
+  });
+  node.addEventListener('memberleave', ({ member, reason }) => {
+    const local = host.now();
+    watcher.observed({ type: 'memberleave', node, member, reason, local });
+  });
+  leadership.addEventListener('change', ({ leader, epoch, previous, reason }) => {
+    const local = host.now();
+    watcher.observed({ type: 'change', node, leader, epoch, previous, reason, local });
+  });
+}
+
+function idOf(member: Member | null): string | null {
+  return member?.id ?? null;
+}
+
+const MEMBER_EVENTS = [
+  'memberjoin',
+  'membersuspect',
+  'memberalive',
+  'memberupdate',
+  'linkchange',
+] as const;

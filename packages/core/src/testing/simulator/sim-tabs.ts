@@ -1,0 +1,77 @@
+import type { MeshNode } from '../../mesh/mesh-node.ts';
+import { createTabsNode } from '../../tabs/join.ts';
+import type { Identity } from './checkers.ts';
+import type { Scheduler } from './scheduler.ts';
+import { SimBrowser, type SimPage } from './sim-browser.ts';
+import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
+import type { SimHostParts } from './sim-host.ts';
+import type { SimNodeOptions } from './sim-node.ts';
+import { seededRandom } from './sim-random.ts';
+
+/** Tabs of one browser, with nothing else between them. */
+export class SimTabs implements SimEnvironment {
+  readonly browser: SimBrowser;
+  readonly #cluster: string;
+  readonly #watcher: SimEnvironmentWatcher;
+  readonly #nodes = new WeakMap<SimPage, Identity>();
+
+  constructor(parts: {
+    readonly seed: number;
+    readonly cluster: string;
+    readonly latencyMs: readonly [number, number];
+    readonly isWebKit: boolean;
+    readonly scheduler: Scheduler;
+    readonly watcher: SimEnvironmentWatcher;
+  }) {
+    const { seed, cluster, watcher, ...browser } = parts;
+    this.#cluster = cluster;
+    this.#watcher = watcher;
+    this.browser = new SimBrowser({
+      ...browser,
+      random: seededRandom(seed, 1),
+      watcher: {
+        told: (id, what) => watcher.told(id, what),
+        delivered: (to, from, data) => {
+          const [hearer, speaker] = [this.#nodes.get(to), this.#nodes.get(from)];
+          if (!hearer || !speaker) return;
+          watcher.heard(hearer, speaker, to.now(), () => JSON.stringify(data));
+        },
+      },
+    });
+  }
+
+  place(id: string, host: SimHostParts): SimPlace {
+    const page = this.browser.page(id, host);
+    return {
+      host: page,
+      start: (options) => {
+        const node = this.#start(id, page, options);
+        this.#nodes.set(page, node);
+        node.leadership.addEventListener('change', ({ leader, epoch }) => {
+          const isOwn = leader?.instance === node.instance;
+          if (isOwn && page.counted !== epoch) this.#watcher.unstored(epoch);
+        });
+        return node;
+      },
+      // The page gives back its locks by itself, which is all the proof that there is.
+      crashed: () => undefined,
+      resumed: () => undefined,
+      hintOthers: () => undefined,
+    };
+  }
+
+  resumed(): void {
+    return undefined;
+  }
+
+  #start(id: string, page: SimPage, options: SimNodeOptions): MeshNode {
+    const { election: _election, voter: _voter, clock: _clock, ...own } = options;
+    const node = createTabsNode({ ...own, cluster: this.#cluster, id }, page);
+    // No tab votes.
+    return Object.defineProperty(node, 'voters', {
+      get: () => {
+        throw new RangeError('voters are for simulations of a mesh, this one is of tabs');
+      },
+    }) as MeshNode;
+  }
+}

@@ -1,0 +1,95 @@
+import { Backoff } from '../../platform/backoff.ts';
+import { CLOSE, refuse, type Socket } from './socket.ts';
+
+/** How often a link checks for silence. */
+export const TICK_MS = 500;
+
+interface WatchdogHost {
+  /** Asks the listener for a keepalive over the watched socket. */
+  ping(): void;
+  /** Opens another socket to the listener. */
+  connect(): Socket;
+  /** The listener is reachable, but not over the watched socket. */
+  onDead(): void;
+}
+
+/**
+ * Detects a half-open socket at the dialing end (W8).
+ *
+ * Silence alone may mean a paused listener or a brief outage, and closing the socket would lose messages in
+ * flight. So the socket counts as dead only if it stays silent after the listener has greeted a second one,
+ * the probe. Time is counted in ticks, so a pause of this process does not count as silence.
+ */
+export class Watchdog {
+  readonly #host: WatchdogHost;
+  readonly #backoff = new Backoff();
+  #probe: Socket | null = null;
+  #silentMs = 0;
+  #dueMs = PING_AFTER_MS;
+  #step: () => void = this.#ping;
+
+  constructor(host: WatchdogHost) {
+    this.#host = host;
+  }
+
+  /** Starts over and closes any probe. Allows extra time if a frame of `expectedBytes` is on its way. */
+  reset(expectedBytes = 0): void {
+    this.#closeProbe();
+    this.#backoff.reset();
+    this.#silentMs = 0;
+    this.#schedule(PING_AFTER_MS + expectedBytes / SLOWEST_BYTES_PER_MS, this.#ping);
+  }
+
+  tick(): void {
+    this.#silentMs += TICK_MS;
+    if (this.#silentMs >= this.#dueMs) this.#step();
+  }
+
+  #schedule(delayMs: number, step: () => void): void {
+    this.#dueMs = this.#silentMs + delayMs;
+    this.#step = step;
+  }
+
+  #ping(): void {
+    this.#schedule(REPLY_MS, this.#openProbe);
+    this.#host.ping();
+  }
+
+  #openProbe(): void {
+    const openedMs = this.#silentMs;
+    this.#schedule(PROBE_TIMEOUT_MS, this.#retry);
+    try {
+      const probe = this.#host.connect();
+      this.#probe = probe;
+      probe.addEventListener('message', () => {
+        if (this.#probe !== probe) return;
+        this.#closeProbe();
+        // Whatever delayed the probe may be delaying the watched socket too.
+        this.#schedule(REPLY_MS + this.#silentMs - openedMs, () => this.#host.onDead());
+      });
+      for (const type of ['error', 'close'] as const) {
+        probe.addEventListener(type, () => this.#probe === probe && this.#retry());
+      }
+    } catch {
+      this.#retry();
+    }
+  }
+
+  #retry(): void {
+    this.#closeProbe();
+    this.#schedule(this.#backoff.nextDelayMs(), this.#openProbe);
+  }
+
+  #closeProbe(): void {
+    const probe = this.#probe;
+    this.#probe = null;
+    if (probe) refuse(probe, CLOSE.done, 'probe');
+  }
+}
+
+/** Longer than the interval between keepalives, so that a healthy link needs no pings. */
+const PING_AFTER_MS = 2000;
+const REPLY_MS = 1000;
+const PROBE_TIMEOUT_MS = 10_000;
+/** 16 kbit/s, which is slower than GPRS. */
+const SLOWEST_BYTES_PER_MS = 2;

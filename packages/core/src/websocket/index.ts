@@ -1,9 +1,0 @@
-/**
- * Links over WebSockets: for networks and runtimes without WebRTC.
- *
- * @packageDocumentation
- */
-export { createSecret } from '../transport/secret.ts';
-export type { WebSocketOptions } from './options.ts';
-export type { Socket, SocketClass } from './socket.ts';
-export { type WebSocketTransport, websocket } from './transport.ts';

@@ -1,0 +1,55 @@
+import type { Lifecycle } from '../../src/machine/input.ts';
+import { createNode } from '../../src/mesh/join.ts';
+import type { MeshNode } from '../../src/mesh/mesh-node.ts';
+import type { JoinOptions } from '../../src/mesh/options.ts';
+import { resolveOptions } from '../../src/mesh/options.ts';
+import type { Host } from '../../src/platform/host.ts';
+import { type FaultyTransport, faults } from '../../src/testing/faults.ts';
+import { MemoryNetwork, memory } from '../../src/transport/memory.ts';
+import { VirtualHost } from './virtual-host.ts';
+
+/** A node, and what a test needs to act on it. */
+export interface Seat {
+  readonly node: MeshNode;
+  readonly transport: FaultyTransport;
+  /** The page of this node reports its lifecycle. */
+  report(kind: Lifecycle): void;
+}
+
+/** Real nodes on one memory network and one virtual clock. */
+export class Cluster {
+  readonly host = new VirtualHost();
+  readonly #network = new MemoryNetwork();
+
+  add(id: string, options: Partial<JoinOptions> = {}): Seat {
+    const transport = faults(memory({ network: this.#network }));
+    const { host } = this;
+    const page = new VirtualHost();
+    const surroundings: Host = {
+      now: () => host.now(),
+      wallNow: () => host.wallNow(),
+      random: () => host.random(),
+      timer: (callback, delayMs) => host.timer(callback, delayMs),
+      nextTask: (callback) => host.nextTask(callback),
+      watchLifecycle: (listener, signal) => page.watchLifecycle(listener, signal),
+    };
+    const resolved = resolveOptions({ cluster: 'test', id, transport, ...options });
+    const node = createNode(resolved, surroundings);
+    return { node, transport, report: (kind) => page.report(kind) };
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.host.pass(ms);
+  }
+
+  /** Starts nodes one second after another, so that the first is the oldest, and lets them meet. */
+  async of(...ids: string[]): Promise<Seat[]> {
+    const seats: Seat[] = [];
+    for (const id of ids) {
+      seats.push(this.add(id));
+      await this.pass(1000);
+    }
+    await this.pass(1000);
+    return seats;
+  }
+}

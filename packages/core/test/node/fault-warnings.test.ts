@@ -1,0 +1,66 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ReportEvent } from '../../src/node/event.ts';
+import { createTabsNode } from '../../src/tabs/join.ts';
+import { BrowserStage } from '../sim/browser-stage.ts';
+
+function setup() {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  const stage = new BrowserStage();
+  const node = createTabsNode({ cluster: 'c' }, stage.page('one'));
+  let count = 0;
+  /** Dispatches a fault and returns whether it was logged. */
+  const warns = (code = 'test', message = `fault ${++count}`) => {
+    warn.mockClear();
+    node.dispatchEvent(new ReportEvent({ type: 'fault', code, message }));
+    return warn.mock.calls.length > 0;
+  };
+  return { stage, node, warn, warns };
+}
+
+it('logs an unhandled fault with its cause', async () => {
+  const { stage, warn } = setup();
+  const cause = new Error('Disk full');
+  const page = stage.page('two');
+  page.count = () => Promise.reject(cause);
+  createTabsNode({ cluster: 'd' }, page);
+  await stage.run(1000);
+  expect(warn.mock.calls).toEqual([
+    ['%s', expect.stringContaining('epoch-not-stored in cluster "d"'), cause],
+  ]);
+});
+
+it('tracks duplicate, capturing and removed listeners', () => {
+  const { node, warns } = setup();
+  const listener = vi.fn();
+  for (const capture of [false, false, true]) node.addEventListener('fault', listener, { capture });
+  expect(warns()).toBe(false);
+  expect(listener.mock.contexts).toEqual([node, node]);
+  node.removeEventListener('fault', listener);
+  expect(warns()).toBe(false);
+  node.removeEventListener('fault', listener, { capture: true });
+  expect(warns()).toBe(true);
+});
+
+it('tracks listeners with once or a signal', () => {
+  const { node, warns } = setup();
+  const listener = { handleEvent: vi.fn() };
+  node.addEventListener('fault', listener, { once: true });
+  expect([warns(), warns()]).toEqual([false, true]);
+  const controller = new AbortController();
+  node.addEventListener('fault', listener, { signal: controller.signal });
+  expect(warns()).toBe(false);
+  controller.abort();
+  expect(warns()).toBe(true);
+  node.addEventListener('fault', listener, { signal: controller.signal });
+  expect(warns()).toBe(true);
+  expect(listener.handleEvent).toHaveBeenCalledTimes(2);
+});
+
+it('logs at most five distinct messages per code and minute', async () => {
+  const { stage, warns } = setup();
+  expect(Array.from({ length: 100 }, () => warns('a')).filter(Boolean)).toHaveLength(5);
+  expect([warns('b', 'same'), warns('b', 'same')]).toEqual([true, false]);
+  await stage.run(60_000);
+  expect([warns('a'), warns('b', 'same')]).toEqual([true, true]);
+});

@@ -1,0 +1,74 @@
+import { MeshEngine } from '../../src/mesh/mesh-engine.ts';
+import { resolveOptions } from '../../src/mesh/options.ts';
+import { Channels } from '../../src/node/channel.ts';
+import { Leadership } from '../../src/node/leadership.ts';
+import type { SendResult, Transport, TransportHandler } from '../../src/transport/transport.ts';
+import { ScriptedMachine } from './scripted-machine.ts';
+import { VirtualHost } from './virtual-host.ts';
+
+/** The handles and the engine of the mesh around a scripted machine. */
+export interface Stage {
+  readonly host: VirtualHost;
+  readonly script: ScriptedMachine;
+  readonly engine: MeshEngine;
+  /** What the transport reports to. */
+  readonly handler: TransportHandler;
+  readonly leadership: Leadership;
+  readonly channels: Channels;
+  /** What happened, oldest first: `send hello`, `event change`, and what tests add. */
+  readonly log: string[];
+  /** What the transport answers to the next sends. */
+  sendResult: SendResult;
+  /** Called by the transport inside `send`. */
+  onSend: () => void;
+  /** The machine emits what `act` tells it to, in one drain. */
+  input(act: (script: ScriptedMachine) => void): void;
+}
+
+export function stage(): Stage {
+  const host = new VirtualHost();
+  const script = new ScriptedMachine();
+  const log: string[] = [];
+  const result: { sendResult: SendResult; onSend: () => void } = {
+    sendResult: 'sent',
+    onSend: () => undefined,
+  };
+  let handler!: TransportHandler;
+  const transport: Transport = {
+    start: (given) => {
+      handler = given;
+    },
+    send: (_peer, bytes) => {
+      log.push(`send ${new TextDecoder().decode(bytes)}`);
+      result.onSend();
+      return result.sendResult;
+    },
+    close: async () => undefined,
+  };
+  const options = { ...resolveOptions({ cluster: 'c', transport }), id: 'me', instance: 'me-1' };
+  const engine = new MeshEngine(options, host, script.machine);
+  const channels = new Channels(engine);
+  const leadership = new Leadership(engine, channels, { cluster: 'c', holder: 'me-1' }, (code) =>
+    log.push(`fault ${code}`),
+  );
+  engine.start((event) => {
+    if (event.type === 'termstart' || event.type === 'termend') return leadership.handle(event);
+    log.push(event.type === 'fault' ? `fault ${event.code}` : `event ${event.type}`);
+    if (event.type === 'change') leadership.handle(event);
+  });
+  // The machine's part in an input is what the test says.
+  const input = (act: (script: ScriptedMachine) => void): void => {
+    script.act = act;
+    handler.discovery(0);
+  };
+  return Object.assign(result, {
+    host,
+    script,
+    engine,
+    handler,
+    leadership,
+    channels,
+    log,
+    input,
+  });
+}

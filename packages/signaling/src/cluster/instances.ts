@@ -1,0 +1,329 @@
+import type { Ids } from '../hub/ids.ts';
+import type { Removal } from '../hub/presence.ts';
+import { within } from '../hub/within.ts';
+import type { Backplane } from './backplane.ts';
+import {
+  type Beat,
+  INSTANCES_MAX,
+  type InstanceMessage,
+  parseInstanceMessage,
+  type SocketMessage,
+  type SocketNews,
+} from './messages.ts';
+import { Removals } from './removals.ts';
+
+/** The link between this instance and another one. */
+export interface Link {
+  readonly id: string;
+  /** Grows whenever the link begins anew. The end with the lower generation takes over the higher one. */
+  generation: number;
+  /** Whether the other instance lists the link under this generation. Only then it may own rooms. */
+  isUp: boolean;
+  /** Beats of this instance since the last beat of the other one. */
+  silence: number;
+  /** Number of the other instance's last beat. */
+  beat: number;
+  /** Messages sent and received in this generation, and how many the other end had sent at its last beat. */
+  sent: number;
+  received: number;
+  announced: number;
+}
+
+/** What `Instances` needs from its surroundings. */
+export interface InstancesOptions extends Ids {
+  readonly backplane: Backplane;
+  readonly onMessage: (link: Link, message: SocketMessage) => void;
+  /** A link begins anew, as the other instance ended or a message was lost: all earlier messages are void. */
+  readonly onBreak: (link: Link) => void;
+  /** The application has removed members at another instance. */
+  readonly onRemove: (who: Removal) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** The owner of a room, when that is this instance itself. */
+export const HERE = 'here';
+
+/**
+ * The instances that live, as this one sees them. Each sends a beat once a second on the channel `all`, and
+ * has one channel of its own. An instance counts time in its own beats: after it was paused, it takes no
+ * other instance for dead.
+ */
+export class Instances {
+  readonly #options: InstancesOptions;
+  readonly #id: string;
+  readonly #links = new Map<string, Link>();
+  /** Instances that went silent without leaving, and for how many beats. They may still serve clients. */
+  readonly #missing = new Map<string, number>();
+  readonly #removals = new Removals({
+    instances: () => [this.#id, ...this.#links.keys(), ...this.#missing.keys()],
+    problem: () => this.problem,
+    send: (to, request, who) =>
+      void this.#publish(to, { type: 'remove', from: this.#id, request, who }),
+  });
+  #subscription = new AbortController();
+  /** The highest generation of any link so far. An end that does not list a link counts as generation 0. */
+  #generation = 1;
+  #beat = 0;
+  /** Number of the last own beat that the broker has brought back. */
+  #echo = 0;
+  #revision = 0;
+  #reportedAt = -Infinity;
+  /** Length of all texts that the broker has not taken yet. */
+  #waitingLength = 0;
+
+  constructor(options: InstancesOptions) {
+    this.#options = options;
+    this.#id = options.randomId();
+    void this.#subscribe();
+  }
+
+  /** Grows whenever rooms may have another owner. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** Why this instance cannot serve all rooms, if so. */
+  get problem(): string | undefined {
+    if (this.#isDeaf)
+      return `the backplane has been silent for ${this.#beat - this.#echo} s, so rooms are not shared`;
+    return this.#isSettled ? undefined : 'starting: listening for other instances';
+  }
+
+  /**
+   * Whether this instance refuses signals, because so much waits for the broker already. If the broker lost a
+   * message, other clients would lose their sockets.
+   */
+  get isBusy(): boolean {
+    return this.#waitingLength > BUSY_LENGTH;
+  }
+
+  /** How many instances share the rooms, this one included. */
+  get count(): number {
+    return 1 + this.#living.length;
+  }
+
+  /**
+   * The instance that holds a room. Instances that see the same instances alive compute the same owner.
+   * `undefined` while this instance starts, until it has heard the others.
+   */
+  ownerOf(room: string): Link | typeof HERE | undefined {
+    if (!this.#isSettled) return undefined;
+    const weigh = (id: string): string => this.#options.digest(`${id} ${room}`);
+    let owner: Link | typeof HERE = HERE;
+    let highest = weigh(this.#id);
+    for (const link of this.#living) {
+      const weight = weigh(link.id);
+      if (weight <= highest) continue;
+      owner = link;
+      highest = weight;
+    }
+    return owner;
+  }
+
+  /** Sends another instance a message about a socket. */
+  send(link: Link, news: SocketNews): void {
+    link.sent += 1;
+    const { generation, sent: number } = link;
+    this.#publish(link.id, { ...news, from: this.#id, generation, number });
+  }
+
+  /** Tells the others that this instance lives, and forgets silent ones. The host calls it once a second. */
+  beat(): void {
+    this.#beat += 1;
+    this.#countSilence();
+    this.#removals.beat();
+    if (this.#isDeaf) {
+      this.#report(new Error(this.problem));
+      // Some clients lose their subscriptions with the connection, and do not tell.
+      if ((this.#beat - this.#echo) % SUBSCRIBE_BEATS === 0) void this.#subscribe();
+    }
+    const heard = [...this.#links.values()];
+    const links = heard.map(({ id, generation, sent }) => ({ to: id, generation, sent }));
+    void this.#publish('all', { type: 'beat', from: this.#id, number: this.#beat, links });
+  }
+
+  /**
+   * Tells the others that this instance ends, so that they take its rooms over at once. Resolves when the
+   * broker has taken that message, or after a second.
+   */
+  async leave(): Promise<void> {
+    this.#removals.close();
+    this.#links.clear();
+    await within(LEAVE_TIMEOUT_MS, this.#publish('all', { type: 'leave', from: this.#id }));
+    this.#subscription.abort();
+  }
+
+  /** Removes members at every instance. Rejects unless all of them confirm in time. */
+  remove(who: Removal): Promise<void> {
+    return this.#removals.request(who);
+  }
+
+  get #living(): Link[] {
+    return [...this.#links.values()].filter(({ isUp }) => isUp);
+  }
+
+  get #isDeaf(): boolean {
+    return this.#beat - this.#echo > SILENT_BEATS_MAX;
+  }
+
+  get #isSettled(): boolean {
+    // Between two beats of this instance every other one has sent a beat, too.
+    return this.#echo >= 2 || this.#isDeaf;
+  }
+
+  #countSilence(): void {
+    for (const [id, beats] of this.#missing) {
+      // Silence says nothing about another instance while this one cannot hear the broker.
+      if (this.#isDeaf) this.#missing.set(id, 0);
+      else if (beats < MAX_MISSING_BEATS) this.#missing.set(id, beats + 1);
+      else this.#missing.delete(id);
+    }
+    for (const link of this.#links.values()) {
+      link.silence += 1;
+      if (link.silence <= SILENT_BEATS_MAX) continue;
+      if (this.#missing.size < INSTANCES_MAX) this.#missing.set(link.id, 0);
+      this.#forget(link);
+    }
+  }
+
+  #receive(text: string): void {
+    const message = parseInstanceMessage(text);
+    if (message === undefined) {
+      const { namespace } = this.#options.backplane;
+      const expected = 'a message between signaling servers of this version';
+      this.#report(
+        new Error(
+          `expected ${expected} in namespace ${namespace}, got another text of ${text.length} characters`,
+        ),
+      );
+      return;
+    }
+    if (message.type === 'beat') {
+      this.#hear(message);
+      return;
+    }
+    if (message.type === 'remove') {
+      this.#options.onRemove(message.who);
+      void this.#publish(message.from, {
+        type: 'removed',
+        from: this.#id,
+        request: message.request,
+      });
+      return;
+    }
+    if (message.type === 'removed') {
+      this.#removals.confirm(message.request, message.from);
+      return;
+    }
+    const link = this.#links.get(message.from);
+    if (link === undefined) return;
+    if (message.type === 'leave') this.#forget(link);
+    else this.#take(link, message);
+  }
+
+  #hear({ from, number, links }: Beat): void {
+    if (from === this.#id) {
+      this.#echo = Math.max(this.#echo, number);
+      return;
+    }
+    const link = this.#links.get(from) ?? this.#meet(from);
+    // The broker may bring a beat twice, or late.
+    if (link === undefined || number <= link.beat) return;
+    link.beat = number;
+    link.silence = 0;
+    const said = links.find(({ to }) => to === this.#id);
+    const { generation, sent } = said ?? { generation: 0, sent: 0 };
+    const isForgotten = generation < link.generation;
+    const isMessageLost = link.received < link.announced;
+    if (generation > link.generation) this.#renew(link, generation);
+    else if (link.isUp && (isForgotten || isMessageLost)) this.#renew(link);
+    if (generation !== link.generation) return;
+    // A beat may overtake messages, which have another channel. So only the next beat tells which are lost.
+    link.announced = sent;
+    if (!link.isUp) this.#revision += 1;
+    link.isUp = true;
+  }
+
+  #take(link: Link, message: SocketMessage): void {
+    const { generation, number } = message;
+    // The other end did not know yet that the link has begun anew, or the broker brought the message twice.
+    if (generation !== link.generation || number <= link.received) return;
+    if (number > link.received + 1) {
+      this.#renew(link);
+      return;
+    }
+    link.received = number;
+    this.#options.onMessage(link, message);
+  }
+
+  #meet(id: string): Link | undefined {
+    if (this.#links.size >= INSTANCES_MAX) {
+      this.#report(new Error(`more than ${INSTANCES_MAX} other instances`));
+      return undefined;
+    }
+    const counts = { silence: 0, beat: 0, sent: 0, received: 0, announced: 0 };
+    const link = { id, generation: this.#generation, isUp: false, ...counts };
+    this.#links.set(id, link);
+    this.#missing.delete(id);
+    return link;
+  }
+
+  #forget(link: Link): void {
+    this.#links.delete(link.id);
+    this.#renew(link);
+  }
+
+  /** Begins a link anew: in the other end's generation, or in a higher one that the other end takes over. */
+  #renew(link: Link, generation = this.#generation + 1): void {
+    this.#generation = Math.max(this.#generation, generation);
+    this.#revision += 1;
+    Object.assign(link, { generation, isUp: false, sent: 0, received: 0, announced: 0 });
+    this.#options.onBreak(link);
+  }
+
+  async #subscribe(): Promise<void> {
+    this.#subscription.abort();
+    this.#subscription = new AbortController();
+    const { signal } = this.#subscription;
+    const channels = [this.#channel('all'), this.#channel(this.#id)];
+    try {
+      await this.#options.backplane.subscribe(channels, (text) => this.#receive(text), signal);
+    } catch (error) {
+      if (!signal.aborted) this.#report(error);
+    }
+  }
+
+  async #publish(to: string, message: InstanceMessage): Promise<void> {
+    const text = JSON.stringify(message);
+    this.#waitingLength += text.length;
+    try {
+      await this.#options.backplane.publish(this.#channel(to), text);
+    } catch (error) {
+      this.#report(error);
+    } finally {
+      this.#waitingLength -= text.length;
+    }
+  }
+
+  #channel(of: string): string {
+    return `doyen.signaling.v1.${this.#options.backplane.namespace}.${of}`;
+  }
+
+  /** Tells the application of an error, once a minute at most: while a broker is away every message fails. */
+  #report(error: unknown): void {
+    if (this.#beat - this.#reportedAt < REPORT_BEATS) return;
+    this.#reportedAt = this.#beat;
+    this.#options.onError(error);
+  }
+}
+
+// After one missed beat more, an instance takes another one for dead, or the backplane for silent.
+const SILENT_BEATS_MAX = 3;
+// A crash looks like a partition. Without this limit, one crash would make every later removal fail.
+const MAX_MISSING_BEATS = 60;
+const SUBSCRIBE_BEATS = 6;
+const REPORT_BEATS = 60;
+// Half of the text that may wait for Redis. An instance keeps the other half for messages other than signals.
+const BUSY_LENGTH = 8 * 1024 * 1024;
+// An instance that ends does not wait longer for a broker that does not answer.
+const LEAVE_TIMEOUT_MS = 1_000;

@@ -1,0 +1,103 @@
+import { once } from 'node:events';
+import { createServer, type RequestListener, type Server } from 'node:http';
+import type { AddressInfo, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { addressKey } from '../hub/gate.ts';
+import type { SignalingLimits } from '../hub/limits.ts';
+import { type Closing, closing, type Reason } from '../protocol/closing.ts';
+
+// The server cuts off a client that does not answer a close, so that closing sockets cannot pile up.
+export const CLOSE_TIMEOUT_MS = 2_000;
+// How often the http server looks for requests that are late.
+const LATE_REQUESTS_MS = 1_000;
+// A client at its limit of sockets can still connect, so that the server can tell it of the limit.
+const CONNECTIONS_PER_SOCKET = 2;
+
+/** The server calls this with the reason when it cuts off a client that has no WebSocket yet. */
+export type OnRefusal = (reason: 'late request' | 'too many connections') => void;
+
+/** An http server whose connections a client cannot use up by sending or reading slowly. */
+export function boundedServer(
+  limits: SignalingLimits,
+  listener: RequestListener,
+  onRefusal: OnRefusal = () => undefined,
+): Server {
+  const options = {
+    headersTimeout: limits.helloTimeoutMs,
+    requestTimeout: limits.helloTimeoutMs,
+    connectionsCheckingInterval: LATE_REQUESTS_MS,
+  };
+  const server = createServer(options, listener);
+  server.timeout = limits.idleTimeoutMs;
+  server.maxConnections = CONNECTIONS_PER_SOCKET * (limits.socketsMax + limits.pendingHelloMax);
+  server.on('drop', () => onRefusal('too many connections'));
+  server.on('clientError', ({ code = '' }: NodeJS.ErrnoException, socket) => {
+    if (code === LATE) onRefusal('late request');
+    // Without a listener Node gives the same answers.
+    reject(socket, STATUS_OF_ERRORS.get(code) ?? '400 Bad Request');
+  });
+  return server;
+}
+
+const LATE = 'ERR_HTTP_REQUEST_TIMEOUT';
+const STATUS_OF_ERRORS: ReadonlyMap<string, string> = new Map([
+  [LATE, '408 Request Timeout'],
+  ['HPE_HEADER_OVERFLOW', '431 Request Header Fields Too Large'],
+]);
+
+/** Cuts off each further connection of an address that has twice `socketsPerIpMax` already. */
+export function boundAddresses(
+  server: Server,
+  { socketsPerIpMax }: SignalingLimits,
+  onRefusal: OnRefusal,
+): void {
+  const counts = new Map<string, number>();
+  server.on('connection', (socket: Socket) => {
+    const address = addressKey(socket.remoteAddress ?? '');
+    const count = counts.get(address) ?? 0;
+    if (count >= CONNECTIONS_PER_SOCKET * socketsPerIpMax) {
+      onRefusal('too many connections');
+      socket.destroy();
+      return;
+    }
+    counts.set(address, count + 1);
+    socket.once('close', () => {
+      const left = (counts.get(address) ?? 1) - 1;
+      if (left > 0) counts.set(address, left);
+      else counts.delete(address);
+    });
+  });
+}
+
+const REASONS_OF_FRAMES: ReadonlyMap<unknown, Reason> = new Map([
+  ['WS_ERR_INVALID_UTF8', 'broken text'],
+  ['WS_ERR_TOO_MANY_BUFFERED_PARTS', 'too many fragments'],
+  ['WS_ERR_UNSUPPORTED_DATA_PAYLOAD_LENGTH', 'message too large'],
+  ['WS_ERR_UNSUPPORTED_MESSAGE_LENGTH', 'message too large'],
+]);
+
+/** Why `ws` has refused a frame, and with which code it closes the socket. */
+export const frameRefusal = ({ code }: NodeJS.ErrnoException): Closing =>
+  closing(REASONS_OF_FRAMES.get(code) ?? 'broken frame');
+
+/** Resolves with the port once the server listens. Errors that come later go to `onError`. */
+export async function startListening(
+  server: Server,
+  { port, host }: { port: number; host: string },
+  onError: (error: Error) => void,
+): Promise<number> {
+  server.listen(port, host);
+  await once(server, 'listening');
+  // Accepting can fail later too, for want of file descriptors; that must not end the process.
+  server.on('error', onError);
+  return (server.address() as AddressInfo).port;
+}
+
+/** Answers a request with an error, and closes whether or not the client does. */
+export function reject(socket: Duplex, status: string): void {
+  const destroy = (): void => void socket.destroy();
+  if (!socket.writable) return destroy();
+  socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`, destroy);
+  // While the client reads nothing, the answer does not leave and `end` does not call back.
+  setTimeout(destroy, CLOSE_TIMEOUT_MS).unref();
+}

@@ -1,0 +1,346 @@
+/** The signaling server for Node, alone or on a server that is already there. */
+import { createHash, randomBytes } from 'node:crypto';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
+import type { Backplane } from '../cluster/backplane.ts';
+import { SharedHub } from '../cluster/shared-hub.ts';
+import { type AuthorizeRequest, addressOf, judge, note, report } from '../hub/access.ts';
+import { deliver, type SendEffect } from '../hub/delivery.ts';
+import { addressKey, isOriginAllowed, pathOf, roomOf } from '../hub/gate.ts';
+import {
+  type Effect,
+  Hub,
+  type HubMetrics,
+  type HubOptions,
+  LogEvent,
+  type Removal,
+} from '../hub/hub.ts';
+import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
+import { checkRemoval } from '../hub/permission.ts';
+import { spreadMsOf } from '../hub/spread.ts';
+import { within } from '../hub/within.ts';
+import type { HelloMessage } from '../protocol/client-messages.ts';
+import { type Closing, closing } from '../protocol/closing.ts';
+import { SUBPROTOCOL } from '../protocol/protocol.ts';
+import {
+  boundAddresses,
+  boundedServer,
+  CLOSE_TIMEOUT_MS,
+  frameRefusal,
+  type OnRefusal,
+  reject,
+  startListening,
+} from './connections.ts';
+import { Metrics } from './metrics.ts';
+import {
+  type CloseOptions,
+  checkCloseOptions,
+  checkHttpServer,
+  checkListenOptions,
+  checkServerOptions,
+  type ListenOptions,
+  type SignalingServerOptions,
+} from './server-options.ts';
+
+export type { Backplane } from '../cluster/backplane.ts';
+export { type NatsBackplaneOptions, natsBackplane } from '../cluster/nats-backplane.ts';
+export { type RedisBackplaneOptions, redisBackplane } from '../cluster/redis-backplane.ts';
+export type { AuthorizeRequest, ErrorSource } from '../hub/access.ts';
+export type { Origins } from '../hub/gate.ts';
+export type { HubMetrics, LogEvent, Removal } from '../hub/hub.ts';
+export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
+export type { Permission } from '../hub/permission.ts';
+export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
+
+const SWEEP_MS = 1_000;
+// Signals are small: an honest client sends them in one frame, and in few network chunks.
+const FRAGMENTS_MAX = 64;
+const CHUNKS_MAX = 1_024;
+
+/** A signaling server; see {@link createSignalingServer}. */
+export interface SignalingServer {
+  /**
+   * Serves rooms on an http server, whose other requests and upgrades are left alone.
+   * @throws TypeError when `server` is no http server.
+   */
+  attach(server: Server): void;
+  /** Starts an http server of its own. Rejects with a TypeError or RangeError naming the option. */
+  listen(options?: ListenOptions): Promise<{
+    readonly port: number;
+    /** The option `url` for clients of this server. */
+    readonly url: string;
+  }>;
+  /**
+   * Answers `/healthz` (the process lives) and `/readyz` (whether to send it clients: not while it starts or closes,
+   * or does not hear its backplane). Gives false for every other request, and leaves that to the caller.
+   */
+  handle(request: IncomingMessage, response: ServerResponse): boolean;
+  /**
+   * Counts of the live state. Each of several instances counts the rooms that it holds, with their clients
+   * at all instances.
+   */
+  metrics(): HubMetrics;
+  /**
+   * These counts, and those of joins, signals, errors and closes since the start, in the text format of
+   * Prometheus. Serve it where strangers cannot read it.
+   */
+  metricsText(): string;
+  /**
+   * Removes members from their rooms at once and for good: all that have every property given. Their clients do not
+   * come back by themselves; `authorize` decides whether they may.
+   *
+   * With a backplane, an instance that has been silent for over a minute is presumed dead and is not waited for.
+   *
+   * @returns A promise that resolves once every instance has confirmed the removal. It rejects after about 5 s if
+   * the broker or an instance is unreachable; the member may then still be connected, so call it again.
+   * @throws TypeError or RangeError naming the property.
+   */
+  remove(who: Removal): Promise<void>;
+  /**
+   * Takes no new sockets, waits for `waitMs`, then tells clients to come back later, closes their sockets with
+   * 1012, and detaches. Resolves when the sockets and the server's own listener are closed. Idempotent.
+   * @throws TypeError or RangeError naming the option.
+   */
+  close(options?: CloseOptions): Promise<void>;
+}
+
+/**
+ * Makes a signaling server for Node. It serves clients after `listen()` or `attach()`.
+ *
+ * @throws TypeError or RangeError naming the option that is wrong.
+ */
+export function createSignalingServer(options: SignalingServerOptions = {}): SignalingServer {
+  return new NodeSignalingServer(options);
+}
+
+class NodeSignalingServer implements SignalingServer {
+  readonly #options: SignalingServerOptions;
+  readonly #limits: SignalingLimits;
+  readonly #path: string;
+  readonly #hub: Hub<WebSocket> | SharedHub<WebSocket>;
+  /** The hub, when its rooms are shared with other instances. */
+  readonly #shared: SharedHub<WebSocket> | undefined;
+  readonly #sockets: WebSocketServer;
+  readonly #metrics = new Metrics();
+  readonly #requests = new WeakMap<WebSocket, Omit<AuthorizeRequest, 'token'>>();
+  readonly #attached = new Map<Server, (...args: UpgradeArguments) => void>();
+  #own: Server | undefined;
+  #sweeper: NodeJS.Timeout | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(options: SignalingServerOptions) {
+    checkServerOptions(options);
+    this.#options = options;
+    this.#path = options.path ?? '/v1';
+    this.#limits = resolveLimits(options.limits);
+    this.#sockets = new WebSocketServer(socketOptions(this.#limits));
+    const needs: HubOptions = {
+      limits: this.#limits,
+      randomId: () => randomBytes(16).toString('base64url'),
+      digest: (text) => createHash('sha256').update(text).digest('base64url'),
+      log: (event) => void note(options, event),
+    };
+    this.#shared = options.backplane && this.#share(options.backplane, needs);
+    this.#hub = this.#shared ?? new Hub(needs);
+  }
+
+  attach(server: Server): void {
+    checkHttpServer(server);
+    if (this.#attached.has(server) || this.#closing !== undefined) return;
+    const onUpgrade = (...args: UpgradeArguments): void => this.#upgrade(server, ...args);
+    this.#attached.set(server, onUpgrade);
+    server.on('upgrade', onUpgrade);
+  }
+
+  async listen(options: ListenOptions = {}): Promise<{ port: number; url: string }> {
+    checkListenOptions(options);
+    const { port = 0, host = '127.0.0.1' } = options;
+    if (this.#own !== undefined) throw new Error('A signaling server listens once only.');
+    const onRefusal: OnRefusal = (reason) => this.#metrics.refuse(reason);
+    const answer = (request: IncomingMessage, response: ServerResponse): void => {
+      if (!this.handle(request, response)) response.writeHead(404).end();
+    };
+    const server = boundedServer(this.#limits, answer, onRefusal);
+    // Behind a proxy all connections come from one address.
+    if (this.#options.address === undefined) boundAddresses(server, this.#limits, onRefusal);
+    this.#own = server;
+    this.attach(server);
+    const onError = (error: Error): void => report(this.#options, error, 'server');
+    const bound = await startListening(server, { port, host }, onError);
+    const name = host.includes(':') ? `[${host}]` : host;
+    return { port: bound, url: `ws://${name}:${bound}${this.#path}` };
+  }
+
+  handle(request: IncomingMessage, response: ServerResponse): boolean {
+    const path = pathOf(request);
+    if (path !== '/healthz' && path !== '/readyz') return false;
+    const isReadiness = path === '/readyz';
+    const draining = this.#closing && 'draining';
+    const problem = isReadiness ? (draining ?? this.#shared?.problem) : undefined;
+    const instances = isReadiness && this.#shared && { instances: this.#shared.instances };
+    response.writeHead(problem === undefined ? 200 : 503, { 'content-type': 'application/json' });
+    response.end(JSON.stringify({ status: problem ?? 'ok', ...instances }));
+    return true;
+  }
+
+  metrics(): HubMetrics {
+    return this.#hub.metrics();
+  }
+
+  metricsText(): string {
+    return this.#metrics.text(this.metrics());
+  }
+
+  async remove(who: Removal): Promise<void> {
+    checkRemoval(who);
+    this.#apply(this.#hub.remove(who));
+    await this.#shared?.removeElsewhere(who);
+  }
+
+  close(options: CloseOptions = {}): Promise<void> {
+    checkCloseOptions(options);
+    this.#closing ??= this.#shutdown(options);
+    return this.#closing;
+  }
+
+  async #shutdown({ waitMs = 0, spreadMs }: CloseOptions): Promise<void> {
+    const closed = Promise.all(
+      [...this.#sockets.clients].map(
+        (socket) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
+      ),
+    );
+    // From here on newcomers are refused. Members go on with what they do, such as setting up their links.
+    if (waitMs > 0) await within(waitMs, closed);
+    for (const [server, onUpgrade] of this.#attached) server.off('upgrade', onUpgrade);
+    this.#attached.clear();
+    clearInterval(this.#sweeper);
+    const own = this.#own;
+    const stopped = new Promise<void>((resolve) => {
+      if (own === undefined) resolve();
+      else own.close(() => resolve());
+    });
+    this.#apply(this.#hub.shutdown(spreadMs ?? spreadMsOf(this.#sockets.clients.size)));
+    await Promise.all([closed, this.#shared?.left]);
+    own?.closeAllConnections();
+    await stopped;
+  }
+
+  #upgrade(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    // Node ends the process when a socket has an error and no listener for it.
+    const onError = (): void => void socket.destroy();
+    socket.on('error', onError);
+    const room = roomOf(pathOf(request), this.#path);
+    if (room === undefined) {
+      const isOurs = pathOf(request).startsWith(`${this.#path}/`);
+      // Another listener may know what to do with a path that is not ours.
+      if (isOurs || server.listenerCount('upgrade') === 1) {
+        this.#metrics.refuse('no such room');
+        reject(socket, '404 Not Found');
+      } else socket.off('error', onError);
+      return;
+    }
+    const { socketsMax, pendingHelloMax } = this.#limits;
+    const isFull = this.#sockets.clients.size >= socketsMax + pendingHelloMax;
+    if (isFull) this.#metrics.refuse('overloaded');
+    if (isFull || this.#closing !== undefined) {
+      reject(socket, '503 Service Unavailable');
+      return;
+    }
+    this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
+      socket.off('error', onError);
+      this.#open(webSocket, request, room);
+    });
+  }
+
+  #open(socket: WebSocket, request: IncomingMessage, room: string): void {
+    const refuse = (why: Closing): void =>
+      this.#apply(this.#hub.refuse(socket, { ...why, now: now() }));
+    // The first listener, since an error without one would end the process.
+    socket.on('error', (error) => refuse(frameRefusal(error)));
+    socket.on('close', (code) => this.#apply(this.#hub.close(socket, code, now())));
+    const { origin } = request.headers;
+    const address = addressOf(this.#options, request, request.socket.remoteAddress ?? '');
+    const client = { room, address: addressKey(address) };
+    if (!isOriginAllowed(request.headers, this.#options.origins)) {
+      const refusal = closing('origin not allowed');
+      this.#apply([{ type: 'close', socket, ...refusal }]);
+      void note(this.#options, new LogEvent({ type: 'refused', ...refusal }, client));
+      return;
+    }
+    this.#requests.set(socket, { room, address, origin });
+    socket.on('message', (data, isBinary) => {
+      this.#metrics.receive((data as Buffer).length);
+      if (isBinary) refuse(closing('text only'));
+      else this.#apply(this.#hub.message(socket, data.toString(), now()));
+    });
+    this.#apply(this.#hub.open(socket, { ...client, now: now() }));
+    this.#keepSweeping();
+  }
+
+  #share(backplane: Backplane, needs: HubOptions): SharedHub<WebSocket> {
+    const hub = new SharedHub<WebSocket>({
+      ...needs,
+      backplane,
+      now,
+      apply: (effects) => this.#apply(effects),
+      onError: (error) => report(this.#options, error, 'backplane'),
+    });
+    this.#keepSweeping();
+    return hub;
+  }
+
+  #keepSweeping(): void {
+    this.#sweeper ??= setInterval(() => this.#sweep(), SWEEP_MS).unref();
+  }
+
+  #sweep(): void {
+    this.#apply(this.#hub.sweep(now()));
+    if (!this.#hub.isEmpty) return;
+    clearInterval(this.#sweeper);
+    this.#sweeper = undefined;
+  }
+
+  #apply(effects: readonly Effect<WebSocket>[]): void {
+    for (const effect of effects) {
+      const { socket } = effect;
+      this.#metrics.count(effect);
+      if (effect.type === 'send') this.#apply(this.#deliver(effect));
+      else if (effect.type === 'close') socket.close(effect.code, effect.reason);
+      else void this.#authorize(socket, effect.hello);
+    }
+  }
+
+  #deliver(effect: SendEffect<WebSocket>): Effect<WebSocket>[] {
+    const { bufferedBytesMax } = this.#limits;
+    return deliver(this.#hub, effect.socket, effect, { bufferedBytesMax, now: now() });
+  }
+
+  async #authorize(socket: WebSocket, hello: HelloMessage): Promise<void> {
+    const known = this.#requests.get(socket);
+    if (known === undefined) return;
+    const isReturning = hello.resume !== undefined;
+    const verdict = await judge(this.#options, { ...known, token: hello.token }, { isReturning });
+    if (!verdict.isAllowed && !verdict.isRetryable) this.#metrics.refuse('unauthorized');
+    this.#apply(this.#hub.authorized(socket, verdict, now()));
+  }
+}
+
+type UpgradeArguments = [request: IncomingMessage, socket: Duplex, head: Buffer];
+
+const now = (): number => performance.now();
+
+function socketOptions(limits: SignalingLimits): ServerOptions {
+  // The published types do not know `closeTimeout` yet.
+  const options: ServerOptions & { closeTimeout: number } = {
+    noServer: true,
+    maxPayload: limits.messageBytesMax,
+    maxFragments: FRAGMENTS_MAX,
+    maxBufferedChunks: CHUNKS_MAX,
+    // Compression costs 240 kB a socket and gains nothing on messages of this size.
+    perMessageDeflate: false,
+    closeTimeout: CLOSE_TIMEOUT_MS,
+    handleProtocols: (offered) => (offered.has(SUBPROTOCOL) ? SUBPROTOCOL : false),
+  };
+  return options;
+}

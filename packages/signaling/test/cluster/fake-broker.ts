@@ -1,0 +1,83 @@
+import type { Backplane } from '../../src/cluster/backplane.ts';
+
+interface Listener {
+  readonly owner: string;
+  readonly channel: string;
+  readonly deliver: (text: string) => void;
+}
+
+interface Waiting {
+  readonly listener: Listener;
+  readonly text: string;
+}
+
+/** A broker whose faults tests decide. Nothing arrives before `deliver()`. */
+export class FakeBroker {
+  /** While the broker is down, all that instances publish is lost. */
+  isDown = false;
+  /**
+   * How often the broker delivers each of the next texts that are for one instance; it delivers later ones
+   * once.
+   */
+  copies: readonly number[] = [];
+  /** All that was published, so that tests can publish it again. */
+  readonly heard: { readonly channel: string; readonly text: string }[] = [];
+  readonly #listeners = new Set<Listener>();
+  readonly #paused = new Set<string>();
+  #waiting: Waiting[] = [];
+
+  backplane(owner: string, namespace = 'tests'): Backplane {
+    return {
+      namespace,
+      publish: async (channel, text) => this.publish(channel, text),
+      subscribe: async (channels, deliver, signal) => {
+        for (const channel of channels) {
+          const listener = { owner, channel, deliver };
+          this.#listeners.add(listener);
+          signal.addEventListener('abort', () => this.#listeners.delete(listener));
+        }
+      },
+    };
+  }
+
+  publish(channel: string, text: string): void {
+    if (this.isDown) return;
+    this.heard.push({ channel, text });
+    let copies = 1;
+    if (!channel.endsWith('.all')) [copies = 1, ...this.copies] = this.copies;
+    for (const listener of this.#listeners)
+      if (listener.channel === channel)
+        for (let i = 0; i < copies; i += 1) this.#waiting.push({ listener, text });
+  }
+
+  /** Delivers all texts, and those that are published in answer, but none to paused instances. */
+  deliver(): void {
+    for (let i = 0; i < 100_000; i += 1) {
+      const index = this.#waiting.findIndex(({ listener }) => !this.isPaused(listener.owner));
+      if (index < 0) return;
+      const [next] = this.#waiting.splice(index, 1);
+      if (next && this.#listeners.has(next.listener)) next.listener.deliver(next.text);
+    }
+    throw new Error('the instances talk without end');
+  }
+
+  pause(owner: string): void {
+    this.#paused.add(owner);
+  }
+
+  /** Ends a pause. The next `deliver()` brings what was sent to the instance meanwhile. */
+  wake(owner: string): void {
+    this.#paused.delete(owner);
+  }
+
+  isPaused(owner: string): boolean {
+    return this.#paused.has(owner);
+  }
+
+  /** Drops the subscriptions of an instance, which then hears nothing. */
+  cut(owner: string): void {
+    this.#paused.delete(owner);
+    for (const listener of this.#listeners)
+      if (listener.owner === owner) this.#listeners.delete(listener);
+  }
+}

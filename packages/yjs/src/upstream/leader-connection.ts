@@ -1,0 +1,240 @@
+import type { DoyenError, DoyenNode, Term } from '@doyen/core';
+import { FencedError } from '@doyen/core/fence';
+import type { Awareness } from 'y-protocols/awareness';
+import type * as Y from 'yjs';
+import type { ProviderFault } from '../fault.ts';
+import { CLOSE, decodeRefusal, PARAMS, type Refusal } from '../gate-protocol.ts';
+import type { ServerState } from '../message.ts';
+import { isParams, type ProviderOptions, shown } from '../options.ts';
+import { REFUSED_RETRY_MS, Retries, type Stage } from '../retries.ts';
+import { Uplink, type UplinkListener } from './uplink.ts';
+
+/** Who is told what happens to a seat. */
+export interface SeatListener<Marks> extends Omit<UplinkListener<Marks>, 'closed' | 'malformed'> {
+  fault(fault: ProviderFault): void;
+}
+
+/** The place of this node at the server: it has a connection there while it leads. */
+export class Seat<Marks> {
+  readonly #node: DoyenNode;
+  readonly #target: ProviderOptions & { readonly url: string };
+  readonly #content: { readonly doc: Y.Doc; readonly awareness: Awareness };
+  readonly #listener: SeatListener<Marks>;
+  #uplink: Uplink<Marks> | null = null;
+  #isRefused = false;
+
+  constructor(parts: {
+    readonly target: ProviderOptions & { readonly url: string };
+    readonly content: { readonly doc: Y.Doc; readonly awareness: Awareness };
+    readonly listener: SeatListener<Marks>;
+  }) {
+    this.#node = parts.target.node;
+    this.#target = parts.target;
+    this.#content = parts.content;
+    this.#listener = parts.listener;
+  }
+
+  /**
+   * The work of this node while it leads, for `lead()`. Resolves when the term is over.
+   * @throws FencedError when the gate knows a newer leader of which this node does not hear.
+   */
+  async occupy(term: Term): Promise<void> {
+    const retries = new Retries(this.#target.url, this.#listener.fault);
+    let isGuest = false;
+    while (!term.signal.aborted) {
+      const ending = await this.#connect(term, isGuest, retries);
+      if (term.signal.aborted) return;
+      this.#isRefused = ending.type === 'threw' || isFinal(ending.code);
+      this.#listener.changed();
+      try {
+        const isFenced = ending.type === 'closed' && ending.code === CLOSE.fenced;
+        const refusal = isFenced ? decodeRefusal(ending.reason) : undefined;
+        if (refusal) isGuest = await this.#recover(term, refusal);
+        else await sleep(this.#handleEnding(ending, retries), term.signal);
+      } finally {
+        this.#isRefused = false;
+      }
+    }
+  }
+
+  get server(): ServerState {
+    const status = this.#isRefused ? 'disconnected' : 'connecting';
+    return this.#uplink?.server ?? { status, isSynced: false };
+  }
+
+  /** Whether a transaction applied what the server sent. */
+  isOrigin(origin: unknown): boolean {
+    return this.#uplink !== null && origin === this.#uplink.origin;
+  }
+
+  unconfirmed(what: { readonly isInDocument: boolean }): void {
+    this.#uplink?.unconfirmed(what);
+  }
+
+  /** Tells the server that these clients are gone. */
+  forget(clients: readonly number[]): void {
+    this.#uplink?.forget(clients);
+  }
+
+  /** Makes one connection attempt with fresh params. Resolves when the connection or the term ends. */
+  async #connect(term: Term, isGuest: boolean, retries: Retries): Promise<Ending> {
+    const watchdog = setTimeout(
+      () => retries.reportStuck(this.#uplink?.stage ?? 'params'),
+      STUCK_MS,
+    );
+    const { params = {} } = this.#target;
+    try {
+      const own = typeof params === 'function' ? await unlessOver(params(), term.signal) : params;
+      if (!isParams(own))
+        throw new TypeError(`params must give an object of strings, got ${shown(own)}`);
+      if (term.signal.aborted) return OVER;
+      return await this.#converse(term, { ...own, ...seatParams(term, isGuest) }, retries);
+    } catch (cause) {
+      return { type: 'threw', cause };
+    } finally {
+      clearTimeout(watchdog);
+    }
+  }
+
+  #converse(
+    term: Term,
+    params: Readonly<Record<string, string>>,
+    retries: Retries,
+  ): Promise<Ending> {
+    const { url, room, WebSocket = globalThis.WebSocket } = this.#target;
+    const { signal } = term;
+    return new Promise((resolve) => {
+      const end = (ending: Ending): void => {
+        signal.removeEventListener('abort', abort);
+        this.#uplink = null;
+        const isLeaving = ending === OVER && isLeave(signal.reason);
+        const isLast = isLeaving && this.#node.members.length === 1;
+        uplink.close({ isLeaving, isLast });
+        resolve(ending);
+      };
+      // The socket closes in this very turn: the page may be going away, and two sockets must not overlap.
+      const abort = (): void => end(OVER);
+      const uplink: Uplink<Marks> = new Uplink<Marks>(
+        { ...this.#content, url, room, WebSocket, params },
+        {
+          ...this.#listener,
+          changed: () => {
+            if (uplink.server.isSynced) retries.reset();
+            this.#listener.changed();
+          },
+          closed: (closing) => end({ type: 'closed', ...closing, stage: uplink.stage }),
+          malformed: (cause) =>
+            this.#fault('malformed', 'Received a malformed message from the server.', { cause }),
+        },
+      );
+      this.#uplink = uplink;
+      signal.addEventListener('abort', abort, { once: true });
+      try {
+        uplink.open();
+      } catch (cause) {
+        end({ type: 'threw', cause });
+      }
+    });
+  }
+
+  /** Reports the ending if necessary, and returns the delay before the next attempt. */
+  #handleEnding(ending: Ending, retries: Retries): number {
+    if (ending.type === 'threw') return retries.threw(ending.cause);
+    const { code, reason, stage } = ending;
+    if (!isFinal(code)) return retries.dropped(stage);
+    const message = `the server closed with ${code} ${JSON.stringify(reason)}`;
+    this.#fault('refused', message, { closeCode: code });
+    const canRefresh = AUTH_CODES.includes(code) && typeof this.#target.params === 'function';
+    return canRefresh ? retries.rejected() : REFUSED_RETRY_MS;
+  }
+
+  /** Waits out a refusal by the gate, and returns whether to reconnect as a guest. */
+  async #recover({ token, signal }: Term, refusal: Refusal): Promise<boolean> {
+    const { high, verdict, isHeld, forgetMs } = refusal;
+    const error = new FencedError(token, { verdict, high });
+    this.#fault('fenced', error.message, { high, closeCode: CLOSE.fenced, cause: error });
+    if (!isHeld && forgetMs !== undefined) {
+      await sleep(Math.min(forgetMs, REFUSED_RETRY_MS), signal);
+      return false;
+    }
+    // The news of the newer leader may only be late: when it comes, this term ends by itself.
+    await sleep(HEARSAY_MS, signal);
+    if (signal.aborted || this.#target.fallback) return true;
+    throw error;
+  }
+
+  #fault(
+    code: ProviderFault['code'],
+    message: string,
+    more: Partial<Omit<ProviderFault, 'code' | 'message'>>,
+  ): void {
+    this.#listener.fault({ code, message, ...more });
+  }
+}
+
+/** How a connection attempt ended. */
+type Ending =
+  | {
+      readonly type: 'closed';
+      readonly code: number;
+      readonly reason: string;
+      readonly stage: Stage;
+    }
+  | { readonly type: 'threw'; readonly cause: unknown };
+
+/** By y-websocket's convention, these close codes mean that repeating the request is pointless. */
+function isFinal(code: number): boolean {
+  return code >= 4400 && code < 4500;
+}
+
+/** What `promise` gives, or nothing as soon as `signal` aborts: the next term must not wait. */
+async function unlessOver<T>(promise: T | Promise<T>, signal: AbortSignal): Promise<T | object> {
+  let abort: () => void = () => undefined;
+  const over = new Promise<object>((resolve) => {
+    abort = () => resolve({});
+    signal.addEventListener('abort', abort, { once: true });
+    if (signal.aborted) abort();
+  });
+  try {
+    return await Promise.race([promise, over]);
+  } finally {
+    signal.removeEventListener('abort', abort);
+  }
+}
+
+/** Whether the node leaves, or the provider disconnects. */
+function isLeave(reason: unknown): boolean {
+  return ((reason ?? {}) as Partial<DoyenError>).code === 'left';
+}
+
+function seatParams({ token }: Term, isGuest: boolean): Record<string, string> {
+  return {
+    [PARAMS.cluster]: token.cluster,
+    [PARAMS.epoch]: String(token.epoch),
+    [PARAMS.holder]: token.holder,
+    ...(isGuest && { [PARAMS.guest]: '1' }),
+  };
+}
+
+/** Resolves after `ms`, or as soon as `signal` aborts. */
+function sleep(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', done);
+      resolve();
+    };
+    const timer = setTimeout(done, ms);
+    signal.addEventListener('abort', done, { once: true });
+    if (signal.aborted) done();
+  });
+}
+
+/** The term is over. */
+const OVER: Ending = { type: 'closed', code: 0, reason: '', stage: 'params' };
+/** A newer leader of which this node has not heard after so long is one that it cannot hear. */
+const HEARSAY_MS = 5_000;
+/** Close codes that mirror HTTP 401 and 403. A fresh token may fix them. */
+const AUTH_CODES = [4401, CLOSE.unauthorized];
+/** An attempt that has not started syncing after this long is reported, but continues. */
+const STUCK_MS = 10_000;

@@ -1,0 +1,26 @@
+import { launchMortal } from '../../packages/core/test/store/browser/lab.ts';
+import { launchChromium, type Tab } from '../../packages/webrtc/test/browser/chromium.ts';
+import type { TestBrowser } from './browser.ts';
+
+export async function launch(): Promise<TestBrowser<Tab>> {
+  const chromium = await launchChromium({ throttleAfterS: 600 });
+  /** All others are opened beside it: a tab by itself would have a profile of its own. */
+  let first: Promise<Tab> | undefined;
+  return {
+    open: async (url) => {
+      first ??= chromium.open('about:blank');
+      return chromium.open(url, await first);
+    },
+    closeTabs: () => {
+      first = undefined;
+      return chromium.closeTabs();
+    },
+    close: () => chromium.close(),
+    start: async ({ url, profile }) => {
+      const mortal = await launchMortal(profile);
+      const [context] = mortal.browser.contexts();
+      await (await context?.newPage())?.goto(url);
+      return mortal;
+    },
+  };
+}

@@ -1,0 +1,215 @@
+import { quorum } from '../../packages/core/src/mesh/quorum.ts';
+import type { Term } from '../../packages/core/src/node/term.ts';
+import type {
+  SimNode,
+  SimNodeOptions,
+} from '../../packages/core/src/testing/simulator/sim-node.ts';
+import type { SimulateOptions } from '../../packages/core/src/testing/simulator/sim-options.ts';
+import {
+  type Simulation,
+  SimulationError,
+  simulate,
+} from '../../packages/core/src/testing/simulator/simulate.ts';
+import { Lineage } from './lineage.ts';
+import { agrees, perform, strategyOf } from './script.ts';
+
+/**
+ * A simulated cluster, told line by line. The first line is `start`: nodes (`n1@200` names its
+ * `startedAt`, `n1~-60000` has a wall clock that is so wrong), and `name=value` pairs: `seed`,
+ * `latency=5-30`, `strategy=highest-id`, `quorum=n1,n2,n3` (who votes first), with `preVote=off`,
+ * `engine=tabs`, with `browser=webkit`, `jitter=on`, and `fence=on`, with which each node works on a
+ * fence while it leads. `write n1` does so in its latest term, over or not. `settle` ends a story of
+ * faults, and fails when the nodes do not agree in time (`within=5000`); everything else is as in
+ * `perform`.
+ */
+export class Story {
+  readonly sim: Simulation;
+  readonly #lineage: Lineage;
+  /** The first voters in an election by votes; empty in others. */
+  readonly #founders: readonly string[];
+  /** Instances whose applications do not want them to lead. */
+  readonly #unwilling = new Set<string>();
+  /** The latest term of each node that works on a fence. */
+  readonly #terms = new Map<string, Term>();
+
+  /** @throws TypeError when the line is no `start`. */
+  constructor(line: string, options: Pick<SimulateOptions, 'trace' | 'replay'> = {}) {
+    const [verb, ...words] = line.trim().split(/\s+/);
+    if (verb !== 'start') throw new TypeError(`a story must begin with start, got ${line}`);
+    const pairs = words.filter((word) => word.includes('=')).map((word) => word.split('='));
+    const values = new Map(pairs.map(([name = '', value = '']) => [name, value]));
+    const [low = 10, high = 10] = (values.get('latency') ?? '10-10').split('-').map(Number);
+    const rank = strategyOf(values.get('strategy') ?? 'oldest-node');
+    this.#founders = values.get('quorum')?.split(',') ?? [];
+    const voters = this.#founders;
+    const preVote = values.get('preVote') !== 'off';
+    const election = voters.length > 0 ? () => quorum({ voters, rankBy: rank(), preVote }) : rank;
+    const isOfTabs = values.get('engine') === 'tabs';
+    this.#lineage = new Lineage(rank());
+    this.sim = simulate({
+      ...options,
+      seed: Number(values.get('seed') ?? 1),
+      nodes: words.filter((word) => !word.includes('=')).map(startOf),
+      latencyMs: [low, high],
+      jitter: values.get('jitter') === 'on',
+      ...(isOfTabs ? { engine: 'tabs', browser: browserOf(values) } : { election }),
+      started: (node, sim) => {
+        if (voters.length === 0 && !isOfTabs) this.#lineage.follow(node);
+        if (values.get('fence') === 'on') employ(node, sim, this.#terms);
+      },
+    });
+  }
+
+  async tell(line: string): Promise<void> {
+    const [verb, within] = line.trim().split(/\s+/);
+    if (verb === 'settle') return this.#settle(Number(within?.split('=')[1] ?? AGREEMENT_MS));
+    await this.#perform(line);
+    this.#fail(this.#lineage.complaint);
+  }
+
+  async #perform(line: string): Promise<void> {
+    const [verb, id = '', on] = line.trim().split(/\s+/);
+    const isDone = verb === 'candidacy' && this.sim.awake.includes(id);
+    if (verb === 'write') this.#write(id);
+    else await perform(this.sim, line);
+    if (!isDone) return;
+    const { instance } = this.sim.node(id);
+    if (on === 'on') this.#unwilling.delete(instance);
+    else this.#unwilling.add(instance);
+  }
+
+  /** Acts on the fence, as an application does that does not ask whether its term is valid. */
+  #write(id: string): void {
+    const term = this.#terms.get(id);
+    if (term) this.sim.fence('work').admit(term.token);
+  }
+
+  /**
+   * Ends all faults. Then the nodes must agree in time, on who leads and on every member, and see each
+   * other directly. Once also the nodes that stood back have come forward, the leader must be the right
+   * one, and then no leader may change any more (E10).
+   */
+  async #settle(withinMs: number): Promise<void> {
+    const { sim } = this;
+    await this.tell('calm');
+    await sim.run(LEAVE_MS);
+    await this.#reviveVoters();
+    await this.#makeWilling();
+    const isAgreed = () => agrees(sim) && isWhole(sim);
+    await sim.runUntil(isAgreed, { withinMs });
+    await sim.run(STANDING_BACK_MS);
+    // Messages that were queued in a pause may still have told of a node that has ended meanwhile.
+    await sim.runUntil(isAgreed, { withinMs });
+    this.#fail(this.#lineage.complaint ?? this.#complaint());
+    const counts = changeCounts(sim);
+    await sim.run(CALM_MS);
+    const isCalm = () => counts === changeCounts(sim);
+    await sim.runUntil(() => isCalm() && agrees(sim), { withinMs: 0 });
+  }
+
+  #fail(complaint: string | null): void {
+    if (complaint !== null) throw new SimulationError(`${complaint}\n${this.sim.where()}`);
+  }
+
+  /** Restarts the voters that have ended, each with its store, since a majority must be there. */
+  async #reviveVoters(): Promise<void> {
+    const { sim } = this;
+    if (this.#founders.length === 0) return;
+    const named = sim.running.flatMap((id) => sim.node(id).voters.config?.voters ?? []);
+    const voters = new Set([...this.#founders, ...named.map(({ id }) => id)]);
+    for (const id of voters) {
+      await this.tell(`store ${id} ok`);
+      const isUp = sim.running.includes(id);
+      if (!isUp || sim.node(id).voters.role === 'observer') await this.tell(`restart ${id}`);
+    }
+    await sim.run(LEAVE_MS);
+  }
+
+  /** Makes a node a candidate when there is none. */
+  async #makeWilling(): Promise<void> {
+    const running = this.sim.running.map((id) => this.sim.node(id));
+    const nodes = running.filter(
+      (node) => this.#founders.length === 0 || node.voters.role === 'voter',
+    );
+    const [first] = nodes;
+    const isAble = nodes.some(({ instance }) => !this.#unwilling.has(instance));
+    if (first !== undefined && !isAble) await this.tell(`candidacy ${first.id} on`);
+  }
+
+  /** E1, E7, E13: says so when no node leads, or one that should not. */
+  #complaint(): string | null {
+    const [first] = this.sim.running.map((id) => this.sim.node(id));
+    if (first === undefined) return null;
+    const { members, leadership } = first;
+    const leader = members.find(({ instance }) => instance === leadership.current?.instance);
+    if (leader === undefined) return 'E1: nobody leads';
+    const able = members.filter(({ instance }) => !this.#unwilling.has(instance));
+    if (!able.includes(leader)) return `E13: ${leader.id} leads, but is no candidate`;
+    // Voters, and the tabs of one browser, keep a leader until it fails, so its rank matters only in other clusters.
+    if (this.#founders.length > 0 || this.sim.isOfTabs) return null;
+    const { epoch } = leadership;
+    const better = able.find((one) => !this.#lineage.mayHold(epoch, leader.instance, one));
+    return better
+      ? `E7: ${leader.id} leads in epoch ${epoch}, but ${better.id} ranks above it`
+      : null;
+  }
+}
+
+function browserOf(values: ReadonlyMap<string, string>): 'chromium' | 'webkit' {
+  return values.get('browser') === 'webkit' ? 'webkit' : 'chromium';
+}
+
+/** Work of a leader: while its term is valid, it does something at a resource, five times a second. */
+function employ(node: SimNode, sim: Simulation, terms: Map<string, Term>): void {
+  let latest: Term | null = null;
+  node.leadership.addEventListener('change', (told) => {
+    if (latest === null) return;
+    const { epoch, signal } = latest;
+    sim.observe({ type: 'term', node, epoch, isAborted: signal.aborted, told });
+  });
+  const work = async (term: Term) => {
+    latest = term;
+    terms.set(node.id, term);
+    const { signal, token } = term;
+    while (!signal.aborted) {
+      if (term.isValid()) sim.fence('work').admit(token);
+      await sim.sleep(WORK_MS, { signal, node: node.id });
+    }
+  };
+  // The work ends with its node, however that ends.
+  void node.leadership.lead(work).catch(() => undefined);
+}
+
+/** Whether every node sees all others alive, each over its own link, and as they see themselves. */
+function isWhole(sim: Simulation): boolean {
+  const rosters = sim.running.map((id) => {
+    const { members } = sim.node(id);
+    const isNear = members.every(({ status, link }) => status === 'alive' && link !== 'relayed');
+    return isNear && JSON.stringify(members.map((member) => ({ ...member, link: '' })));
+  });
+  return rosters.every((roster) => roster !== false && roster === rosters[0]);
+}
+
+function changeCounts(sim: Simulation): string {
+  const counts = sim.running.map((id) => {
+    return sim.node(id).events.filter(({ type }) => type === 'change').length;
+  });
+  return counts.join();
+}
+
+function startOf(word: string): { readonly id: string } & SimNodeOptions {
+  const [, id = '', mark, value] = /^([^@~]+)(?:([@~])(-?\d+))?$/.exec(word) ?? [];
+  if (id === '') throw new TypeError(`no such node in a story: ${word}`);
+  if (mark === undefined) return { id };
+  return mark === '@' ? { id, startedAt: Number(value) } : { id, clock: { jumpMs: Number(value) } };
+}
+
+/** A node that was about to leave has done so by then. */
+const LEAVE_MS = 1_500;
+/** A suspicion window of 20 s, and time to hear of each other again. */
+export const AGREEMENT_MS = 30_000;
+/** A node that has lost the lead stands back for up to 20 s (E8), on a clock that may be slow by a tenth. */
+const STANDING_BACK_MS = 23_000;
+/** Longer than everything that could still be on its way. */
+const CALM_MS = 10_000;
+const WORK_MS = 200;
