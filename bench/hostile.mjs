@@ -23,7 +23,7 @@ const SMOKE_SHARE = 1 / 1_000;
  */
 const SHARES = [0.1, 0.4, 0.5];
 /** For what the engine compiles later. It is less than a byte for each message to the hub or the machine. */
-const GROWTH_MAX_BYTES = 2_000_000;
+const MAX_GROWTH_BYTES = 2_000_000;
 const SEED = 1;
 
 /** Hostile messages against everything that reads what others sent. Fails when one throws, or the heap grows. */
@@ -40,7 +40,7 @@ export async function run({ isSmoke }) {
   }
   printAccepted(results);
   printTypes(results);
-  const bad = results.filter(({ thrown, growth }) => thrown.size > 0 || growth > GROWTH_MAX_BYTES);
+  const bad = results.filter(({ thrown, growth }) => thrown.size > 0 || growth > MAX_GROWTH_BYTES);
   for (const { name, thrown } of bad)
     for (const [error, times] of thrown) console.log(`\n${name}, ${times} times: ${error}`);
   if (bad.length > 0) throw new Error(`Thrown or grown: ${bad.map(({ name }) => name).join('; ')}`);

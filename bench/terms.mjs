@@ -26,7 +26,7 @@ const TIMERS = {
 
 // The textbook draws one timeout from a range as wide as it is long, stands at once, and draws anew
 // after a split vote. Beside it Doyen's own way at the same shortest timeout, and its defaults.
-const SHORT = { stickyMs: 1400, beatMs: 250 };
+const SHORT = { stickyMs: 1400, heartbeatMs: 250 };
 const RULES = {
   'Doyen, defaults': {},
   'Doyen, 1500 ms': { ...SHORT, electionTimeoutMs: [1500, 1800] },

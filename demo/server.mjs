@@ -9,7 +9,7 @@ import { SyncServer } from './sync/sync-server.mjs';
 const root = path.dirname(fileURLToPath(import.meta.url));
 
 /** Many tabs of one machine are the usual case here, and they count as one address. */
-const LIMITS = { joinsPerIpPerMin: 1_000, socketsPerIpMax: 256 };
+const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
 
 /**
  * @typedef {object} DemoServer

@@ -31,7 +31,7 @@ export class HubTarget {
   constructor(dice) {
     this.#dice = dice;
     this.#hub = new Hub({
-      limits: resolveLimits({ badMessagesMax: BAD_MESSAGES }),
+      limits: resolveLimits({ maxBadMessages: BAD_MESSAGES }),
       randomId: () => `id-${++this.#ids}`,
       digest: (text) => createHash('sha256').update(text).digest('hex'),
     });

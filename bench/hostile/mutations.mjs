@@ -1,6 +1,6 @@
 /** Messages that an attacker remembers, to send them again. */
 const REMEMBERED = 256;
-const NOISE_BYTES_MAX = 200;
+const MAX_NOISE_BYTES = 200;
 
 /** Makes hostile messages of the valid ones of a target. */
 export class Attacker {
@@ -63,7 +63,7 @@ const MUTATIONS = {
   },
   'fields swapped': (_, { swapped }) => swapped(),
   'sent again': (bytes, { dice, past }) => dice.pick(past) ?? bytes,
-  noise: (_, { dice }) => dice.bytes(dice.below(NOISE_BYTES_MAX)),
+  noise: (_, { dice }) => dice.bytes(dice.below(MAX_NOISE_BYTES)),
 };
 
 /** The attacker changes valid messages in these ways, in each as often as in the others. */

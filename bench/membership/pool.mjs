@@ -2,7 +2,7 @@ import os from 'node:os';
 import { Worker } from 'node:worker_threads';
 
 /** More would only take turns on small machines, and each holds a large cluster in memory. */
-const WORKERS_MAX = 4;
+const MAX_WORKERS = 4;
 
 /** Runs jobs in threads, in the given order as far as threads are free. */
 export class Pool {
@@ -10,7 +10,7 @@ export class Pool {
   #idle;
   #queue = [];
 
-  constructor(count = Math.min(WORKERS_MAX, os.availableParallelism())) {
+  constructor(count = Math.min(MAX_WORKERS, os.availableParallelism())) {
     const script = new URL('worker.mjs', import.meta.url);
     this.#workers = Array.from({ length: count }, () => new Worker(script));
     this.#idle = [...this.#workers];

@@ -6,8 +6,8 @@ import { PROTOCOLS } from './protocols.mjs';
 /** The close code for clients that are to come back. */
 const RESTART = 1012;
 const ROOM_SIZE = 10;
-const JOINING_MAX = 100;
-const FLYING_MAX = 100;
+const MAX_JOINING = 100;
+const MAX_FLYING = 100;
 /** The beginning of a signal is its time; with the rest it has the size of a description. */
 const REST = ` ${'x'.repeat(1000)}`;
 const LAST_SIGNALS_LIMIT_MS = 20_000;
@@ -75,7 +75,7 @@ const ACTS = {
     clients = Array.from({ length: count }, (_, index) => new Client({ protocol, ports, index }));
     const waiting = clients.values();
     const began = performance.now();
-    const joining = Array.from({ length: JOINING_MAX }, async () => {
+    const joining = Array.from({ length: MAX_JOINING }, async () => {
       for (const client of waiting) await client.join();
     });
     await Promise.all(joining);
@@ -96,7 +96,7 @@ const ACTS = {
     return [...times, ...Array(count - times.length).fill(Number.POSITIVE_INFINITY)];
   },
 
-  /** Signals that arrive in a second while `FLYING_MAX` of them are always on their way. */
+  /** Signals that arrive in a second while `MAX_FLYING` of them are always on their way. */
   async flood({ ms }) {
     let sent = 0;
     let received = 0;
@@ -104,7 +104,7 @@ const ACTS = {
       received += 1;
       signal(sent++);
     };
-    while (sent < FLYING_MAX) signal(sent++);
+    while (sent < MAX_FLYING) signal(sent++);
     await setTimeout(ms);
     arrived = () => undefined;
     return (received * 1000) / ms;

@@ -19,7 +19,7 @@ const BACKPLANES = {
 const MANY = 1_000_000_000;
 const limits = {
   idleTimeoutMs: MANY,
-  socketsPerIpMax: MANY,
+  maxSocketsPerIp: MANY,
   joinsPerIpPerMin: MANY,
   messagesPerSec: MANY,
   bytesPerSec: MANY,

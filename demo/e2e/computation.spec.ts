@@ -5,7 +5,7 @@ import { agree, expect, split, type Tabs, test } from './tabs.ts';
 /** Some seconds of work for one tab: enough to interrupt it. */
 const LONG_WORK = '?picture=small&iterations=10000';
 /** Two for each of three tabs: what a leader hands out at a time. */
-const IN_FLIGHT_MAX = 6;
+const MAX_IN_FLIGHT = 6;
 
 test('the picture is finished by all tabs together, and each shows all of it', async ({ tabs }) => {
   const { all } = await openAtWork(tabs);
@@ -107,7 +107,7 @@ function expectNothingLost(before: Progress, after: Progress): void {
   const identity = ({ id, epoch, by }: Progress['tiles'][number]) => `${id} in ${epoch} by ${by}`;
   expect(after.tiles.map(identity)).toEqual(expect.arrayContaining(before.tiles.map(identity)));
   const again = after.tiles.filter(({ computed }) => computed > 1);
-  expect(again.length).toBeLessThanOrEqual(IN_FLIGHT_MAX);
+  expect(again.length).toBeLessThanOrEqual(MAX_IN_FLIGHT);
 }
 
 async function showTheSame(all: readonly Tab[]): Promise<void> {

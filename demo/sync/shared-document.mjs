@@ -3,7 +3,7 @@ import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
 import { encodeStateAsUpdate } from 'yjs';
 
 /** Years of typing; a demo's memory has an end. */
-export const DOCUMENT_BYTES_MAX = 4 * 1024 * 1024;
+export const MAX_DOCUMENT_BYTES = 4 * 1024 * 1024;
 
 /** A close code that y-websocket takes as final: it does not come back at once. */
 const TOO_LARGE = 4413;
@@ -38,7 +38,7 @@ export class SharedDocument {
   take(socket, request) {
     this.#sockets.add(socket);
     socket.on('close', () => this.#sockets.delete(socket));
-    if (this.#bytes > DOCUMENT_BYTES_MAX) return socket.close(TOO_LARGE, 'document too large');
+    if (this.#bytes > MAX_DOCUMENT_BYTES) return socket.close(TOO_LARGE, 'document too large');
     if (!this.#guard.admit(socket, request)) return;
     setupWSConnection(/** @type {any} */ (socket), request, { docName: this.#name });
   }
@@ -63,10 +63,10 @@ export class SharedDocument {
   /** @param {number} bytes */
   #grow(bytes) {
     this.#bytes += bytes;
-    if (this.#bytes <= DOCUMENT_BYTES_MAX) return;
+    if (this.#bytes <= MAX_DOCUMENT_BYTES) return;
     // What was deleted or overwritten takes no room.
     this.#bytes = encodeStateAsUpdate(getYDoc(this.#name)).length;
-    if (this.#bytes <= DOCUMENT_BYTES_MAX) return;
+    if (this.#bytes <= MAX_DOCUMENT_BYTES) return;
     for (const socket of this.#sockets) socket.close(TOO_LARGE, 'document too large');
   }
 }

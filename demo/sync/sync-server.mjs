@@ -2,16 +2,16 @@
 // is connected to it.
 import { setPersistence } from '@y/websocket-server/utils';
 import { WebSocketServer } from 'ws';
-import { DOCUMENT_BYTES_MAX, SharedDocument } from './shared-document.mjs';
+import { MAX_DOCUMENT_BYTES, SharedDocument } from './shared-document.mjs';
 
 /** The page's own rule for names. */
 const PATH = /^\/sync\/([\w.-]{1,64})(?:\?|$)/;
 /** One message can hold a whole document. */
-const MESSAGE_BYTES_MAX = DOCUMENT_BYTES_MAX + 1024;
+const MAX_MESSAGE_BYTES = MAX_DOCUMENT_BYTES + 1024;
 /** Of all documents together: one is enough for many tabs. */
-const SOCKETS_MAX = 256;
+const MAX_SOCKETS = 256;
 /** The oldest that nobody is connected to goes first. */
-const DOCUMENTS_MAX = 32;
+const MAX_DOCUMENTS = 32;
 
 // Whatever the environment says.
 setPersistence(null);
@@ -23,7 +23,7 @@ export class SyncServer {
   #documents = new Map();
   #sockets = new WebSocketServer({
     noServer: true,
-    maxPayload: MESSAGE_BYTES_MAX,
+    maxPayload: MAX_MESSAGE_BYTES,
     perMessageDeflate: false,
   });
 
@@ -91,10 +91,10 @@ export class SyncServer {
    * @returns {SharedDocument | null} null when there is no room
    */
   #document(name) {
-    if (!this.#isStarted || this.#sockets.clients.size >= SOCKETS_MAX) return null;
+    if (!this.#isStarted || this.#sockets.clients.size >= MAX_SOCKETS) return null;
     const known = this.#documents.get(name);
     if (known) return known;
-    if (this.#documents.size >= DOCUMENTS_MAX && !this.#forgetOne()) return null;
+    if (this.#documents.size >= MAX_DOCUMENTS && !this.#forgetOne()) return null;
     const document = new SharedDocument(name);
     this.#documents.set(name, document);
     return document;

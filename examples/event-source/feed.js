@@ -1,7 +1,7 @@
 import { state } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 
-const MESSAGES_MAX = 100;
+const MAX_MESSAGES = 100;
 
 /**
  * What the server sends, in every tab: `feed.value` is `{ status, messages }`, and `feed.subscribe()` tells
@@ -17,7 +17,7 @@ export async function openFeed(url) {
     source.onopen = () => change({ status: 'open' });
     source.onerror = () => change({ status: 'connecting' });
     source.onmessage = ({ lastEventId: id, data }) =>
-      change({ messages: [...feed.value.messages, { id, data }].slice(-MESSAGES_MAX) });
+      change({ messages: [...feed.value.messages, { id, data }].slice(-MAX_MESSAGES) });
     term.signal.addEventListener('abort', () => source.close());
   });
   return { node, feed };

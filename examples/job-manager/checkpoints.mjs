@@ -5,9 +5,9 @@ import { CLUSTER } from './job.mjs';
 
 /**
  * @typedef {object} Checkpoints
- * @property {{ open(token: import('@doyen/core').Token): Promise<void> }} fence
+ * @property {{ open(token: import('@doyen/core').FencingToken): Promise<void> }} fence
  * @property {() => Promise<import('./job.mjs').Checkpoint | null>} read null before the first
- * @property {(token: import('@doyen/core').Token, checkpoint: import('./job.mjs').Checkpoint) => Promise<void>} write
+ * @property {(token: import('@doyen/core').FencingToken, checkpoint: import('./job.mjs').Checkpoint) => Promise<void>} write
  *   rejects with a `FencedError`, and nothing changed, when the token is not the newest
  */
 

@@ -13,7 +13,7 @@ const fence =
     ? {
         open: async () => undefined,
         admit: async (_token, effect) => effect(),
-        high: async () => 0,
+        highestEpoch: async () => 0,
       }
     : storeFence({ store: fileStore(path.join(folder, 'mark')), cluster: CLUSTER });
 
@@ -22,7 +22,7 @@ const file = fileStore(path.join(folder, 'checkpoint'));
 const KEY = 'checkpoint';
 
 // The guard lets one write in at a time, after its token was checked and the mark made durable.
-const guarded = nodeGuard({ fence, bodyBytesMax: 16 * 1024 }, async (request, response, write) => {
+const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, async (request, response, write) => {
   const stored = await file.read(KEY);
   if (request.method === 'GET') return response.end(stored ?? 'null');
   if (request.method !== 'PUT' || !write) return response.writeHead(405).end();
@@ -50,7 +50,7 @@ const server = createServer({ keepAliveTimeout: 60_000 }, async (request, respon
   }
   const { statusCode: status } = response;
   if (status === 412)
-    tell({ type: 'denied', status, high: Number(response.getHeader('doyen-fence-high')) });
+    tell({ type: 'denied', status, highestEpoch: Number(response.getHeader('doyen-fence-high')) });
 });
 
 function tell(report) {

@@ -55,6 +55,6 @@ async function manage(term, { id, checkpoints, tell }) {
   tell({ type: 'finished', epoch });
 }
 
-function refusalOf({ verdict, high }, { step }) {
-  return { step, verdict, high };
+function refusalOf({ verdict, highestEpoch }, { step }) {
+  return { step, verdict, highestEpoch };
 }

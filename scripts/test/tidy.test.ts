@@ -5,8 +5,8 @@ import { files, isCode, isProduct, lineCount, parse, place, read, visit } from '
 
 // Rules of CONTRIBUTING.md that a machine can check. Each failure names the place.
 
-const FUNCTION_LINES_MAX = 70;
-const FILE_LINES_MAX = 600;
+const MAX_FUNCTION_LINES = 70;
+const MAX_FILE_LINES = 600;
 
 const code = files.filter(isCode);
 const product = files.filter(isProduct);
@@ -68,14 +68,14 @@ test('no function is longer than 70 lines', () => {
   const found = complaints(product, (node) => {
     if (!ts.isFunctionLike(node) || !('body' in node) || !node.body) return undefined;
     const lines = lineCount(node);
-    return lines > FUNCTION_LINES_MAX && `${lines} lines`;
+    return lines > MAX_FUNCTION_LINES && `${lines} lines`;
   });
   expect(found).toEqual([]);
 });
 
 test('no file is longer than 600 lines', () => {
   const lines = (file: string) => read(file).split('\n').length;
-  expect(code.filter((file) => lines(file) > FILE_LINES_MAX)).toEqual([]);
+  expect(code.filter((file) => lines(file) > MAX_FILE_LINES)).toEqual([]);
 });
 
 test('no file is a drawer for odds and ends', () => {

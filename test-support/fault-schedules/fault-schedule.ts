@@ -62,7 +62,7 @@ class Author {
   readonly lines: string[] = [];
   readonly #random: Random;
   readonly #ids: string[];
-  readonly #idsMax: number;
+  readonly #maxIds: number;
   readonly #isVoting: boolean;
   #isOfTabs = false;
   readonly #founders: readonly string[];
@@ -78,7 +78,7 @@ class Author {
     // A majority without its memory ends every quorum for good, and so may one of two voters.
     this.#mayForget = isVoting && nodes > 2 && random() < 0.5;
     this.#ids = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-    this.#idsMax = nodes + 1 + Math.ceil(nodes / 4);
+    this.#maxIds = nodes + 1 + Math.ceil(nodes / 4);
     this.#founders = [...this.#ids];
     for (const id of this.#ids) this.#states.set(id, 'up');
   }
@@ -140,7 +140,7 @@ class Author {
   /** A new node, or one that has ended and starts under other options. */
   add(): void {
     const ended = this.#in('ended');
-    const isNew = this.#ids.length < this.#idsMax && (ended.length === 0 || this.#random() < 0.5);
+    const isNew = this.#ids.length < this.#maxIds && (ended.length === 0 || this.#random() < 0.5);
     if (!isNew && ended.length === 0) return;
     const id = isNew ? `n${this.#ids.length + 1}` : this.#pick(ended);
     if (isNew) this.#ids.push(id);

@@ -18,9 +18,9 @@ interface Job {
 }
 
 /** More than a leader ever hands out. */
-const JOBS_MAX = 16;
+const MAX_JOBS = 16;
 /** Results that wait for a leader: one is usual, while an election runs. */
-const UNSENT_MAX = 16;
+const MAX_UNSENT = 16;
 
 /**
  * A member's part, the leader's own included: computes what it is told to, one tile after the
@@ -75,7 +75,7 @@ export class Contributor {
     if (!picture || message.key !== key || !isTile(picture, message.tile)) return;
     this.#jobs = this.#jobs.filter((job) => job.key === key);
     const job = { picture, key, tile: message.tile, epoch };
-    if (this.#jobs.length >= JOBS_MAX || this.#has(job)) return;
+    if (this.#jobs.length >= MAX_JOBS || this.#has(job)) return;
     this.#jobs.push(job);
     if (!this.#isWorking) void this.#work();
   }
@@ -103,7 +103,7 @@ export class Contributor {
   }
 
   #submit(message: MemberMessage): void {
-    if (this.#options.send(null, message) || this.#unsent.length >= UNSENT_MAX) return;
+    if (this.#options.send(null, message) || this.#unsent.length >= MAX_UNSENT) return;
     this.#unsent.push(message);
   }
 

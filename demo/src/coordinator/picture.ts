@@ -33,7 +33,7 @@ const SIDE = { min: 16, max: 4096 };
 const TILE_SIZE = { min: 8, max: 256 };
 const ITERATIONS = { min: 1, max: 1_000_000 };
 /** Bounds the messages that list tiles, and what a member must remember. */
-const TILES_MAX = 4096;
+const MAX_TILES = 4096;
 
 export function tileCount(picture: Picture): number {
   return columns(picture) * Math.ceil(picture.height / picture.tileSize);
@@ -77,7 +77,7 @@ export function parsePicture(value: unknown): Picture | null {
   if (!isWithin(width, SIDE) || !isWithin(height, SIDE)) return null;
   if (!isWithin(tileSize, TILE_SIZE) || !isWithin(iterations, ITERATIONS)) return null;
   const picture = { revision, width, height, tileSize, iterations };
-  return tileCount(picture) <= TILES_MAX ? picture : null;
+  return tileCount(picture) <= MAX_TILES ? picture : null;
 }
 
 export function isTile(picture: Picture, tile: unknown): tile is number {

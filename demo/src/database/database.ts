@@ -9,7 +9,7 @@ const SCHEMA = `
 `;
 
 /** Calls that may still be repeated are among the latest. */
-const ANSWERED_MAX = 10_000;
+const MAX_ANSWERED = 10_000;
 
 /** The database, its journal, and what SQLite needs for a moment. */
 const FILES = 6;
@@ -76,7 +76,7 @@ export class Database {
       sqlite.exec({ sql, bind: [...bind] });
       sqlite.exec({
         sql: 'delete from answered where rowid <= (select max(rowid) from answered) - ?',
-        bind: [ANSWERED_MAX],
+        bind: [MAX_ANSWERED],
       });
     });
   }

@@ -8,7 +8,7 @@ export interface Complaint {
 }
 
 /** The latest are enough: one cause can complain for ever. */
-const COMPLAINTS_MAX = 5;
+const MAX_COMPLAINTS = 5;
 
 /** What did not work, newest first. */
 export class Complaints {
@@ -18,7 +18,7 @@ export class Complaints {
     const [latest, ...rest] = this.#all;
     const isAgain = latest?.code === code && latest.message === message;
     const complaint = { at: new Date(), code, message, times: isAgain ? latest.times + 1 : 1 };
-    this.#all = [complaint, ...(isAgain ? rest : this.#all)].slice(0, COMPLAINTS_MAX);
+    this.#all = [complaint, ...(isAgain ? rest : this.#all)].slice(0, MAX_COMPLAINTS);
   }
 
   get all(): readonly Complaint[] {

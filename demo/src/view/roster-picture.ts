@@ -6,7 +6,7 @@ const CENTRE = { x: 220, y: 165 };
 const RADIUS = { x: 150, y: 112 };
 const CROWN = 'M-11 0-13-13l7 5 6-9 6 9 7-5-2 13z';
 /** More names than this would run into each other. */
-const NAMES_MAX = 10;
+const MAX_NAMES = 10;
 
 interface Place {
   readonly x: number;
@@ -100,7 +100,7 @@ function drawFigure(
   if (member.isSelf) classes.push('self');
   if (member.isLeader) classes.push('leader');
   if (member.isSuspect) classes.push('suspect');
-  if (count > NAMES_MAX) classes.push('nameless');
+  if (count > MAX_NAMES) classes.push('nameless');
   setAttributes(figure, {
     class: classes.join(' '),
     style: `transform: translate(${place.x.toFixed(1)}px, ${place.y.toFixed(1)}px)`,

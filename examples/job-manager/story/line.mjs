@@ -6,7 +6,8 @@ export function lineOf(report) {
 const TEXTS = {
   // Servers.
   listening: () => 'listens',
-  denied: ({ status, high }) => `answers ${status} Precondition Failed, Doyen-Fence-High: ${high}`,
+  denied: ({ status, highestEpoch }) =>
+    `answers ${status} Precondition Failed, Doyen-Fence-High: ${highestEpoch}`,
   // Workers.
   joined: () => 'has joined',
   leader: ({ by, leader, epoch }) => {
@@ -15,8 +16,8 @@ const TEXTS = {
   },
   manages: ({ epoch, step }) => `is the job manager, epoch ${epoch}: goes on after step ${step}`,
   step: ({ epoch, step }) => `step ${step}, epoch ${epoch}`,
-  refused: ({ epoch, step, verdict, high }) =>
-    `is refused step ${step}, epoch ${epoch}: ${verdict}, the fence is at epoch ${high}`,
+  refused: ({ epoch, step, verdict, highestEpoch }) =>
+    `is refused step ${step}, epoch ${epoch}: ${verdict}, the fence is at epoch ${highestEpoch}`,
   lost: ({ epoch, reason }) => `is no job manager any more, epoch ${epoch}: ${reason}`,
   finished: ({ epoch }) => `has finished the job, epoch ${epoch}`,
   // The network, and what is done to it.

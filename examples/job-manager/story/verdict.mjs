@@ -26,7 +26,7 @@ export function problemsOf({ before, after, journal, reports }) {
   if (after.step !== before.step) {
     problems.push(`${termOf(after)} went on after step ${after.step} instead of ${before.step}`);
   }
-  const isLate = ({ epoch, high }) => epoch === before.epoch && high >= after.epoch;
+  const isLate = ({ epoch, highestEpoch }) => epoch === before.epoch && highestEpoch >= after.epoch;
   if (!refusalsOf(reports).some(isLate)) problems.push(`no write of ${termOf(before)} was refused`);
   return problems;
 }
@@ -34,8 +34,8 @@ export function problemsOf({ before, after, journal, reports }) {
 /** What was done, and by whom. @param {Facts} facts */
 export function summaryOf({ before, journal, reports }) {
   const refusals = refusalsOf(reports).map(
-    ({ by, epoch, step, high }) =>
-      `step ${step} of ${by}, epoch ${epoch}: the fence was at ${high}`,
+    ({ by, epoch, step, highestEpoch }) =>
+      `step ${step} of ${by}, epoch ${epoch}: the fence was at ${highestEpoch}`,
   );
   const terms = reports.filter(({ type }) => type === 'manages').map(termOf);
   const last = reports.findLast(({ by, type }) => by === before.by && type === 'leader');

@@ -40,9 +40,9 @@ describe.concurrent.each([
     ];
     expect(inOrder(linesOf(output), plot)).toEqual(plot);
 
-    const high = told(output, /^is refused .* at epoch (\d+)$/)[0]?.[1];
+    const highestEpoch = told(output, /^is refused .* at epoch (\d+)$/)[0]?.[1];
     const answers = told(output, /^answers 412 Precondition Failed, Doyen-Fence-High: (\d+)$/);
-    expect(answers).toEqual(Array(denials).fill(['store', high]));
+    expect(answers).toEqual(Array(denials).fill(['store', highestEpoch]));
     expect(output).toMatch(/^Steps {4}24 written of 24: 1–8 by /m);
   });
 });

@@ -4,7 +4,14 @@ import { problemsOf } from '../story/verdict.mjs';
 
 const before = { by: 'ada', type: 'step', epoch: 1, step: 8 };
 const after = { by: 'bob', type: 'manages', epoch: 2, step: 8 };
-const refused = { by: 'ada', type: 'refused', epoch: 1, step: 9, verdict: 'stale', high: 2 };
+const refused = {
+  by: 'ada',
+  type: 'refused',
+  epoch: 1,
+  step: 9,
+  verdict: 'stale',
+  highestEpoch: 2,
+};
 
 /** By ada up to the cut, then by bob. */
 function written() {
@@ -53,6 +60,6 @@ describe('the verdict on a story', () => {
   it('finds that nothing was refused, or only by the mark of the same epoch', () => {
     const problem = 'no write of ada (epoch 1) was refused';
     expect(problems({ reports: [] })).toEqual([problem]);
-    expect(problems({ reports: [{ ...refused, high: 1 }] })).toEqual([problem]);
+    expect(problems({ reports: [{ ...refused, highestEpoch: 1 }] })).toEqual([problem]);
   });
 });

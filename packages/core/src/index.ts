@@ -48,7 +48,7 @@ export type {
 export type { LeadFence, LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';
 export type { DoyenNode, NodeEventMap } from './node/node.ts';
-export type { Term, Token } from './node/term.ts';
+export type { FencingToken, Term } from './node/term.ts';
 export { combine } from './transport/combine.ts';
 export { MemoryNetwork, type MemoryOptions, memory } from './transport/memory.ts';
 export type {

@@ -16,13 +16,13 @@ export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/
 export type { ClientMessage, HelloMessage } from './protocol/client-messages.ts';
 export {
   CLOSE,
-  DATA_BYTES_MAX,
   type ErrorCode,
   type IceServer,
   isIceServers,
   isRoomId,
   type LeftReason,
-  META_BYTES_MAX,
+  MAX_DATA_BYTES,
+  MAX_META_BYTES,
   NON_RETRYABLE,
   type PeerInfo,
   PING,

@@ -39,7 +39,7 @@ test('S10: who sends half a request has as long as for a hello', async () => {
 });
 
 test('S10: one address cannot take all connections', async () => {
-  const { port } = await listening({ limits: { socketsPerIpMax: 2 } });
+  const { port } = await listening({ limits: { maxSocketsPerIp: 2 } });
   let refused = 0;
   for (let i = 0; i < 6; i += 1)
     caller(port).once('close', () => {
@@ -61,7 +61,7 @@ test.each([
     let port = 50_000;
     const { url } = await listening({
       address: () => from(++port),
-      limits: { socketsPerIpMax: 2 },
+      limits: { maxSocketsPerIp: 2 },
     });
     const open = (): RawSocket => new RawSocket(`${url}/rooms/${roomIdOf('ports')}`);
     await open().enter();

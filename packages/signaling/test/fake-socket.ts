@@ -68,5 +68,5 @@ export const WELCOME = {
   type: 'welcome',
   features: [],
   heartbeatMs: 25_000,
-  limits: { messageBytesMax: 16_384 },
+  limits: { maxMessageBytes: 16_384 },
 };

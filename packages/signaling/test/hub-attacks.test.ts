@@ -21,7 +21,7 @@ describe('a full room', () => {
   });
 
   test('S27: a member whose network blinks keeps its place, whoever wants it', () => {
-    const driver = new HubDriver({ roomPeersMax: 4 });
+    const driver = new HubDriver({ maxRoomPeers: 4 });
     const blinking = driver.enter('blinking', { address: 'home' });
     crowd(driver, 3, (index) => `other ${index}`);
     driver.drop('blinking');
@@ -35,7 +35,7 @@ describe('a full room', () => {
   });
 
   test('S27: two addresses that want the same place do not take it from each other in turn', () => {
-    const driver = new HubDriver({ roomPeersMax: 3 });
+    const driver = new HubDriver({ maxRoomPeers: 3 });
     crowd(driver, 2, () => 'one');
     driver.enter('other', { address: 'other' });
     driver.open('more', { address: 'other' });
@@ -44,7 +44,7 @@ describe('a full room', () => {
   });
 
   test('S27: users count in place of addresses where the application names them', () => {
-    const driver = new HubDriver({ roomPeersMax: 3 });
+    const driver = new HubDriver({ maxRoomPeers: 3 });
     const enter = (socket: string, user: string): void => {
       driver.verdict = { isAllowed: true, user };
       driver.enter(socket, { address: 'office' });
@@ -57,14 +57,14 @@ describe('a full room', () => {
 
 describe('sockets that say nothing', () => {
   test('S27: silent sockets of many addresses make way for a new one, the oldest first', () => {
-    const driver = new HubDriver({ pendingHelloMax: 100 });
+    const driver = new HubDriver({ maxPendingHello: 100 });
     for (let i = 0; i < 100; i += 1) driver.open(`silent ${i}`, { address: `bot ${i % 10}` });
     driver.enter('honest', { address: 'home' });
     expect([...driver.closed]).toEqual([['silent 0', 1013]]);
   });
 
   test('S27: sockets that wait to be told of their refusal make way too, but none that may still enter', () => {
-    const driver = new HubDriver({ pendingHelloMax: 2 });
+    const driver = new HubDriver({ maxPendingHello: 2 });
     driver.verdict = undefined;
     driver.open('patient', { address: 'there' });
     driver.say('patient', { type: 'hello' });
@@ -96,6 +96,6 @@ describe('meta', () => {
     for (let i = 0; i < 63; i += 1) driver.enter(`s${i}`, { meta: '\0'.repeat(256) });
     const { resume } = driver.enter('newcomer', { address: 'home' });
     driver.enter('again', { address: 'home', resume });
-    expect(JSON.stringify(driver.of('again')).length).toBeLessThan(driver.limits.bufferedBytesMax);
+    expect(JSON.stringify(driver.of('again')).length).toBeLessThan(driver.limits.maxBufferedBytes);
   });
 });

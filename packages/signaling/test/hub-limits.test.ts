@@ -20,9 +20,9 @@ const ping = (driver: HubDriver, count: number): void => {
   for (let i = 0; i < count; i += 1) driver.say('s0', { type: 'ping' });
 };
 
-const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMax'>, LimitCase> = {
-  messageBytesMax: {
-    limits: { messageBytesMax: 100 },
+const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedBytes'>, LimitCase> = {
+  maxMessageBytes: {
+    limits: { maxMessageBytes: 100 },
     reach: (driver) => {
       driver.enter('s0');
       driver.say('s0', `{"type":"ping"${' '.repeat(85)}}`);
@@ -62,7 +62,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMa
     },
     closed: ['s1', 0],
   },
-  roomPeersMax: {
+  maxRoomPeers: {
     limits: {},
     reach: (driver) => {
       for (let i = 0; i < 64; i += 1) driver.enter(`s${i}`, { address: `home ${i}` });
@@ -115,7 +115,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMa
     exceed: (driver) => driver.say('s0', signal(300)),
     closed: ['s0', 4429],
   },
-  badMessagesMax: {
+  maxBadMessages: {
     limits: {},
     reach: (driver) => {
       driver.enter('s0');
@@ -137,7 +137,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMa
     exceed: (driver) => driver.open('more'),
     closed: ['more', 4429],
   },
-  socketsPerIpMax: {
+  maxSocketsPerIp: {
     limits: {},
     reach: (driver) => {
       for (let i = 0; i < 64; i += 1) driver.open(`s${i}`);
@@ -145,14 +145,14 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMa
     exceed: (driver) => driver.open('more'),
     closed: ['more', 4429],
   },
-  socketsMax: {
-    limits: { socketsMax: 3 },
+  maxSockets: {
+    limits: { maxSockets: 3 },
     reach: (driver) => enter(driver, 3),
     exceed: (driver) => driver.open('more'),
     closed: ['more', 1013],
   },
-  roomsMax: {
-    limits: { roomsMax: 2 },
+  maxRooms: {
+    limits: { maxRooms: 2 },
     reach: (driver) => {
       driver.enter('s0', { room: 'one' });
       driver.enter('s1', { room: 'two' });
@@ -164,8 +164,8 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMa
     },
     closed: ['more', 1013],
   },
-  pendingHelloMax: {
-    limits: { pendingHelloMax: 2 },
+  maxPendingHello: {
+    limits: { maxPendingHello: 2 },
     reach: (driver) => {
       enter(driver, 2);
       driver.open('p0');
@@ -186,7 +186,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'bufferedBytesMa
     closed: ['s0', 4401],
     error: ['s0', 'unauthorized'],
   },
-  authDelayMaxMs: {
+  maxAuthDelayMs: {
     limits: {},
     reach: (driver) => {
       driver.verdict = { isAllowed: false };
@@ -296,7 +296,7 @@ describe('every limit of a hub', () => {
   });
 
   test('S10: those who are away make room for those who come, the longest away first', () => {
-    const driver = new HubDriver({ roomPeersMax: 3 });
+    const driver = new HubDriver({ maxRoomPeers: 3 });
     driver.enter('a');
     const b = driver.enter('b');
     const c = driver.enter('c');
@@ -312,7 +312,7 @@ describe('every limit of a hub', () => {
   });
 
   test('S10: no more members are awaited than sockets may be open', () => {
-    const driver = new HubDriver({ socketsMax: 5, socketsPerIpMax: 5 });
+    const driver = new HubDriver({ maxSockets: 5, maxSocketsPerIp: 5 });
     for (let i = 0; i < 20; i += 1) {
       driver.enter(`s${i}`);
       driver.drop(`s${i}`);
@@ -345,17 +345,17 @@ describe('every limit of a hub', () => {
 describe('limits as options', () => {
   test('S10: the burst follows the size of a room unless it is given', () => {
     expect(resolveLimits().messagesBurst).toBe(512);
-    expect(resolveLimits({ roomPeersMax: 10 }).messagesBurst).toBe(80);
-    expect(resolveLimits({ roomPeersMax: 10, messagesBurst: 7 }).messagesBurst).toBe(7);
+    expect(resolveLimits({ maxRoomPeers: 10 }).messagesBurst).toBe(80);
+    expect(resolveLimits({ maxRoomPeers: 10, messagesBurst: 7 }).messagesBurst).toBe(7);
   });
 
   test('S10: wrong limits are refused by name', () => {
-    expect(() => resolveLimits({ socketsMax: 0 })).toThrow(
-      new RangeError('limits.socketsMax must be a positive integer, got 0'),
+    expect(() => resolveLimits({ maxSockets: 0 })).toThrow(
+      new RangeError('limits.maxSockets must be a positive integer, got 0'),
     );
-    expect(() => resolveLimits({ roomsMax: Number.NaN })).toThrow(RangeError);
-    expect(() => resolveLimits({ roomsMax: '5' } as object)).toThrow(
-      new TypeError('limits.roomsMax must be a number, got "5"'),
+    expect(() => resolveLimits({ maxRooms: Number.NaN })).toThrow(RangeError);
+    expect(() => resolveLimits({ maxRooms: '5' } as object)).toThrow(
+      new TypeError('limits.maxRooms must be a number, got "5"'),
     );
     expect(() => resolveLimits({ idleTimeoutMs: 25_000 })).toThrow(/limits\.idleTimeoutMs/);
     expect(() => resolveLimits({ socketMax: 5 } as object)).toThrow(

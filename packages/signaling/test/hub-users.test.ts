@@ -11,7 +11,7 @@ function enterAs(driver: HubDriver, socket: string, user: string, resume = ''): 
 
 describe('limits of a user', () => {
   test('S28: a user has as many sockets as an address, wherever they come from', () => {
-    const driver = new HubDriver({ socketsPerIpMax: 3 });
+    const driver = new HubDriver({ maxSocketsPerIp: 3 });
     for (const socket of ['a', 'b', 'c']) enterAs(driver, socket, 'alice');
     enterAs(driver, 'd', 'alice');
     enterAs(driver, 'e', 'bob');

@@ -11,8 +11,8 @@ describe('a room', () => {
       features: ['away', 'resume'],
       heartbeatMs: 25_000,
       limits: {
-        messageBytesMax: 16_384,
-        roomPeersMax: 64,
+        maxMessageBytes: 16_384,
+        maxRoomPeers: 64,
         messagesPerSec: 50,
         bytesPerSec: 65_536,
       },

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { HubDriver, ROOM } from './hub-driver.ts';
 
 test('S29: the log is told who comes and goes, and who is turned away and why', () => {
-  const driver = new HubDriver({ socketsPerIpMax: 2 });
+  const driver = new HubDriver({ maxSocketsPerIp: 2 });
   driver.verdict = { isAllowed: true, user: 'alice' };
   const { peer } = driver.enter('a');
   driver.open('silent');

@@ -72,7 +72,7 @@ test('S26: closes are counted by their code, those included that come before the
 
 test('S29: whoever is turned away is counted by the reason, with a socket or without', async () => {
   const { server, port, open } = await start({
-    limits: { socketsPerIpMax: 1, helloTimeoutMs: 100 },
+    limits: { maxSocketsPerIp: 1, helloTimeoutMs: 100 },
   });
   await open().enter();
   expect(await open().closed).toBe(4429);

@@ -233,6 +233,6 @@ describe('on an http server that is already there', () => {
   test('S10: a wrong path or limit is refused by name', () => {
     const create = (options: object) => () => createSignalingServer(options);
     expect(create({ path: '/v1/' })).toThrow(/path must be/);
-    expect(create({ limits: { roomsMax: -1 } })).toThrow(/^limits\.roomsMax must be/);
+    expect(create({ limits: { maxRooms: -1 } })).toThrow(/^limits\.maxRooms must be/);
   });
 });

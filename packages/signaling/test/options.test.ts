@@ -58,9 +58,9 @@ describe('options of the server', () => {
     ],
     [
       'limit for a backplane',
-      { backplane: redisBackplane({ client: REDIS }), limits: { roomPeersMax: 129 } },
+      { backplane: redisBackplane({ client: REDIS }), limits: { maxRoomPeers: 129 } },
       RangeError,
-      'limits.roomPeersMax must be at most 128 with a backplane, got 129',
+      'limits.maxRoomPeers must be at most 128 with a backplane, got 129',
     ],
   ])('S10: a wrong %s is refused by name', (_name, options, type, message) => {
     expect(refusalOf(() => createSignalingServer(options as object))).toEqual([
@@ -148,9 +148,9 @@ describe('options of the rooms of Durable Objects', () => {
     ['authorize', { authorize: 'x' }, TypeError, 'authorize must be a function, got "x"'],
     [
       'limit',
-      { limits: { roomPeersMax: 0 } },
+      { limits: { maxRoomPeers: 0 } },
       RangeError,
-      'limits.roomPeersMax must be a positive integer, got 0',
+      'limits.maxRoomPeers must be a positive integer, got 0',
     ],
   ])(
     'S10: a wrong %s is refused by name, and no object is made',

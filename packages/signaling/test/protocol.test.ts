@@ -3,7 +3,7 @@ import { parseServerMessage, type ServerMessage } from '../src/protocol/protocol
 
 const peers = [{ peer: 'a', meta: 'm', away: true }] as const;
 const MESSAGES: readonly ServerMessage[] = [
-  { type: 'welcome', features: ['away'], heartbeatMs: 1, limits: { messageBytesMax: 1 } },
+  { type: 'welcome', features: ['away'], heartbeatMs: 1, limits: { maxMessageBytes: 1 } },
   { type: 'ready', peer: 'b', resume: 'r', peers, seq: 0, iceServers: [{ urls: ['stun:s'] }] },
   { type: 'peers', peers, seq: 1 },
   { type: 'joined', peer: 'a', seq: 1, meta: 'm' },

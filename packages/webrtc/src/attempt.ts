@@ -1,6 +1,6 @@
 import { Alarm } from '@doyen/signaling';
 import type { Link, LinkEvents, LinkSignal } from './link.ts';
-import { CANDIDATES_MAX, type Candidate, type Signal } from './signal.ts';
+import { type Candidate, MAX_CANDIDATES, type Signal } from './signal.ts';
 
 export interface AttemptOptions {
   /** Number of this try, the same at both ends, chosen by the end that offers. */
@@ -76,7 +76,7 @@ export class Attempt {
     if (!this.#isDescribed) return;
     for (const candidate of candidates) {
       this.#candidatesHeard += 1;
-      if (this.#candidatesHeard > CANDIDATES_HEARD_MAX) return;
+      if (this.#candidatesHeard > MAX_CANDIDATES_HEARD) return;
       this.link.signal({ type: 'candidate', candidate });
     }
   }
@@ -94,7 +94,7 @@ export class Attempt {
     this.#batchTimer = undefined;
     this.#batchMs = BATCH_MS;
     while (this.#batch.length > 0) {
-      this.#post({ kind: 'ice', candidates: this.#batch.splice(0, CANDIDATES_MAX) });
+      this.#post({ kind: 'ice', candidates: this.#batch.splice(0, MAX_CANDIDATES) });
     }
   }
 
@@ -113,4 +113,4 @@ type SignalBody =
 const BATCH_MS = 50;
 
 /** A machine with many interfaces and several servers has some dozens. */
-const CANDIDATES_HEARD_MAX = 100;
+const MAX_CANDIDATES_HEARD = 100;

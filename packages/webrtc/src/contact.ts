@@ -44,7 +44,7 @@ export class Contact {
   readonly #routes = new Set<string>();
   readonly #backoff = new Backoff();
   /** Limits the tries that the other end may start, which else could use up those of this node. */
-  readonly #starts = new Quota(STARTS_MAX);
+  readonly #starts = new Quota(MAX_STARTS);
   /**
    * The greatest number of an offer or call, so that an old one starts nothing: for all routes in a private room,
    * else for each route, as a stranger on another one may name any number.
@@ -315,5 +315,5 @@ const OFFER_MS = 2_000;
 const SETTLED_MS = 30_000;
 
 /** More starts than the back-off of an honest end makes, few enough to be no burden. */
-const STARTS_MAX = 16;
+const MAX_STARTS = 16;
 const STARTS_MS = 10_000;

@@ -1,5 +1,5 @@
 import type { Lane, LinkDownReason, SendResult } from '@doyen/core';
-import { type FrameChannel, Joiner, Lanes } from '@doyen/core/transport';
+import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
 import { Alarm } from '@doyen/signaling';
 import SimplePeer, { type PeerSignal } from 'simple-peer/simplepeer.min.js';
 import type { Binding } from './binding.ts';
@@ -45,7 +45,7 @@ export interface LinkEvents {
 export class Link {
   readonly #events: LinkEvents;
   readonly #binding: Binding | undefined;
-  readonly #joiner = new Joiner();
+  readonly #joiner = new Reassembler();
   readonly #lanes: Lanes;
   readonly #heartbeat = new Heartbeat({
     idle: () => this.#sendByte(PING),

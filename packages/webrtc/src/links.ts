@@ -34,7 +34,7 @@ export class Links implements ContactHost {
     this.#room = room;
     this.self = node.instance;
     this.handler = handler;
-    this.#begun = new Quota(2 * options.linksMax);
+    this.#begun = new Quota(2 * options.maxLinks);
     const { signaling: url, token, WebSocket } = options;
     const meta = room.seal(JSON.stringify({ id: node.id, instance: node.instance }));
     this.#signaling = new SignalingClient({ url, room: room.id, meta, token, WebSocket });
@@ -78,9 +78,9 @@ export class Links implements ContactHost {
 
   hasRoom(): boolean {
     const count = this.#all.reduce((sum, c) => sum + c.connectionCount, 0);
-    const { linksMax } = this.#options;
-    const isFull = count >= linksMax;
-    if (isFull) this.#complain('links-exhausted', `No more than ${linksMax} links; see linksMax.`);
+    const { maxLinks } = this.#options;
+    const isFull = count >= maxLinks;
+    if (isFull) this.#complain('links-exhausted', `No more than ${maxLinks} links; see maxLinks.`);
     else this.#complaints.delete('links-exhausted');
     return !isFull && this.#begun.take(performance.now(), BEGUN_MS);
   }
@@ -98,7 +98,7 @@ export class Links implements ContactHost {
 
   unproved(id: string): void {
     const message = `${id} is in the room, but has not proved that it knows the secret; it was refused.`;
-    this.#complain('peer-unproved', message);
+    this.#complain('peer-unauthenticated', message);
   }
 
   changed(): void {

@@ -41,23 +41,23 @@ export interface WebRtcOptions {
    * `links-exhausted`. A browser gives a whole site some 500 connections, closed ones included.
    * @defaultValue 64
    */
-  readonly linksMax?: number;
+  readonly maxLinks?: number;
   /** @defaultValue that of the platform; Node has none */
   readonly rtc?: RtcImplementation;
   /** @defaultValue that of the platform; Node 20 has none */
   readonly WebSocket?: WebSocketConstructor;
 }
 
-export type CheckedOptions = WebRtcOptions & { readonly linksMax: number };
+export type CheckedOptions = WebRtcOptions & { readonly maxLinks: number };
 
 /** As many as a room of the signaling server has peers. */
-const LINKS_MAX = 64;
+const MAX_LINKS = 64;
 
 /** Throws `TypeError` or `RangeError` naming the option. */
 export function checkOptions(options: WebRtcOptions): CheckedOptions {
   checkRequired(RULES, options, ['signaling'], 'webrtc()');
   if ('secret' in options) checkSecret(options.secret, 'webrtc()');
-  return { ...options, linksMax: options.linksMax ?? LINKS_MAX };
+  return { ...options, maxLinks: options.maxLinks ?? MAX_LINKS };
 }
 
 const RTC = ['RTCPeerConnection', 'RTCSessionDescription', 'RTCIceCandidate'];
@@ -75,7 +75,7 @@ const RULES: Rules<WebRtcOptions> = {
     'an array of { urls } or a function',
     (value) => typeof value === 'function' || isIceServers(value),
   ],
-  linksMax: [
+  maxLinks: [
     'number',
     'a positive integer',
     (value) => Number.isSafeInteger(value) && Number(value) > 0,

@@ -117,7 +117,7 @@ describe('a hostile peer of the room', () => {
 
   it('W5: a peer that comes and goes again and again does not use up the connections of a browser', async () => {
     const { connections, rtc } = watchedRtc();
-    const b = room.start('b', { rtc, linksMax: 2 });
+    const b = room.start('b', { rtc, maxLinks: 2 });
     for (let round = 0; round < 8; round += 1) {
       const client = await enter(JSON.stringify({ id: 'a', instance: 'a' }));
       await b.until('it is seen', () => b.recorder.of('discovery').at(-1)?.pending === 1);

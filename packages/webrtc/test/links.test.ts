@@ -232,7 +232,7 @@ describe('links', () => {
   });
 
   it('W5: at the limit of links no more are made, and it is said once', async () => {
-    const a = room.start('a', { linksMax: 1 });
+    const a = room.start('a', { maxLinks: 1 });
     const b = room.start('b');
     await a.untilLinks(1);
     const c = room.start('c');

@@ -26,8 +26,8 @@ describe('options', () => {
       TypeError,
       'iceServers must be an array of { urls } or a function, got an array',
     ],
-    [{ signaling, linksMax: 0 }, RangeError, 'linksMax must be a positive integer, got 0'],
-    [{ signaling, linksMax: '1' }, TypeError, 'linksMax must be a positive integer, got "1"'],
+    [{ signaling, maxLinks: 0 }, RangeError, 'maxLinks must be a positive integer, got 0'],
+    [{ signaling, maxLinks: '1' }, TypeError, 'maxLinks must be a positive integer, got "1"'],
     [
       { signaling, rtc: {} },
       TypeError,

@@ -70,7 +70,9 @@ describe('a room with a secret', () => {
     await Promise.all(
       [a, b, stranger].map((end) => end.until('a fault', () => end.faults.length > 0)),
     );
-    expect([a, b, stranger].map(({ faults }) => faults)).toEqual(Array(3).fill(['peer-unproved']));
+    expect([a, b, stranger].map(({ faults }) => faults)).toEqual(
+      Array(3).fill(['peer-unauthenticated']),
+    );
     await exchange(a, b);
     expect(stranger.links).toEqual([]);
   });

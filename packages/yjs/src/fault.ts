@@ -6,7 +6,7 @@ export interface ProviderFault {
    * - `too-large`: a message to a member exceeds 16 MiB; the member has not got it.
    * - `leader-absent`: the leader has not opened this room, or has disconnected, so nobody connects
    *   to the server.
-   * - `fenced`: the server's gate knows a newer leader than this one; see `high`.
+   * - `fenced`: the server's gate knows a newer leader than this one; see `highestEpoch`.
    * - `refused`: the server closed the connection for good; see `closeCode`. The leader tries again in 30 s,
    *   or sooner after 4401 and 4403 if `params` is a function. With `closeCode` 0, `params()` or the
    *   `WebSocket` constructor threw; see `cause`.
@@ -26,7 +26,7 @@ export interface ProviderFault {
   /** Id of the member that it came from. */
   readonly member?: string;
   /** Of `fenced`: the epoch that the gate has admitted. */
-  readonly high?: number;
+  readonly highestEpoch?: number;
   /** Of `fenced` and `refused`: how the server closed the connection. */
   readonly closeCode?: number;
   readonly cause?: unknown;

@@ -30,15 +30,15 @@ export const CLOSE = {
 export interface Refusal {
   readonly verdict: 'stale' | 'conflict';
   /** The highest epoch that was admitted. */
-  readonly high: number;
+  readonly highestEpoch: number;
   /** Whether its holder is connected, or else in how many milliseconds the gate forgets it. */
   readonly isHeld: boolean;
   readonly forgetMs?: number;
 }
 
 /** At most 123 bytes, as much as a close frame holds. */
-export function encodeRefusal({ verdict, high, isHeld, forgetMs }: Refusal): string {
-  return JSON.stringify({ verdict, high, isHeld, forgetMs });
+export function encodeRefusal({ verdict, highestEpoch, isHeld, forgetMs }: Refusal): string {
+  return JSON.stringify({ verdict, highestEpoch, isHeld, forgetMs });
 }
 
 /** Gives `undefined` when the text is no refusal, since a server can send any. */
@@ -49,9 +49,9 @@ export function decodeRefusal(reason: string): Refusal | undefined {
   } catch (_notJson) {
     return undefined;
   }
-  const { verdict, high, isHeld, forgetMs } = value ?? {};
+  const { verdict, highestEpoch, isHeld, forgetMs } = value ?? {};
   if (verdict !== 'stale' && verdict !== 'conflict') return undefined;
-  if (!Number.isSafeInteger(high) || typeof isHeld !== 'boolean') return undefined;
+  if (!Number.isSafeInteger(highestEpoch) || typeof isHeld !== 'boolean') return undefined;
   const wait = typeof forgetMs === 'number' && forgetMs >= 0 ? { forgetMs } : {};
-  return { verdict, high: high as number, isHeld, ...wait };
+  return { verdict, highestEpoch: highestEpoch as number, isHeld, ...wait };
 }

@@ -14,7 +14,7 @@ export class Handover {
   offer(memberIds: readonly string[]): void {
     const { leadership, members } = this.#node;
     const now = performance.now();
-    const first = this.#triedAt.at(-HANDOVERS_MAX);
+    const first = this.#triedAt.at(-MAX_HANDOVERS);
     if (!leadership.isSelf || (first !== undefined && now - first < WINDOW_MS)) return;
     const able = members.filter(
       ({ id, candidate, status }) => memberIds.includes(id) && candidate && status === 'alive',
@@ -22,7 +22,7 @@ export class Handover {
     // A hidden member with `preferVisible` would only hand the lead on to a visible one.
     const member = able.find(({ visibility }) => visibility === 'visible') ?? able[0];
     if (!member) return;
-    this.#triedAt = [...this.#triedAt, now].slice(-HANDOVERS_MAX);
+    this.#triedAt = [...this.#triedAt, now].slice(-MAX_HANDOVERS);
     // When the other member does not take over, this node leads on, until a member calls it again.
     leadership.transfer(member.id).catch((error: unknown) => error);
   }
@@ -33,5 +33,5 @@ export class Handover {
  * connected to another room would hand the lead to and fro without end. `preferVisible` may give the lead
  * back to a disconnected node once at once, and then every 30 s.
  */
-const HANDOVERS_MAX = 3;
+const MAX_HANDOVERS = 3;
 const WINDOW_MS = 30_000;

@@ -46,7 +46,9 @@ export function checkOptions(options: ProviderOptions): void {
     const value = given[name];
     if (isMet(value) || (value === undefined && !REQUIRED.has(name))) continue;
     const ErrorClass = typeof value === 'string' ? RangeError : TypeError;
-    throw new ErrorClass(`doyenProvider(): ${name} must be ${expectation}, got ${shown(value)}`);
+    throw new ErrorClass(
+      `doyenProvider(): ${name} must be ${expectation}, got ${formatValue(value)}`,
+    );
   }
 }
 
@@ -69,7 +71,7 @@ const REQUIRED: ReadonlySet<string> = new Set(['node', 'room']);
 
 function isRoom(value: unknown): boolean {
   if (typeof value !== 'string' || value === '' || /[\p{Cc}\p{Cs}]/u.test(value)) return false;
-  return new TextEncoder().encode(value).length <= ROOM_BYTES_MAX;
+  return new TextEncoder().encode(value).length <= MAX_ROOM_BYTES;
 }
 
 function isAddress(value: unknown): boolean {
@@ -83,11 +85,11 @@ export function isParams(value: unknown): value is Params {
 }
 
 /** A value for an error message. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value === 'object' && value !== null) return 'an object';
   return String(value).slice(0, 64);
 }
 
 /** With its prefix it makes the name of a channel, 128 bytes. */
-const ROOM_BYTES_MAX = 100;
+const MAX_ROOM_BYTES = 100;

@@ -4,8 +4,8 @@ import { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './fault.ts';
 import type { Status } from './message.ts';
-import { checkOptions, type ProviderOptions, shown } from './options.ts';
-import { Participation } from './room-session.ts';
+import { checkOptions, formatValue, type ProviderOptions } from './options.ts';
+import { RoomSession } from './room-session.ts';
 
 /** Events of a {@link DoyenProvider}, by the names that y-websocket has for them. */
 export interface ProviderEvents {
@@ -30,7 +30,7 @@ export interface ProviderEvents {
  * open already; DoyenError `unsupported` without a `WebSocket`, `left` when the node has left.
  */
 export function doyenProvider(doc: Y.Doc, options: ProviderOptions): DoyenProvider {
-  if (!isDoc(doc)) throw new TypeError(`doc must be a Y.Doc, got ${shown(doc)}`);
+  if (!isDoc(doc)) throw new TypeError(`doc must be a Y.Doc, got ${formatValue(doc)}`);
   checkOptions(options);
   const { node, room, url, WebSocket = globalThis.WebSocket } = options;
   if (url !== undefined && typeof WebSocket !== 'function') {
@@ -56,7 +56,7 @@ export class DoyenProvider extends ObservableV2<{
   readonly room: string;
   readonly #options: ProviderOptions;
   readonly #controller = new AbortController();
-  readonly #participation: Participation;
+  readonly #participation: RoomSession;
   readonly #waiters = new Set<(error?: { readonly reason: unknown }) => void>();
   #shown = { status: 'connecting' as Status, isSynced: false, unsynced: 0 };
   #isDestroyed = false;
@@ -70,7 +70,7 @@ export class DoyenProvider extends ObservableV2<{
     this.room = room;
     this.#options = options;
     this.awareness = options.awareness ?? new Awareness(doc);
-    this.#participation = new Participation({
+    this.#participation = new RoomSession({
       options,
       doc,
       awareness: this.awareness,

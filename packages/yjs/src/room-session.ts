@@ -8,7 +8,7 @@ import type { ProviderOptions } from './options.ts';
 import { Presence } from './peers/presence.ts';
 import { type Marks, Replica } from './peers/replica.ts';
 import { Room, type RoomListener } from './peers/room.ts';
-import { Seat, type SeatListener } from './upstream/leader-connection.ts';
+import { LeaderConnection, type SeatListener } from './upstream/leader-connection.ts';
 
 /** The provider gives these to its participation, which reports to it by the functions. */
 export interface ParticipationSurroundings {
@@ -29,12 +29,12 @@ export interface ParticipationSurroundings {
  * The part that a node takes in a room while it is connected: it keeps document and awareness equal
  * to those of the other participants, and has the connection to the server while it leads.
  */
-export class Participation {
+export class RoomSession {
   readonly #around: ParticipationSurroundings;
   readonly #room: Room;
   readonly #replica: Replica;
   readonly #presence: Presence;
-  readonly #seat: Seat<Marks> | null;
+  readonly #seat: LeaderConnection<Marks> | null;
   readonly #handover: Handover;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
@@ -135,12 +135,16 @@ export class Participation {
     return this.#seat?.server ?? { status: 'disconnected', isSynced: false };
   }
 
-  #newSeat(): Seat<Marks> | null {
+  #newSeat(): LeaderConnection<Marks> | null {
     const { options, doc, awareness } = this.#around;
     const { url } = options;
     if (url === undefined) return null;
     const listener = this.#seatListener();
-    return new Seat({ target: { ...options, url }, content: { doc, awareness }, listener });
+    return new LeaderConnection({
+      target: { ...options, url },
+      content: { doc, awareness },
+      listener,
+    });
   }
 
   #roomListener(): RoomListener {

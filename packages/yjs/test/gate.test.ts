@@ -67,7 +67,7 @@ describe('the gate', () => {
     const older = connect({ epoch: 1, holder: 'a' });
     const newer = connect({ epoch: 2, holder: 'b' });
     expect([older.isAdmitted, newer.isAdmitted]).toEqual([true, true]);
-    const reason = { verdict: 'stale', high: 2, isHeld: true };
+    const reason = { verdict: 'stale', highestEpoch: 2, isHeld: true };
     expect(older.closed).toEqual({ code: 4409, reason });
     expect(newer.closed).toBeNull();
     expect(guard.counts).toEqual({ leaders: 1, guests: 0, remembered: 0, fenced: 1 });
@@ -92,7 +92,7 @@ describe('the gate', () => {
     connect({ epoch: 7, holder: 'b' });
     const late = connect({ epoch: 6, holder: 'a' });
     expect(late.isAdmitted).toBe(false);
-    const reason = { verdict: 'stale', high: 7, isHeld: true };
+    const reason = { verdict: 'stale', highestEpoch: 7, isHeld: true };
     expect(late.closed).toEqual({ code: 4409, reason });
     expect(guard.counts).toMatchObject({ leaders: 1, fenced: 1 });
   });
@@ -103,7 +103,7 @@ describe('the gate', () => {
     const second = connect({ epoch: 3, holder: 'b' });
     expect([second.isAdmitted, second.closed?.reason]).toEqual([
       false,
-      { verdict: 'conflict', high: 3, isHeld: true },
+      { verdict: 'conflict', highestEpoch: 3, isHeld: true },
     ]);
     expect(first.closed).toBeNull();
   });
@@ -160,12 +160,12 @@ describe('what the gate remembers', () => {
     const { guard, connect } = open();
     connect({ epoch: 4 }).end();
     vi.advanceTimersByTime(4_000);
-    const reason = { verdict: 'stale', high: 4, isHeld: false, forgetMs: 6_000 };
+    const reason = { verdict: 'stale', highestEpoch: 4, isHeld: false, forgetMs: 6_000 };
     expect(connect({ epoch: 3, holder: 'b' }).closed?.reason).toEqual(reason);
-    expect(guard.high({ cluster: 'c', room: 'r' })).toBe(4);
+    expect(guard.highestEpoch({ cluster: 'c', room: 'r' })).toBe(4);
     vi.advanceTimersByTime(6_000);
     expect(guard.counts.remembered).toBe(0);
-    expect(guard.high({ cluster: 'c', room: 'r' })).toBe(0);
+    expect(guard.highestEpoch({ cluster: 'c', room: 'r' })).toBe(0);
     expect(connect({ epoch: 1, holder: 'b' }).isAdmitted).toBe(true);
   });
 
@@ -173,7 +173,7 @@ describe('what the gate remembers', () => {
     const { connect } = open({ rememberMs: Number.POSITIVE_INFINITY });
     connect({ epoch: 4 }).end();
     vi.advanceTimersByTime(1e9);
-    const reason = { verdict: 'stale', high: 4, isHeld: false };
+    const reason = { verdict: 'stale', highestEpoch: 4, isHeld: false };
     expect(connect({ epoch: 3, holder: 'b' }).closed?.reason).toEqual(reason);
   });
 
@@ -201,8 +201,8 @@ describe('what the gate remembers', () => {
     expect(connect({ epoch: 4, holder: 'a' }).isAdmitted).toBe(false);
   });
 
-  test('Y6: over roomsMax the oldest is forgotten', () => {
-    const { guard, connect } = open({ roomsMax: 2 });
+  test('Y6: over maxRooms the oldest is forgotten', () => {
+    const { guard, connect } = open({ maxRooms: 2 });
     for (const room of ['one', 'two', 'three']) connect({ epoch: 4, room }).end();
     expect(guard.counts.remembered).toBe(2);
     expect(connect({ epoch: 1, holder: 'b', room: 'one' }).isAdmitted).toBe(true);
@@ -230,8 +230,8 @@ describe('guests', () => {
     expect(guard.counts).toMatchObject({ leaders: 1, guests: 0 });
   });
 
-  test('Y7: more than guestsMax are closed with 4429', () => {
-    const { connect } = open({ guestsMax: 1 });
+  test('Y7: more than maxGuests are closed with 4429', () => {
+    const { connect } = open({ maxGuests: 1 });
     connect({ epoch: 5, holder: 'b' });
     connect({ epoch: 4, holder: 'a', guest: true });
     const third = connect({ epoch: 4, holder: 'c', guest: true });
@@ -267,7 +267,7 @@ describe('the login at the gate', () => {
       stranger.end();
     }
     expect(leader.closed).toBeNull();
-    expect(guard.high({ cluster: 'c', room: 'r' })).toBe(1);
+    expect(guard.highestEpoch({ cluster: 'c', room: 'r' })).toBe(1);
   });
 
   test('Y6: a leader that goes away while its login is checked takes no place', async () => {
@@ -317,7 +317,7 @@ test('the compiler asks to wait for a gate with a login, and only for such', () 
 });
 
 test.each([
-  [{ guestsMax: -1 }, RangeError],
+  [{ maxGuests: -1 }, RangeError],
   [{ rememberMs: '10' }, TypeError],
   [{ scope: 'user' }, TypeError],
   [{ authorize: null }, TypeError],

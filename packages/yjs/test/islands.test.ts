@@ -38,8 +38,8 @@ test('Y7: the old leader learns the newer epoch, and does not come back in a hur
   const lab = await start();
   const { old, others } = await divide(lab);
   await lab.sim.runUntil(() => old.faults.length > 0, { withinMs: 1_000 });
-  const high = Math.max(...others.map(({ id }) => lab.sim.node(id).leadership.epoch));
-  expect(old.faults[0]).toMatchObject({ code: 'fenced', high, closeCode: 4409 });
+  const highestEpoch = Math.max(...others.map(({ id }) => lab.sim.node(id).leadership.epoch));
+  expect(old.faults[0]).toMatchObject({ code: 'fenced', highestEpoch, closeCode: 4409 });
   expect(old.provider.status).toBe('disconnected');
   const before = lab.wires.urls.length;
   await lab.sim.run(4_900);

@@ -77,7 +77,7 @@ describe('a real y-websocket server', () => {
     // The same cluster by name, in another world: both lead in epoch 1.
     const second = await open(far, server);
     await until(() => second.faults.length > 0);
-    expect(second.faults[0]).toMatchObject({ code: 'fenced', closeCode: 4409, high: 1 });
+    expect(second.faults[0]).toMatchObject({ code: 'fenced', closeCode: 4409, highestEpoch: 1 });
     expect(second.provider.status).toBe('disconnected');
     expect(first.provider.status).toBe('connected');
     expect(server.guard.counts).toMatchObject({ leaders: 1, fenced: 1 });

@@ -5,7 +5,7 @@ import type { FailureCode, TermEndReason } from '../machine/effect.ts';
  *
  * - `left`: the node has left, so what was asked of it can no longer happen.
  * - `leadership-lost`: the term is over, or could not be confirmed.
- * - `not-leading`: only the leader can do this; nothing changed.
+ * - `not-leader`: only the leader can do this; nothing changed.
  * - `transfer-failed`: the target did not take over; this node still leads.
  * - `leader-lost`: the leader was lost while it answered a call, which may have been carried out.
  * - `timeout`: no leader answered a call in time; it may have been carried out.
@@ -30,7 +30,7 @@ import type { FailureCode, TermEndReason } from '../machine/effect.ts';
  */
 export type DoyenErrorCode =
   | 'leadership-lost'
-  | 'not-leading'
+  | 'not-leader'
   | 'transfer-failed'
   | 'leader-lost'
   | 'timeout'
@@ -79,8 +79,10 @@ export function termEndedError(epoch: number, reason: TermEndReason): DoyenError
  */
 export function fencedEpochOf(error: unknown): number | null {
   try {
-    const { code, high } = Object(error);
-    return code === 'fenced' && Number.isSafeInteger(high) && high > 0 ? high : null;
+    const { code, highestEpoch } = Object(error);
+    return code === 'fenced' && Number.isSafeInteger(highestEpoch) && highestEpoch > 0
+      ? highestEpoch
+      : null;
   } catch {
     // Some values cannot be inspected, such as a revoked proxy.
     return null;

@@ -1,6 +1,6 @@
-const NAME_BYTES_MAX = 128;
+const MAX_NAME_BYTES = 128;
 /** A clock can still add it to its time without rounding, and no caller needs a larger number. */
-const INTEGER_MAX = 2 ** 52;
+const MAX_INTEGER = 2 ** 52;
 
 /**
  * How a function checks one option. A value for which `isMet` is false is refused: with a RangeError when
@@ -33,7 +33,7 @@ export function checkOptions<Options>(
     if (!Object.hasOwn(rules, name)) {
       const valid = Object.keys(rules).join(', ');
       throw new TypeError(
-        `${prefix(operation)}unknown option ${shown(name)}. Valid options: ${valid}.`,
+        `${prefix(operation)}unknown option ${formatValue(name)}. Valid options: ${valid}.`,
       );
     }
     if (value !== undefined) checkValue(name, value, rules[name as keyof Options], operation);
@@ -71,7 +71,9 @@ export function checkValue(name: string, value: unknown, rule: Rule, operation?:
   const [type, expectation, isMet = () => typeof value === type] = rule;
   if (isMet(value)) return;
   const ErrorClass = typeof value === type ? RangeError : TypeError;
-  throw new ErrorClass(`${prefix(operation)}${name} must be ${expectation}, got ${shown(value)}`);
+  throw new ErrorClass(
+    `${prefix(operation)}${name} must be ${expectation}, got ${formatValue(value)}`,
+  );
 }
 
 function prefix(operation: string | undefined): string {
@@ -79,7 +81,7 @@ function prefix(operation: string | undefined): string {
 }
 
 /** A value for an error message: short, and never throws. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 64));
   if (Object(value) !== value) return String(value);
   if (typeof value === 'function') return 'a function';
@@ -93,7 +95,7 @@ export function isName(value: unknown): value is string {
     typeof value === 'string' &&
     value !== '' &&
     !/[\p{Cc}\p{Cs}]/u.test(value) &&
-    byteLength(value) <= NAME_BYTES_MAX
+    byteLength(value) <= MAX_NAME_BYTES
   );
 }
 
@@ -113,10 +115,10 @@ export function withMethods(...names: readonly string[]): Rule {
 }
 
 /** A whole number from `low` to `high`. */
-export function integer(low: number, high = INTEGER_MAX): Rule {
+export function integer(low: number, high = MAX_INTEGER): Rule {
   const is = (value: unknown) =>
     Number.isSafeInteger(value) && Number(value) >= low && Number(value) <= high;
-  return ['number', `an integer, ${low} ${high < INTEGER_MAX ? `to ${high}` : 'or more'}`, is];
+  return ['number', `an integer, ${low} ${high < MAX_INTEGER ? `to ${high}` : 'or more'}`, is];
 }
 
 const OBJECT: Rule = [
@@ -133,7 +135,7 @@ export const TEXT: Rule = ['string', 'a string'];
 export const ANYTHING: Rule = ['', 'anything', () => true];
 export const NAME: Rule = [
   'string',
-  `1 to ${NAME_BYTES_MAX} bytes of UTF-8 without control characters`,
+  `1 to ${MAX_NAME_BYTES} bytes of UTF-8 without control characters`,
   isName,
 ];
 export const DURATION: Rule = [

@@ -1,4 +1,4 @@
-import type { Token } from '../base/token.ts';
+import type { FencingToken } from '../base/token.ts';
 
 /**
  * The guard at a resource: it lets only the newest leader act there (X1). Each kind of resource has effects of
@@ -11,17 +11,17 @@ export interface Fence<Effect = never, Result = unknown> {
    * A second call with the same token changes nothing.
    * @throws FencedError when the token is refused; DoyenError `bad-token`. Nothing changed then.
    */
-  open(token: Token): Promise<void>;
+  open(token: FencingToken): Promise<void>;
 
   /**
    * Lets `effect` happen, unless the token is refused, and gives its result. When a leader calls again
    * with the newest token, the effect happens again.
    * @throws FencedError when the token is refused; DoyenError `bad-token`. Nothing changed then.
    */
-  admit(token: Token, effect: Effect): Promise<Result>;
+  admit(token: FencingToken, effect: Effect): Promise<Result>;
 
   /** The highest epoch admitted, 0 before the first. It never falls, also across restarts. */
-  high(): Promise<number>;
+  highestEpoch(): Promise<number>;
 }
 
 /** A fence whose effects are functions; it calls them in the step that has checked the token. */
@@ -31,15 +31,18 @@ export interface FunctionFence<Scope = void> extends Fence<(scope: Scope) => unk
    * @throws FencedError when the token is refused; DoyenError `bad-token`. Nothing changed then.
    */
   admit<Result>(
-    token: Token,
+    token: FencingToken,
     effect: (scope: Scope) => Result | PromiseLike<Result>,
   ): Promise<Result>;
 }
 
 /**
- * For the option `floor` of `join()`: the highest epoch that any of these fences has admitted, so
+ * For the option `minEpoch` of `join()`: the highest epoch that any of these fences has admitted, so
  * that a cluster that starts anew is not stale to its own resources.
  */
-export function floorOf(...fences: readonly Pick<Fence, 'high'>[]): () => Promise<number> {
-  return async () => Math.max(0, ...(await Promise.all(fences.map((fence) => fence.high()))));
+export function minEpochOf(
+  ...fences: readonly Pick<Fence, 'highestEpoch'>[]
+): () => Promise<number> {
+  return async () =>
+    Math.max(0, ...(await Promise.all(fences.map((fence) => fence.highestEpoch()))));
 }

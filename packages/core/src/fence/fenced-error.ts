@@ -1,5 +1,5 @@
 import { DoyenError } from '../base/error.ts';
-import type { Token } from '../base/token.ts';
+import type { FencingToken } from '../base/token.ts';
 import type { FenceRefusal } from './verdict.ts';
 
 /**
@@ -13,20 +13,23 @@ export class FencedError extends DoyenError {
   /** `stale`: an older epoch; `conflict`: another holder of this one; `foreign`: another cluster. */
   readonly verdict: FenceRefusal;
   /** Epoch of the fence's mark. 0 when `foreign`: epochs of different clusters compare to nothing. */
-  readonly high: number;
+  readonly highestEpoch: number;
 
   constructor(
-    token: Token,
-    { verdict, high }: { readonly verdict: FenceRefusal; readonly high: number },
+    token: FencingToken,
+    { verdict, highestEpoch }: { readonly verdict: FenceRefusal; readonly highestEpoch: number },
   ) {
-    super('fenced', `${MEANING[verdict](token, high)}; nothing changed`);
+    super('fenced', `${MEANING[verdict](token, highestEpoch)}; nothing changed`);
     this.verdict = verdict;
-    this.high = verdict === 'foreign' ? 0 : high;
+    this.highestEpoch = verdict === 'foreign' ? 0 : highestEpoch;
   }
 }
 
-const MEANING: Readonly<Record<FenceRefusal, (token: Token, high: number) => string>> = {
-  stale: ({ epoch }, high) => `epoch ${epoch} is over: the fence has admitted epoch ${high}`,
+const MEANING: Readonly<
+  Record<FenceRefusal, (token: FencingToken, highestEpoch: number) => string>
+> = {
+  stale: ({ epoch }, highestEpoch) =>
+    `epoch ${epoch} is over: the fence has admitted epoch ${highestEpoch}`,
   conflict: ({ epoch }) => `another holder of epoch ${epoch} came first`,
   foreign: ({ cluster }) => `the fence is not of cluster ${JSON.stringify(cluster)}`,
 };

@@ -1,4 +1,4 @@
-import type { Token } from '../base/token.ts';
+import type { FencingToken } from '../base/token.ts';
 import { checkValue, FUNCTION } from '../base/validation.ts';
 import { type GuardAnswer, type GuardOptions, HttpGuard } from './http-guard.ts';
 import { FENCE_HEADER } from './http-header.ts';
@@ -15,7 +15,7 @@ import type { ReadBody } from './request-bodies.ts';
  */
 export function fetchGuard(
   options: GuardOptions<Request>,
-  handler: (request: Request, token: Token | null) => Response | PromiseLike<Response>,
+  handler: (request: Request, token: FencingToken | null) => Response | PromiseLike<Response>,
 ): (request: Request) => Promise<Response> {
   const guard = new HttpGuard(options, 'fetchGuard()');
   checkValue('handler', handler, FUNCTION, 'fetchGuard()');

@@ -1,6 +1,6 @@
 import { DoyenError } from '../base/error.ts';
-import { checkToken, type Token } from '../base/token.ts';
-import { checkRequired, FUNCTION, type Rule, type Rules, shown } from '../base/validation.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
+import { checkRequired, FUNCTION, formatValue, type Rule, type Rules } from '../base/validation.ts';
 import type { Fence } from './fence.ts';
 import { FencedError } from './fenced-error.ts';
 import {
@@ -40,25 +40,25 @@ class HttpFence implements Fence<RequestInit | Request, Response> {
     this.#fetch = fetch ?? ((request) => globalThis.fetch(request));
   }
 
-  async open(token: Token): Promise<void> {
+  async open(token: FencingToken): Promise<void> {
     await this.#ask({ type: 'open', token: checkToken(token) });
   }
 
-  async admit(token: Token, effect: RequestInit | Request): Promise<Response> {
+  async admit(token: FencingToken, effect: RequestInit | Request): Promise<Response> {
     const request = { type: 'admit', token: checkToken(token) } as const;
     return this.#send(effect instanceof Request ? effect : this.#request(effect), request);
   }
 
-  async high(): Promise<number> {
-    return this.#ask({ type: 'high' });
+  async highestEpoch(): Promise<number> {
+    return this.#ask({ type: 'highestEpoch' });
   }
 
   /** A request to the guard itself, which answers with its mark. */
   async #ask(question: FenceRequest): Promise<number> {
     const response = await this.#send(this.#request({ method: 'POST' }), question);
     await response.body?.cancel();
-    const high = highOf(response);
-    if (response.ok && high !== undefined) return high;
+    const highestEpoch = highOf(response);
+    if (response.ok && highestEpoch !== undefined) return highestEpoch;
     throw new DoyenError(
       'fence-failed',
       `${this.#url} must answer with ${HIGH_HEADER}, answered ${response.status} without it`,
@@ -83,22 +83,24 @@ class HttpFence implements Fence<RequestInit | Request, Response> {
 /** Why the guard refused, or `undefined` when it did not: the response is the application's then. */
 function refusalOf(response: Response, question: FenceRequest): Error | undefined {
   const refused = response.headers.get(REFUSED_HEADER);
-  const high = highOf(response);
-  if (question.type !== 'high' && response.status === 412 && high !== undefined) {
-    const verdict = isVerdict(refused) ? refused : impliedVerdict(question.token, high);
-    return new FencedError(question.token, { verdict, high });
+  const highestEpoch = highOf(response);
+  if (question.type !== 'highestEpoch' && response.status === 412 && highestEpoch !== undefined) {
+    const verdict = isVerdict(refused) ? refused : impliedVerdict(question.token, highestEpoch);
+    return new FencedError(question.token, { verdict, highestEpoch });
   }
   if (refused === null) return undefined;
   const code = refused === 'bad-token' || refused === 'busy' ? refused : 'fence-failed';
   return new DoyenError(
     code,
-    `the guard refused: ${shown(refused)}, status ${response.status}; nothing changed`,
+    `the guard refused: ${formatValue(refused)}, status ${response.status}; nothing changed`,
   );
 }
 
 function highOf({ headers }: Response): number | undefined {
-  const high = headers.get(HIGH_HEADER);
-  return high !== null && /^\d{1,16}$/.test(high) ? Number(high) : undefined;
+  const highestEpoch = headers.get(HIGH_HEADER);
+  return highestEpoch !== null && /^\d{1,16}$/.test(highestEpoch)
+    ? Number(highestEpoch)
+    : undefined;
 }
 
 function isVerdict(text: string | null): text is FenceRefusal {
@@ -106,9 +108,9 @@ function isVerdict(text: string | null): text is FenceRefusal {
 }
 
 /** For servers that say no more than their mark. */
-function impliedVerdict({ epoch }: Token, high: number): FenceRefusal {
-  if (epoch < high) return 'stale';
-  return epoch === high ? 'conflict' : 'foreign';
+function impliedVerdict({ epoch }: FencingToken, highestEpoch: number): FenceRefusal {
+  if (epoch < highestEpoch) return 'stale';
+  return epoch === highestEpoch ? 'conflict' : 'foreign';
 }
 
 const ADDRESS: Rule = [

@@ -1,5 +1,5 @@
 import { DoyenError } from '../base/error.ts';
-import type { Token } from '../base/token.ts';
+import type { FencingToken } from '../base/token.ts';
 import { checkRequired, FUNCTION, type Rules, withMethods } from '../base/validation.ts';
 import { isPlausibleEpoch } from '../machine/wire/epoch.ts';
 import type { FunctionFence } from './fence.ts';
@@ -31,12 +31,12 @@ export interface GuardOptions<Request = unknown> {
    * Largest body of a request with a token, in bytes; the guard answers 413 to a larger one. At one time
    * it holds bodies of at most 64 times as many bytes. @defaultValue 1 MiB
    */
-  readonly bodyBytesMax?: number;
+  readonly maxBodyBytes?: number;
 }
 
 /** A guard gives this to the application's handler when a request has a token that the fence admits. */
 export interface Guarded {
-  readonly token: Token;
+  readonly token: FencingToken;
   /** The whole body: the stream of the request has been read. */
   readonly body: Uint8Array<ArrayBuffer>;
 }
@@ -67,10 +67,10 @@ export class HttpGuard<Request> {
 
   constructor(options: GuardOptions<Request>, operation: string) {
     checkRequired(RULES, options, ['fence'], operation);
-    const { fence, authorize = () => true, bodyBytesMax = 2 ** 20 } = options;
+    const { fence, authorize = () => true, maxBodyBytes = 2 ** 20 } = options;
     this.#fence = fence;
     this.#authorize = authorize;
-    this.#bodies = new RequestBodies(bodyBytesMax);
+    this.#bodies = new RequestBodies(maxBodyBytes);
   }
 
   /**
@@ -110,13 +110,13 @@ export class HttpGuard<Request> {
     readBody: ReadBody,
     effect: (guarded: Guarded) => Promise<Result>,
   ): Promise<GuardAnswer | { readonly result: Result }> {
-    if (question.type !== 'high') {
+    if (question.type !== 'highestEpoch') {
       checkPlausible(question.token);
       await this.#fence.open(question.token);
     }
     if (question.type !== 'admit') {
-      const high = await this.#fence.high();
-      return { status: 204, headers: { [HIGH_HEADER]: String(high) }, text: '' };
+      const highestEpoch = await this.#fence.highestEpoch();
+      return { status: 204, headers: { [HIGH_HEADER]: String(highestEpoch) }, text: '' };
     }
     const { token } = question;
     const result = await this.#bodies.hold(readBody, (body) =>
@@ -127,7 +127,7 @@ export class HttpGuard<Request> {
 }
 
 /** A client can name any epoch: one that no leader can pass would make the fence refuse them all for ever. */
-function checkPlausible({ epoch }: Token): void {
+function checkPlausible({ epoch }: FencingToken): void {
   if (isPlausibleEpoch(epoch, Date.now())) return;
   const message = `epoch ${epoch} is higher than any cluster can have come; nothing changed`;
   throw new DoyenError('bad-token', message);
@@ -153,7 +153,7 @@ function isReading(method: string | undefined): boolean {
 
 function refusal(error: unknown): GuardAnswer {
   if (error instanceof FencedError) {
-    const headers = { [HIGH_HEADER]: String(error.high), [REFUSED_HEADER]: error.verdict };
+    const headers = { [HIGH_HEADER]: String(error.highestEpoch), [REFUSED_HEADER]: error.verdict };
     return { status: 412, headers, text: error.message };
   }
   if (error instanceof BodyRefused) {
@@ -165,7 +165,7 @@ function refusal(error: unknown): GuardAnswer {
 }
 
 const RULES: Rules<GuardOptions> = {
-  fence: /* @__PURE__ */ withMethods('open', 'admit', 'high'),
+  fence: /* @__PURE__ */ withMethods('open', 'admit', 'highestEpoch'),
   authorize: FUNCTION,
-  bodyBytesMax: ['number', '0 or more', (bound) => typeof bound === 'number' && bound >= 0],
+  maxBodyBytes: ['number', '0 or more', (bound) => typeof bound === 'number' && bound >= 0],
 };

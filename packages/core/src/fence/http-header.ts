@@ -1,11 +1,11 @@
 import { DoyenError } from '../base/error.ts';
-import { checkToken, type Token } from '../base/token.ts';
-import { shown } from '../base/validation.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
+import { formatValue } from '../base/validation.ts';
 
 /** What a client asks of a fence: to be opened, to let an effect happen, or for its mark. */
 export type FenceRequest =
-  | { readonly type: 'open' | 'admit'; readonly token: Token }
-  | { readonly type: 'high' };
+  | { readonly type: 'open' | 'admit'; readonly token: FencingToken }
+  | { readonly type: 'highestEpoch' };
 
 /** Carries the {@link FenceRequest}: `cluster=orders; epoch=7; holder=x`, then perhaps `; open`. */
 export const FENCE_HEADER = 'doyen-fence';
@@ -16,7 +16,7 @@ export const REFUSED_HEADER = 'doyen-fence-refused';
 
 /** The value of the header. Header fields are ASCII, names need not be. */
 export function fenceHeader(request: FenceRequest): string {
-  if (request.type === 'high') return 'high';
+  if (request.type === 'highestEpoch') return 'high';
   const { cluster, epoch, holder } = request.token;
   const token = `cluster=${encodeURIComponent(cluster)}; epoch=${epoch}; holder=${encodeURIComponent(holder)}`;
   return request.type === 'open' ? `${token}; open` : token;
@@ -27,10 +27,10 @@ export function fenceHeader(request: FenceRequest): string {
  * @throws DoyenError `bad-token` when it is not exactly of the form that `fenceHeader` gives.
  */
 export function parseFenceHeader(header: string): FenceRequest {
-  if (header === 'high') return { type: 'high' };
-  const parts = header.length <= HEADER_LENGTH_MAX ? FORM.exec(header) : null;
+  if (header === 'high') return { type: 'highestEpoch' };
+  const parts = header.length <= MAX_HEADER_LENGTH ? FORM.exec(header) : null;
   if (!parts) {
-    const message = `${FENCE_HEADER} must be 'cluster=…; epoch=…; holder=…', got ${shown(header)}`;
+    const message = `${FENCE_HEADER} must be 'cluster=…; epoch=…; holder=…', got ${formatValue(header)}`;
     throw new DoyenError('bad-token', message);
   }
   const [, cluster = '', epoch, holder = '', open] = parts;
@@ -49,4 +49,4 @@ function decoded(text: string): string {
 
 const FORM = /^cluster=([^;\s]+); epoch=(\d{1,16}); holder=([^;\s]+)(; open)?$/;
 // Two names of 128 bytes, each byte as %XX, and the rest.
-const HEADER_LENGTH_MAX = 1024;
+const MAX_HEADER_LENGTH = 1024;

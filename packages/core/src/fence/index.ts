@@ -4,9 +4,9 @@
  * @packageDocumentation
  */
 
-export type { Token } from '../base/token.ts';
+export type { FencingToken } from '../base/token.ts';
 export { isPlausibleEpoch } from '../machine/wire/epoch.ts';
-export { type Fence, type FunctionFence, floorOf } from './fence.ts';
+export { type Fence, type FunctionFence, minEpochOf } from './fence.ts';
 export { FencedError } from './fenced-error.ts';
 export { fetchGuard } from './fetch-guard.ts';
 export { type HttpFenceOptions, httpFence } from './http-fence.ts';

@@ -1,5 +1,5 @@
 import { DoyenError } from '../base/error.ts';
-import { checkToken, type Token } from '../base/token.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rule, type Rules, withMethods } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
 import { checkEffect, type FenceOptions, raised, storedMark } from './mark.ts';
@@ -43,12 +43,12 @@ class IndexedDbFence implements FunctionFence<IDBTransaction> {
     this.#options = options;
   }
 
-  async open(token: Token): Promise<void> {
+  async open(token: FencingToken): Promise<void> {
     await this.admit(token, () => undefined);
   }
 
   async admit<Result>(
-    token: Token,
+    token: FencingToken,
     effect: (transaction: IDBTransaction) => Result | PromiseLike<Result>,
   ): Promise<Result> {
     const checked = checkToken(token);
@@ -64,7 +64,7 @@ class IndexedDbFence implements FunctionFence<IDBTransaction> {
     });
   }
 
-  async high(): Promise<number> {
+  async highestEpoch(): Promise<number> {
     const transaction = this.#transaction('readonly');
     const stored = await settled(transaction.objectStore(MARKS).get(this.#options.resource));
     return stored === undefined ? 0 : storedMark(stored).epoch;

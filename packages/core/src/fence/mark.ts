@@ -1,5 +1,5 @@
 import { DoyenError } from '../base/error.ts';
-import { checkToken, type Token } from '../base/token.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkValue, FUNCTION } from '../base/validation.ts';
 import { FencedError } from './fenced-error.ts';
 import { verdictOn } from './verdict.ts';
@@ -22,22 +22,22 @@ export function raised({
   token,
   cluster = token.cluster,
 }: {
-  readonly mark: Token | null;
-  readonly token: Token;
+  readonly mark: FencingToken | null;
+  readonly token: FencingToken;
   readonly cluster: string | undefined;
-}): Token {
+}): FencingToken {
   const verdict = token.cluster === cluster ? verdictOn(token, mark) : 'foreign';
   if (verdict === 'admitted') return token;
-  throw new FencedError(token, { verdict, high: mark?.epoch ?? 0 });
+  throw new FencedError(token, { verdict, highestEpoch: mark?.epoch ?? 0 });
 }
 
 /**
  * Checks a mark that a resource has stored.
  * @throws DoyenError `storage-corrupt` when the stored value is no mark; the fence leaves it as it is.
  */
-export function storedMark(value: unknown): Token {
+export function storedMark(value: unknown): FencingToken {
   try {
-    return checkToken(value as Token);
+    return checkToken(value as FencingToken);
   } catch (cause) {
     throw new DoyenError('storage-corrupt', 'what a fence has stored is no mark; nothing changed', {
       cause,

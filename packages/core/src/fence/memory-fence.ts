@@ -1,4 +1,4 @@
-import { checkToken, type Token } from '../base/token.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkOptions, NAME } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
 import { checkEffect, type FenceOptions, raised } from './mark.ts';
@@ -17,17 +17,20 @@ export function memoryFence(options: FenceOptions = {}): FunctionFence {
 class MemoryFence implements FunctionFence {
   readonly #cluster: string | undefined;
   readonly #section = new Section();
-  #mark: Token | null = null;
+  #mark: FencingToken | null = null;
 
   constructor({ cluster }: FenceOptions) {
     this.#cluster = cluster;
   }
 
-  async open(token: Token): Promise<void> {
+  async open(token: FencingToken): Promise<void> {
     await this.admit(token, () => undefined);
   }
 
-  async admit<Result>(token: Token, effect: () => Result | PromiseLike<Result>): Promise<Result> {
+  async admit<Result>(
+    token: FencingToken,
+    effect: () => Result | PromiseLike<Result>,
+  ): Promise<Result> {
     const checked = checkToken(token);
     checkEffect(effect);
     return this.#section.run(() => {
@@ -36,7 +39,7 @@ class MemoryFence implements FunctionFence {
     });
   }
 
-  async high(): Promise<number> {
+  async highestEpoch(): Promise<number> {
     return this.#mark?.epoch ?? 0;
   }
 }

@@ -72,7 +72,7 @@ async function whileRead(response: NodeResponse, handled: () => unknown): Promis
   let waitedSeconds = 0;
   const timer = setInterval(() => {
     if (response.writableLength >= response.writableHighWaterMark) waitedSeconds += 1;
-    if (waitedSeconds >= ANSWER_SECONDS_MAX) response.destroy();
+    if (waitedSeconds >= MAX_ANSWER_SECONDS) response.destroy();
   }, 1000);
   try {
     await handled();
@@ -90,4 +90,4 @@ function send(response: NodeResponse, { status, headers, text }: GuardAnswer): v
 const FAILED: GuardAnswer = { status: 500, headers: {}, text: '' };
 
 /** A client that freezes for a moment reads on within this time. Other leaders wait for the resource. */
-const ANSWER_SECONDS_MAX = 10;
+const MAX_ANSWER_SECONDS = 10;

@@ -1,13 +1,13 @@
 import { DoyenError } from '../base/error.ts';
-import { checkToken, type Token } from '../base/token.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
 import {
   checkRequired,
   checkValue,
+  formatValue,
   hasMethods,
   NAME,
   type Rule,
   type Rules,
-  shown,
 } from '../base/validation.ts';
 import type { Fence } from './fence.ts';
 import { FencedError } from './fenced-error.ts';
@@ -58,11 +58,11 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
     this.#options = options;
   }
 
-  async open(token: Token): Promise<void> {
+  async open(token: FencingToken): Promise<void> {
     await this.admit(token, []);
   }
 
-  async admit(token: Token, effect: readonly RedisCommand[]): Promise<readonly unknown[]> {
+  async admit(token: FencingToken, effect: readonly RedisCommand[]): Promise<readonly unknown[]> {
     const { cluster, epoch, holder } = checkToken(token);
     checkEffect(effect);
     const keys = effect.flatMap(([, key]) => (key === undefined ? [] : [String(key)]));
@@ -73,10 +73,10 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
       [...[cluster, String(epoch), holder, only], ...words],
     );
     if (verdict === 'admitted') return detail as unknown[];
-    throw new FencedError(token, { verdict, high: Number(detail) });
+    throw new FencedError(token, { verdict, highestEpoch: Number(detail) });
   }
 
-  async high(): Promise<number> {
+  async highestEpoch(): Promise<number> {
     const mark = await this.#send('HMGET', this.#options.key, 'cluster', 'epoch', 'holder');
     const [cluster, epoch, holder] = Array.isArray(mark) ? mark : [];
     if (cluster === null && epoch === null && holder === null) return 0;
@@ -92,7 +92,10 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
       throw error;
     });
     if (!Array.isArray(reply)) {
-      throw new DoyenError('fence-failed', `the script must give a list, got ${shown(reply)}`);
+      throw new DoyenError(
+        'fence-failed',
+        `the script must give a list, got ${formatValue(reply)}`,
+      );
     }
     const [verdict, detail] = reply;
     if (verdict === 'corrupt') storedMark(undefined);
@@ -111,12 +114,12 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
 function checkEffect(effect: readonly RedisCommand[]): void {
   checkValue('effect', effect, LIST, 'fence.admit()');
   for (const command of effect) checkValue('a command', command, LIST, 'fence.admit()');
-  if (effect.length > COMMANDS_MAX) {
-    throw new RangeError(`effect must be at most ${COMMANDS_MAX} commands, got ${effect.length}`);
+  if (effect.length > MAX_COMMANDS) {
+    throw new RangeError(`effect must be at most ${MAX_COMMANDS} commands, got ${effect.length}`);
   }
   for (const { length } of effect) {
-    if (length >= 1 && length <= COMMAND_WORDS_MAX) continue;
-    throw new RangeError(`a command must be 1 to ${COMMAND_WORDS_MAX} words, got ${length}`);
+    if (length >= 1 && length <= MAX_COMMAND_WORDS) continue;
+    throw new RangeError(`a command must be 1 to ${MAX_COMMAND_WORDS} words, got ${length}`);
   }
 }
 
@@ -139,6 +142,6 @@ const CLIENT: Rule = [
 const RULES: Rules<RedisFenceOptions> = { cluster: NAME, client: CLIENT, key: NAME };
 
 // Redis serves no other client while the script runs.
-const COMMANDS_MAX = 1024;
+const MAX_COMMANDS = 1024;
 // Lua puts all words of a command on its stack, which ends at 8000.
-const COMMAND_WORDS_MAX = 4096;
+const MAX_COMMAND_WORDS = 4096;

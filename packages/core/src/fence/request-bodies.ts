@@ -18,11 +18,11 @@ export class BodyRefused extends Error {
 
 /** The bodies that one guard has in memory, and how large they may be: each, and all together. */
 export class RequestBodies {
-  readonly #bodyBytesMax: number;
+  readonly #maxBodyBytes: number;
   #heldBytes = 0;
 
-  constructor(bodyBytesMax: number) {
-    this.#bodyBytesMax = bodyBytesMax;
+  constructor(maxBodyBytes: number) {
+    this.#maxBodyBytes = maxBodyBytes;
   }
 
   /**
@@ -64,8 +64,8 @@ export class RequestBodies {
   }
 
   #refusalOf(sizeBytes: number, addedBytes: number): Error | undefined {
-    if (sizeBytes > this.#bodyBytesMax) return new BodyRefused(413);
-    if (this.#heldBytes + addedBytes <= BODIES_MAX * this.#bodyBytesMax) return undefined;
+    if (sizeBytes > this.#maxBodyBytes) return new BodyRefused(413);
+    if (this.#heldBytes + addedBytes <= MAX_BODIES * this.#maxBodyBytes) return undefined;
     return new DoyenError('busy', 'too many large requests at one time; nothing changed');
   }
 }
@@ -83,4 +83,4 @@ function brokeOff(cause: unknown): never {
 }
 
 /** So many bodies of the largest size fit into memory together: more than a leader sends at one time. */
-const BODIES_MAX = 64;
+const MAX_BODIES = 64;

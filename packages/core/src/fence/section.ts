@@ -19,8 +19,8 @@ export class Section {
   }
 
   #turn(): Promise<void> {
-    if (this.#waiting.length >= EFFECTS_WAITING_MAX) {
-      const message = `${EFFECTS_WAITING_MAX} effects wait for this resource; nothing changed`;
+    if (this.#waiting.length >= MAX_EFFECTS_WAITING) {
+      const message = `${MAX_EFFECTS_WAITING} effects wait for this resource; nothing changed`;
       throw new DoyenError('busy', message);
     }
     // The section stays held until this work has its turn, so no later work gets in before it.
@@ -29,4 +29,4 @@ export class Section {
 }
 
 // More than any leader has in flight; each effect that waits may hold the body of a request.
-const EFFECTS_WAITING_MAX = 1024;
+const MAX_EFFECTS_WAITING = 1024;

@@ -1,4 +1,4 @@
-import { checkToken, type Token } from '../base/token.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
 import type { Store } from '../store/store.ts';
 import type { FunctionFence } from './fence.ts';
@@ -38,11 +38,14 @@ class StoreFence implements FunctionFence {
     this.#options = options;
   }
 
-  async open(token: Token): Promise<void> {
+  async open(token: FencingToken): Promise<void> {
     await this.admit(token, () => undefined);
   }
 
-  async admit<Result>(token: Token, effect: () => Result | PromiseLike<Result>): Promise<Result> {
+  async admit<Result>(
+    token: FencingToken,
+    effect: () => Result | PromiseLike<Result>,
+  ): Promise<Result> {
     const checked = checkToken(token);
     checkEffect(effect);
     return this.#section.run(async () => {
@@ -52,7 +55,7 @@ class StoreFence implements FunctionFence {
   }
 
   /** Calls that come during a reading of the store share the next one, so that none gets an older mark. */
-  high(): Promise<number> {
+  highestEpoch(): Promise<number> {
     if (this.#nextReading) return this.#nextReading;
     const reading = this.#lastReading.then(() => {
       this.#nextReading = null;
@@ -69,7 +72,7 @@ class StoreFence implements FunctionFence {
   }
 
   /** To be called only within the section. */
-  async #raise(token: Token): Promise<void> {
+  async #raise(token: FencingToken): Promise<void> {
     const { store, key, cluster } = this.#options;
     const previous = await store.read(key);
     const mark = decoded(previous);
@@ -78,11 +81,11 @@ class StoreFence implements FunctionFence {
   }
 }
 
-function encoded({ cluster, epoch, holder }: Token): Uint8Array {
+function encoded({ cluster, epoch, holder }: FencingToken): Uint8Array {
   return new TextEncoder().encode(JSON.stringify({ cluster, epoch, holder }));
 }
 
-function decoded(bytes: Uint8Array | null): Token | null {
+function decoded(bytes: Uint8Array | null): FencingToken | null {
   return bytes && storedMark(parsed(new TextDecoder().decode(bytes)));
 }
 

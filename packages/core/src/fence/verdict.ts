@@ -1,4 +1,4 @@
-import { checkToken, type Token } from '../base/token.ts';
+import { checkToken, type FencingToken } from '../base/token.ts';
 
 /** Why a fence refuses a token. */
 export type FenceRefusal = 'stale' | 'conflict' | 'foreign';
@@ -12,12 +12,12 @@ export type FenceVerdict = 'admitted' | FenceRefusal;
  * happen.
  * @throws DoyenError `bad-token` when the token is none.
  */
-export function judge(mark: Token | null, token: Token): FenceVerdict {
+export function judge(mark: FencingToken | null, token: FencingToken): FenceVerdict {
   return verdictOn(checkToken(token), mark);
 }
 
 /** The same for a token that has been checked. */
-export function verdictOn(token: Token, mark: Token | null): FenceVerdict {
+export function verdictOn(token: FencingToken, mark: FencingToken | null): FenceVerdict {
   if (mark === null) return 'admitted';
   if (token.cluster !== mark.cluster) return 'foreign';
   if (token.epoch > mark.epoch) return 'admitted';

@@ -61,7 +61,7 @@ export class Machine {
     if (isAmnesty(view)) wake(view);
     for (let turn = 0; now >= view.dueAt && !this.#isOver; turn++) {
       // The machine does the rest a millisecond later, so that the event loop has a turn in between.
-      if (turn === TURNS_MAX) view.dueAt = now + 1;
+      if (turn === MAX_TURNS) view.dueAt = now + 1;
       else this.#poll(view);
     }
   }
@@ -160,8 +160,8 @@ export class Machine {
   linkUp(peer: string, cost = 1): void {
     const view = this.#view;
     const { links, now, options } = view;
-    if (links.size >= LINKS_MAX)
-      return violation(view, peer, 'M11', `more than ${LINKS_MAX} links`);
+    if (links.size >= MAX_LINKS)
+      return violation(view, peer, 'M11', `more than ${MAX_LINKS} links`);
     const link = createLink(peer, cost, now);
     // Spread, so that many links that come up together are not pinged together for ever.
     link.pingAt += options.random() * view.intervalMs;
@@ -269,6 +269,6 @@ export class Machine {
 }
 
 /** No browser keeps more connections than this (Chromium stops at 500). */
-const LINKS_MAX = 512;
+const MAX_LINKS = 512;
 /** After one input the machine polls its parts so often at most. */
-const TURNS_MAX = 8;
+const MAX_TURNS = 8;

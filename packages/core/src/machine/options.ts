@@ -5,7 +5,7 @@ export interface Detection {
   /** From suspicion to eviction, and the longest that a silent leader keeps the lead. */
   readonly suspicionMs: number;
   /** From suspicion to loss of the lead when every expected watcher confirms. */
-  readonly leaderSuspicionMinMs: number;
+  readonly minLeaderSuspicionMs: number;
 }
 
 /** What the host tells a machine about its node. */
@@ -19,8 +19,8 @@ export interface NodeOptions {
   readonly fingerprint: string;
   readonly detection: Detection;
   readonly joinGraceMs: number;
-  /** This node may not lead until the host calls `setFloor` (E14). */
-  readonly floorPending: boolean;
+  /** This node may not lead until the host calls `setMinEpoch` (E14). */
+  readonly isMinEpochPending: boolean;
   /** Whether the host has a store for this voter; the node does not vote until the host calls `restore`. */
   readonly hasStore?: boolean;
   readonly random: () => number;

@@ -3,7 +3,7 @@ import type { Driver } from './driver.ts';
 /** After so long too few have answered; two bursts of lost messages fit into it. */
 const CONFIRM_MS = 3000;
 /** While so many wait for answers, further ones fail at once. */
-const QUESTIONS_MAX = 64;
+const MAX_QUESTIONS = 64;
 
 /** Gives the function that asks the other members, or the voters, whether this node still leads (Q7). */
 export function createConfirm(driver: Driver): () => Promise<boolean> {
@@ -13,7 +13,7 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
   const askSoon = async () => {
     await null;
     next = null;
-    if (openCount >= QUESTIONS_MAX) return false;
+    if (openCount >= MAX_QUESTIONS) return false;
     openCount++;
     return ask(driver).finally(() => openCount--);
   };

@@ -47,9 +47,9 @@ export interface JoinOptions {
   /**
    * Gives the epoch to start above, so that a cluster that restarts as a whole is not stale to the
    * resources that it guards. Awaited for 5 s before this node leads; when it fails, the node never
-   * leads, and says so in a `fault` event with the code `floor-failed`.
+   * leads, and says so in a `fault` event with the code `min-epoch-failed`.
    */
-  readonly floor?: (options: { readonly signal: AbortSignal }) => Promise<number>;
+  readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
   /**
    * What this node remembers across its restarts: with `quorum()` its vote, without which it only
    * observes; else the highest epoch, to start above it. Needs an `id`.
@@ -84,7 +84,7 @@ export const DEFAULTS: {
   detection: /* @__PURE__ */ Object.freeze({
     heartbeatIntervalMs: 1000,
     suspicionMs: 20_000,
-    leaderSuspicionMinMs: 2000,
+    minLeaderSuspicionMs: 2000,
   }),
   joinGraceMs: 3000,
 });
@@ -96,7 +96,7 @@ export interface ResolvedOptions extends JoinOptions {
   readonly joinGraceMs: number;
   readonly candidate: boolean;
   /** This node may not lead until `recover()` has found the epoch to start above. */
-  readonly floorPending: boolean;
+  readonly isMinEpochPending: boolean;
   /** Whether this node has a store for its vote. */
   readonly hasStore?: boolean;
 }
@@ -112,7 +112,7 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
   if (given.store && given.id === undefined) {
     throw new TypeError('join(): store requires a stable id, because records are stored per id.');
   }
-  const { election = oldestNode(), floor, store } = given;
+  const { election = oldestNode(), minEpoch, store } = given;
   const hasStore = store !== undefined;
   return {
     candidate: true,
@@ -122,7 +122,7 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
     detection: resolveDetection(given.detection),
     meta: plainMeta(given.meta),
     hasStore,
-    floorPending: floor !== undefined || (hasStore && !('elect' in election)),
+    isMinEpochPending: minEpoch !== undefined || (hasStore && !('elect' in election)),
   };
 }
 
@@ -130,10 +130,10 @@ function resolveDetection(given: Partial<Detection> = {}): Detection {
   checkParts('detection', DETECTION_RULES, given, [], 'join()');
   const defaults = DEFAULTS.detection;
   const { suspicionMs = defaults.suspicionMs } = given;
-  const leaderSuspicionMinMs = Math.min(defaults.leaderSuspicionMinMs, suspicionMs);
-  const detection = { ...defaults, leaderSuspicionMinMs, ...defined(given) };
-  checkOrder(detection, 'heartbeatIntervalMs', 'leaderSuspicionMinMs');
-  checkOrder(detection, 'leaderSuspicionMinMs', 'suspicionMs');
+  const minLeaderSuspicionMs = Math.min(defaults.minLeaderSuspicionMs, suspicionMs);
+  const detection = { ...defaults, minLeaderSuspicionMs, ...defined(given) };
+  checkOrder(detection, 'heartbeatIntervalMs', 'minLeaderSuspicionMs');
+  checkOrder(detection, 'minLeaderSuspicionMs', 'suspicionMs');
   return detection;
 }
 
@@ -147,7 +147,7 @@ function defined<Options extends object>(options: Options): Options {
 function isElection(value: unknown): boolean {
   const { name } = Object(value);
   const isRule = hasMethods(value, 'compare') || hasMethods(value, 'elect');
-  return isRule && isName(name) && byteLength(name) <= RULE_NAME_BYTES_MAX;
+  return isRule && isName(name) && byteLength(name) <= MAX_RULE_NAME_BYTES;
 }
 
 function checkOrder(detection: Detection, low: keyof Detection, high: keyof Detection): void {
@@ -165,7 +165,7 @@ const RULES: Rules<JoinOptions> = {
   id: NAME,
   startedAt: /* @__PURE__ */ integer(0),
   meta: ANYTHING,
-  floor: FUNCTION,
+  minEpoch: FUNCTION,
   store: /* @__PURE__ */ withMethods('read', 'write'),
   joinGraceMs: /* @__PURE__ */ integer(0),
   candidate: BOOLEAN,
@@ -176,7 +176,7 @@ const RULES: Rules<JoinOptions> = {
 const DETECTION_RULES: Rules<Detection> = {
   heartbeatIntervalMs: /* @__PURE__ */ integer(1),
   suspicionMs: /* @__PURE__ */ integer(1),
-  leaderSuspicionMinMs: /* @__PURE__ */ integer(1),
+  minLeaderSuspicionMs: /* @__PURE__ */ integer(1),
 };
 
-const RULE_NAME_BYTES_MAX = 64;
+const MAX_RULE_NAME_BYTES = 64;

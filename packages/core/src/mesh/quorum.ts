@@ -11,7 +11,7 @@ import {
 } from '../base/validation.ts';
 import { QuorumElection } from '../machine/election/by-vote/by-vote.ts';
 import type { QuorumOptions, QuorumSettings } from '../machine/election/by-vote/settings.ts';
-import { VOTERS_MAX } from '../machine/election/by-vote/voter-config.ts';
+import { MAX_VOTERS } from '../machine/election/by-vote/voter-config.ts';
 import type { Elect } from '../machine/election/election.ts';
 import { oldestNode, type Strategy } from '../machine/election/strategy.ts';
 import { compareText } from '../machine/wire/record.ts';
@@ -65,12 +65,12 @@ function settingsOf(options: QuorumOptions): QuorumSettings {
     maxBackoffMs: options.maxBackoffMs ?? 10_000,
     preVote: options.preVote ?? true,
     removeAfterMs,
-    votersMin: options.votersMin ?? 3,
+    minVoters: options.minVoters ?? 3,
   };
 }
 
 function sortedIds(voters: readonly string[]): readonly string[] {
-  checkValue('voters.length', voters.length, integer(1, VOTERS_MAX), 'quorum()');
+  checkValue('voters.length', voters.length, integer(1, MAX_VOTERS), 'quorum()');
   for (const [index, id] of voters.entries()) checkValue(`voters[${index}]`, id, NAME, 'quorum()');
   const ids = [...voters].sort(compareText);
   const twice = ids.find((id, index) => id === ids[index + 1]);
@@ -81,16 +81,16 @@ function sortedIds(voters: readonly string[]): readonly string[] {
 /** Each of these times bounds the next one. */
 function timingOf(
   options: QuorumOptions,
-): Pick<QuorumSettings, 'stickyMs' | 'beatMs' | 'leaseMs' | 'electionTimeoutMs'> {
+): Pick<QuorumSettings, 'stickyMs' | 'heartbeatMs' | 'leaseMs' | 'electionTimeoutMs'> {
   const { stickyMs = 3000 } = options;
-  const { beatMs = Math.min(500, Math.floor(stickyMs / 6)) } = options;
-  checkValue('beatMs', beatMs, integer(1, Math.floor(stickyMs / 3)), 'quorum()');
+  const { heartbeatMs = Math.min(500, Math.floor(stickyMs / 6)) } = options;
+  checkValue('heartbeatMs', heartbeatMs, integer(1, Math.floor(stickyMs / 3)), 'quorum()');
   const [shortest, longest] = options.electionTimeoutMs ?? [stickyMs + 500, stickyMs + 800];
   // A voter that stood within its own sticky window would break what it has promised (Q5).
   checkValue('electionTimeoutMs[0]', shortest, integer(stickyMs + 1), 'quorum()');
   checkValue('electionTimeoutMs[1]', longest, integer(shortest), 'quorum()');
   const leaseMs = Math.floor(LEASE_SHARE * stickyMs);
-  return { stickyMs, beatMs, leaseMs, electionTimeoutMs: [shortest, longest] };
+  return { stickyMs, heartbeatMs, leaseMs, electionTimeoutMs: [shortest, longest] };
 }
 
 /** Numbers, texts, and arrays of them, element by element. */
@@ -112,7 +112,7 @@ const RULES: Rules<QuorumOptions> = {
   evidence: FUNCTION,
   compareEvidence: FUNCTION,
   stickyMs: /* @__PURE__ */ integer(100),
-  beatMs: ANYTHING,
+  heartbeatMs: ANYTHING,
   electionTimeoutMs: [
     'array',
     'an array of a shortest and a longest time',
@@ -127,7 +127,7 @@ const RULES: Rules<QuorumOptions> = {
   maxBackoffMs: /* @__PURE__ */ integer(1),
   preVote: BOOLEAN,
   removeAfterMs: ANYTHING,
-  votersMin: /* @__PURE__ */ integer(1, VOTERS_MAX),
+  minVoters: /* @__PURE__ */ integer(1, MAX_VOTERS),
 };
 
 /** With this share, two leases cannot overlap while the voters' clocks run alike to a ninth (Q6). */

@@ -1,4 +1,4 @@
-import { learnFloor } from '../node/min-epoch.ts';
+import { readMinEpoch } from '../node/min-epoch.ts';
 import type { DoyenNode } from '../node/node.ts';
 import { uid } from '../platform/uid.ts';
 import type { Driver } from './driver.ts';
@@ -8,15 +8,15 @@ import type { ResolvedOptions } from './options.ts';
 import { StoredRecord } from './stored-record.ts';
 import { VoterStorage } from './voter-storage.ts';
 
-/** Recovers the epoch and vote of earlier runs from `store` and `floor`, and persists later changes. */
+/** Recovers the epoch and vote of earlier runs from `store` and `minEpoch`, and persists later changes. */
 export function recover(
   options: ResolvedOptions,
   node: DoyenNode,
   { driver, lifetime }: MeshEngine,
 ): void {
-  const { cluster, election, floor, store } = options;
+  const { cluster, election, minEpoch, store } = options;
   const epochs: Promise<number>[] = [];
-  if (floor) epochs.push(learnFloor(floor, { host: driver.host, signal: lifetime.signal }));
+  if (minEpoch) epochs.push(readMinEpoch(minEpoch, { host: driver.host, signal: lifetime.signal }));
   if (store) {
     const record = new StoredRecord({ store, key: `${cluster}\n${node.id}`, host: driver.host });
     if ('elect' in election) keepVotes(driver, new VoterStorage(driver, record));
@@ -49,10 +49,10 @@ async function leadAbove(
       const believed = known.filter((epoch) => {
         return epoch === 0 || machine.believes(epoch, 'this node does not start above it');
       });
-      machine.election.setFloor(Math.max(0, ...believed));
+      machine.election.setMinEpoch(Math.max(0, ...believed));
     });
   } catch (error) {
     if (!node.isOver)
-      driver.fault('floor-failed', `this node cannot lead: ${String(error)}`, error);
+      driver.fault('min-epoch-failed', `this node cannot lead: ${String(error)}`, error);
   }
 }

@@ -29,7 +29,7 @@ function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
   if (ancestors.includes(value)) {
     throw unsupported(path, 'it is a circular reference. Replace it with an id');
   }
-  if (ancestors.length > DEPTH_MAX) {
+  if (ancestors.length > MAX_DEPTH) {
     throw unsupported(`${path.slice(0, 64)}…`, 'it is nested too deeply. Flatten the value');
   }
   const inner = (part: unknown, key: unknown) => {
@@ -123,4 +123,4 @@ function viewOf(View: new (buffer: ArrayBuffer) => ArrayBufferView) {
 }
 
 /** Far deeper than applications nest values, and far from the end of the stack. */
-const DEPTH_MAX = 500;
+const MAX_DEPTH = 500;

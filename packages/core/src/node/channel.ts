@@ -1,4 +1,4 @@
-import { checkValue, NAME, shown } from '../base/validation.ts';
+import { checkValue, formatValue, NAME } from '../base/validation.ts';
 import type { SendResult } from '../transport/transport.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import {
@@ -93,9 +93,9 @@ export class Channels {
   channel(name: string): Channel {
     const known = this.#channels.get(name);
     if (known) return known;
-    if (this.#channels.size >= CHANNEL_COUNT_MAX) {
+    if (this.#channels.size >= MAX_CHANNEL_COUNT) {
       throw new RangeError(
-        `channel(): cannot open ${shown(name)}: a node has at most ${CHANNEL_COUNT_MAX} channels.`,
+        `channel(): cannot open ${formatValue(name)}: a node has at most ${MAX_CHANNEL_COUNT} channels.`,
       );
     }
     // The channel opens a microtask after its first listener, so that the application can add its others.
@@ -109,7 +109,9 @@ export class Channels {
   sender(name: string, epoch: number): ChannelSender {
     checkValue('name', name, NAME, 'channel()');
     if (name === EXTENSION_CHANNEL) {
-      throw new RangeError(`channel(): the name ${shown(name)} is reserved. Choose another one.`);
+      throw new RangeError(
+        `channel(): the name ${formatValue(name)} is reserved. Choose another one.`,
+      );
     }
     return {
       name,
@@ -133,7 +135,7 @@ export class Channels {
       return true;
     }
     const sizeBytes = data.length + WAITING_OVERHEAD_BYTES;
-    if (this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX) return false;
+    if (this.#waitingBytes + sizeBytes > MAX_WAITING_BYTES) return false;
     this.#waiting.push(message);
     this.#waitingBytes += sizeBytes;
     return true;
@@ -141,10 +143,10 @@ export class Channels {
 
   #send(name: string, to: string | null, data: Uint8Array, epoch: number): SendResult {
     if (!(data instanceof Uint8Array)) {
-      throw new TypeError(`data must be a Uint8Array, got ${shown(data)}`);
+      throw new TypeError(`data must be a Uint8Array, got ${formatValue(data)}`);
     }
-    if (data.length > MESSAGE_BYTES_MAX) {
-      throw new RangeError(`data must be at most ${MESSAGE_BYTES_MAX} bytes, got ${data.length}`);
+    if (data.length > MAX_MESSAGE_BYTES) {
+      throw new RangeError(`data must be at most ${MAX_MESSAGE_BYTES} bytes, got ${data.length}`);
     }
     return this.#engine.send({ channel: name, to, data, epoch });
   }
@@ -164,8 +166,8 @@ export class Channels {
 }
 
 /** Largest message. The machine has the same bound, and refuses larger ones of other members. */
-export const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
-const CHANNEL_COUNT_MAX = 256;
-const WAITING_BYTES_MAX = 256 * 1024;
+export const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
+const MAX_CHANNEL_COUNT = 256;
+const MAX_WAITING_BYTES = 256 * 1024;
 // Each message that waits counts for so many bytes more, so that empty ones have a bound too.
 const WAITING_OVERHEAD_BYTES = 64;

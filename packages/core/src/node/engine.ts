@@ -68,8 +68,8 @@ export interface Engine {
    * the node leaves meanwhile.
    */
   transfer(memberId: string): Promise<boolean>;
-  /** A resource has refused this node's term, having seen the epoch `high` (X2). */
-  fenced(high: number): void;
+  /** A resource has refused this node's term, having seen the epoch `highestEpoch` (X2). */
+  fenced(highestEpoch: number): void;
   /** Asks anew whether this node leads. Resolves at the latest when its term ends. */
   confirm(): Promise<boolean>;
   setCandidacy(isCandidate: boolean): void;

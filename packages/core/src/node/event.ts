@@ -68,8 +68,8 @@ export interface ViolationEvent extends Event {
 /** `fault` of a node: something around it does not work; the node goes on. */
 export interface FaultEvent extends Event {
   /**
-   * `floor-failed`: the epoch to start above is unknown, so this node cannot lead.
-   * `epoch-out-of-reach`: a floor or a fence names an epoch that no cluster can have reached.
+   * `min-epoch-failed`: the epoch to start above is unknown, so this node cannot lead.
+   * `epoch-out-of-reach`: a minEpoch or a fence names an epoch that no cluster can have reached.
    * `election-mismatch`: another node elects in another way, so the two are no members for each other.
    * `other-version`: another node runs an incompatible version of Doyen, so it cannot be a member.
    * `close-failed`: the transport did not close in order.

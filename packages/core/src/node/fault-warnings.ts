@@ -2,7 +2,7 @@ import type { FaultEvent, Listener } from './event.ts';
 
 const WINDOW_MS = 60_000;
 /** Distinct messages logged per fault code and window. */
-const WARNINGS_MAX = 5;
+const MAX_WARNINGS = 5;
 
 /**
  * Logs the faults that no listener received.
@@ -45,7 +45,7 @@ export class FaultWarnings {
       window = { endsAt: now + WINDOW_MS, messages: new Set() };
       this.#windows.set(code, window);
     }
-    if (window.messages.has(message) || window.messages.size >= WARNINGS_MAX) return false;
+    if (window.messages.has(message) || window.messages.size >= MAX_WARNINGS) return false;
     window.messages.add(message);
     return true;
   }

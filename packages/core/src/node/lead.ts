@@ -1,14 +1,14 @@
 import { fencedEpochOf } from '../base/error.ts';
 import { abortable, type Deferred, pause, withResolvers } from '../base/promise.ts';
 import type { Engine } from './engine.ts';
-import type { LeadTerm, Term, Token } from './term.ts';
+import type { FencingToken, LeadTerm, Term } from './term.ts';
 
 /** What a leader does while it leads. */
 export type Work = (term: Term) => Promise<void> | void;
 
 /** What `lead()` needs of a fence. */
 export interface LeadFence {
-  open(token: Token): Promise<void>;
+  open(token: FencingToken): Promise<void>;
 }
 
 /** Options of `lead()`. */

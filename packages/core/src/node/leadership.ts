@@ -6,10 +6,10 @@ import {
   checkValue,
   DURATION,
   FUNCTION,
+  formatValue,
   hasMethods,
   type Rules,
   SIGNAL,
-  shown,
 } from '../base/validation.ts';
 import type { Member } from '../machine/member.ts';
 import type { Tiebreak } from '../machine/wire/record.ts';
@@ -23,7 +23,7 @@ import {
 } from './event.ts';
 import type { Extension, ExtensionHost } from './extension.ts';
 import { Lead, type LeadOptions, type Work, type WorkEnd } from './lead.ts';
-import { LeadTerm, type Token } from './term.ts';
+import { type FencingToken, LeadTerm } from './term.ts';
 
 /** Events of a {@link Leadership}. */
 export interface LeadershipEventMap {
@@ -37,7 +37,7 @@ export interface LeadershipEventMap {
 export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   readonly #engine: Engine;
   readonly #channels: Channels;
-  readonly #origin: Omit<Token, 'epoch'>;
+  readonly #origin: Omit<FencingToken, 'epoch'>;
   readonly #leads = new Set<Lead>();
   readonly #waiters = new Set<Deferred<Member>>();
   /** Epoch of this node's own term; 0 when it has none, or gives it up. */
@@ -60,7 +60,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   constructor(
     engine: Engine,
     channels: Channels,
-    origin: Omit<Token, 'epoch'>,
+    origin: Omit<FencingToken, 'epoch'>,
     fault: ExtensionHost['fault'],
   ) {
     super();
@@ -204,7 +204,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    * resolves before anything is certain, and the member is asked as soon as the work has settled.
    * Whether it took over then shows in `change` events.
    *
-   * @throws RangeError when `memberId` names no other member; DoyenError `not-leading`; DoyenError
+   * @throws RangeError when `memberId` names no other member; DoyenError `not-leader`; DoyenError
    * `transfer-failed` when it did not take over: then this node still leads, with `quorum()` in a new
    * epoch, and interrupted work is run anew; DoyenError `leadership-lost` when the term ended meanwhile.
    */
@@ -333,9 +333,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   async #transfer(memberId: string): Promise<void> {
     while (this.#stepDown) await this.#stepDown;
     if (!this.#termEpoch)
-      throw new DoyenError('not-leading', 'transfer(): this node is not the leader.');
+      throw new DoyenError('not-leader', 'transfer(): this node is not the leader.');
     if (!this.#engine.members.some(({ id, link }) => id === memberId && link !== 'self')) {
-      throw new RangeError(`memberId must name another member, got ${shown(memberId)}`);
+      throw new RangeError(`memberId must name another member, got ${formatValue(memberId)}`);
     }
     const isDone = await this.#stepDownWith('transferred', () => this.#engine.transfer(memberId));
     if (isDone === undefined)
@@ -343,7 +343,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     if (!isDone)
       throw new DoyenError(
         'transfer-failed',
-        `transfer(): ${shown(memberId)} did not take over. Check that it is a responsive candidate.`,
+        `transfer(): ${formatValue(memberId)} did not take over. Check that it is a responsive candidate.`,
       );
   }
 

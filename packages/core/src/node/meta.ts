@@ -1,5 +1,5 @@
-import { byteLength, shown } from '../base/validation.ts';
-import { META_BYTES_MAX } from '../machine/wire/record.ts';
+import { byteLength, formatValue } from '../base/validation.ts';
+import { MAX_META_BYTES } from '../machine/wire/record.ts';
 
 /**
  * A copy of what JSON keeps of `meta`, so that later changes to it go unseen.
@@ -15,10 +15,10 @@ export function plainMeta(meta: unknown): unknown {
       cause,
     });
   }
-  if (json === undefined) throw new TypeError(`meta must be JSON, got ${shown(meta)}`);
+  if (json === undefined) throw new TypeError(`meta must be JSON, got ${formatValue(meta)}`);
   const sizeBytes = byteLength(json);
-  if (sizeBytes > META_BYTES_MAX) {
-    throw new RangeError(`meta must be at most ${META_BYTES_MAX} bytes of JSON, got ${sizeBytes}`);
+  if (sizeBytes > MAX_META_BYTES) {
+    throw new RangeError(`meta must be at most ${MAX_META_BYTES} bytes of JSON, got ${sizeBytes}`);
   }
   return JSON.parse(json);
 }

@@ -1,13 +1,13 @@
 import { abortable } from '../base/promise.ts';
-import { shown } from '../base/validation.ts';
+import { formatValue } from '../base/validation.ts';
 import type { Host } from '../platform/host.ts';
 
 /**
  * Asks the application for the epoch to start above.
  * @throws when it fails, answers with no epoch, takes longer than 5 s, or `signal` aborts.
  */
-export async function learnFloor(
-  floor: (options: { readonly signal: AbortSignal }) => Promise<number>,
+export async function readMinEpoch(
+  minEpoch: (options: { readonly signal: AbortSignal }) => Promise<number>,
   {
     host,
     signal,
@@ -17,14 +17,14 @@ export async function learnFloor(
   const abort = (): void => controller.abort(signal?.reason);
   signal?.addEventListener('abort', abort, { once: true });
   const cancel = host.timer(
-    () => controller.abort(new Error(`floor() gave no answer within ${FLOOR_MS} ms`)),
-    FLOOR_MS,
+    () => controller.abort(new Error(`minEpoch() gave no answer within ${READ_TIMEOUT_MS} ms`)),
+    READ_TIMEOUT_MS,
   );
   try {
-    const asked = (async () => floor({ signal: controller.signal }))();
+    const asked = (async () => minEpoch({ signal: controller.signal }))();
     const epoch = await abortable(asked, controller.signal);
     if (Number.isSafeInteger(epoch) && epoch >= 0) return epoch;
-    throw new RangeError(`floor() must give an integer from 0, gave ${shown(epoch)}`);
+    throw new RangeError(`minEpoch() must give an integer from 0, gave ${formatValue(epoch)}`);
   } finally {
     cancel();
     signal?.removeEventListener('abort', abort);
@@ -32,4 +32,4 @@ export async function learnFloor(
 }
 
 // A store that takes longer would hold up the whole cluster's first election.
-const FLOOR_MS = 5000;
+const READ_TIMEOUT_MS = 5000;

@@ -1,10 +1,10 @@
 import { DoyenError } from '../base/error.ts';
-import type { Token } from '../base/token.ts';
+import type { FencingToken } from '../base/token.ts';
 import { checkValue, DURATION } from '../base/validation.ts';
 import type { ChannelSender, Channels } from './channel.ts';
 import type { Engine } from './engine.ts';
 
-export type { Token };
+export type { FencingToken };
 
 /**
  * One leadership, from election to loss, as `lead()` hands it to its work.
@@ -16,7 +16,7 @@ export type { Token };
 export interface Term {
   /** Number of this leadership: above that of each one before it. */
   readonly epoch: number;
-  readonly token: Token;
+  readonly token: FencingToken;
   /**
    * Aborts when the term is over, before any other event of Doyen tells of it, or when the `signal`
    * of this `lead()` aborts. Its reason is a {@link DoyenError} whose `code` says why, or that
@@ -65,13 +65,13 @@ export interface Term {
 export interface TermContext {
   readonly engine: Engine;
   readonly channels: Channels;
-  readonly token: Token;
+  readonly token: FencingToken;
 }
 
 /** The term of one `lead()` call. */
 export class LeadTerm implements Term {
   readonly epoch: number;
-  readonly token: Token;
+  readonly token: FencingToken;
   readonly signal: AbortSignal;
   readonly evidence: unknown;
   readonly #context: TermContext;

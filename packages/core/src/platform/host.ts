@@ -20,4 +20,4 @@ export interface Host {
 }
 
 /** Longer delays overflow, and fire at once. */
-export const TIMER_MS_MAX = 2 ** 31 - 1;
+export const MAX_TIMER_MS = 2 ** 31 - 1;

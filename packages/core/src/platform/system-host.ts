@@ -1,5 +1,5 @@
 import type { Lifecycle } from '../machine/input.ts';
-import { type Host, TIMER_MS_MAX } from './host.ts';
+import { type Host, MAX_TIMER_MS } from './host.ts';
 import { nextTask } from './next-task.ts';
 
 /** The surroundings of a page, a worker or a Node process. Nothing is touched before it is used. */
@@ -16,7 +16,7 @@ export function systemHost(): Host {
     random,
     nextTask,
     timer: (callback, delayMs) => {
-      const id = setTimeout(callback, Math.min(Math.ceil(delayMs), TIMER_MS_MAX));
+      const id = setTimeout(callback, Math.min(Math.ceil(delayMs), MAX_TIMER_MS));
       return () => clearTimeout(id);
     },
     watchLifecycle: (listener, signal) => {
@@ -29,7 +29,7 @@ export function systemHost(): Host {
 /**
  * A monotonic clock that also advances while the machine sleeps. `performance.now` stands still during sleep
  * on several platforms. The wall clock does not, but a user may set it. So this clock follows the first one.
- * When the wall clock has run ahead by more than `SLEEP_MS_MIN` since the last reading, this clock adds the
+ * When the wall clock has run ahead by more than `MIN_SLEEP_MS` since the last reading, this clock adds the
  * difference as sleep, and calls `slept`: if the wall clock was set instead, less time has passed than it
  * seems (M15, Q6). A wall clock that was set back changes nothing.
  */
@@ -44,7 +44,7 @@ export function sleepAwareClock(
     const now = monotonic();
     const gapMs = wall() - now - aheadMs;
     aheadMs += gapMs;
-    if (gapMs > SLEEP_MS_MIN) {
+    if (gapMs > MIN_SLEEP_MS) {
       asleepMs += gapMs;
       slept();
     }
@@ -76,4 +76,4 @@ function watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal
 
 // Above the rounding of clocks where fingerprinting is resisted (100 ms), below every stall that
 // matters (1 s).
-const SLEEP_MS_MIN = 500;
+const MIN_SLEEP_MS = 500;

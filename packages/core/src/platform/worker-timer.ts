@@ -1,4 +1,4 @@
-import { TIMER_MS_MAX } from './host.ts';
+import { MAX_TIMER_MS } from './host.ts';
 
 /** The part of a `Worker` that Doyen uses. */
 export type TimerWorker = Pick<Worker, 'postMessage' | 'terminate' | 'onmessage' | 'onerror'>;
@@ -34,7 +34,7 @@ export class WorkerTimer {
   set(callback: () => void, delayMs: number): () => void {
     const id = this.#count++;
     const worker = isHidden() ? this.#ready() : null;
-    const ms = Math.min(Math.ceil(delayMs), TIMER_MS_MAX);
+    const ms = Math.min(Math.ceil(delayMs), MAX_TIMER_MS);
     const plain = setTimeout(() => fire(), ms);
     const cancel = () => {
       clearTimeout(plain);

@@ -1,5 +1,5 @@
 import { DoyenError, termEndedError } from '../base/error.ts';
-import { hasMethods, shown } from '../base/validation.ts';
+import { formatValue, hasMethods } from '../base/validation.ts';
 import type { Failure } from '../machine/effect.ts';
 import type { Member } from '../machine/member.ts';
 import { type EngineEvent, hasEnded } from '../node/engine.ts';
@@ -20,7 +20,9 @@ import { Wait } from './wait.ts';
 /** Returns a node's endpoint, attaching it on first use. */
 export function endpointOf(node: DoyenNode, operation: string): Endpoint {
   if (hasMethods(node, 'extend')) return node.extend((host) => new Endpoint(host));
-  const problem = hasMethods(node, 'then') ? 'a promise. Write `await join(…)`.' : shown(node);
+  const problem = hasMethods(node, 'then')
+    ? 'a promise. Write `await join(…)`.'
+    : formatValue(node);
   throw new TypeError(`${operation}: node must be a node from join(), got ${problem}`);
 }
 

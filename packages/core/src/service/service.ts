@@ -4,11 +4,11 @@ import {
   checkValue,
   DURATION,
   FUNCTION,
+  formatValue,
   NAME,
   type Rule,
   type Rules,
   SIGNAL,
-  shown,
 } from '../base/validation.ts';
 import type { DoyenNode } from '../node/node.ts';
 import type { Scope, Target } from './client/call.ts';
@@ -52,7 +52,7 @@ export function service<M extends Methods>(
   const undefine =
     factory && !signal?.aborted ? server.define({ name, factory, openTimeoutMs }) : null;
   const close = (): void => {
-    const message = `Service ${shown(name)} was closed by its signal. Call service() again to reopen it.`;
+    const message = `Service ${formatValue(name)} was closed by its signal. Call service() again to reopen it.`;
     const error = new DoyenError('service-closed', message, { cause: signal?.reason });
     client.closeTarget(target, error);
     undefine?.(error);
@@ -86,7 +86,9 @@ export async function withLeader<Api extends object, Result>(
 ): Promise<Result> {
   const route = ROUTES.get(api);
   if (!route) {
-    throw new TypeError(`withLeader(): api must be a proxy from service(), got ${shown(api)}`);
+    throw new TypeError(
+      `withLeader(): api must be a proxy from service(), got ${formatValue(api)}`,
+    );
   }
   checkValue('callback', callback, FUNCTION, 'withLeader()');
   if (route.scope) return callback(api);

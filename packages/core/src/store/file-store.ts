@@ -1,7 +1,7 @@
 import { DoyenError } from '../base/error.ts';
 import { type FilePlace, isMissing, type OpenFile, placeOf } from './file-system.ts';
 import { type Medium, storeOn } from './medium.ts';
-import { isSameRecord, RECORD_BYTES_MAX } from './record.ts';
+import { isSameRecord, MAX_RECORD_BYTES } from './record.ts';
 import type { Store } from './store.ts';
 
 /**
@@ -57,12 +57,12 @@ export class FileMedium implements Medium {
   }
 
   async replace(_key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean> {
-    for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       const outcome = await this.#attempt(next, previous);
       if (outcome !== 'disturbed') return outcome === 'replaced';
       await this.#pause(attempt);
     }
-    throw new Error(`others wrote at the same time, in ${ATTEMPTS_MAX} attempts`);
+    throw new Error(`others wrote at the same time, in ${MAX_ATTEMPTS} attempts`);
   }
 
   async #attempt(next: Uint8Array, previous: Uint8Array | null): Promise<Outcome> {
@@ -146,7 +146,7 @@ type Outcome = 'replaced' | 'refused' | 'disturbed';
 
 /** All of a file, but no more than shows that it is too long for a record. */
 async function contentOf(file: OpenFile): Promise<Uint8Array> {
-  const bytes = new Uint8Array(RECORD_BYTES_MAX + 1);
+  const bytes = new Uint8Array(MAX_RECORD_BYTES + 1);
   let length = 0;
   let bytesRead = 0;
   do {
@@ -168,7 +168,7 @@ function randomName(): string {
 
 /** Longer with each attempt, and random, so that two writers do not disturb each other for ever. */
 function pauseOf(attempt: number): Promise<void> {
-  const delayMs = Math.random() * Math.min(2 ** attempt, PAUSE_MAX_MS);
+  const delayMs = Math.random() * Math.min(2 ** attempt, MAX_PAUSE_MS);
   return new Promise((resolve) => setTimeout(resolve, delayMs));
 }
 
@@ -182,6 +182,6 @@ async function noFiles(): Promise<never> {
 const NO_FILES: Medium = { read: noFiles, replace: noFiles };
 const FRESH_ENDING = '.tmp';
 /** A handful of processes that write at once need far fewer. All attempts together take about a second. */
-const ATTEMPTS_MAX = 16;
+const MAX_ATTEMPTS = 16;
 /** A write takes a few milliseconds; in this time a dozen others get through. */
-const PAUSE_MAX_MS = 128;
+const MAX_PAUSE_MS = 128;

@@ -1,5 +1,5 @@
 import { DoyenError } from '../base/error.ts';
-import { isBytes, isRecord, RECORD_BYTES_MAX } from './record.ts';
+import { isBytes, isRecord, MAX_RECORD_BYTES } from './record.ts';
 import type { Store } from './store.ts';
 
 /** A place for records. {@link storeOn} makes a store of it, which checks what it reads and writes. */
@@ -29,7 +29,7 @@ class MediumStore implements Store {
     const found = await this.#inTurn(`${named(key)} cannot be read`, () => this.#medium.read(key));
     if (found === null) return null;
     if (isRecord(found)) return copyOf(found);
-    const expected = `1 to ${RECORD_BYTES_MAX} bytes`;
+    const expected = `1 to ${MAX_RECORD_BYTES} bytes`;
     throw new DoyenError(
       'storage-corrupt',
       `${named(key)} must be ${expected}, got ${sizeOf(found)}; it was left as it is.`,
@@ -53,10 +53,10 @@ class MediumStore implements Store {
 
   /** Reads and writes run one after the other, so that each write sees the record that the last one left. */
   async #inTurn<T>(failure: string, act: () => Promise<T>): Promise<T> {
-    if (this.#waitingCount >= WAITING_MAX) {
+    if (this.#waitingCount >= MAX_WAITING) {
       throw new DoyenError(
         'storage-failed',
-        `At most ${WAITING_MAX} reads and writes may wait for a store; nothing was changed.`,
+        `At most ${MAX_WAITING} reads and writes may wait for a store; nothing was changed.`,
       );
     }
     this.#waitingCount += 1;
@@ -78,12 +78,12 @@ function copyOf(bytes: Uint8Array): Uint8Array {
 
 function checkKey(key: string): void {
   if (typeof key !== 'string') throw new TypeError(`key must be a string, got ${typeof key}`);
-  if (key.length > 0 && key.length <= KEY_LENGTH_MAX) return;
-  throw new RangeError(`key must be 1 to ${KEY_LENGTH_MAX} characters long, got ${key.length}`);
+  if (key.length > 0 && key.length <= MAX_KEY_LENGTH) return;
+  throw new RangeError(`key must be 1 to ${MAX_KEY_LENGTH} characters long, got ${key.length}`);
 }
 
 function checkRecord(name: string, bytes: Uint8Array): void {
-  const expected = `${name} must be a Uint8Array of 1 to ${RECORD_BYTES_MAX} bytes`;
+  const expected = `${name} must be a Uint8Array of 1 to ${MAX_RECORD_BYTES} bytes`;
   if (!isBytes(bytes)) throw new TypeError(`${expected}, got ${sizeOf(bytes)}`);
   if (!isRecord(bytes)) throw new RangeError(`${expected}, got ${sizeOf(bytes)}`);
 }
@@ -97,6 +97,6 @@ function named(key: string): string {
 }
 
 /** Several times as long as the longest key of Doyen, which holds two names of 128 bytes. */
-const KEY_LENGTH_MAX = 1024;
+const MAX_KEY_LENGTH = 1024;
 /** A voter waits for each write before the next; more than this is a loop that does not wait. */
-const WAITING_MAX = 64;
+const MAX_WAITING = 64;

@@ -20,8 +20,8 @@ class MemoryMedium implements Medium {
   async replace(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean> {
     const stored = this.#records.get(key) ?? null;
     if (!isSameRecord(stored, previous)) return false;
-    if (stored === null && this.#records.size >= RECORDS_MAX) {
-      throw new Error(`a memory store holds ${RECORDS_MAX} records at most`);
+    if (stored === null && this.#records.size >= MAX_RECORDS) {
+      throw new Error(`a memory store holds ${MAX_RECORDS} records at most`);
     }
     this.#records.set(key, next);
     return true;
@@ -29,4 +29,4 @@ class MemoryMedium implements Medium {
 }
 
 /** One a cluster and node: far more than one process has, and 64 MiB at worst. */
-const RECORDS_MAX = 1024;
+const MAX_RECORDS = 1024;

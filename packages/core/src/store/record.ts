@@ -1,6 +1,6 @@
 /** Whether `value` is the bytes of a record: some, and not more than a store takes. */
 export function isRecord(value: unknown): value is Uint8Array {
-  return isBytes(value) && value.length > 0 && value.length <= RECORD_BYTES_MAX;
+  return isBytes(value) && value.length > 0 && value.length <= MAX_RECORD_BYTES;
 }
 
 /** Whether `value` is a `Uint8Array`, also one of another realm, such as a frame, which has its own class. */
@@ -20,4 +20,4 @@ export function isSameRecord(stored: unknown, expected: Uint8Array | null): bool
  * written in one go. The smallest has one byte: an empty file is what some file systems leave behind
  * after a power cut.
  */
-export const RECORD_BYTES_MAX = 64 * 1024;
+export const MAX_RECORD_BYTES = 64 * 1024;

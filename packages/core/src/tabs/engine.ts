@@ -16,7 +16,7 @@ import { isOlder, Presence, type PresenceListener } from './presence.ts';
 export class TabsEngine implements Engine, PresenceListener, LeaderLockListener {
   state: NodeState = 'joining';
   /** False until the application has named the epoch to start above: this tab does not lead before. */
-  hasFloor = true;
+  hasMinEpoch = true;
   readonly host: Browser;
   readonly #presence: Presence;
   readonly #lock: LeaderLock;
@@ -66,7 +66,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   get epoch(): number {
-    return this.#lock.floor;
+    return this.#lock.minEpoch;
   }
 
   validUntil(): number {
@@ -139,14 +139,14 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     });
   }
 
-  fenced(high: number): void {
+  fenced(highestEpoch: number): void {
     // A fence that is far ahead has outlived the count of this browser. One that is a little ahead, and refuses again,
     // is probably used by another browser: the two must not take it from each other all the time.
-    const isClose = high < this.epoch + FENCED_CLOSE;
+    const isClose = highestEpoch < this.epoch + FENCED_CLOSE;
     if (isClose && this.#wasFenced) this.#restUntil = this.#fencedUntil = this.#queueLater();
     this.#wasFenced = true;
     // The fence knows of this term's epoch, or of a higher one.
-    this.#lock.hear(Math.max(high, this.epoch + 1), 'fenced');
+    this.#lock.hear(Math.max(highestEpoch, this.epoch + 1), 'fenced');
   }
 
   confirm(): Promise<boolean> {
@@ -179,7 +179,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   get isEligible(): boolean {
     const { self, isOpen } = this.#presence;
-    return mayLead(self) && isOpen && this.hasFloor && this.host.now() >= this.#restUntil;
+    return mayLead(self) && isOpen && this.hasMinEpoch && this.host.now() >= this.#restUntil;
   }
 
   began(epoch: number): void {
@@ -291,9 +291,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   /** Lets this tab lead, above the epoch that the application has named. */
-  leadAbove(floor: number): void {
-    this.#lock.hear(floor);
-    this.hasFloor = true;
+  leadAbove(minEpoch: number): void {
+    this.#lock.hear(minEpoch);
+    this.hasMinEpoch = true;
     // A leader below that epoch steps down, and somebody leads above it.
     this.#presence.announce();
     this.#lock.queue();

@@ -11,7 +11,7 @@ import {
 } from '../base/validation.ts';
 import type { Member } from '../machine/member.ts';
 import { plainMeta } from '../node/meta.ts';
-import { learnFloor } from '../node/min-epoch.ts';
+import { readMinEpoch } from '../node/min-epoch.ts';
 import { DoyenNode } from '../node/node.ts';
 import { checkPreferVisible, preferVisible } from '../node/prefer-visible.ts';
 import type { Browser } from './browser.ts';
@@ -47,9 +47,9 @@ export interface JoinTabsOptions {
   readonly preferVisible?: { readonly afterMs: number };
   /**
    * Gives the epoch to start above, where a resource has seen higher ones than this browser. When it
-   * fails, this tab never leads, and says so in a `fault` event with the code `floor-failed`.
+   * fails, this tab never leads, and says so in a `fault` event with the code `min-epoch-failed`.
    */
-  readonly floor?: (options: { readonly signal: AbortSignal }) => Promise<number>;
+  readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
   /** An abort before `join()` has resolved makes it reject with the reason; later, the tab leaves. */
   readonly signal?: AbortSignal;
 }
@@ -83,7 +83,7 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
 /** `join()` in a browser of the caller's choice, as the simulator has it. */
 export function createTabsNode(options: JoinTabsOptions, browser: Browser): DoyenNode {
   const instance = browser.uid();
-  const { cluster, id = instance.slice(-ID_LENGTH), floor, signal, candidate = true } = options;
+  const { cluster, id = instance.slice(-ID_LENGTH), minEpoch, signal, candidate = true } = options;
   const self: Member = {
     id,
     instance,
@@ -97,21 +97,21 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
   };
   const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
   const engine = new TabsEngine(browser, cluster, self, hangTimeoutMs);
-  engine.hasFloor = !floor;
+  engine.hasMinEpoch = !minEpoch;
   const node = new DoyenNode({ cluster, id, instance, engine, signal });
-  if (floor) void awaitFloor(engine, learnFloor(floor, { host: engine.host, signal }));
+  if (minEpoch) void awaitMinEpoch(engine, readMinEpoch(minEpoch, { host: engine.host, signal }));
   if (options.preferVisible) preferVisible(node, options.preferVisible);
   return node;
 }
 
-async function awaitFloor(engine: TabsEngine, floor: Promise<number>): Promise<void> {
+async function awaitMinEpoch(engine: TabsEngine, minEpoch: Promise<number>): Promise<void> {
   try {
-    engine.leadAbove(await floor);
+    engine.leadAbove(await minEpoch);
   } catch (error) {
     if (engine.lifetime.signal.aborted) return;
     // The others must not hand the lead over to this tab.
     engine.setCandidacy(false);
-    engine.fault('floor-failed', `this node cannot lead: ${error}`, error);
+    engine.fault('min-epoch-failed', `this node cannot lead: ${error}`, error);
   }
 }
 
@@ -122,7 +122,7 @@ const RULES: Rules<JoinTabsOptions> = {
   candidate: BOOLEAN,
   hangTimeoutMs: /* @__PURE__ */ integer(1000),
   preferVisible: ANYTHING,
-  floor: FUNCTION,
+  minEpoch: FUNCTION,
   signal: SIGNAL,
 };
 

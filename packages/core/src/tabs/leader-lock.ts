@@ -28,7 +28,7 @@ export class LeaderLock {
   /** Epoch of this tab's term; 0 while it does not lead. */
   epoch = 0;
   /** The highest epoch that this tab has heard of. */
-  floor = 0;
+  minEpoch = 0;
   readonly #browser: Browser;
   readonly #root: string;
   readonly #tab: LeaderLockListener;
@@ -96,7 +96,7 @@ export class LeaderLock {
         'epoch-out-of-reach',
         `Ignored epoch ${epoch}: no cluster can have reached it.`,
       );
-    this.floor = Math.max(this.floor, epoch);
+    this.minEpoch = Math.max(this.minEpoch, epoch);
     if (this.epoch > 0 && this.epoch < epoch) this.#lost(reason);
   }
 
@@ -171,10 +171,10 @@ export class LeaderLock {
       const granted = async (): Promise<void> => {
         // WebKit tells of the loss of `next` only after this callback has begun.
         await null;
-        if (!this.#isOn(turn) || epoch <= this.floor) return resolve(false);
+        if (!this.#isOn(turn) || epoch <= this.minEpoch) return resolve(false);
         // Made before `began()`, which may end the term within the call.
         const ended = new Promise((end) => turn.addEventListener('abort', end));
-        this.epoch = this.floor = epoch;
+        this.epoch = this.minEpoch = epoch;
         this.#isInDoubt = false;
         this.#tab.began(epoch);
         resolve(true);
@@ -224,7 +224,7 @@ export class LeaderLock {
    */
   async #count(): Promise<number | null> {
     try {
-      const epoch = await this.#browser.count(this.floor);
+      const epoch = await this.#browser.count(this.minEpoch);
       this.#hasFailed = false;
       return epoch;
     } catch (error) {
@@ -235,7 +235,7 @@ export class LeaderLock {
       );
       const isAgain = this.#hasFailed;
       this.#hasFailed = true;
-      return isAgain ? this.floor + 1 : null;
+      return isAgain ? this.minEpoch + 1 : null;
     }
   }
 

@@ -45,7 +45,7 @@ export class Peer {
   /** `queued`: the peer reads more slowly than this tab sends. `dropped`: it reads nothing, as if frozen. */
   send(message: DataMessage): SendResult {
     const waitingBytes = this.#waitingBytes + sizeOf(message);
-    if (waitingBytes > WAITING_MAX_BYTES || !this.post(message)) return 'dropped';
+    if (waitingBytes > MAX_WAITING_BYTES || !this.post(message)) return 'dropped';
     this.#waitingBytes = waitingBytes;
     return waitingBytes > WAITING_HIGH_BYTES ? 'queued' : 'sent';
   }
@@ -79,4 +79,4 @@ const MESSAGE_BYTES = 64;
 const ACK_EVERY_BYTES = 256 * 1024;
 const WAITING_HIGH_BYTES = 1024 * 1024;
 /** Two of the largest messages: a frozen page takes nothing, and its browser keeps everything. */
-const WAITING_MAX_BYTES = 33 * 1024 * 1024;
+const MAX_WAITING_BYTES = 33 * 1024 * 1024;

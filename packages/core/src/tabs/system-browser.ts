@@ -1,4 +1,4 @@
-import { TIMER_MS_MAX } from '../platform/host.ts';
+import { MAX_TIMER_MS } from '../platform/host.ts';
 import { nextTask } from '../platform/next-task.ts';
 import type { Browser, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
@@ -13,7 +13,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
     wallNow: () => Date.now(),
     uid: () => crypto.randomUUID(),
     timer: (callback, delayMs) => {
-      const timer = setTimeout(callback, Math.min(delayMs, TIMER_MS_MAX));
+      const timer = setTimeout(callback, Math.min(delayMs, MAX_TIMER_MS));
       return () => clearTimeout(timer);
     },
     nextTask,

@@ -20,7 +20,7 @@ export function joinWithoutLocks(options: JoinTabsOptions): Promise<DoyenNode> {
   };
   const { id = randomKey(), hangTimeoutMs, ...common } = options;
   const detection = hangTimeoutMs && {
-    leaderSuspicionMinMs: hangTimeoutMs,
+    minLeaderSuspicionMs: hangTimeoutMs,
     suspicionMs: Math.max(hangTimeoutMs, DEFAULTS.detection.suspicionMs),
   };
   return join({ ...common, ...(detection && { detection }), id, transport: tabs(), store });

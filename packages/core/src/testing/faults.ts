@@ -162,7 +162,7 @@ class Faulty implements FaultyTransport, TransportHandler {
 
   #hasRoom({ byteLength }: Uint8Array): boolean {
     const count = this.#held.length + this.#outbox.length;
-    if (count < HELD_MAX_COUNT && this.#heldBytes + byteLength <= HELD_MAX_BYTES) {
+    if (count < MAX_HELD_COUNT && this.#heldBytes + byteLength <= MAX_HELD_BYTES) {
       this.#heldBytes += byteLength;
       return true;
     }
@@ -179,6 +179,6 @@ class Faulty implements FaultyTransport, TransportHandler {
 }
 
 /** A frozen minute of a busy cluster; more is lost, as it is in a browser's own buffers. */
-const HELD_MAX_COUNT = 16_384;
+const MAX_HELD_COUNT = 16_384;
 /** Four of the largest messages. */
-const HELD_MAX_BYTES = 64 * 1024 * 1024;
+const MAX_HELD_BYTES = 64 * 1024 * 1024;

@@ -1,21 +1,21 @@
 export type { ContractSuite } from './contracts/contract-suite.ts';
 export {
-  type FenceBench,
   type FenceCapabilities,
   type FenceClient,
   type FenceContractOptions,
+  type FenceHarness,
   fenceContract,
 } from './contracts/fence-contract.ts';
 export {
-  type StoreBench,
   type StoreCapabilities,
   type StoreContractOptions,
+  type StoreHarness,
   storeContract,
 } from './contracts/store-contract.ts';
 export {
-  type TransportBench,
   type TransportCapabilities,
   type TransportContractOptions,
+  type TransportHarness,
   transportContract,
 } from './contracts/transport-contract.ts';
 export { type FaultyTransport, faults } from './faults.ts';

@@ -4,13 +4,13 @@ import type { Lane } from './transport.ts';
  * Largest whole message of either lane. The core promises its applications 16 MiB, and puts a header of
  * its own before that.
  */
-export const WHOLE_BYTES_MAX = 16 * 1024 * 1024 + 64 * 1024;
+export const MAX_WHOLE_BYTES = 16 * 1024 * 1024 + 64 * 1024;
 
 /**
  * Largest frame on the channel. Every browser takes 64 KiB; above that the limits differ, and a
  * frame in flight is the longest that a heartbeat can have to wait.
  */
-export const FRAME_BYTES_MAX = 64 * 1024;
+export const MAX_FRAME_BYTES = 64 * 1024;
 
 // The first byte of a frame: bit 0 is the lane, bit 1 says that the message goes on in the next
 // frame of the same lane. Frames of the other lane may come in between.
@@ -21,7 +21,7 @@ const MORE = 2;
 export function* cut(message: Uint8Array, lane: Lane): Generator<Uint8Array, void> {
   let start = 0;
   do {
-    const part = message.subarray(start, start + FRAME_BYTES_MAX - 1);
+    const part = message.subarray(start, start + MAX_FRAME_BYTES - 1);
     start += part.length;
     const frame = new Uint8Array(1 + part.length);
     frame[0] = LANES.indexOf(lane) + (start < message.length ? MORE : 0);
@@ -32,9 +32,9 @@ export function* cut(message: Uint8Array, lane: Lane): Generator<Uint8Array, voi
 
 /**
  * Joins the frames of one link into messages. Whatever the other end sends, this keeps at most
- * `WHOLE_BYTES_MAX` for each lane.
+ * `MAX_WHOLE_BYTES` for each lane.
  */
-export class Joiner {
+export class Reassembler {
   readonly #parts: readonly Uint8Array[][] = [[], []];
   readonly #lengths = [0, 0];
 
@@ -45,8 +45,8 @@ export class Joiner {
     const parts = this.#parts[lane];
     const length = (this.#lengths[lane] ?? 0) + bytes.length - 1;
     // Every frame but the last is full: empty ones would let the list grow for nothing.
-    const isShort = head & MORE && bytes.length < FRAME_BYTES_MAX;
-    if (!parts || !(head < 4) || isShort || length > WHOLE_BYTES_MAX) return 'malformed';
+    const isShort = head & MORE && bytes.length < MAX_FRAME_BYTES;
+    if (!parts || !(head < 4) || isShort || length > MAX_WHOLE_BYTES) return 'malformed';
     // A plain array over the same memory, whatever subclass came in.
     parts.push(new Uint8Array(bytes.buffer, bytes.byteOffset + 1, bytes.length - 1));
     this.#lengths[lane] = head & MORE ? length : 0;

@@ -14,7 +14,7 @@ export { Backoff } from '../platform/backoff.ts';
 export { watchPage } from '../platform/page-lifecycle.ts';
 /** @internal Shared with `@doyen/webrtc`. */
 export { declareSecret } from './declare-secret.ts';
-export { Joiner } from './frames.ts';
+export { Reassembler } from './frames.ts';
 export { type FrameChannel, Lanes } from './lanes.ts';
 /** @internal Shared with `@doyen/webrtc`. */
 export { checkSecret, createSecret } from './secret.ts';

@@ -1,4 +1,4 @@
-import { cut, FRAME_BYTES_MAX, WHOLE_BYTES_MAX } from './frames.ts';
+import { cut, MAX_FRAME_BYTES, MAX_WHOLE_BYTES } from './frames.ts';
 import type { Lane, SendResult } from './transport.ts';
 
 /** What the lanes need of the channel under them. Neither method throws. */
@@ -7,13 +7,13 @@ export interface FrameChannel {
   readonly bufferedBytes: number;
   /** False when the channel did not take the frame. */
   send(frame: Uint8Array): boolean;
-  /** Sends, and calls back once the channel has drained below `CHANNEL_BYTES_MAX`. */
+  /** Sends, and calls back once the channel has drained below `MAX_CHANNEL_BYTES`. */
   sendThen(frame: Uint8Array, drained: () => void): void;
 }
 
 /**
  * Two priorities over one ordered channel. Control frames go into the channel at once. Data waits here while
- * more than `CHANNEL_BYTES_MAX` are in the channel, so that control frames can overtake it.
+ * more than `MAX_CHANNEL_BYTES` are in the channel, so that control frames can overtake it.
  */
 export class Lanes {
   readonly #channel: FrameChannel;
@@ -36,20 +36,20 @@ export class Lanes {
   }
 
   send(message: Uint8Array, lane: Lane): SendResult {
-    if (message.length > WHOLE_BYTES_MAX) return 'dropped';
+    if (message.length > MAX_WHOLE_BYTES) return 'dropped';
     return lane === 'control' ? this.#sendControl(message) : this.#sendData(message);
   }
 
   #sendControl(message: Uint8Array): SendResult {
     const channel = this.#channel;
-    if (channel.bufferedBytes + message.length > CONTROL_BYTES_MAX) return 'dropped';
+    if (channel.bufferedBytes + message.length > MAX_CONTROL_BYTES) return 'dropped';
     for (const frame of cut(message, 'control')) if (!channel.send(frame)) return 'dropped';
-    return channel.bufferedBytes > CHANNEL_BYTES_MAX ? 'queued' : 'sent';
+    return channel.bufferedBytes > MAX_CHANNEL_BYTES ? 'queued' : 'sent';
   }
 
   #sendData(message: Uint8Array): SendResult {
-    if (this.#waitingBytes + message.length > WHOLE_BYTES_MAX) return 'dropped';
-    if (this.#waiting.length >= WAITING_MAX) return 'dropped';
+    if (this.#waitingBytes + message.length > MAX_WHOLE_BYTES) return 'dropped';
+    if (this.#waiting.length >= MAX_WAITING) return 'dropped';
     const frames = cut(message, 'data');
     const frame = frames.next().value;
     if (!frame) return 'dropped';
@@ -62,7 +62,7 @@ export class Lanes {
   #pump(): void {
     for (let frame = this.#next(); frame; frame = this.#next()) {
       const ahead = Math.max(this.#channel.bufferedBytes, this.#unseenBytes);
-      if (ahead + frame.length <= CHANNEL_BYTES_MAX) this.#hand(frame);
+      if (ahead + frame.length <= MAX_CHANNEL_BYTES) this.#hand(frame);
       else this.#handAndWait(frame);
     }
   }
@@ -105,12 +105,12 @@ interface Waiting {
 }
 
 /** A heartbeat may have to wait behind so many bytes: 64 KiB take half a second at 1 Mbit/s. */
-const CHANNEL_BYTES_MAX = FRAME_BYTES_MAX;
+const MAX_CHANNEL_BYTES = MAX_FRAME_BYTES;
 
 /**
  * Chromium's channel refuses at 16 MiB; a control message that waits behind so much comes too late anyway.
  */
-const CONTROL_BYTES_MAX = 4 * 1024 * 1024;
+const MAX_CONTROL_BYTES = 4 * 1024 * 1024;
 
 /** Bounds the queue when messages are tiny. */
-const WAITING_MAX = 65_536;
+const MAX_WAITING = 65_536;

@@ -73,7 +73,7 @@ class MemoryTransport implements Transport {
   /** Both lanes are one queue: order across lanes is more than the contract asks for. */
   send(peer: string, bytes: Uint8Array, _lane: Lane): SendResult {
     const link = this.#links.get(peer);
-    if (!link || link.bytes + bytes.length > BUFFER_MAX_BYTES) return 'dropped';
+    if (!link || link.bytes + bytes.length > MAX_BUFFER_BYTES) return 'dropped';
     link.bytes += bytes.length;
     // A copy: two nodes must not see each other's memory, as they would not over a network.
     const copy = bytes.slice();
@@ -111,6 +111,6 @@ class MemoryTransport implements Transport {
 /** Over this a sender is told `queued`: as with data channels, a megabyte is ample pipelining. */
 const BUFFER_HIGH_BYTES = 1024 * 1024;
 /** Over this messages are dropped: room for a few of the largest channel messages (16 MiB). */
-const BUFFER_MAX_BYTES = 64 * 1024 * 1024;
+const MAX_BUFFER_BYTES = 64 * 1024 * 1024;
 
 const processNetwork = new MemoryNetwork();

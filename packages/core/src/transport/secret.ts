@@ -1,4 +1,4 @@
-import { shown } from '../base/validation.ts';
+import { formatValue } from '../base/validation.ts';
 
 /**
  * A new secret for `webrtc({ secret })` and `websocket({ secret })`: 32 random bytes as 43 letters, to be
@@ -23,7 +23,7 @@ export function checkSecret(secret: unknown, operation: string): void {
     );
   }
   const expected = 'secret must be 32 random bytes as createSecret() makes them';
-  if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${shown(secret)}`);
+  if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${formatValue(secret)}`);
   if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret))
     throw new RangeError(`${expected}, got another text of ${secret.length} characters`);
   if (!isRandom(secret)) throw new RangeError(`${expected}, got a text that can be guessed`);
@@ -31,9 +31,9 @@ export function checkSecret(secret: unknown, operation: string): void {
 
 /** Of all texts that `createSecret()` makes, fewer than one in 10^9 fail this. */
 function isRandom(secret: string): boolean {
-  return /[a-z]/.test(secret) && /[A-Z]/.test(secret) && new Set(secret).size >= SIGNS_MIN;
+  return /[a-z]/.test(secret) && /[A-Z]/.test(secret) && new Set(secret).size >= MIN_SIGNS;
 }
 
 const SECRET_LENGTH = 43;
 /** 43 random letters out of 64 hold 31 different ones on average. */
-const SIGNS_MIN = 16;
+const MIN_SIGNS = 16;

@@ -20,8 +20,8 @@ export const BROKEN_RULES: readonly BrokenRule[] = [
   broken('countsOwnEpoch', 'it counts as held by voters that are in another epoch', {
     countsOwnEpoch: false,
   }),
-  broken('differenceMax', 'the voters change by more than one at a time', {
-    differenceMax: Number.POSITIVE_INFINITY,
+  broken('maxDifference', 'the voters change by more than one at a time', {
+    maxDifference: Number.POSITIVE_INFINITY,
   }),
   broken('clearsHolders', 'who holds a config counts for the next one too', {
     clearsHolders: false,

@@ -91,7 +91,7 @@ export class Histories {
   ): Event {
     const who = this.#instances.get(instance) ?? this.#instances.size;
     this.#instances.set(instance, who);
-    const key = (who * 2 * (this.#epochs + 1) + kind) * HISTORIES_MAX + number;
+    const key = (who * 2 * (this.#epochs + 1) + kind) * MAX_HISTORIES + number;
     const known = this.#events.get(key);
     if (known) return known;
     const event = compute(this.value(number));
@@ -101,4 +101,4 @@ export class Histories {
 }
 
 /** Far more than there are in any world that can be searched. */
-const HISTORIES_MAX = 2 ** 24;
+const MAX_HISTORIES = 2 ** 24;

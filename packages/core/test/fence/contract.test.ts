@@ -3,19 +3,19 @@ import {
   type Fence,
   FencedError,
   type FenceRefusal,
+  type FencingToken,
   judge,
-  type Token,
 } from '../../src/fence/index.ts';
 import {
-  type FenceBench,
   type FenceClient,
+  type FenceHarness,
   fenceContract,
 } from '../../src/testing/contracts/fence-contract.ts';
 
 /** A resource on which everything can be done wrong that a fence must do right. */
-class LaxResource implements FenceBench {
+class LaxResource implements FenceHarness {
   #texts: string[] = [];
-  #mark: Token | null = null;
+  #mark: FencingToken | null = null;
   readonly #wrong: Partial<Record<Mistake, true>>;
 
   constructor(...mistakes: readonly Mistake[]) {
@@ -26,7 +26,7 @@ class LaxResource implements FenceBench {
     const fence: Fence = {
       open: async (token) => this.#admit(token, !this.#wrong['open raises nothing']),
       admit: async () => undefined,
-      high: async () => this.#mark?.epoch ?? 0,
+      highestEpoch: async () => this.#mark?.epoch ?? 0,
     };
     return { fence, append: (token, text) => this.#append(token, text) };
   }
@@ -40,7 +40,7 @@ class LaxResource implements FenceBench {
     if (this.#wrong['loses effects']) this.#texts = [];
   }
 
-  async #append(token: Token, text: string): Promise<void> {
+  async #append(token: FencingToken, text: string): Promise<void> {
     if (this.#wrong['effect before the verdict']) this.#texts.push(text);
     this.#admit(token, true);
     if (this.#wrong['time between verdict and effect']) {
@@ -50,13 +50,13 @@ class LaxResource implements FenceBench {
     if (!this.#wrong['effect before the verdict']) this.#texts.push(text);
   }
 
-  #admit(token: Token, raises: boolean): void {
+  #admit(token: FencingToken, raises: boolean): void {
     const verdict = this.#verdict(token);
     if (verdict !== 'admitted') throw this.#refusal(token, verdict);
     if (raises) this.#mark = token;
   }
 
-  #verdict(token: Token) {
+  #verdict(token: FencingToken) {
     const verdict = this.#wrong['any token'] ? lax(this.#mark, token) : judge(this.#mark, token);
     if (verdict === 'conflict' && this.#wrong['compares only epochs']) return 'admitted';
     if (verdict === 'foreign' && this.#wrong['takes any cluster']) return 'admitted';
@@ -64,13 +64,13 @@ class LaxResource implements FenceBench {
     return verdict;
   }
 
-  #refusal(token: Token, verdict: FenceRefusal): FencedError {
-    const high = this.#wrong['tells no mark'] ? 0 : (this.#mark?.epoch ?? 0);
-    return new FencedError(token, { verdict, high });
+  #refusal(token: FencingToken, verdict: FenceRefusal): FencedError {
+    const highestEpoch = this.#wrong['tells no mark'] ? 0 : (this.#mark?.epoch ?? 0);
+    return new FencedError(token, { verdict, highestEpoch });
   }
 }
 
-function lax(mark: Token | null, token: Token) {
+function lax(mark: FencingToken | null, token: FencingToken) {
   return (token?.epoch ?? 0) >= (mark?.epoch ?? 0) ? 'admitted' : 'stale';
 }
 
@@ -89,7 +89,7 @@ const MISTAKES = [
 type Mistake = (typeof MISTAKES)[number];
 
 /** Titles of the contract's tests that a resource fails. */
-async function failures(setup: () => FenceBench): Promise<string[]> {
+async function failures(setup: () => FenceHarness): Promise<string[]> {
   const tests: [title: string, body: () => Promise<void>][] = [];
   const suite = {
     describe: (_title: string, body: () => void) => body(),
@@ -112,6 +112,6 @@ describe('fenceContract', () => {
 
   it('asks for a way to restart what is durable', async () => {
     const setup = () => Object.assign(new LaxResource(), { restart: undefined });
-    expect((await failures(setup as () => FenceBench)).length).toBeGreaterThan(0);
+    expect((await failures(setup as () => FenceHarness)).length).toBeGreaterThan(0);
   });
 });

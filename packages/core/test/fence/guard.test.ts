@@ -15,7 +15,7 @@ import {
   storeFence,
 } from '../../src/fence/index.ts';
 import { DoyenError } from '../../src/index.ts';
-import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
+import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { memoryStore } from '../../src/store/index.ts';
 import { token } from './token.ts';
 
@@ -153,19 +153,19 @@ describe.each([
       const { status, headers } = await fetch(new Request(url, put(header)));
       expect([status, headers.get('doyen-fence-refused')]).toEqual([400, 'bad-token']);
     }
-    expect([done, await fence.high()]).toEqual([[], 0]);
+    expect([done, await fence.highestEpoch()]).toEqual([[], 0]);
   });
 
   it('E11, X3: an epoch that no cluster can have reached is not believed', async () => {
     const fence = memoryFence();
     const { url, fetch } = await open({ fence }, () => '');
     const client = httpFence({ url, fetch });
-    for (const absurd of [token(EPOCH_MAX), token(2 ** 52)]) {
+    for (const absurd of [token(MAX_EPOCH), token(2 ** 52)]) {
       await expect(client.open(absurd)).rejects.toMatchObject({ code: 'bad-token' });
       const effect = client.admit(absurd, { method: 'PUT' });
       await expect(effect).rejects.toMatchObject({ code: 'bad-token' });
     }
-    expect(await fence.high()).toBe(0);
+    expect(await fence.highestEpoch()).toBe(0);
   });
 
   it('E11, X3: leaders may count from the time, and from one', async () => {
@@ -173,7 +173,7 @@ describe.each([
     const { url, fetch } = await open({ fence }, () => '');
     const client = httpFence({ url, fetch });
     for (const epoch of [1, Date.now(), Date.now() + 2 ** 30]) await client.open(token(epoch));
-    expect(await fence.high()).toBeGreaterThan(Date.now());
+    expect(await fence.highestEpoch()).toBeGreaterThan(Date.now());
   });
 
   it('X3: the token of a stranger has no effect, however high its epoch is', async () => {
@@ -188,7 +188,7 @@ describe.each([
       expect([status, headers.get('doyen-fence-refused')]).toEqual([403, 'unauthorized']);
       expect(headers.get('doyen-fence-high')).toBeNull();
     }
-    expect([seen, await fence.high()]).toEqual([[], 0]);
+    expect([seen, await fence.highestEpoch()]).toEqual([[], 0]);
     const leader = httpFence({
       url,
       fetch: (request) => {
@@ -207,7 +207,7 @@ describe.each([
     const authorize = () => Promise.reject(failure);
     const { url, fetch, failures } = await open({ fence, authorize }, () => '');
     const { status } = await fetch(new Request(url, put('cluster=c; epoch=1; holder=x; open')));
-    expect([status, failures, await fence.high()]).toEqual([500, [failure], 0]);
+    expect([status, failures, await fence.highestEpoch()]).toEqual([500, [failure], 0]);
   });
 
   it('X3: refuses a token before it reads the body', async () => {
@@ -230,7 +230,7 @@ describe.each([
     const { url, fetch } = await open({ fence }, (body) => String(done.push(body)));
     const { request, close } = unfinished(url, 'cluster=c; epoch=1; holder=x');
     const answer = fetch(request);
-    await vi.waitUntil(async () => (await fence.high()) === 1, { timeout: 30_000 });
+    await vi.waitUntil(async () => (await fence.highestEpoch()) === 1, { timeout: 30_000 });
     await fence.open(token(2));
     close();
     const { status, headers } = await answer;
@@ -249,8 +249,12 @@ describe.each([
       await mayBegin;
       return fence.admit(leader, effect);
     };
-    const crowded = { open: async () => undefined, admit, high: () => fence.high() };
-    const { url, fetch } = await open({ fence: crowded, bodyBytesMax: 1000 }, () => '');
+    const crowded = {
+      open: async () => undefined,
+      admit,
+      highestEpoch: () => fence.highestEpoch(),
+    };
+    const { url, fetch } = await open({ fence: crowded, maxBodyBytes: 1000 }, () => '');
     const client = httpFence({ url, fetch });
     const send = () => client.admit(token(1), { method: 'PUT', body: 'x'.repeat(1000) });
     const held = Array.from({ length: 64 }, send);
@@ -301,7 +305,7 @@ describe.each([
 
   it('M11: a body over its bound is answered with 413, and nothing is done', async () => {
     const done: string[] = [];
-    const options = { fence: memoryFence(), bodyBytesMax: 1000 };
+    const options = { fence: memoryFence(), maxBodyBytes: 1000 };
     const { url, fetch } = await open(options, (body) => String(done.push(body)));
     const header = 'cluster=c; epoch=1; holder=x';
     const big = await fetch(new Request(url, put(header, 'x'.repeat(200_000))));
@@ -336,14 +340,14 @@ describe.each([
     });
     const response = await fetch(new Request(url, put('cluster=c; epoch=1; holder=x')));
     expect([response.status, response.headers.get('doyen-fence-high')]).toEqual([500, null]);
-    expect(failures).toEqual([expect.objectContaining({ code: 'fenced', high: 9 })]);
+    expect(failures).toEqual([expect.objectContaining({ code: 'fenced', highestEpoch: 9 })]);
   });
 
   it('refuses wrong options by name', async () => {
     const fence = memoryFence();
-    await expect(open({ fence, bodyBytesMax: Number.NaN }, () => '')).rejects.toThrow(RangeError);
+    await expect(open({ fence, maxBodyBytes: Number.NaN }, () => '')).rejects.toThrow(RangeError);
     const text = '7' as unknown as number;
-    await expect(open({ fence, bodyBytesMax: text }, () => '')).rejects.toThrow(TypeError);
+    await expect(open({ fence, maxBodyBytes: text }, () => '')).rejects.toThrow(TypeError);
   });
 });
 
@@ -367,7 +371,7 @@ describe('nodeGuard', () => {
     const next = fence.open(token(2));
     vi.advanceTimersByTime(9_000);
     await nextTurn();
-    expect(await fence.high()).toBe(1);
+    expect(await fence.highestEpoch()).toBe(1);
     vi.advanceTimersByTime(1_000);
     await next;
     lazy.destroy();

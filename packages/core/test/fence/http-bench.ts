@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { type Fence, httpFence } from '../../src/fence/index.ts';
-import type { FenceBench, FenceClient } from '../../src/testing/contracts/fence-contract.ts';
+import type { FenceClient, FenceHarness } from '../../src/testing/contracts/fence-contract.ts';
 
 /** Effects on a list behind HTTP. */
 export function httpClient(
@@ -40,7 +40,7 @@ export async function buildServer(): Promise<{ script: string; remove(): Promise
 }
 
 /** A server in a process of its own, which a restart kills. */
-export class HttpBench implements FenceBench {
+export class HttpBench implements FenceHarness {
   readonly #script: string;
   readonly #folder: string;
   #child: ChildProcess | undefined;

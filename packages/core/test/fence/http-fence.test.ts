@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fenceHeader, parseFenceHeader } from '../../src/fence/http-header.ts';
 import { fetchGuard, httpFence, memoryFence } from '../../src/fence/index.ts';
-import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
+import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { buildServer, HttpBench, httpClient } from './http-bench.ts';
 import { token } from './token.ts';
@@ -59,14 +59,14 @@ describe('httpFence', () => {
 
   it('X2: 412 with a mark is a refusal, whoever wrote the server', async () => {
     const verdicts: unknown[] = [];
-    for (const high of [34, 33, 0]) {
-      const headers = { 'Doyen-Fence-High': String(high) };
+    for (const highestEpoch of [34, 33, 0]) {
+      const headers = { 'Doyen-Fence-High': String(highestEpoch) };
       const fence = httpFence({
         url: URL,
         fetch: async () => new Response('', { status: 412, headers }),
       });
       for (const act of [fence.open(token(33)), fence.admit(token(33), {})]) {
-        await act.catch((error) => verdicts.push([error.code, error.verdict, error.high]));
+        await act.catch((error) => verdicts.push([error.code, error.verdict, error.highestEpoch]));
       }
     }
     expect(verdicts).toEqual([
@@ -82,18 +82,18 @@ describe('httpFence', () => {
   });
 
   it('says so when what answers is no fence', async () => {
-    for (const [status, high] of [
+    for (const [status, highestEpoch] of [
       [200, null],
       [404, null],
       [500, '3'],
       [200, 'x'],
     ] as const) {
-      const headers = high === null ? {} : { 'doyen-fence-high': high };
+      const headers = highestEpoch === null ? {} : { 'doyen-fence-high': highestEpoch };
       const fence = httpFence({
         url: URL,
         fetch: async () => new Response('', { status, headers }),
       });
-      await expect(fence.high()).rejects.toMatchObject({ code: 'fence-failed' });
+      await expect(fence.highestEpoch()).rejects.toMatchObject({ code: 'fence-failed' });
       await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fence-failed' });
     }
   });
@@ -113,7 +113,7 @@ describe('httpFence', () => {
 describe('the Doyen-Fence header', () => {
   it('X1: carries every token unchanged', () => {
     const name = fc.string({ unit: 'binary', minLength: 1, maxLength: 30 }).filter(isName);
-    const epoch = fc.integer({ min: 1, max: EPOCH_MAX });
+    const epoch = fc.integer({ min: 1, max: MAX_EPOCH });
     fc.assert(
       fc.property(fc.record({ cluster: name, epoch, holder: name }), fc.boolean(), (one, opens) => {
         const request = { type: opens ? 'open' : 'admit', token: one } as const;

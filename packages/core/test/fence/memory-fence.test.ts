@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { withResolvers } from '../../src/base/promise.ts';
-import { floorOf, memoryFence } from '../../src/fence/index.ts';
+import { memoryFence, minEpochOf } from '../../src/fence/index.ts';
 import { type FenceClient, fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { listClient } from './list-client.ts';
 import { token } from './token.ts';
@@ -37,7 +37,7 @@ describe('X3: memoryFence', () => {
     const late = fence.admit(token(1), () => order.push('late effect of 1'));
     await expect(Promise.race([opened, Promise.resolve('waiting')])).resolves.toBe('waiting');
     resolve();
-    await expect(late).rejects.toMatchObject({ code: 'fenced', verdict: 'stale', high: 2 });
+    await expect(late).rejects.toMatchObject({ code: 'fenced', verdict: 'stale', highestEpoch: 2 });
     await Promise.all([begun, opened]);
     expect(order).toEqual(['effect of 1', 'opened for 2']);
   });
@@ -59,7 +59,7 @@ describe('X3: memoryFence', () => {
     changing.epoch = 9;
     resolve();
     await Promise.all([first, second]);
-    expect(await fence.high()).toBe(1);
+    expect(await fence.highestEpoch()).toBe(1);
   });
 
   it('M11: more than 1024 waiting effects are refused as busy', async () => {
@@ -86,17 +86,17 @@ describe('X3: memoryFence', () => {
   });
 });
 
-describe('floorOf', () => {
+describe('minEpochOf', () => {
   it('E11: is the highest mark of several fences, 0 of none', async () => {
     const fences = [memoryFence(), memoryFence(), memoryFence()] as const;
     await fences[0].open(token(4));
     await fences[1].open(token(9));
-    expect(await floorOf(...fences)()).toBe(9);
-    expect(await floorOf()()).toBe(0);
+    expect(await minEpochOf(...fences)()).toBe(9);
+    expect(await minEpochOf()()).toBe(0);
   });
 
   it('E11: fails when one of the fences cannot say', async () => {
-    const silent = { high: () => Promise.reject(new Error('unreachable')) };
-    await expect(floorOf(memoryFence(), silent)()).rejects.toThrow('unreachable');
+    const silent = { highestEpoch: () => Promise.reject(new Error('unreachable')) };
+    await expect(minEpochOf(memoryFence(), silent)()).rejects.toThrow('unreachable');
   });
 });

@@ -57,13 +57,13 @@ describe('what fences are told', () => {
     ],
     [
       'a bound that is no number',
-      () => fetchGuard({ fence, bodyBytesMax: '1' as never }, handler),
-      'bodyBytesMax must be 0 or more, got "1"',
+      () => fetchGuard({ fence, maxBodyBytes: '1' as never }, handler),
+      'maxBodyBytes must be 0 or more, got "1"',
     ],
     [
       'nothing to guard with',
       () => fetchGuard({} as never, handler),
-      'fence must be an object with open, admit, high',
+      'fence must be an object with open, admit, highestEpoch',
     ],
     [
       'no handler of the fetch kind',
@@ -88,6 +88,6 @@ describe('what fences are told', () => {
     await expect(untouched.admit(token(7), 'write' as never)).rejects.toThrow(
       'effect must be a function, got "write"',
     );
-    expect(await untouched.high()).toBe(0);
+    expect(await untouched.highestEpoch()).toBe(0);
   });
 });

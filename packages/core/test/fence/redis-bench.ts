@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { startRedis } from '../../../../test-support/brokers/redis.mjs';
 import { type RedisClient, redisFence } from '../../src/fence/index.ts';
-import type { FenceBench, FenceClient } from '../../src/testing/contracts/fence-contract.ts';
+import type { FenceClient, FenceHarness } from '../../src/testing/contracts/fence-contract.ts';
 
 /** A client of either package, connected. */
 export interface Connection {
@@ -86,7 +86,7 @@ export class RedisServer {
 }
 
 /** A list that nobody has used yet. */
-export class RedisBench implements FenceBench {
+export class RedisBench implements FenceHarness {
   readonly key = `{${crypto.randomUUID()}}:fence`;
   readonly list = this.key.replace('fence', 'list');
   readonly #server: RedisServer;

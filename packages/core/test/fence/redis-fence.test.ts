@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type FenceVerdict, judge, redisFence, type Token } from '../../src/fence/index.ts';
-import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
+import { type FenceVerdict, type FencingToken, judge, redisFence } from '../../src/fence/index.ts';
+import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { type Connection, ioRedis, nodeRedis, RedisBench, RedisServer } from './redis-bench.ts';
 import { token } from './token.ts';
@@ -27,12 +27,12 @@ describe.each([
     await fc.assert(
       fc.asyncProperty(tokens, async (shown) => {
         const fence = redisFence({ client, key: new RedisBench(server).key });
-        let mark: Token | null = null;
+        let mark: FencingToken | null = null;
         for (const next of shown) {
           const verdict = judge(mark, next);
           expect(await verdictOf(fence.admit(next, []))).toBe(verdict);
           if (verdict === 'admitted') mark = next;
-          expect(await fence.high()).toBe((mark as Token | null)?.epoch ?? 0);
+          expect(await fence.highestEpoch()).toBe((mark as FencingToken | null)?.epoch ?? 0);
         }
       }),
       { numRuns: 50 },
@@ -55,9 +55,9 @@ describe.each([
   it('X1: the mark is a hash that never expires', async () => {
     const { client, command } = await server.connection();
     const { key } = new RedisBench(server);
-    await redisFence({ client, key }).open(token(EPOCH_MAX, 'x'));
+    await redisFence({ client, key }).open(token(MAX_EPOCH, 'x'));
     const fields = ['cluster', 'epoch', 'holder'];
-    expect(await command('HMGET', key, ...fields)).toEqual(['c', String(EPOCH_MAX), 'x']);
+    expect(await command('HMGET', key, ...fields)).toEqual(['c', String(MAX_EPOCH), 'x']);
     expect(await command('TTL', key)).toBe(-1);
   });
 
@@ -67,7 +67,7 @@ describe.each([
     await fence.open(token(1));
     await command('SCRIPT', 'FLUSH');
     await fence.open(token(2));
-    expect(await fence.high()).toBe(2);
+    expect(await fence.highestEpoch()).toBe(2);
   });
 
   it('X1: what is no mark admits nobody, and is left as it is', async () => {
@@ -100,7 +100,7 @@ describe.each([
     const { key } = new RedisBench(server);
     const fence = redisFence({ client, key, cluster: 'orders' });
     expect(await verdictOf(fence.open(token(1)))).toBe('foreign');
-    expect(await fence.high()).toBe(0);
+    expect(await fence.highestEpoch()).toBe(0);
     await redisFence({ client, key }).open(token(1));
     expect(await verdictOf(fence.open(token(2, 'x', 'orders')))).toBe('foreign');
   });
@@ -137,4 +137,4 @@ async function verdictOf(act: Promise<unknown>): Promise<FenceVerdict> {
   );
 }
 
-const HIGHEST = [2 ** 31, 2 ** 53 - 2 ** 33, EPOCH_MAX - 1, EPOCH_MAX];
+const HIGHEST = [2 ** 31, 2 ** 53 - 2 ** 33, MAX_EPOCH - 1, MAX_EPOCH];

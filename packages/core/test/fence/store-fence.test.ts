@@ -3,8 +3,8 @@ import { storeFence } from '../../src/fence/index.ts';
 import { DoyenError } from '../../src/index.ts';
 import { memoryStore, type Store } from '../../src/store/index.ts';
 import {
-  type FenceBench,
   type FenceClient,
+  type FenceHarness,
   fenceContract,
 } from '../../src/testing/contracts/fence-contract.ts';
 import { listClient } from './list-client.ts';
@@ -27,8 +27,8 @@ describe('X3: storeFence', () => {
       expect(isDone).toBe(false);
     }
     // The second attempt failed, but had stored the mark.
-    expect(await fence.high()).toBe(2);
-    await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fenced', high: 2 });
+    expect(await fence.highestEpoch()).toBe(2);
+    await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fenced', highestEpoch: 2 });
   });
 
   it('X1: what is no mark admits nobody, and is left as it is', async () => {
@@ -38,7 +38,7 @@ describe('X3: storeFence', () => {
       await store.write('fence', bytes, null);
       const fence = storeFence({ store });
       await expect(fence.open(token(9))).rejects.toMatchObject({ code: 'storage-corrupt' });
-      await expect(fence.high()).rejects.toMatchObject({ code: 'storage-corrupt' });
+      await expect(fence.highestEpoch()).rejects.toMatchObject({ code: 'storage-corrupt' });
       expect(await store.read('fence')).toEqual(bytes);
     }
   });
@@ -49,7 +49,10 @@ describe('X3: storeFence', () => {
     const fence = storeFence({ store });
     await fence.open(token(34, 'y'));
     for (const epoch of [11, 33]) {
-      await expect(fence.open(token(epoch))).rejects.toMatchObject({ verdict: 'stale', high: 34 });
+      await expect(fence.open(token(epoch))).rejects.toMatchObject({
+        verdict: 'stale',
+        highestEpoch: 34,
+      });
     }
   });
 
@@ -62,9 +65,9 @@ describe('X3: storeFence', () => {
     const effect = one.admit(token(1), () => {
       late.isDone = true;
     });
-    await expect(effect).rejects.toMatchObject({ code: 'fenced', high: 5 });
+    await expect(effect).rejects.toMatchObject({ code: 'fenced', highestEpoch: 5 });
     expect(late.isDone).toBe(false);
-    expect(await one.high()).toBe(5);
+    expect(await one.highestEpoch()).toBe(5);
   });
 
   it('X1: of two fences that raise the mark at one time, none overwrites the other', async () => {
@@ -72,7 +75,7 @@ describe('X3: storeFence', () => {
     const opened = [5, 3].map((epoch) => storeFence({ store }).open(token(epoch)));
     await expect(opened[0]).resolves.toBeUndefined();
     await expect(opened[1]).rejects.toMatchObject({ code: 'storage-conflict' });
-    expect(await storeFence({ store }).high()).toBe(5);
+    expect(await storeFence({ store }).highestEpoch()).toBe(5);
   });
 
   it('X1: however many ask for the mark at once, the store is read as often as it can answer', async () => {
@@ -83,9 +86,9 @@ describe('X3: storeFence', () => {
       return store.read(key);
     };
     const fence = storeFence({ store: { read, write: store.write.bind(store) } });
-    const asked = Array.from({ length: 1000 }, () => fence.high());
+    const asked = Array.from({ length: 1000 }, () => fence.highestEpoch());
     await fence.open(token(7));
-    const after = fence.high();
+    const after = fence.highestEpoch();
     expect(new Set(await Promise.all(asked)).size).toBeLessThanOrEqual(2);
     expect(await after).toBe(7);
     expect(count).toBeLessThanOrEqual(4);
@@ -97,22 +100,22 @@ describe('X3: storeFence', () => {
     const read = (key: string) =>
       failures-- > 0 ? Promise.reject(new Error('once')) : store.read(key);
     const fence = storeFence({ store: { read, write: store.write.bind(store) } });
-    const asked = await Promise.allSettled([fence.high(), fence.high()]);
+    const asked = await Promise.allSettled([fence.highestEpoch(), fence.highestEpoch()]);
     expect(asked.map(({ status }) => status)).toContain('rejected');
-    expect(await fence.high()).toBe(0);
+    expect(await fence.highestEpoch()).toBe(0);
   });
 
   it('keeps a mark for each key', async () => {
     const store = memoryStore();
     await storeFence({ store, key: 'a' }).open(token(5));
-    expect(await storeFence({ store, key: 'b' }).high()).toBe(0);
-    expect(await storeFence({ store, key: 'a' }).high()).toBe(5);
+    expect(await storeFence({ store, key: 'b' }).highestEpoch()).toBe(0);
+    expect(await storeFence({ store, key: 'a' }).highestEpoch()).toBe(5);
     expect(() => storeFence({ store, key: '' })).toThrow(/key must be 1 to 128 bytes/);
   });
 });
 
 /** A process that guards a list, and its successors: what of an old one is under way fails. */
-class Processes implements FenceBench {
+class Processes implements FenceHarness {
   readonly #texts: string[] = [];
   readonly #store = memoryStore();
   #process = this.#start();

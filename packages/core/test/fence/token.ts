@@ -1,5 +1,5 @@
-import type { Token } from '../../src/fence/index.ts';
+import type { FencingToken } from '../../src/fence/index.ts';
 
-export function token(epoch: number, holder = 'x', cluster = 'c'): Token {
+export function token(epoch: number, holder = 'x', cluster = 'c'): FencingToken {
   return { cluster, epoch, holder };
 }

@@ -4,10 +4,10 @@ import {
   type Fence,
   type FunctionFence,
   fetchGuard,
-  floorOf,
   httpFence,
   indexedDbFence,
   memoryFence,
+  minEpochOf,
   nodeGuard,
   redisFence,
 } from '../../src/fence/index.ts';
@@ -45,7 +45,7 @@ it('every fence can be opened, and asked for its mark', () => {
     redisFence({ client: { call: async () => [] }, key: 'k' }),
   ];
   expectTypeOf(fences).toBeFunction();
-  expectTypeOf(floorOf(memoryFence())).toExtend<NonNullable<JoinOptions['floor']>>();
+  expectTypeOf(minEpochOf(memoryFence())).toExtend<NonNullable<JoinOptions['minEpoch']>>();
 });
 
 it('a fence takes the token of a term', () => {

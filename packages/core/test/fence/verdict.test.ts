@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { FencedError, judge, type Token } from '../../src/fence/index.ts';
+import { FencedError, type FencingToken, judge } from '../../src/fence/index.ts';
 import { DoyenError } from '../../src/index.ts';
-import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
+import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { token } from './token.ts';
 
 describe('judge', () => {
@@ -20,7 +20,7 @@ describe('judge', () => {
     const tokens = fc.array(fc.tuple(fc.integer({ min: 1, max: 6 }), fc.constantFrom('x', 'y')));
     fc.assert(
       fc.property(tokens, (shown) => {
-        let mark: Token | null = null;
+        let mark: FencingToken | null = null;
         const holders = new Map<number, string>();
         for (const [epoch, holder] of shown) {
           const before: number = mark?.epoch ?? 0;
@@ -35,14 +35,14 @@ describe('judge', () => {
   });
 
   it('X1: an epoch that is no integer from 1 to the ceiling is refused with a code, whatever the mark', () => {
-    const poisoned = [0, -1, 1.5, Number.NaN, Infinity, 2 ** 53 - 1, EPOCH_MAX + 1, 2 ** 60];
+    const poisoned = [0, -1, 1.5, Number.NaN, Infinity, 2 ** 53 - 1, MAX_EPOCH + 1, 2 ** 60];
     const strange = ['5', 'x', null, undefined, 5n, [5], { valueOf: () => 5 }];
     for (const epoch of [...poisoned, ...strange]) {
       for (const mark of [null, token(4)]) {
         expect(() => judge(mark, token(epoch as number))).toThrow(BAD_TOKEN);
       }
     }
-    expect(judge(null, token(EPOCH_MAX))).toBe('admitted');
+    expect(judge(null, token(MAX_EPOCH))).toBe('admitted');
   });
 
   it('X1: what has no cluster or no holder is no token', () => {
@@ -52,7 +52,7 @@ describe('judge', () => {
       }
     }
     for (const nothing of [null, undefined, 7, 'token']) {
-      expect(() => judge(null, nothing as unknown as Token)).toThrow(BAD_TOKEN);
+      expect(() => judge(null, nothing as unknown as FencingToken)).toThrow(BAD_TOKEN);
     }
   });
 
@@ -70,14 +70,19 @@ describe('judge', () => {
 
 describe('FencedError', () => {
   it('X2: tells its verdict, the mark, and that nothing changed', () => {
-    const error = new FencedError(token(3), { verdict: 'stale', high: 9 });
+    const error = new FencedError(token(3), { verdict: 'stale', highestEpoch: 9 });
     expect(error).toBeInstanceOf(DoyenError);
-    expect(error).toMatchObject({ name: 'FencedError', code: 'fenced', verdict: 'stale', high: 9 });
+    expect(error).toMatchObject({
+      name: 'FencedError',
+      code: 'fenced',
+      verdict: 'stale',
+      highestEpoch: 9,
+    });
     expect(error.message).toMatch(/epoch 3 .* epoch 9; nothing changed/);
   });
 
   it('X2: of another cluster it tells no epoch that could be taken for one of this', () => {
-    expect(new FencedError(token(3), { verdict: 'foreign', high: 9 }).high).toBe(0);
+    expect(new FencedError(token(3), { verdict: 'foreign', highestEpoch: 9 }).highestEpoch).toBe(0);
   });
 });
 

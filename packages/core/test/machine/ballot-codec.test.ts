@@ -2,23 +2,23 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeBallot,
-  EVIDENCE_BYTES_MAX,
   encodeBallot,
+  MAX_EVIDENCE_BYTES,
 } from '../../src/machine/election/by-vote/ballot-codec.ts';
 import type {
   AskMessage,
   BallotMessage,
   IntroduceMessage,
 } from '../../src/machine/election/by-vote/ballot-message.ts';
-import { VOTERS_MAX } from '../../src/machine/election/by-vote/voter-config.ts';
+import { MAX_VOTERS } from '../../src/machine/election/by-vote/voter-config.ts';
 import { CodecError } from '../../src/machine/wire/fields.ts';
-import { BALLOT_BYTES_MAX } from '../../src/machine/wire/message.ts';
+import { MAX_BALLOT_BYTES } from '../../src/machine/wire/message.ts';
 import { between, seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { SCHEDULES } from '../sim/schedules.ts';
 import { ballots } from './voter-arbitraries.ts';
 
 const long = (text: string) => text.padEnd(128, 'x');
-const voters = Array.from({ length: VOTERS_MAX }, (_, index) => ({
+const voters = Array.from({ length: MAX_VOTERS }, (_, index) => ({
   id: long(String.fromCharCode(97 + index)),
   storageId: long('storage'),
 }));
@@ -30,7 +30,7 @@ const ask: AskMessage = {
   epoch: 2 ** 53 - 2 ** 32,
   candidate: { id: long('a'), storageId: long('storage'), instance: long('instance') },
   config: { epoch: 2 ** 53 - 2 ** 32, version: 2 ** 32, voters },
-  evidence: `"${'e'.repeat(EVIDENCE_BYTES_MAX - 2)}"`,
+  evidence: `"${'e'.repeat(MAX_EVIDENCE_BYTES - 2)}"`,
   permit: { epoch: 2 ** 53 - 2 ** 32, instance: long('instance') },
 };
 const introduce: IntroduceMessage = {
@@ -62,11 +62,11 @@ describe('ballot codec', () => {
 
   it('M11: the largest message of voters fits its bound', () => {
     const bytes = encodeBallot(ask);
-    expect(bytes.length).toBeLessThan(BALLOT_BYTES_MAX);
+    expect(bytes.length).toBeLessThan(MAX_BALLOT_BYTES);
     expect(decodeBallot(bytes)).toEqual(ask);
-    const padded = new Uint8Array(BALLOT_BYTES_MAX + 1);
+    const padded = new Uint8Array(MAX_BALLOT_BYTES + 1);
     padded.set(bytes);
-    expect(() => decodeBallot(padded)).toThrow(`above ${BALLOT_BYTES_MAX} bytes`);
+    expect(() => decodeBallot(padded)).toThrow(`above ${MAX_BALLOT_BYTES} bytes`);
   });
 
   it('M11: a message of voters cut short anywhere, or with a byte more, is refused', () => {

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import {
-  CONFIG_VERSION_MAX,
-  EVIDENCE_BYTES_MAX,
+  MAX_CONFIG_VERSION,
+  MAX_EVIDENCE_BYTES,
 } from '../../src/machine/election/by-vote/ballot-codec.ts';
 import type { BallotMessage, Denial } from '../../src/machine/election/by-vote/ballot-message.ts';
-import { sortVoters, VOTERS_MAX } from '../../src/machine/election/by-vote/voter-config.ts';
+import { MAX_VOTERS, sortVoters } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { EPOCH_MAX } from '../../src/machine/wire/epoch.ts';
-import { NAME_BYTES_MAX } from '../../src/machine/wire/message.ts';
+import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
+import { MAX_NAME_BYTES } from '../../src/machine/wire/message.ts';
 import { compareText } from '../../src/machine/wire/record.ts';
 
 const byteLength = (text: string) => new TextEncoder().encode(text).length;
@@ -15,24 +15,24 @@ const byteLength = (text: string) => new TextEncoder().encode(text).length;
 export const name = fc.oneof(
   fc
     .string({ minLength: 1, maxLength: 40, unit: 'grapheme' })
-    .filter((text) => byteLength(text) <= NAME_BYTES_MAX),
-  fc.constantFrom('é'.repeat(NAME_BYTES_MAX / 2), '\ufeffmarked', 'x'.repeat(NAME_BYTES_MAX)),
+    .filter((text) => byteLength(text) <= MAX_NAME_BYTES),
+  fc.constantFrom('é'.repeat(MAX_NAME_BYTES / 2), '\ufeffmarked', 'x'.repeat(MAX_NAME_BYTES)),
 );
 const group = fc.oneof(fc.constant(''), name);
-export const epoch = fc.oneof(fc.nat(3), fc.integer({ min: 0, max: EPOCH_MAX }));
-const version = fc.integer({ min: 0, max: CONFIG_VERSION_MAX });
+export const epoch = fc.oneof(fc.nat(3), fc.integer({ min: 0, max: MAX_EPOCH }));
+const version = fc.integer({ min: 0, max: MAX_CONFIG_VERSION });
 const voter = fc.record({ id: name, storageId: name });
 const stander = fc.record({ id: name, storageId: name, instance: name });
 const config = fc.record({
   epoch,
   version,
   voters: fc
-    .uniqueArray(voter, { minLength: 1, maxLength: VOTERS_MAX, selector: ({ id }) => id })
+    .uniqueArray(voter, { minLength: 1, maxLength: MAX_VOTERS, selector: ({ id }) => id })
     .map(sortVoters),
 });
 const evidence = fc.oneof(
   fc.constant(''),
-  fc.json({ maxDepth: 1 }).filter((text) => byteLength(text) <= EVIDENCE_BYTES_MAX),
+  fc.json({ maxDepth: 1 }).filter((text) => byteLength(text) <= MAX_EVIDENCE_BYTES),
 );
 /** All of them: the compiler refuses a denial too few. */
 const denials: Record<Denial, true> = {
@@ -94,7 +94,7 @@ const byType: {
     type: of('introduce'),
     voter,
     founders: fc
-      .uniqueArray(name, { maxLength: VOTERS_MAX })
+      .uniqueArray(name, { maxLength: MAX_VOTERS })
       .map((ids) => [...ids].sort(compareText)),
     wantsAnswer: fc.boolean(),
   }),

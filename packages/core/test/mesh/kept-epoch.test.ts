@@ -28,7 +28,7 @@ test('E4: a store that holds something else keeps the node from leading, and is 
   const fault = await new Promise<{ code: string }>((resolve) => {
     node.addEventListener('fault', resolve, { once: true });
   });
-  expect(fault.code).toBe('floor-failed');
+  expect(fault.code).toBe('min-epoch-failed');
   await node.ready();
   expect(node.leadership.current).toBe(null);
   await node.leave();

@@ -81,16 +81,16 @@ describe('wrong options', () => {
     ],
     [{ ...given, detection: { suspicion: 1 } }, TypeError, 'unknown option "detection.suspicion"'],
     [
-      { ...given, detection: { suspicionMs: 3000, leaderSuspicionMinMs: 4000 } },
+      { ...given, detection: { suspicionMs: 3000, minLeaderSuspicionMs: 4000 } },
       RangeError,
-      'detection.leaderSuspicionMinMs must be at most detection.suspicionMs (3000), got 4000',
+      'detection.minLeaderSuspicionMs must be at most detection.suspicionMs (3000), got 4000',
     ],
     [
       { ...given, detection: { heartbeatIntervalMs: 5000 } },
       RangeError,
-      'detection.heartbeatIntervalMs must be at most detection.leaderSuspicionMinMs (2000), got 5000',
+      'detection.heartbeatIntervalMs must be at most detection.minLeaderSuspicionMs (2000), got 5000',
     ],
-    [{ ...given, floor: 5 }, TypeError, 'floor must be a function, got 5'],
+    [{ ...given, minEpoch: 5 }, TypeError, 'minEpoch must be a function, got 5'],
     [{ ...given, meta: Symbol('x') }, TypeError, 'meta must be JSON, got Symbol(x)'],
     [
       { ...given, meta: 'x'.repeat(1023) },
@@ -122,7 +122,7 @@ describe('right options', () => {
 
   it('with a short window bring the shortest suspicion of a leader down with it', () => {
     const detection = { heartbeatIntervalMs: 100, suspicionMs: 1500 };
-    expect(resolveOptions({ ...given, detection }).detection.leaderSuspicionMinMs).toBe(1500);
+    expect(resolveOptions({ ...given, detection }).detection.minLeaderSuspicionMs).toBe(1500);
   });
 
   it('take undefined as not given', () => {

@@ -395,7 +395,7 @@ describe('resign() and transfer()', () => {
 
   it('E13: transfer() refuses who does not lead, and whom it does not know', async () => {
     const { input, leadership, script } = stage();
-    expect(code(await leadership.transfer('other').catch((error) => error))).toBe('not-leading');
+    expect(code(await leadership.transfer('other').catch((error) => error))).toBe('not-leader');
     input((s) => s.startTerm(1));
     await expect(leadership.transfer('me')).rejects.toThrow(RangeError);
     await expect(leadership.transfer('stranger')).rejects.toThrow('got "stranger"');

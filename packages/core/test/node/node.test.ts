@@ -345,11 +345,11 @@ describe('leadership', () => {
     expect(outcomes).toEqual([true, false, 'leadership-lost']);
   });
 
-  it('E14: the floor is awaited before the first claim, and the epoch starts above it', async () => {
+  it('E14: the minEpoch is awaited before the first claim, and the epoch starts above it', async () => {
     const cluster = new Cluster();
     let answer = (_epoch: number): void => undefined;
     const { node } = cluster.add('a', {
-      floor: () =>
+      minEpoch: () =>
         new Promise((resolve) => {
           answer = resolve;
         }),
@@ -366,13 +366,13 @@ describe('leadership', () => {
     ['throws', () => JSON.parse('{')],
     ['gives no epoch', () => Promise.resolve(-1)],
     ['takes longer than 5 s', () => new Promise<number>(() => undefined)],
-  ])('E14: a floor that %s makes the node ineligible, and is told', async (_how, floor) => {
+  ])('E14: a minEpoch that %s makes the node ineligible, and is told', async (_how, minEpoch) => {
     const cluster = new Cluster();
-    const { node } = cluster.add('a', { floor });
+    const { node } = cluster.add('a', { minEpoch });
     const faults: string[] = [];
     node.addEventListener('fault', ({ code }) => faults.push(code));
     await cluster.pass(20_000);
-    expect(faults).toEqual(['floor-failed']);
+    expect(faults).toEqual(['min-epoch-failed']);
     expect([node.leadership.current, node.state]).toEqual([null, 'joined']);
   });
 });

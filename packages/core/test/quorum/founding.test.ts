@@ -131,18 +131,18 @@ describe('founding', () => {
     expect(sim.node('n3').leadership.epoch).toBe(2);
   });
 
-  it('E11: a floor lifts the first epoch; one that fails makes a voter that never stands', async () => {
+  it('E11: a minEpoch lifts the first epoch; one that fails makes a voter that never stands', async () => {
     const sim = voting({
       nodes: [
-        { id: 'n1', floor: () => Promise.reject(new Error('no')) },
-        { id: 'n2', floor: async () => 700 },
+        { id: 'n1', minEpoch: () => Promise.reject(new Error('no')) },
+        { id: 'n2', minEpoch: async () => 700 },
         'n3',
       ],
     });
     const leader = await nextLeader(sim);
     expect(leader).toBe('n2');
     expect(sim.node('n2').leadership.epoch).toBe(701);
-    expect(eventsOf(sim, 'n1', 'fault')).toMatchObject([{ code: 'floor-failed' }]);
+    expect(eventsOf(sim, 'n1', 'fault')).toMatchObject([{ code: 'min-epoch-failed' }]);
     expect(sim.node('n1').voters.role).toBe('voter');
     sim.crash('n2');
     expect(await nextLeader(sim)).toBe('n3');

@@ -135,7 +135,7 @@ describe('transfer', () => {
     const { leadership } = sim.node('n1');
     expect(await settle(sim, leadership.transfer('nobody'))).toBe('RangeError');
     expect(await settle(sim, leadership.transfer('n1'))).toBe('RangeError');
-    expect(await settle(sim, sim.node('n2').leadership.transfer('n1'))).toBe('not-leading');
+    expect(await settle(sim, sim.node('n2').leadership.transfer('n1'))).toBe('not-leader');
     expect(leadership).toMatchObject({ isSelf: true, epoch: 1 });
   });
 
@@ -144,7 +144,7 @@ describe('transfer', () => {
     const { leadership } = sim.node('n1');
     const outcomes = [outcomeOf(leadership.transfer('n2')), outcomeOf(leadership.transfer('n3'))];
     await sim.runUntil(() => outcomes.every(({ value }) => value !== null));
-    expect(outcomes.map(({ value }) => value)).toEqual(['done', 'not-leading']);
+    expect(outcomes.map(({ value }) => value)).toEqual(['done', 'not-leader']);
     await nextLeader(sim);
     expect(leaderOf(sim)).toBe('n2');
   });

@@ -18,7 +18,7 @@ import {
   YOU,
 } from './polling-station.ts';
 
-const EPOCH_MAX = 2 ** 53 - 2 ** 32;
+const MAX_EPOCH = 2 ** 53 - 2 ** 32;
 
 /** A voter in each of the roles that there are. */
 const ROLES: readonly [string, () => PollingStation][] = [
@@ -101,11 +101,11 @@ describe('hostile ballots', () => {
     ['a beat of voters founded apart', beat(9, { group: 'other' })],
     ['a vote of voters founded apart', vote(9, { group: 'other' })],
     ['an epoch that is out of reach', ask(2 ** 51)],
-    ['an epoch above all', beat(EPOCH_MAX)],
-    ['a voter that has reached the end of epochs', vote(5, { reached: EPOCH_MAX })],
-    ['an answer from the end of epochs', ack(beat(5), { epoch: EPOCH_MAX })],
-    ['a config from the end of epochs', config({ epoch: EPOCH_MAX })],
-    ['a beat with such a config', beat(5, { config: { ...CONFIG, epoch: EPOCH_MAX } })],
+    ['an epoch above all', beat(MAX_EPOCH)],
+    ['a voter that has reached the end of epochs', vote(5, { reached: MAX_EPOCH })],
+    ['an answer from the end of epochs', ack(beat(5), { epoch: MAX_EPOCH })],
+    ['a config from the end of epochs', config({ epoch: MAX_EPOCH })],
+    ['a beat with such a config', beat(5, { config: { ...CONFIG, epoch: MAX_EPOCH } })],
   ])('Q8, E11: %s is a violation and changes nothing', (_, message) => {
     const station = new PollingStation();
     const { writeCount } = station;
@@ -311,7 +311,7 @@ describe('higher epochs', () => {
     expect(station.replies('vote')).toMatchObject([{ denial: 'evidence', reached: 7 }]);
   });
 
-  it.each([{ epoch: EPOCH_MAX }, { config: { ...CONFIG, epoch: EPOCH_MAX } }])(
+  it.each([{ epoch: MAX_EPOCH }, { config: { ...CONFIG, epoch: MAX_EPOCH } }])(
     'E11, Q1: a record of an epoch that is out of reach is not used, and told',
     (stored) => {
       const station = new PollingStation(stored);

@@ -29,7 +29,7 @@ describe('lease', () => {
 
   it('Q6: it is renewed also when many beats are on their way at a time', async () => {
     // There and back takes a hundred beats.
-    const sim = await led({ latencyMs: [100, 100], vote: { beatMs: 2 } });
+    const sim = await led({ latencyMs: [100, 100], vote: { heartbeatMs: 2 } });
     expect(leaderOf(sim)).toBe('n1');
   });
 

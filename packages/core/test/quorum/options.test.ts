@@ -67,8 +67,8 @@ describe('options of quorum()', () => {
       { voters, stickyMs: Number.POSITIVE_INFINITY },
       'stickyMs must be an integer, 100 or more, got Infinity',
     ],
-    [{ voters, beatMs: 0 }, 'beatMs must be an integer, 1 to 1000, got 0'],
-    [{ voters, beatMs: 1001 }, 'beatMs must be an integer, 1 to 1000, got 1001'],
+    [{ voters, heartbeatMs: 0 }, 'heartbeatMs must be an integer, 1 to 1000, got 0'],
+    [{ voters, heartbeatMs: 1001 }, 'heartbeatMs must be an integer, 1 to 1000, got 1001'],
     [
       { voters, electionTimeoutMs: [3000, 4000] },
       'electionTimeoutMs[0] must be an integer, 3001 or more, got 3000',
@@ -81,7 +81,7 @@ describe('options of quorum()', () => {
     [{ voters, backoffFactor: 0.9 }, 'backoffFactor must be a number from 1 to 10, got 0.9'],
     [{ voters, maxBackoffMs: 0 }, 'maxBackoffMs must be an integer, 1 or more, got 0'],
     [{ voters, removeAfterMs: -1 }, 'removeAfterMs must be an integer, 0 or more, got -1'],
-    [{ voters, votersMin: 0 }, 'votersMin must be an integer, 1 to 15, got 0'],
+    [{ voters, minVoters: 0 }, 'minVoters must be an integer, 1 to 15, got 0'],
   ])('Q0: %o is a RangeError that says %s', (options, message) => {
     expect(given(options)).toThrow(RangeError);
     expect(given(options)).toThrow(`quorum(): ${message}`);

@@ -366,9 +366,9 @@ describe('removal without asking', () => {
     expect(sim.node('n5').voters.role).toBe('voter');
   });
 
-  it('Q12: without removeAfterMs nobody is removed, and votersMin moves the floor', async () => {
+  it('Q12: without removeAfterMs nobody is removed, and minVoters moves the minEpoch', async () => {
     const never = await led({ vote: { voters: FIVE, removeAfterMs: null } });
-    const lower = await led({ vote: { votersMin: 2 } });
+    const lower = await led({ vote: { minVoters: 2 } });
     never.crash('n5');
     lower.crash('n3');
     await never.run(90_000);

@@ -63,7 +63,7 @@ describe('members under adversity', () => {
 });
 
 describe('elections under adversity', () => {
-  it('E11: a floor far above the running epoch does not split the cluster for ever', () => {
+  it('E11: a minEpoch far above the running epoch does not split the cluster for ever', () => {
     const network = new MachineNetwork();
     network.add('a', 'a-1', 1000);
     network.add('c', 'c-1', 3000);
@@ -71,7 +71,7 @@ describe('elections under adversity', () => {
     network.run(6000);
     network
       .add('b', 'b-1', 2000)
-      .input(network.now, ({ election }) => election.setFloor(2_000_000));
+      .input(network.now, ({ election }) => election.setMinEpoch(2_000_000));
     network.link('a-1', 'b-1');
     network.run(1000);
     network.link('b-1', 'c-1');

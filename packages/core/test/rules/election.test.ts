@@ -188,8 +188,8 @@ describe('preemption and loss', () => {
   it('E15: after a short stall isSelf is false until one round, and the term goes on', async () => {
     const sim = await settled();
     const { epoch } = sim.node('n1').leadership;
-    // Longer than two heartbeats, not longer than leaderSuspicionMinMs: give the latter room.
-    const patient = await settled({ detection: { leaderSuspicionMinMs: 4000 } });
+    // Longer than two heartbeats, not longer than minLeaderSuspicionMs: give the latter room.
+    const patient = await settled({ detection: { minLeaderSuspicionMs: 4000 } });
     patient.pause('n1');
     await patient.run(2500);
     expect(patient.node('n1').leadership.isSelf).toBe(false);
@@ -242,8 +242,8 @@ describe('preemption and loss', () => {
     for (const id of sim.ids) expect(eventsOf(sim, id, 'change', at)).toEqual([]);
   });
 
-  it('E14: a floor keeps a reborn cluster above what its fences remember', async () => {
-    const sim = await settled({ floor: async () => 41 });
+  it('E14: a minEpoch keeps a reborn cluster above what its fences remember', async () => {
+    const sim = await settled({ minEpoch: async () => 41 });
     expect(sim.node('n2').leadership.epoch).toBe(42);
   });
 
@@ -356,8 +356,8 @@ it('E12: newcomers that elect in another way lead once those before them have cr
   expect(sim.node('m1').leadership.isSelf).toBe(true);
 });
 
-it('M16: of two members, the follower waits for as long as leaderSuspicionMinMs says', async () => {
-  const sim = await settled({ nodes: 2, detection: { leaderSuspicionMinMs: 15_000 } });
+it('M16: of two members, the follower waits for as long as minLeaderSuspicionMs says', async () => {
+  const sim = await settled({ nodes: 2, detection: { minLeaderSuspicionMs: 15_000 } });
   sim.crash('n1');
   await sim.run(15_000);
   expect(follows(sim, 'n1')).toBe(true);

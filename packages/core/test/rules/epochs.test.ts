@@ -16,7 +16,7 @@ const ELECTIONS: [string, SimulateOptions['election']][] = [
 /** The highest epoch that can be written, some below it, and one that is absurd only today. */
 const ABSURD = [2 ** 53 - 2 ** 32, 2 ** 53 - 2 ** 32 - 1, 2 ** 53 - 2 ** 33, 2 ** 52, 2 ** 51];
 /** The highest that is believed when simulations begin: the microseconds since 1970. */
-const BELIEVED_MAX = 1_800_000_000_000_000;
+const MAX_BELIEVED = 1_800_000_000_000_000;
 /** A year in which any epoch that can be written is believed. */
 const FAR_FUTURE_MS = 1000 * 365 * 86_400_000;
 
@@ -45,14 +45,15 @@ async function led(sim: Simulation, ids = IDS): Promise<string> {
   return leaderOf() as string;
 }
 
-/** The work of a node meets a fence that has seen `high`, and works where its epoch is above. */
-function workBehind(sim: Simulation, high: number) {
+/** The work of a node meets a fence that has seen `highestEpoch`, and works where its epoch is above. */
+function workBehind(sim: Simulation, highestEpoch: number) {
   const tries: number[] = [];
   const done: number[] = [];
   for (const id of sim.running) {
     const work = ({ epoch }: { readonly epoch: number }) => {
       tries.push(epoch);
-      if (epoch <= high) throw Object.assign(new Error('refused'), { code: 'fenced', high });
+      if (epoch <= highestEpoch)
+        throw Object.assign(new Error('refused'), { code: 'fenced', highestEpoch });
       done.push(epoch);
     };
     void sim
@@ -79,51 +80,54 @@ const faultsOf = (sim: Simulation) =>
   IDS.flatMap((id) => sim.node(id).events.filter(({ type }) => type === 'fault'));
 
 describe.each(ELECTIONS)('under %s', (_, election) => {
-  it.each(ABSURD)('E11, X2: a fence that names the epoch %d ends no leadership', async (high) => {
-    const sim = kept(election);
-    const leader = await led(sim);
-    const { epoch } = sim.node(leader).leadership;
-    const { tries } = workBehind(sim, high);
-    await sim.run(60_000);
-    expect(tries).toEqual([epoch]);
-    expect(faultsOf(sim)).toMatchObject([{ code: 'epoch-out-of-reach' }]);
-    expect(await led(sim)).toBe(leader);
-    await goesOn(sim);
-    expect(Math.max(...IDS.map((id) => sim.node(id).leadership.epoch))).toBeLessThan(100);
-  });
+  it.each(ABSURD)(
+    'E11, X2: a fence that names the epoch %d ends no leadership',
+    async (highestEpoch) => {
+      const sim = kept(election);
+      const leader = await led(sim);
+      const { epoch } = sim.node(leader).leadership;
+      const { tries } = workBehind(sim, highestEpoch);
+      await sim.run(60_000);
+      expect(tries).toEqual([epoch]);
+      expect(faultsOf(sim)).toMatchObject([{ code: 'epoch-out-of-reach' }]);
+      expect(await led(sim)).toBe(leader);
+      await goesOn(sim);
+      expect(Math.max(...IDS.map((id) => sim.node(id).leadership.epoch))).toBeLessThan(100);
+    },
+  );
 
-  it.each([2 ** 20 + 5, 1_800_000_000_000, 2 ** 50, BELIEVED_MAX])(
+  it.each([2 ** 20 + 5, 1_800_000_000_000, 2 ** 50, MAX_BELIEVED])(
     'E11, X2: a fence that was opened with the epoch %d is worked behind again',
-    async (high) => {
+    async (highestEpoch) => {
       const sim = kept(election);
       await led(sim);
-      const { done } = workBehind(sim, high);
+      const { done } = workBehind(sim, highestEpoch);
       await sim.runUntil(() => done.length > 0);
-      expect(done).toEqual([high + 1]);
+      expect(done).toEqual([highestEpoch + 1]);
       await led(sim);
       await goesOn(sim);
       // A newcomer that has met neither the fence nor the leaders before follows in the same epoch.
       sim.add('n4', { voter: false });
       await led(sim, [...IDS, 'n4']);
-      expect(sim.node('n4').leadership.epoch).toBeGreaterThan(high);
+      expect(sim.node('n4').leadership.epoch).toBeGreaterThan(highestEpoch);
     },
   );
 
   it('E11: a member whose epochs are out of reach does not end the leadership of others', async () => {
     const sim = kept(election);
     await led(sim);
-    // Its clock is centuries ahead, so it believes its floor, and says so to everybody.
-    const floor = async () => 2 ** 53 - 2 ** 33;
-    sim.add('n9', { startedAt: 1, clock: { jumpMs: FAR_FUTURE_MS }, floor });
+    // Its clock is centuries ahead, so it believes its minEpoch, and says so to everybody.
+    const minEpoch = async () => 2 ** 53 - 2 ** 33;
+    sim.add('n9', { startedAt: 1, clock: { jumpMs: FAR_FUTURE_MS }, minEpoch });
     await sim.run(30_000);
     sim.crash('n9');
     await goesOn(sim);
     expect(Math.max(...IDS.map((id) => sim.node(id).leadership.epoch))).toBeLessThan(100);
   });
 
-  it('E11: a floor that is out of reach is left out, and told', async () => {
-    const floor = async () => 2 ** 53 - 2 ** 32;
-    const sim = simulate({ seed: 1, floor, ...(election && { election }) });
+  it('E11: a minEpoch that is out of reach is left out, and told', async () => {
+    const minEpoch = async () => 2 ** 53 - 2 ** 32;
+    const sim = simulate({ seed: 1, minEpoch, ...(election && { election }) });
     await led(sim);
     expect(faultsOf(sim).map(({ code }) => code)).toEqual(IDS.map(() => 'epoch-out-of-reach'));
   });

@@ -249,7 +249,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
   });
 
   it('L5: calls of a leader that a fence refuses go the way of those of a lost one', async () => {
-    const refusal = Object.assign(new Error('stale'), { code: 'fenced', high: 5 });
+    const refusal = Object.assign(new Error('stale'), { code: 'fenced', highestEpoch: 5 });
     const { sim, db } = stage(
       engine,
       ({ term }) => ({
@@ -271,7 +271,8 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     const { sim, db } = stage(engine, ({ term }) => ({
       late: () =>
         new Promise<void>((_, reject) => {
-          refuse = () => reject(Object.assign(new Error('stale'), { code: 'fenced', high: 2 }));
+          refuse = () =>
+            reject(Object.assign(new Error('stale'), { code: 'fenced', highestEpoch: 2 }));
         }),
       epoch: () => term.epoch,
     }));

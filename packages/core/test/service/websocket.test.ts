@@ -19,7 +19,7 @@ async function start(id: string, transport: Transport): Promise<DoyenNode> {
     id,
     transport,
     candidate: id === 'leader',
-    detection: { leaderSuspicionMinMs: 15_000 },
+    detection: { minLeaderSuspicionMs: 15_000 },
   });
   onTestFinished(() => node.leave());
   await node.leadership.waitForLeader();

@@ -193,7 +193,7 @@ describe('checkers', () => {
 
   it('M5: an eviction within the window is found, counted in the time of who evicts', () => {
     const heard = (local: number): Observation => ({ type: 'heard', node: a, from: b, local });
-    const limits = { suspicionMs: 20_000, leaderSuspicionMinMs: 2_000 };
+    const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
     expect(verdicts(evictionChecker(limits), [heard(5), gone('evicted', 20_005)])).toEqual([]);
     const early = [heard(5), gone('evicted', 20_000)];
     expect(verdicts(evictionChecker(limits), early)).toEqual([
@@ -203,7 +203,7 @@ describe('checkers', () => {
   });
 
   it('M5: a leader that is given up after less silence than makes a suspect is found', () => {
-    const limits = { suspicionMs: 20_000, leaderSuspicionMinMs: 2_000 };
+    const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
     const heard: Observation = { type: 'heard', node: a, from: b, local: 5 };
     const silent = (local: number): Observation => {
       return { ...change(a, null, 1), previous: b, reason: 'silent', local };

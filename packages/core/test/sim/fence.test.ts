@@ -12,7 +12,7 @@ describe('SimFence', () => {
     expect(fence.admit(token(1, 'x'))).toBe('stale');
     expect(fence.admit(token(9, 'x', 'other'))).toBe('foreign');
     expect(fence.admit(token(3, 'y'))).toBe('admitted');
-    expect(fence.high()).toBe(3);
+    expect(fence.highestEpoch()).toBe(3);
     expect(fence.log.map(({ verdict }) => verdict).join(' ')).toBe(
       'admitted admitted conflict stale foreign admitted',
     );
@@ -23,11 +23,11 @@ describe('SimFence', () => {
     fc.assert(
       fc.property(uses, (tokens) => {
         const fence = new SimFence('sim', (use) => ({ at: 0, ...use }));
-        let high = 0;
+        let highestEpoch = 0;
         for (const [epoch, holder] of tokens) {
           fence.admit({ cluster: 'sim', epoch, holder });
-          expect(fence.high()).toBeGreaterThanOrEqual(high);
-          high = fence.high();
+          expect(fence.highestEpoch()).toBeGreaterThanOrEqual(highestEpoch);
+          highestEpoch = fence.highestEpoch();
         }
       }),
     );

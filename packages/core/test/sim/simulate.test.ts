@@ -286,7 +286,7 @@ describe('simulated faults', () => {
     await sim.run(10_000);
     const verdicts = new Set(fence.log.map(({ verdict }) => verdict));
     expect([...verdicts].toSorted()).toEqual(['admitted', 'stale']);
-    expect(fence.high()).toBeGreaterThan(1);
+    expect(fence.highestEpoch()).toBeGreaterThan(1);
   });
 
   it('keeps how a store fails, until its node loses it', () => {

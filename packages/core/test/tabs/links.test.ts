@@ -262,8 +262,8 @@ describe('links between tabs', () => {
     expect(one.transport.send(key, Uint8Array.of(1), 'data')).toBe('sent');
   });
 
-  it('M11: at linksMax no more links are made, which is said once; who leaves makes room', async () => {
-    const one = start('a', { linksMax: 1 });
+  it('M11: at maxLinks no more links are made, which is said once; who leaves makes room', async () => {
+    const one = start('a', { maxLinks: 1 });
     const two = start('b');
     await linked(one, two);
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

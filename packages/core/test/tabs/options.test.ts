@@ -20,10 +20,10 @@ function problemOf(options: unknown): string {
 
 it('wrong options are refused by name', () => {
   expect(problemOf(undefined)).toBe('none');
-  expect(problemOf({ name: 'my-app.v2', linksMax: 3, worker: false, locks: null })).toBe('none');
+  expect(problemOf({ name: 'my-app.v2', maxLinks: 3, worker: false, locks: null })).toBe('none');
   expect(problemOf(null)).toBe('TypeError: tabs(): options must be an object, got null');
   expect(problemOf({ nam: 'x' })).toBe(
-    'TypeError: tabs(): unknown option "nam". Valid options: name, linksMax, worker, BroadcastChannel, locks.',
+    'TypeError: tabs(): unknown option "nam". Valid options: name, maxLinks, worker, BroadcastChannel, locks.',
   );
   expect(problemOf({ name: 7 })).toMatch(
     /^TypeError: tabs\(\): name must be 1 to 64 letters.*, got 7$/,
@@ -31,9 +31,9 @@ it('wrong options are refused by name', () => {
   for (const name of ['', '-x', 'a/b', 'x'.repeat(65)]) {
     expect(problemOf({ name })).toMatch(/^RangeError: tabs\(\): name must be/);
   }
-  for (const linksMax of [0, 1.5, Number.NaN]) {
-    expect(problemOf({ linksMax })).toMatch(
-      /^RangeError: tabs\(\): linksMax must be an integer, 1 or more/,
+  for (const maxLinks of [0, 1.5, Number.NaN]) {
+    expect(problemOf({ maxLinks })).toMatch(
+      /^RangeError: tabs\(\): maxLinks must be an integer, 1 or more/,
     );
   }
   expect(problemOf({ worker: true })).toMatch(
@@ -50,7 +50,7 @@ it('join() refuses wrong options by name before it looks at the browser', async 
     joinTabs({ cluster: 'c', ...options } as JoinTabsOptions).catch(String);
   expect(await problem({ cluster: '' })).toMatch(/^RangeError: join\(\): cluster must be/);
   expect(await problem({ clusters: 'c' })).toBe(
-    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, hangTimeoutMs, preferVisible, floor, signal.',
+    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, hangTimeoutMs, preferVisible, minEpoch, signal.',
   );
   for (const preferVisible of [null, 0, false]) {
     expect(await problem({ preferVisible })).toMatch(

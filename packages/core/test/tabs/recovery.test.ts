@@ -22,7 +22,7 @@ function termsOf(node: DoyenNode): string[] {
 }
 
 it.each([true, false])(
-  'E5, E11: a tab whose floor comes late (candidate: %s) still knows who leads',
+  'E5, E11: a tab whose minEpoch comes late (candidate: %s) still knows who leads',
   async (candidate) => {
     const stage = new BrowserStage();
     const leader = enter(stage.page('leader'));
@@ -30,8 +30,8 @@ it.each([true, false])(
     leader.addEventListener('fault', ({ code }) => faults.push(code));
     await stage.run(1_000);
     const page = stage.page('late');
-    const floor = () => new Promise<number>((answer) => void page.timer(() => answer(100), 500));
-    const late = enter(page, { candidate, floor });
+    const minEpoch = () => new Promise<number>((answer) => void page.timer(() => answer(100), 500));
+    const late = enter(page, { candidate, minEpoch });
     await stage.run(2_000);
     const [one, other] = [leader, late].map(({ leadership }) => leadership);
     expect(one?.current?.id).toBe(other?.current?.id);
@@ -41,13 +41,13 @@ it.each([true, false])(
   },
 );
 
-it('E11, B2: a visible tab whose floor has failed is offered no lead', async () => {
+it('E11, B2: a visible tab whose minEpoch has failed is offered no lead', async () => {
   const stage = new BrowserStage();
   const page = stage.page('leader');
   const terms = termsOf(enter(page, { preferVisible: { afterMs: 1_000 } }));
   await stage.run(100);
   enter(stage.page('other'), {
-    floor: async () => {
+    minEpoch: async () => {
       throw new Error('503');
     },
   });
@@ -57,12 +57,12 @@ it('E11, B2: a visible tab whose floor has failed is offered no lead', async () 
   expect(terms).toEqual(['begin 1']);
 });
 
-it('E11: a tab that has left tells nothing more when its floor fails', async () => {
+it('E11: a tab that has left tells nothing more when its minEpoch fails', async () => {
   const stage = new BrowserStage();
   const page = stage.page('only');
-  const floor = () =>
+  const minEpoch = () =>
     new Promise<number>((_, reject) => void page.timer(() => reject(new Error('503')), 500));
-  const node = enter(page, { floor });
+  const node = enter(page, { minEpoch });
   const events: string[] = [];
   for (const type of ['fault', 'memberupdate', 'statechange'] as const)
     node.addEventListener(type, () => events.push(type));

@@ -108,8 +108,8 @@ describe('the tabs of a simulated browser', () => {
     }
   });
 
-  it('E11: a floor that is out of reach is left out, and told', async () => {
-    const { sim, leader } = await led({ floor: async () => 2 ** 53 - 2 ** 32 });
+  it('E11: a minEpoch that is out of reach is left out, and told', async () => {
+    const { sim, leader } = await led({ minEpoch: async () => 2 ** 53 - 2 ** 32 });
     const { leadership, events } = sim.node(leader);
     expect(leadership.epoch).toBe(1);
     expect(events.filter(({ type }) => type === 'fault')).toMatchObject([

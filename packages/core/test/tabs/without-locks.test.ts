@@ -32,7 +32,9 @@ it('B9: somebody leads where neither locks nor IndexedDB can be had, and says so
   expect(node?.leadership.isSelf).toBe(true);
 });
 
-it('B9: a floor that is no epoch is refused without locks too', async () => {
-  const floor = async () => '7' as unknown as number;
-  expect(await faultOf('floor-failed', { floor })).toMatch(/must give an integer from 0, gave "7"/);
+it('B9: a minEpoch that is no epoch is refused without locks too', async () => {
+  const minEpoch = async () => '7' as unknown as number;
+  expect(await faultOf('min-epoch-failed', { minEpoch })).toMatch(
+    /must give an integer from 0, gave "7"/,
+  );
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Joiner, WHOLE_BYTES_MAX } from '../../src/transport/frames.ts';
+import { MAX_WHOLE_BYTES, Reassembler } from '../../src/transport/frames.ts';
 import { Lanes } from '../../src/transport/lanes.ts';
 
 /** A channel whose network moves only when told to. */
@@ -28,7 +28,7 @@ class SlowChannel {
 }
 
 function messagesIn(frames: readonly Uint8Array[]): number[] {
-  const joiner = new Joiner();
+  const joiner = new Reassembler();
   return frames
     .map((frame) => joiner.push(frame))
     .filter((result) => result instanceof Uint8Array)
@@ -70,7 +70,7 @@ describe('lanes', () => {
     const lanes = new Lanes(channel);
     expect(lanes.send(new Uint8Array(60_000), 'data')).toBe('sent');
     expect(lanes.send(new Uint8Array(60_000), 'data')).toBe('queued');
-    expect(lanes.send(new Uint8Array(WHOLE_BYTES_MAX - 1_000), 'data')).toBe('queued');
+    expect(lanes.send(new Uint8Array(MAX_WHOLE_BYTES - 1_000), 'data')).toBe('queued');
     expect(lanes.send(new Uint8Array(10_000), 'data')).toBe('dropped');
     for (let round = 0; round < 300; round += 1) channel.drain();
     expect(lanes.send(new Uint8Array(10_000), 'data')).toBe('sent');
@@ -88,6 +88,6 @@ describe('lanes', () => {
 
   it('W3: a message beyond the bound is dropped', () => {
     const lanes = new Lanes(new SlowChannel());
-    expect(lanes.send(new Uint8Array(WHOLE_BYTES_MAX + 1), 'data')).toBe('dropped');
+    expect(lanes.send(new Uint8Array(MAX_WHOLE_BYTES + 1), 'data')).toBe('dropped');
   });
 });

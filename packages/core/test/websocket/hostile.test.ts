@@ -11,7 +11,7 @@ describe('what sockets may do', () => {
   const started: WebSocketTransport[] = [];
 
   beforeEach(async () => {
-    lab = await Lab.open({ linksMax: 1 });
+    lab = await Lab.open({ maxLinks: 1 });
   });
 
   afterEach(async () => {
@@ -42,7 +42,7 @@ describe('what sockets may do', () => {
   it.each([
     ['before the node starts', async () => undefined],
     [
-      'above linksMax',
+      'above maxLinks',
       async () => {
         start(lab.listener, 'edge');
         await once(new WebSocket(lab.url), 'open');

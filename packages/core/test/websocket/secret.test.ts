@@ -58,7 +58,7 @@ describe('a WebSocket between members that share a secret', () => {
     const dialer = start(transport, 'eve');
     for (const one of [listener, dialer])
       await one.until('a fault', () => one.of('fault').length === 1, 5000);
-    expect(listener.of('fault')[0]).toMatchObject({ code: 'peer-unproved' });
+    expect(listener.of('fault')[0]).toMatchObject({ code: 'peer-unauthenticated' });
     expect(dialer.of('fault')[0]).toMatchObject({ code: 'websocket-refused' });
     expect([...listener.of('linkUp'), ...dialer.of('linkUp')]).toEqual([]);
     await transport.close();

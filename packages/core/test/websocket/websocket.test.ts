@@ -14,7 +14,7 @@ describe('WebSocket links', () => {
   const ended: (() => unknown)[] = [];
 
   beforeEach(async () => {
-    lab = await Lab.open({ linksMax: 3 });
+    lab = await Lab.open({ maxLinks: 3 });
   });
 
   afterEach(async () => {
@@ -131,7 +131,7 @@ describe('WebSocket links', () => {
     expect(dialer.links).toHaveLength(1);
   });
 
-  it('W8: at linksMax the oldest socket that is no link yet makes way, and no link does', async () => {
+  it('W8: at maxLinks the oldest socket that is no link yet makes way, and no link does', async () => {
     const listener = start(lab.listener, 'edge');
     const silent = Array.from({ length: 3 }, () => new WebSocket(lab.url));
     await Promise.all(silent.map((socket) => once(socket, 'open')));
@@ -168,7 +168,7 @@ describe('WebSocket links', () => {
     expect(() => websocket({ url: 'https://example.org' })).toThrow(
       'url must be an address with ws: or wss:',
     );
-    expect(() => websocket({ linksMax: 0 })).toThrow('linksMax must be');
+    expect(() => websocket({ maxLinks: 0 })).toThrow('maxLinks must be');
     expect(() => websocket({ address: 'ws://a' } as never)).toThrow('unknown option "address"');
     expect(() => websocket().accept({} as never)).toThrow(
       'socket must be a WebSocket with send, close, addEventListener, got an object',

@@ -2,8 +2,9 @@ import { isText } from '../protocol/option-check.ts';
 import {
   byteLength,
   CLOSE,
-  DATA_BYTES_MAX,
   type IceServer,
+  MAX_DATA_BYTES,
+  MAX_TOKEN_LENGTH,
   NON_RETRYABLE,
   type PeerInfo,
   PING,
@@ -11,7 +12,6 @@ import {
   parseServerMessage,
   type ServerMessage,
   SUBPROTOCOL,
-  TOKEN_LENGTH_MAX,
 } from '../protocol/protocol.ts';
 import { Alarm } from './alarm.ts';
 import { Backoff } from './backoff.ts';
@@ -35,14 +35,14 @@ const PONG_TIMEOUT_MS = 10_000;
 const UPTIME_RESET_MS = 10_000;
 // A room that moves is no sign of overload, and a flapping broker moves rooms every few seconds (S5).
 const DRAINED_UPTIME_RESET_MS = 2_000;
-const HEARTBEAT_MIN_MS = 1_000;
-const HEARTBEAT_MAX_MS = 60_000;
+const MIN_HEARTBEAT_MS = 1_000;
+const MAX_HEARTBEAT_MS = 60_000;
 // The server takes 64 KiB a second. When more bytes than this wait to be sent, the network is stuck.
-const BUFFERED_BYTES_MAX = 1024 * 1024;
+const MAX_BUFFERED_BYTES = 1024 * 1024;
 
 /** `readyState` of a socket that can send. */
 const OPEN = 1;
-const SPREAD_MAX_MS = 60_000;
+const MAX_SPREAD_MS = 60_000;
 
 /** How to reach a room. */
 export interface ClientOptions {
@@ -88,7 +88,7 @@ export class SignalingClient extends SignalingEventTarget {
   #token: string | undefined;
   #heartbeatMs = 0;
   #readyAtMs = 0;
-  #messageBytesMax = 0;
+  #maxMessageBytes = 0;
   #spreadMs: number | undefined;
 
   /** @internal Only `connectSignaling` and `@doyen/webrtc` call this, once they have checked the options. */
@@ -137,10 +137,10 @@ export class SignalingClient extends SignalingEventTarget {
    */
   send(to: string, data: string, ref?: string): boolean {
     if (this.#state !== 'ready' || this.#socket?.readyState !== OPEN) return false;
-    if (this.#socket.bufferedAmount > BUFFERED_BYTES_MAX) return false;
+    if (this.#socket.bufferedAmount > MAX_BUFFERED_BYTES) return false;
     const text = JSON.stringify({ type: 'signal', to, data, ref });
     // JSON escapes lengthen `data`, and the server closes the socket of a client whose frame is too large.
-    if (byteLength(data) > DATA_BYTES_MAX || byteLength(text) > this.#messageBytesMax) {
+    if (byteLength(data) > MAX_DATA_BYTES || byteLength(text) > this.#maxMessageBytes) {
       this.dispatchEvent(new SignalingErrorEvent('too_large', { ref }));
       return false;
     }
@@ -180,9 +180,9 @@ export class SignalingClient extends SignalingEventTarget {
       // Not at once: the application can listen to events only after the constructor has returned.
       const token = await Promise.resolve().then(() => this.#options.token?.());
       if (attempt !== this.#attempt) return;
-      if (token !== undefined && !(isText(token) && byteLength(token) <= TOKEN_LENGTH_MAX))
+      if (token !== undefined && !(isText(token) && byteLength(token) <= MAX_TOKEN_LENGTH))
         throw new TypeError(
-          `token must be at most ${TOKEN_LENGTH_MAX} bytes, got ${isText(token) ? 'more' : token}`,
+          `token must be at most ${MAX_TOKEN_LENGTH} bytes, got ${isText(token) ? 'more' : token}`,
         );
       this.#open(token);
     } catch (cause) {
@@ -245,7 +245,7 @@ export class SignalingClient extends SignalingEventTarget {
         this.dispatchEvent(new SignalingErrorEvent(message.code, message));
         return;
       case 'draining':
-        this.#spreadMs = Math.min(message.spreadMs, SPREAD_MAX_MS);
+        this.#spreadMs = Math.min(message.spreadMs, MAX_SPREAD_MS);
         return;
       case 'ping':
         this.#write(PONG);
@@ -257,8 +257,8 @@ export class SignalingClient extends SignalingEventTarget {
 
   #hello({ heartbeatMs, limits }: Extract<ServerMessage, { type: 'welcome' }>): void {
     if (this.#state !== 'connecting') return;
-    this.#messageBytesMax = limits.messageBytesMax;
-    this.#heartbeatMs = Math.min(Math.max(heartbeatMs, HEARTBEAT_MIN_MS), HEARTBEAT_MAX_MS);
+    this.#maxMessageBytes = limits.maxMessageBytes;
+    this.#heartbeatMs = Math.min(Math.max(heartbeatMs, MIN_HEARTBEAT_MS), MAX_HEARTBEAT_MS);
     this.#after(READY_TIMEOUT_MS, () => this.#retry());
     const { meta } = this.#options;
     const hello = { type: 'hello', token: this.#token, resume: this.#resume, meta };

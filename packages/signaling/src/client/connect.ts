@@ -5,7 +5,7 @@ import {
   isText,
   type Rules,
 } from '../protocol/option-check.ts';
-import { byteLength, isRoomId, META_BYTES_MAX } from '../protocol/protocol.ts';
+import { byteLength, isRoomId, MAX_META_BYTES } from '../protocol/protocol.ts';
 import { type ClientOptions, SignalingClient } from './client.ts';
 
 /** Options of `connectSignaling()`. */
@@ -41,8 +41,8 @@ const RULES: Rules<SignalingOptions> = {
 export function connectSignaling(options: SignalingOptions): SignalingClient {
   checkOptions(RULES, options, ['url', 'room'], 'connectSignaling()');
   const metaBytes = byteLength(options.meta ?? '');
-  if (metaBytes > META_BYTES_MAX)
-    throw new RangeError(`meta must be at most ${META_BYTES_MAX} bytes, got ${metaBytes}`);
+  if (metaBytes > MAX_META_BYTES)
+    throw new RangeError(`meta must be at most ${MAX_META_BYTES} bytes, got ${metaBytes}`);
   if (!options.WebSocket && !globalThis.WebSocket)
     throw new TypeError('WebSocket must be given: this platform has none of its own');
   const client = new SignalingClient(options);

@@ -1,4 +1,4 @@
-import { type LeftReason, type PeerInfo, VIEW_PEERS_MAX } from '../protocol/protocol.ts';
+import { type LeftReason, MAX_VIEW_PEERS, type PeerInfo } from '../protocol/protocol.ts';
 import { LeftEvent, PeerEvent } from './events.ts';
 
 /** One change of the room: the server tells it, or a full list shows it. */
@@ -24,7 +24,7 @@ export class View {
     const isAway = type === 'away';
     const isNews =
       type === 'joined'
-        ? !known && this.#peers.size < VIEW_PEERS_MAX
+        ? !known && this.#peers.size < MAX_VIEW_PEERS
         : isAway !== (known?.away === true);
     const info = type === 'joined' ? change : known;
     if (!isNews || !info) return undefined;

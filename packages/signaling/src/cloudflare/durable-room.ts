@@ -82,7 +82,7 @@ export class DurableRoom implements SignalingRoom {
     const seen = request.headers.get('cf-connecting-ip') ?? '';
     const address = addressOf(this.#options, request, seen);
     const visitor = { id: randomId(), room, origin, address };
-    if (`${origin}${address}`.length > VISITOR_LENGTH_MAX)
+    if (`${origin}${address}`.length > MAX_VISITOR_LENGTH)
       return new Response(null, { status: 431 });
     const { 0: client, 1: socket } = new WebSocketPair();
     socket.serializeAttachment(visitor);
@@ -186,8 +186,8 @@ export class DurableRoom implements SignalingRoom {
   }
 
   #deliver(socket: RoomSocket, effect: SendEffect<string>): Effect<string>[] {
-    const { bufferedBytesMax } = this.#limits;
-    return deliver(this.#hub, socket, effect, { bufferedBytesMax, now: Date.now() });
+    const { maxBufferedBytes } = this.#limits;
+    return deliver(this.#hub, socket, effect, { maxBufferedBytes, now: Date.now() });
   }
 
   async #authorize({ id, ...known }: Visitor, { token, resume }: HelloMessage): Promise<void> {
@@ -220,7 +220,7 @@ export const REMOVE_PATH = '/remove';
 // The platform reports these codes when a client sent none; no end may send them.
 const UNSPOKEN: ReadonlySet<number> = new Set([1005, 1006, 1015]);
 // The platform keeps little with a socket; the origin of a browser has at most 270 characters.
-const VISITOR_LENGTH_MAX = 1_024;
+const MAX_VISITOR_LENGTH = 1_024;
 // A version of this package that stores something else has to use another name.
 const STATE = 'doyen.signaling.v1';
 

@@ -4,8 +4,8 @@ import { within } from '../hub/within.ts';
 import type { Backplane } from './backplane.ts';
 import {
   type Beat,
-  INSTANCES_MAX,
   type InstanceMessage,
+  MAX_INSTANCES,
   parseInstanceMessage,
   type SocketMessage,
   type SocketNews,
@@ -163,7 +163,7 @@ export class Instances {
   }
 
   get #isDeaf(): boolean {
-    return this.#beat - this.#echo > SILENT_BEATS_MAX;
+    return this.#beat - this.#echo > MAX_SILENT_BEATS;
   }
 
   get #isSettled(): boolean {
@@ -180,8 +180,8 @@ export class Instances {
     }
     for (const link of this.#links.values()) {
       link.silence += 1;
-      if (link.silence <= SILENT_BEATS_MAX) continue;
-      if (this.#missing.size < INSTANCES_MAX) this.#missing.set(link.id, 0);
+      if (link.silence <= MAX_SILENT_BEATS) continue;
+      if (this.#missing.size < MAX_INSTANCES) this.#missing.set(link.id, 0);
       this.#forget(link);
     }
   }
@@ -257,8 +257,8 @@ export class Instances {
   }
 
   #meet(id: string): Link | undefined {
-    if (this.#links.size >= INSTANCES_MAX) {
-      this.#report(new Error(`more than ${INSTANCES_MAX} other instances`));
+    if (this.#links.size >= MAX_INSTANCES) {
+      this.#report(new Error(`more than ${MAX_INSTANCES} other instances`));
       return undefined;
     }
     const counts = { silence: 0, beat: 0, sent: 0, received: 0, announced: 0 };
@@ -318,7 +318,7 @@ export class Instances {
 }
 
 // After one missed beat more, an instance takes another one for dead, or the backplane for silent.
-const SILENT_BEATS_MAX = 3;
+const MAX_SILENT_BEATS = 3;
 // A crash looks like a partition. Without this limit, one crash would make every later removal fail.
 const MAX_MISSING_BEATS = 60;
 const SUBSCRIBE_BEATS = 6;

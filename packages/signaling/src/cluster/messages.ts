@@ -6,13 +6,13 @@ import { CLOSE, iceServers, id, isRoomId, ref } from '../protocol/protocol.ts';
 import { count, parseJson, read } from '../protocol/schema.ts';
 
 /** Instances that one instance knows at a time. */
-export const INSTANCES_MAX = 128;
+export const MAX_INSTANCES = 128;
 /** Length of a message between instances; NATS carries no more. */
-const MESSAGE_LENGTH_MAX = 1024 * 1024;
+const MAX_MESSAGE_LENGTH = 1024 * 1024;
 // JSON quotes the texts of clients twice, which may make them seven times as long. With these limits a
 // message with them still fits.
-const SHARED_ROOM_PEERS_MAX = 128;
-const SHARED_FRAME_BYTES_MAX = 128 * 1024;
+const MAX_SHARED_ROOM_PEERS = 128;
+const MAX_SHARED_FRAME_BYTES = 128 * 1024;
 
 // A socket throws when it is closed with a code that is not allowed, or with a longer reason.
 const closeCode = v.picklist(Object.values<number>(CLOSE));
@@ -50,7 +50,7 @@ const instanceMessage = v.variant('type', [
     number: count,
     links: v.pipe(
       v.array(v.object({ to: id, generation: count, sent: count })),
-      v.maxLength(INSTANCES_MAX),
+      v.maxLength(MAX_INSTANCES),
       v.readonly(),
     ),
   }),
@@ -89,10 +89,10 @@ type Unstamped<Message> = Message extends unknown
 export type SocketNews = Unstamped<SocketMessage>;
 
 /** @throws RangeError for limits that would allow clients more than a backplane can carry. */
-export function checkSharedLimits({ roomPeersMax, messageBytesMax }: SignalingLimits): void {
+export function checkSharedLimits({ maxRoomPeers, maxMessageBytes }: SignalingLimits): void {
   const bounds = [
-    ['roomPeersMax', roomPeersMax, SHARED_ROOM_PEERS_MAX],
-    ['messageBytesMax', messageBytesMax, SHARED_FRAME_BYTES_MAX],
+    ['maxRoomPeers', maxRoomPeers, MAX_SHARED_ROOM_PEERS],
+    ['maxMessageBytes', maxMessageBytes, MAX_SHARED_FRAME_BYTES],
   ] as const;
   for (const [name, limit, max] of bounds)
     if (limit > max)
@@ -101,6 +101,6 @@ export function checkSharedLimits({ roomPeersMax, messageBytesMax }: SignalingLi
 
 /** Reads what came over a backplane; `undefined` for anything but a message. Never throws. */
 export function parseInstanceMessage(json: string): InstanceMessage | undefined {
-  if (json.length > MESSAGE_LENGTH_MAX) return undefined;
+  if (json.length > MAX_MESSAGE_LENGTH) return undefined;
   return read(instanceMessage, parseJson(json));
 }

@@ -68,7 +68,7 @@ class RedisBackplane implements Backplane {
   }
 
   async publish(channel: string, text: string): Promise<void> {
-    if (this.#waitingLength > WAITING_LENGTH_MAX) throw new Error('Redis does not answer');
+    if (this.#waitingLength > MAX_WAITING_LENGTH) throw new Error('Redis does not answer');
     this.#waitingLength += text.length;
     try {
       await (this.#publishers.at(-1) ?? this.#client).publish(channel, text);
@@ -130,7 +130,7 @@ class RedisBackplane implements Backplane {
 type Publisher = Pick<Backplane, 'publish'>;
 
 // While Redis is away its client keeps all texts in memory, so the backplane refuses more than this.
-const WAITING_LENGTH_MAX = 16 * 1024 * 1024;
+const MAX_WAITING_LENGTH = 16 * 1024 * 1024;
 
 /** Without a listener an error would end the process. An instance that hears nothing subscribes anew. */
 const connectsAgain = (): void => undefined;

@@ -1,4 +1,10 @@
-import { FUNCTION, isFunction, isObject, type Rules, shown } from '../protocol/option-check.ts';
+import {
+  FUNCTION,
+  formatValue,
+  isFunction,
+  isObject,
+  type Rules,
+} from '../protocol/option-check.ts';
 import { type IceServer, iceServers, isIceServers } from '../protocol/protocol.ts';
 import { read } from '../protocol/schema.ts';
 import { isOrigins, type Origins } from './gate.ts';
@@ -97,7 +103,7 @@ async function iceServersFor(
     const given = typeof source === 'function' ? await source(request) : source;
     const servers = read(iceServers, given);
     if (given && !servers)
-      throw new TypeError(`iceServers must give an array of { urls }, got ${shown(given)}`);
+      throw new TypeError(`iceServers must give an array of { urls }, got ${formatValue(given)}`);
     return servers;
   } catch (error) {
     // A client without ICE servers still reaches the peers of its own network, so it may enter.

@@ -4,9 +4,9 @@ import { type Level, TokenBucket } from './token-bucket.ts';
 // After so long without a refusal the book forgets the earlier ones of an address: many users may share it.
 const FAILURE_MEMORY_MS = 15 * 60_000;
 // Addresses without a socket that are still remembered; the oldest goes first.
-const IDLE_ADDRESSES_MAX = 65_536;
+const MAX_IDLE_ADDRESSES = 65_536;
 // A host stores only so many addresses without a socket at each change of a room: all would be megabytes.
-const STORED_ADDRESSES_MAX = 1_024;
+const MAX_STORED_ADDRESSES = 1_024;
 
 /** What a host stores of an address, so that its limits outlast the process. */
 export interface AddressState {
@@ -44,7 +44,7 @@ export class AddressBook<C> {
   admit(address: string, socket: C, now: number): boolean {
     const record = this.#record(address, now);
     const isOverJoins = record.joins.take(1, now) > 0;
-    const isOverSockets = record.sockets.size >= this.#limits.socketsPerIpMax;
+    const isOverSockets = record.sockets.size >= this.#limits.maxSocketsPerIp;
     if (!isOverJoins && !isOverSockets) record.sockets.add(socket);
     this.#file(address, record);
     return record.sockets.has(socket);
@@ -72,7 +72,7 @@ export class AddressBook<C> {
     record.failures += 1;
     record.failedAt = now;
     this.#file(address, record);
-    return Math.min(delayMs, this.#limits.authDelayMaxMs);
+    return Math.min(delayMs, this.#limits.maxAuthDelayMs);
   }
 
   /** Forgets addresses without a socket, once neither a refusal nor a recent join limits them any more. */
@@ -92,7 +92,7 @@ export class AddressBook<C> {
 
   /** All addresses with a socket, and the latest of those without one. */
   state(): AddressState[] {
-    const idle = [...this.#idle].slice(-STORED_ADDRESSES_MAX);
+    const idle = [...this.#idle].slice(-MAX_STORED_ADDRESSES);
     return [...idle, ...this.#busy].map(([address, { joins, failures, failedAt }]) => {
       return { address, joins: joins.level, failures, failedAt };
     });
@@ -131,7 +131,7 @@ export class AddressBook<C> {
       this.#idle.set(address, record);
     }
     for (const oldest of this.#idle.keys()) {
-      if (this.#idle.size <= IDLE_ADDRESSES_MAX) break;
+      if (this.#idle.size <= MAX_IDLE_ADDRESSES) break;
       this.#idle.delete(oldest);
     }
   }

@@ -23,13 +23,13 @@ export function deliver<C>(
   hub: Pick<Hub<C>, 'refuse' | 'unsent'>,
   sink: Sink,
   { socket, text, signal }: SendEffect<C>,
-  { bufferedBytesMax, now }: { readonly bufferedBytesMax: number; readonly now: number },
+  { maxBufferedBytes, now }: { readonly maxBufferedBytes: number; readonly now: number },
 ): Effect<C>[] {
   if (sink.readyState !== OPEN) return [];
   const waiting = (): number => sink.bufferedAmount ?? 0;
-  if (signal !== undefined && waiting() > bufferedBytesMax / 2) return hub.unsent(socket, signal);
+  if (signal !== undefined && waiting() > maxBufferedBytes / 2) return hub.unsent(socket, signal);
   // When a write fails the socket closes, and its `close` event tells the hub.
   sink.send(text);
-  if (signal !== undefined || waiting() <= bufferedBytesMax) return [];
+  if (signal !== undefined || waiting() <= maxBufferedBytes) return [];
   return hub.refuse(socket, { ...closing('slow reader'), now });
 }

@@ -141,13 +141,13 @@ export class Hub<C> {
       return this.#drain();
     }
     this.#revision += 1;
-    const { heartbeatMs, messageBytesMax, roomPeersMax, messagesPerSec, bytesPerSec } =
+    const { heartbeatMs, maxMessageBytes, maxRoomPeers, messagesPerSec, bytesPerSec } =
       this.#limits;
     this.#send(socket, {
       type: 'welcome',
       features: ['away', 'resume'],
       heartbeatMs,
-      limits: { messageBytesMax, roomPeersMax, messagesPerSec, bytesPerSec },
+      limits: { maxMessageBytes, maxRoomPeers, messagesPerSec, bytesPerSec },
     });
     return this.#drain();
   }
@@ -158,7 +158,7 @@ export class Hub<C> {
     if (connection === undefined) return [];
     this.#hear(connection, now);
     const size = byteLength(text);
-    if (size > this.#limits.messageBytesMax)
+    if (size > this.#limits.maxMessageBytes)
       this.#expel(connection, closing('message too large'), now);
     else this.#receive(connection, { text, size, now });
     return this.#drain();
@@ -415,7 +415,7 @@ export class Hub<C> {
   #strike(connection: Connection<C>, now: number): void {
     connection.badMessages += 1;
     this.#revision += 1;
-    if (connection.badMessages >= this.#limits.badMessagesMax)
+    if (connection.badMessages >= this.#limits.maxBadMessages)
       this.#expel(connection, closing('malformed'), now);
   }
 

@@ -1,10 +1,10 @@
 import {
   checkOptions,
+  formatValue,
   isObject,
   isText,
   type Rule,
   type Rules,
-  shown,
 } from '../protocol/option-check.ts';
 import { isRoomId } from '../protocol/protocol.ts';
 import type { Removal } from './hub.ts';
@@ -23,14 +23,14 @@ export interface Permission {
   readonly expiresAt?: number;
 }
 
-const USER_LENGTH_MAX = 256;
+const MAX_USER_LENGTH = 256;
 // Later than any number of seconds since 1970, for which a time in ms may be mistaken.
-const TIME_MIN_MS = 10 ** 11;
+const MIN_TIME_MS = 10 ** 11;
 
 const NAME: Rule = [
   'string',
-  `1 to ${USER_LENGTH_MAX} characters`,
-  (name) => isText(name) && name !== '' && name.length <= USER_LENGTH_MAX,
+  `1 to ${MAX_USER_LENGTH} characters`,
+  (name) => isText(name) && name !== '' && name.length <= MAX_USER_LENGTH,
 ];
 
 const PERMISSION: Rules<Permission> = {
@@ -38,7 +38,7 @@ const PERMISSION: Rules<Permission> = {
   expiresAt: [
     'number',
     'a time in ms since 1970',
-    (time) => Number.isSafeInteger(time) && Number(time) > TIME_MIN_MS,
+    (time) => Number.isSafeInteger(time) && Number(time) > MIN_TIME_MS,
   ],
 };
 
@@ -87,6 +87,6 @@ function checkFields<Fields>(
 ): void {
   const names = Object.keys(Object(given)) as (keyof Fields)[];
   if (!isObject(given) || names.length === 0)
-    throw new TypeError(`${expectation}, got ${shown(given)}`);
+    throw new TypeError(`${expectation}, got ${formatValue(given)}`);
   checkOptions(rules, given, names, operation);
 }

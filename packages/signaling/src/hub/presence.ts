@@ -73,9 +73,9 @@ export class Presence<C> {
     { socket, source, meta }: Seeker<C> & { readonly meta: string | undefined },
   ): Placed<C> | 'too many rooms' | 'room full' {
     const known = this.#rooms.get(roomId);
-    if (known === undefined && this.#rooms.size >= this.#limits.roomsMax) return 'too many rooms';
+    if (known === undefined && this.#rooms.size >= this.#limits.maxRooms) return 'too many rooms';
     const room = known ?? new Room<C>(roomId);
-    const isFull = room.members.size >= this.#limits.roomPeersMax;
+    const isFull = room.members.size >= this.#limits.maxRoomPeers;
     const former = isFull ? room.memberToReplace(source) : undefined;
     if (isFull && former === undefined) return 'room full';
     const replaced = former?.socket;
@@ -122,9 +122,9 @@ export class Presence<C> {
     member.awaySince = now;
     this.#away.add(member);
     this.#tell(member, (seq) => ({ type: 'away', peer: member.peer, seq }));
-    // At most `socketsMax` members may be away. The one that has been away the longest has to leave.
+    // At most `maxSockets` members may be away. The one that has been away the longest has to leave.
     for (const oldest of this.#away) {
-      if (this.#away.size <= this.#limits.socketsMax) break;
+      if (this.#away.size <= this.#limits.maxSockets) break;
       this.leave(oldest, 'timeout');
     }
   }

@@ -50,8 +50,8 @@ export class Sockets<C> {
 
   /** Whether the hub can take no further socket unless it closes one. */
   get isFull(): boolean {
-    const { socketsMax, pendingHelloMax } = this.#limits;
-    return this.#open.size >= socketsMax || this.#pending.size >= pendingHelloMax;
+    const { maxSockets, maxPendingHello } = this.#limits;
+    return this.#open.size >= maxSockets || this.#pending.size >= maxPendingHello;
   }
 
   /**

@@ -1,8 +1,8 @@
 // One server takes about a thousand handshakes a second.
 const SPREAD_MS_PER_SOCKET = 1;
-const SPREAD_MIN_MS = 1_000;
-const SPREAD_MAX_MS = 30_000;
+const MIN_SPREAD_MS = 1_000;
+const MAX_SPREAD_MS = 30_000;
 
 /** Time in ms over which the clients of so many sockets come back, lest they come all at once. */
 export const spreadMsOf = (sockets: number): number =>
-  Math.min(Math.max(sockets * SPREAD_MS_PER_SOCKET, SPREAD_MIN_MS), SPREAD_MAX_MS);
+  Math.min(Math.max(sockets * SPREAD_MS_PER_SOCKET, MIN_SPREAD_MS), MAX_SPREAD_MS);

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { connectRedis } from '../cluster/redis-connection.ts';
 import { report } from '../hub/access.ts';
 import { pathOf } from '../hub/gate.ts';
-import { shown } from '../protocol/option-check.ts';
+import { formatValue } from '../protocol/option-check.ts';
 import { boundedServer, startListening } from './connections.ts';
 import {
   createSignalingServer,
@@ -52,7 +52,7 @@ function originsFrom(text: string | undefined): { origins?: Origins } {
 function portFrom(name: string, text: string): number {
   const port = Number(text);
   if (Number.isInteger(port) && port >= 0 && port <= 65_535 && text.trim() !== '') return port;
-  throw new RangeError(`${name} must be 0 to 65535, got ${shown(text)}`);
+  throw new RangeError(`${name} must be 0 to 65535, got ${formatValue(text)}`);
 }
 
 /** The nearest proxy wrote the last entry. The client may have forged all entries before it. */

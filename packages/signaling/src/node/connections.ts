@@ -29,7 +29,7 @@ export function boundedServer(
   };
   const server = createServer(options, listener);
   server.timeout = limits.idleTimeoutMs;
-  server.maxConnections = CONNECTIONS_PER_SOCKET * (limits.socketsMax + limits.pendingHelloMax);
+  server.maxConnections = CONNECTIONS_PER_SOCKET * (limits.maxSockets + limits.maxPendingHello);
   server.on('drop', () => onRefusal('too many connections'));
   server.on('clientError', ({ code = '' }: NodeJS.ErrnoException, socket) => {
     if (code === LATE) onRefusal('late request');
@@ -45,17 +45,17 @@ const STATUS_OF_ERRORS: ReadonlyMap<string, string> = new Map([
   ['HPE_HEADER_OVERFLOW', '431 Request Header Fields Too Large'],
 ]);
 
-/** Cuts off each further connection of an address that has twice `socketsPerIpMax` already. */
+/** Cuts off each further connection of an address that has twice `maxSocketsPerIp` already. */
 export function boundAddresses(
   server: Server,
-  { socketsPerIpMax }: SignalingLimits,
+  { maxSocketsPerIp }: SignalingLimits,
   onRefusal: OnRefusal,
 ): void {
   const counts = new Map<string, number>();
   server.on('connection', (socket: Socket) => {
     const address = addressKey(socket.remoteAddress ?? '');
     const count = counts.get(address) ?? 0;
-    if (count >= CONNECTIONS_PER_SOCKET * socketsPerIpMax) {
+    if (count >= CONNECTIONS_PER_SOCKET * maxSocketsPerIp) {
       onRefusal('too many connections');
       socket.destroy();
       return;

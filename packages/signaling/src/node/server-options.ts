@@ -4,11 +4,11 @@ import { ACCESS, type AccessOptions } from '../hub/access.ts';
 import {
   checkOptions,
   FUNCTION,
+  formatValue,
   hasMethods,
   isText,
   type Rule,
   type Rules,
-  shown,
   withMethods,
 } from '../protocol/option-check.ts';
 
@@ -80,7 +80,7 @@ export function checkServerOptions(given: SignalingServerOptions): void {
   // The client of a broker also has the methods of a backplane, but they take other arguments.
   if (backplane !== undefined && !isNamespace(backplane.namespace))
     throw new TypeError(
-      `backplane.namespace must be ${expectation}, got ${shown(backplane.namespace)}: for a client of a broker call redisBackplane() or natsBackplane()`,
+      `backplane.namespace must be ${expectation}, got ${formatValue(backplane.namespace)}: for a client of a broker call redisBackplane() or natsBackplane()`,
     );
 }
 
@@ -97,7 +97,7 @@ export function checkHttpServer(server: unknown): void {
   // An application of Express has `on` and `listen` like an http server, but no `address`.
   const methods = ['on', 'off', 'listenerCount', 'address'];
   if (hasMethods(server, methods)) return;
-  throw new TypeError(`server must be an http server, got ${shown(server)}`);
+  throw new TypeError(`server must be an http server, got ${formatValue(server)}`);
 }
 
 const isWhole = (value: unknown, max: number): boolean =>

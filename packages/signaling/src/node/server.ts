@@ -55,8 +55,8 @@ export type { CloseOptions, ListenOptions, SignalingServerOptions } from './serv
 
 const SWEEP_MS = 1_000;
 // Signals are small: an honest client sends them in one frame, and in few network chunks.
-const FRAGMENTS_MAX = 64;
-const CHUNKS_MAX = 1_024;
+const MAX_FRAGMENTS = 64;
+const MAX_CHUNKS = 1_024;
 
 /** A signaling server; see {@link createSignalingServer}. */
 export interface SignalingServer {
@@ -240,8 +240,8 @@ class NodeSignalingServer implements SignalingServer {
       } else socket.off('error', onError);
       return;
     }
-    const { socketsMax, pendingHelloMax } = this.#limits;
-    const isFull = this.#sockets.clients.size >= socketsMax + pendingHelloMax;
+    const { maxSockets, maxPendingHello } = this.#limits;
+    const isFull = this.#sockets.clients.size >= maxSockets + maxPendingHello;
     if (isFull) this.#metrics.refuse('overloaded');
     if (isFull || this.#closing !== undefined) {
       reject(socket, '503 Service Unavailable');
@@ -312,8 +312,8 @@ class NodeSignalingServer implements SignalingServer {
   }
 
   #deliver(effect: SendEffect<WebSocket>): Effect<WebSocket>[] {
-    const { bufferedBytesMax } = this.#limits;
-    return deliver(this.#hub, effect.socket, effect, { bufferedBytesMax, now: now() });
+    const { maxBufferedBytes } = this.#limits;
+    return deliver(this.#hub, effect.socket, effect, { maxBufferedBytes, now: now() });
   }
 
   async #authorize(socket: WebSocket, hello: HelloMessage): Promise<void> {
@@ -334,9 +334,9 @@ function socketOptions(limits: SignalingLimits): ServerOptions {
   // The published types do not know `closeTimeout` yet.
   const options: ServerOptions & { closeTimeout: number } = {
     noServer: true,
-    maxPayload: limits.messageBytesMax,
-    maxFragments: FRAGMENTS_MAX,
-    maxBufferedChunks: CHUNKS_MAX,
+    maxPayload: limits.maxMessageBytes,
+    maxFragments: MAX_FRAGMENTS,
+    maxBufferedChunks: MAX_CHUNKS,
     // Compression costs 240 kB a socket and gains nothing on messages of this size.
     perMessageDeflate: false,
     closeTimeout: CLOSE_TIMEOUT_MS,

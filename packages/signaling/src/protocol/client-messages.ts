@@ -1,27 +1,27 @@
 import * as v from 'valibot';
 import { isText } from './option-check.ts';
-import { byteLength, DATA_BYTES_MAX, id, meta, ref, TOKEN_LENGTH_MAX } from './protocol.ts';
+import { byteLength, id, MAX_DATA_BYTES, MAX_TOKEN_LENGTH, meta, ref } from './protocol.ts';
 import { parseJson, read } from './schema.ts';
 
 // JSON writes a control character in six bytes, and each newcomer is told the `meta` of the whole room.
-const META_JSON_BYTES_MAX = 1536;
+const MAX_META_JSON_BYTES = 1536;
 const shortMeta = v.pipe(
   meta,
-  v.check((value) => byteLength(JSON.stringify(value)) <= META_JSON_BYTES_MAX + '""'.length),
+  v.check((value) => byteLength(JSON.stringify(value)) <= MAX_META_JSON_BYTES + '""'.length),
 );
 
 // Pages send these messages and never read them. So the schemas are in a file that only servers import.
 const clientMessage = v.variant('type', [
   v.object({
     type: v.literal('hello'),
-    token: v.exactOptional(v.pipe(v.string(), v.maxLength(TOKEN_LENGTH_MAX))),
+    token: v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_TOKEN_LENGTH))),
     resume: v.exactOptional(id),
     meta: v.exactOptional(shortMeta),
   }),
   v.object({
     type: v.literal('signal'),
     to: id,
-    data: v.pipe(v.string(), v.maxBytes(DATA_BYTES_MAX)),
+    data: v.pipe(v.string(), v.maxBytes(MAX_DATA_BYTES)),
     ref: v.exactOptional(ref),
   }),
   v.object({ type: v.literal('bye') }),

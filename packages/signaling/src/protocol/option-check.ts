@@ -39,27 +39,27 @@ export function checkOptions<Options>(
   operation: string,
 ): void {
   if (!isObject(given))
-    throw new TypeError(`${operation}: options must be an object, got ${shown(given)}`);
+    throw new TypeError(`${operation}: options must be an object, got ${formatValue(given)}`);
   for (const key of Object.keys(given))
     if (!Object.hasOwn(rules, key))
       throw new TypeError(
-        `${operation}: unknown option ${shown(key)}. Valid options: ${Object.keys(rules).join(', ')}.`,
+        `${operation}: unknown option ${formatValue(key)}. Valid options: ${Object.keys(rules).join(', ')}.`,
       );
   for (const [key, [type, expectation, isMet]] of Object.entries<Rule>(rules)) {
     const value = (given as Record<string, unknown>)[key];
     const isLeftOut = value === undefined && !required.includes(key as keyof Options);
     if (isLeftOut || isMet(value)) continue;
     const ErrorClass = typeof value === type ? RangeError : TypeError;
-    throw new ErrorClass(`${operation}: ${key} must be ${expectation}, got ${shown(value)}`);
+    throw new ErrorClass(`${operation}: ${key} must be ${expectation}, got ${formatValue(value)}`);
   }
 }
 
 /** A value for an error message: short, and never throws. Of an array it shows the first values. */
-export function shown(value: unknown, isInArray = false): string {
+export function formatValue(value: unknown, isInArray = false): string {
   if (isText(value)) return JSON.stringify(value.slice(0, 64));
   if (isFunction(value)) return 'a function';
   if (!isObject(value)) return String(value);
   if (!Array.isArray(value)) return 'an object';
   if (isInArray) return 'an array';
-  return `[${value.slice(0, 5).map((each) => shown(each, true))}]`;
+  return `[${value.slice(0, 5).map((each) => formatValue(each, true))}]`;
 }

@@ -10,16 +10,16 @@ export const PING = '{"type":"ping"}';
 export const PONG = '{"type":"pong"}';
 
 /** Bytes of UTF-8 that the `data` of one signal may have. */
-export const DATA_BYTES_MAX = 12 * 1024;
+export const MAX_DATA_BYTES = 12 * 1024;
 /** Bytes of UTF-8 that `meta` may have. */
-export const META_BYTES_MAX = 1024;
+export const MAX_META_BYTES = 1024;
 /** Length that a token may have: a `hello` with it still has to fit a frame. */
-export const TOKEN_LENGTH_MAX = 8 * 1024;
-const ID_LENGTH_MAX = 64;
-const REF_LENGTH_MAX = 64;
+export const MAX_TOKEN_LENGTH = 8 * 1024;
+const MAX_ID_LENGTH = 64;
+const MAX_REF_LENGTH = 64;
 // No room is as large. A hostile server could otherwise fill the memory of a client.
-export const VIEW_PEERS_MAX = 1024;
-const ICE_SERVERS_MAX = 32;
+export const MAX_VIEW_PEERS = 1024;
+const MAX_ICE_SERVERS = 32;
 
 /** Close codes of the protocol. */
 export const CLOSE = Object.freeze({
@@ -68,9 +68,9 @@ export const byteLength = (text: string): number => new TextEncoder().encode(tex
 export const isRoomId = (text: string): boolean => /^[A-Za-z0-9_-]{22,64}$/.test(text);
 
 /** Names a peer, a token or an instance. */
-export const id = v.pipe(v.string(), v.maxLength(ID_LENGTH_MAX), v.nonEmpty());
-export const meta = v.pipe(v.string(), v.maxBytes(META_BYTES_MAX));
-export const ref = v.pipe(v.string(), v.maxLength(REF_LENGTH_MAX));
+export const id = v.pipe(v.string(), v.maxLength(MAX_ID_LENGTH), v.nonEmpty());
+export const meta = v.pipe(v.string(), v.maxBytes(MAX_META_BYTES));
+export const ref = v.pipe(v.string(), v.maxLength(MAX_REF_LENGTH));
 
 /** One STUN or TURN server, as RTCPeerConnection takes it. */
 export interface IceServer {
@@ -84,7 +84,7 @@ const iceServer = v.object({
   username: v.optional(v.string()),
   credential: v.optional(v.string()),
 }) as v.GenericSchema<unknown, IceServer>;
-export const iceServers = v.pipe(v.array(iceServer), v.maxLength(ICE_SERVERS_MAX), v.readonly());
+export const iceServers = v.pipe(v.array(iceServer), v.maxLength(MAX_ICE_SERVERS), v.readonly());
 /** Whether `value` is a list of STUN and TURN servers. @internal Shared with `@doyen/webrtc`. */
 export const isIceServers = (value: unknown): value is readonly IceServer[] =>
   read(iceServers, value) !== undefined;
@@ -96,15 +96,15 @@ const peerInfo = v.object({
 });
 /** A peer as the room sees it. `away`: its socket was lost and it may still come back. */
 export type PeerInfo = Readonly<v.InferOutput<typeof peerInfo>>;
-const peers = v.pipe(v.array(peerInfo), v.maxLength(VIEW_PEERS_MAX), v.readonly());
+const peers = v.pipe(v.array(peerInfo), v.maxLength(MAX_VIEW_PEERS), v.readonly());
 
 const leftReason = v.picklist(['bye', 'timeout', 'replaced']);
 /** Why a peer left its room. */
 export type LeftReason = v.InferOutput<typeof leftReason>;
 
 const limits = v.object({
-  messageBytesMax: v.number(),
-  roomPeersMax: v.exactOptional(v.number()),
+  maxMessageBytes: v.number(),
+  maxRoomPeers: v.exactOptional(v.number()),
   messagesPerSec: v.exactOptional(v.number()),
   bytesPerSec: v.exactOptional(v.number()),
 });

@@ -14,8 +14,8 @@ export const OPTIONS = {
   /** Looks after quiet sockets every 12.5 s: between, there is time to sleep. */
   drowsy: { limits: { heartbeatMs: 1_000, idleTimeoutMs: 14_000 } },
   forgetful: { limits: { resumeWindowMs: 500 } },
-  single: { limits: { roomPeersMax: 1 } },
-  twoEach: { limits: { socketsPerIpMax: 2 } },
+  single: { limits: { maxRoomPeers: 1 } },
+  twoEach: { limits: { maxSocketsPerIp: 2 } },
   listed: { origins: ['https://app.example'] },
   everywhere: { origins: '*' },
   guarded: { origins: '*', authorize: isGood },
@@ -40,7 +40,7 @@ export const OPTIONS = {
       return { user, expiresAt: Date.now() + Number(validMs) };
     },
   },
-  logged: { limits: { badMessagesMax: 1 }, log: (event) => void heard.push(event) },
+  logged: { limits: { maxBadMessages: 1 }, log: (event) => void heard.push(event) },
   iceListed: { iceServers },
   iceAsked: { iceServers: async () => iceServers },
 } as const satisfies Record<string, AccessOptions>;

@@ -21,7 +21,7 @@ import { APP } from './site.ts';
 declare const page: TestPage;
 declare const member: TestMember;
 
-const DETECTION = { heartbeatIntervalMs: 500, suspicionMs: 8_000, leaderSuspicionMinMs: 1_000 };
+const DETECTION = { heartbeatIntervalMs: 500, suspicionMs: 8_000, minLeaderSuspicionMs: 1_000 };
 
 /** As wrtc itself in some runs: it tells that its state has changed, and shows the old one. */
 const HidingConnection = new Proxy(wrtc.RTCPeerConnection, {

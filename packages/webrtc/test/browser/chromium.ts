@@ -99,13 +99,13 @@ export class Tab {
    * had been loaded, Chromium sometimes leaves it at one a second for good: it is hidden anew then.
    */
   async untilThrottled(): Promise<void> {
-    for (let attempt = 1; attempt < THROTTLE_ATTEMPTS_MAX; attempt += 1) {
+    for (let attempt = 1; attempt < MAX_THROTTLE_ATTEMPTS; attempt += 1) {
       if (await this.#isThrottledInTime()) return;
       await this.show();
       await this.hide();
     }
     if (await this.#isThrottledInTime()) return;
-    throw new Error(`Not throttled, though hidden ${THROTTLE_ATTEMPTS_MAX} times`);
+    throw new Error(`Not throttled, though hidden ${MAX_THROTTLE_ATTEMPTS} times`);
   }
 
   /** As browsers freeze a hidden tab: the event, then nothing runs, and what comes in waits. */
@@ -211,6 +211,6 @@ interface TraceEvent {
 
 const TIMELINE = 'disabled-by-default-devtools.timeline';
 const POLL_MS = 20;
-const THROTTLE_ATTEMPTS_MAX = 3;
+const MAX_THROTTLE_ATTEMPTS = 3;
 /** Ten seconds are usual: the time to throttle, some slow timers, and the gap that shows it. */
 const THROTTLED_WITHIN_MS = 20_000;

@@ -94,7 +94,7 @@ export class Presence {
     const isShared = [...room.participants.values()].some((other) => other.clientId === clientId);
     if (clientId === null || clientId === awareness.clientID || isShared) return;
     if (!awareness.meta.has(clientId)) return;
-    if (this.#departed.size < DEPARTED_MAX) this.#departed.add(clientId);
+    if (this.#departed.size < MAX_DEPARTED) this.#departed.add(clientId);
     removeAwarenessStates(awareness, [clientId], origin);
   }
 
@@ -175,7 +175,7 @@ export class Presence {
 function clientsOf(update: Uint8Array): number[] {
   const decoder = decoding.createDecoder(update);
   const count = decoding.readVarUint(decoder);
-  if (count > CLIENTS_MAX) throw new Error(`more than ${CLIENTS_MAX} clients`);
+  if (count > MAX_CLIENTS) throw new Error(`more than ${MAX_CLIENTS} clients`);
   const clients = Array.from({ length: count }, () => {
     const client = decoding.readVarUint(decoder);
     decoding.readVarUint(decoder);
@@ -190,6 +190,6 @@ function clientsOf(update: Uint8Array): number[] {
 /** Of 30 s that a state lives; its owner should have renewed it after 15 s. */
 const OUTDATED_MS = 20_000;
 /** Most clients in one update. */
-const CLIENTS_MAX = 1_024;
+const MAX_CLIENTS = 1_024;
 /** More than leave while there is no connection. */
-const DEPARTED_MAX = 256;
+const MAX_DEPARTED = 256;

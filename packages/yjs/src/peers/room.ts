@@ -196,7 +196,7 @@ export class Room {
   }
 
   #post(memberId: string, bytes: Uint8Array): void {
-    if (bytes.length > MESSAGE_BYTES_MAX) return this.#tooLarge(memberId, bytes.length);
+    if (bytes.length > MAX_MESSAGE_BYTES) return this.#tooLarge(memberId, bytes.length);
     if (this.#channel.send(memberId, bytes) === 'sent') return;
     const participant = this.participants.get(memberId);
     if (!participant || participant.isBehind) return;
@@ -205,7 +205,7 @@ export class Room {
   }
 
   #tooLarge(member: string, sizeBytes: number): void {
-    const message = `${member} needs ${sizeBytes} bytes; a message has at most ${MESSAGE_BYTES_MAX}`;
+    const message = `${member} needs ${sizeBytes} bytes; a message has at most ${MAX_MESSAGE_BYTES}`;
     this.#listener.fault({ code: 'too-large', message, member });
   }
 }
@@ -228,4 +228,4 @@ function newParticipant({ id, instance }: Member, session: number): Participant 
 /** Contains the version of the messages: members with different versions do not hear each other. */
 export const CHANNEL_PREFIX = 'doyen.yjs.v1/';
 /** Largest message that a channel carries. */
-const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
+const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;

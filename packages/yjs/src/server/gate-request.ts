@@ -1,4 +1,4 @@
-import type { Token } from '@doyen/core';
+import type { FencingToken } from '@doyen/core';
 import { isPlausibleEpoch, judge } from '@doyen/core/fence';
 import { PARAMS } from '../gate-protocol.ts';
 
@@ -24,7 +24,7 @@ export type Claim =
   /** The connection is none of Doyen's. */
   | { readonly type: 'plain' }
   | { readonly type: 'malformed' }
-  | { readonly type: 'leader' | 'guest'; readonly token: Token };
+  | { readonly type: 'leader' | 'guest'; readonly token: FencingToken };
 
 /** Reads the query parameters of a request, which can come from any client. */
 export function readClaim({ url = '/' }: GateRequest): Claim {
@@ -46,7 +46,7 @@ export function roomOf({ url = '/' }: GateRequest): string {
 }
 
 /** Whether a token is valid, and a leader can pass its epoch: else it would keep the place for ever. */
-function isToken(token: Token): boolean {
+function isToken(token: FencingToken): boolean {
   try {
     judge(null, token);
   } catch (_badToken) {

@@ -1,7 +1,7 @@
-import type { Token } from '@doyen/core';
+import type { FencingToken } from '@doyen/core';
 import { judge } from '@doyen/core/fence';
 import { CLOSE, encodeRefusal } from '../gate-protocol.ts';
-import { shown } from '../options.ts';
+import { formatValue } from '../options.ts';
 import { type GateRequest, type GateSocket, readClaim, roomOf } from './gate-request.ts';
 
 /** Options of `gate()`. */
@@ -14,14 +14,14 @@ export interface GateOptions<Request extends GateRequest = GateRequest> {
    */
   readonly scope?: (request: Request) => string;
   /** Guests of one cluster and room. @defaultValue 8 */
-  readonly guestsMax?: number;
+  readonly maxGuests?: number;
   /**
    * For how long the highest epoch is remembered once its holder has gone, in milliseconds.
-   * `Infinity` is right where epochs outlive the cluster (`floor`). @defaultValue 10 000
+   * `Infinity` is right where epochs outlive the cluster (`minEpoch`). @defaultValue 10 000
    */
   readonly rememberMs?: number;
   /** Clusters and rooms remembered without a connection; the oldest goes. @defaultValue 10 000 */
-  readonly roomsMax?: number;
+  readonly maxRooms?: number;
 }
 
 /** Options of a gate that knows who may connect. */
@@ -96,9 +96,13 @@ export class Gate<
 
   /**
    * The highest epoch that was let in, 0 when none is remembered: what a cluster that starts anew
-   * gives to its option `floor`, so that it need not wait until the gate has forgotten it.
+   * gives to its option `minEpoch`, so that it need not wait until the gate has forgotten it.
    */
-  high(of: { readonly cluster: string; readonly room: string; readonly scope?: string }): number {
+  highestEpoch(of: {
+    readonly cluster: string;
+    readonly room: string;
+    readonly scope?: string;
+  }): number {
     this.#forget();
     return this.#places.get(keyOf({ scope: '', ...of }))?.mark?.epoch ?? 0;
   }
@@ -135,7 +139,7 @@ export class Gate<
     const claim = readClaim(request);
     if (claim.type === 'plain') return true;
     const room = this.#options.room(request);
-    if (claim.type === 'malformed' || room.length > ROOM_LENGTH_MAX) {
+    if (claim.type === 'malformed' || room.length > MAX_ROOM_LENGTH) {
       socket.close(CLOSE.malformed, 'malformed parameters');
       return false;
     }
@@ -190,7 +194,7 @@ export class Gate<
 
   #seatGuest(key: string, place: Place, { token, socket }: Arrival): boolean {
     const former = place.guests.get(token.holder);
-    if (!former && place.guests.size >= this.#options.guestsMax) {
+    if (!former && place.guests.size >= this.#options.maxGuests) {
       socket.close(CLOSE.crowded, 'too many guests');
       return false;
     }
@@ -206,12 +210,12 @@ export class Gate<
     return true;
   }
 
-  /** Forgets the places that are older than `rememberMs`, and the oldest above `roomsMax`. */
+  /** Forgets the places that are older than `rememberMs`, and the oldest above `maxRooms`. */
   #forget(): void {
-    const { rememberMs, roomsMax } = this.#options;
+    const { rememberMs, maxRooms } = this.#options;
     const now = performance.now();
     for (const [key, place] of this.#vacant) {
-      if (this.#vacant.size <= roomsMax && now - place.since < rememberMs) return;
+      if (this.#vacant.size <= maxRooms && now - place.since < rememberMs) return;
       this.#vacant.delete(key);
       place.mark = null;
       this.#drop(key, place);
@@ -223,15 +227,15 @@ export class Gate<
   }
 
   #refusal({ mark, leader, since }: Place, verdict: 'stale' | 'conflict'): string {
-    const high = mark?.epoch ?? 0;
+    const highestEpoch = mark?.epoch ?? 0;
     // The leader's socket is closing. Only its close code will tell whether the cluster has ended.
     if (leader !== null && isEnding(leader))
-      return encodeRefusal({ verdict, high, isHeld: false, forgetMs: LEAVING_MS });
-    if (leader !== null) return encodeRefusal({ verdict, high, isHeld: true });
+      return encodeRefusal({ verdict, highestEpoch, isHeld: false, forgetMs: LEAVING_MS });
+    if (leader !== null) return encodeRefusal({ verdict, highestEpoch, isHeld: true });
     const forgetMs = Math.ceil(this.#options.rememberMs - (performance.now() - since));
     // JSON has no Infinity: a leader that gets no time asks again when it likes.
     const wait = Number.isFinite(forgetMs) ? { forgetMs: Math.max(0, forgetMs) } : {};
-    return encodeRefusal({ verdict, high, isHeld: false, ...wait });
+    return encodeRefusal({ verdict, highestEpoch, isHeld: false, ...wait });
   }
 }
 
@@ -242,7 +246,7 @@ interface CheckedOptions<Request extends GateRequest> extends Required<GateOptio
 /** What belongs to one cluster and room. */
 interface Place {
   /** The newest token that was let in. */
-  mark: Token | null;
+  mark: FencingToken | null;
   leader: GateSocket | null;
   /** By holder. */
   readonly guests: Map<string, GateSocket>;
@@ -251,7 +255,7 @@ interface Place {
 }
 
 interface Arrival {
-  readonly token: Token;
+  readonly token: FencingToken;
   readonly socket: GateSocket;
 }
 
@@ -286,15 +290,15 @@ function checkOptions<Request extends GateRequest>(
     authorize,
     room = roomOf,
     scope = () => '',
-    guestsMax = GUESTS_MAX,
+    maxGuests = MAX_GUESTS,
     rememberMs = REMEMBER_MS,
-    roomsMax = ROOMS_MAX,
+    maxRooms = MAX_ROOMS,
     ...unknown
   }: Partial<LoginGateOptions<Request>> = options;
   const [stray] = Object.keys(unknown);
   if (stray !== undefined)
     throw new TypeError(
-      `gate(): unknown option "${stray}". Valid options: authorize, room, scope, guestsMax, rememberMs, roomsMax.`,
+      `gate(): unknown option "${stray}". Valid options: authorize, room, scope, maxGuests, rememberMs, maxRooms.`,
     );
   for (const [name, value] of Object.entries({
     room,
@@ -302,22 +306,22 @@ function checkOptions<Request extends GateRequest>(
     ...(authorize !== undefined && { authorize }),
   })) {
     if (typeof value !== 'function')
-      throw new TypeError(`gate(): ${name} must be a function, got ${shown(value)}`);
+      throw new TypeError(`gate(): ${name} must be a function, got ${formatValue(value)}`);
   }
-  for (const [name, value] of Object.entries({ guestsMax, rememberMs, roomsMax })) {
+  for (const [name, value] of Object.entries({ maxGuests, rememberMs, maxRooms })) {
     if (typeof value !== 'number')
-      throw new TypeError(`gate(): ${name} must be a number, got ${shown(value)}`);
+      throw new TypeError(`gate(): ${name} must be a number, got ${formatValue(value)}`);
     if (!(value >= 0)) throw new RangeError(`gate(): ${name} must be 0 or more, got ${value}`);
   }
-  return { authorize, room, scope, guestsMax, rememberMs, roomsMax };
+  return { authorize, room, scope, maxGuests, rememberMs, maxRooms };
 }
 
-const GUESTS_MAX = 8;
+const MAX_GUESTS = 8;
 /** A failover among devices takes up to 8 s: meanwhile a leader before the last gets no place. */
 const REMEMBER_MS = 10_000;
-const ROOMS_MAX = 10_000;
+const MAX_ROOMS = 10_000;
 /** Of a path; what is remembered must not grow with what strangers send. */
-const ROOM_LENGTH_MAX = 1_024;
+const MAX_ROOM_LENGTH = 1_024;
 /** `WebSocket.OPEN`. */
 const OPEN = 1;
 /** A few round trips. */

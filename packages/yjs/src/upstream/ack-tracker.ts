@@ -16,7 +16,7 @@ export interface CustodySurroundings<Marks> {
  * acknowledgement. So this node asks the server for everything beyond what it is known to hold, and the
  * answer shows which changes have arrived. A server that drops updates confirms nothing.
  */
-export class Custody<Marks> {
+export class AckTracker<Marks> {
   readonly #around: CustodySurroundings<Marks>;
   /** By client: up to where the server is known to hold its pieces. */
   readonly #held = new Map<number, number>();
@@ -88,7 +88,7 @@ export class Custody<Marks> {
   /** Sets the pause after an answer: this node asks a server that does not keep changes less and less. */
   #pace(isCovered: boolean, sizeBytes: number): void {
     this.#answeredAt = performance.now();
-    const pauseMs = Math.max(PAUSE_MS, sizeBytes / BYTES_PER_MS_MAX);
+    const pauseMs = Math.max(PAUSE_MS, sizeBytes / MAX_BYTES_PER_MS);
     this.#pauseMs = isCovered ? pauseMs : Math.min(Math.max(pauseMs, 2 * this.#pauseMs), IDLE_MS);
   }
 
@@ -115,6 +115,6 @@ export class Custody<Marks> {
 /** A person sees no difference, and a burst of changes becomes a few questions. */
 const PAUSE_MS = 100;
 /** An answer lists all that was ever deleted: 100 kB a second at most go into confirmations. */
-const BYTES_PER_MS_MAX = 100;
+const MAX_BYTES_PER_MS = 100;
 /** y-websocket gives up a connection on which it has heard nothing for 30 s. */
 const IDLE_MS = 20_000;

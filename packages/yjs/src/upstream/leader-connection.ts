@@ -5,7 +5,7 @@ import type * as Y from 'yjs';
 import type { ProviderFault } from '../fault.ts';
 import { CLOSE, decodeRefusal, PARAMS, type Refusal } from '../gate-protocol.ts';
 import type { ServerState } from '../message.ts';
-import { isParams, type ProviderOptions, shown } from '../options.ts';
+import { formatValue, isParams, type ProviderOptions } from '../options.ts';
 import { REFUSED_RETRY_MS, Retries, type Stage } from '../retries.ts';
 import { Uplink, type UplinkListener } from './uplink.ts';
 
@@ -15,7 +15,7 @@ export interface SeatListener<Marks> extends Omit<UplinkListener<Marks>, 'closed
 }
 
 /** The place of this node at the server: it has a connection there while it leads. */
-export class Seat<Marks> {
+export class LeaderConnection<Marks> {
   readonly #node: DoyenNode;
   readonly #target: ProviderOptions & { readonly url: string };
   readonly #content: { readonly doc: Y.Doc; readonly awareness: Awareness };
@@ -86,7 +86,7 @@ export class Seat<Marks> {
     try {
       const own = typeof params === 'function' ? await unlessOver(params(), term.signal) : params;
       if (!isParams(own))
-        throw new TypeError(`params must give an object of strings, got ${shown(own)}`);
+        throw new TypeError(`params must give an object of strings, got ${formatValue(own)}`);
       if (term.signal.aborted) return OVER;
       return await this.#converse(term, { ...own, ...seatParams(term, isGuest) }, retries);
     } catch (cause) {
@@ -150,9 +150,9 @@ export class Seat<Marks> {
 
   /** Waits out a refusal by the gate, and returns whether to reconnect as a guest. */
   async #recover({ token, signal }: Term, refusal: Refusal): Promise<boolean> {
-    const { high, verdict, isHeld, forgetMs } = refusal;
-    const error = new FencedError(token, { verdict, high });
-    this.#fault('fenced', error.message, { high, closeCode: CLOSE.fenced, cause: error });
+    const { highestEpoch, verdict, isHeld, forgetMs } = refusal;
+    const error = new FencedError(token, { verdict, highestEpoch });
+    this.#fault('fenced', error.message, { highestEpoch, closeCode: CLOSE.fenced, cause: error });
     if (!isHeld && forgetMs !== undefined) {
       await sleep(Math.min(forgetMs, REFUSED_RETRY_MS), signal);
       return false;

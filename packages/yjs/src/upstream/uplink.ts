@@ -7,7 +7,7 @@ import type * as Y from 'yjs';
 import { CLOSE } from '../gate-protocol.ts';
 import type { ServerState } from '../message.ts';
 import type { Stage } from '../retries.ts';
-import { Custody } from './ack-tracker.ts';
+import { AckTracker } from './ack-tracker.ts';
 
 /** A `WebSocket` class. */
 export type WebSocketConstructor = new (url: string, protocols?: string[]) => object;
@@ -50,7 +50,7 @@ export class Uplink<Marks> {
   readonly #awareness: Awareness;
   readonly #doc: Y.Doc;
   readonly #listener: UplinkListener<Marks>;
-  #custody: Custody<Marks> | null = null;
+  #custody: AckTracker<Marks> | null = null;
   /** Only a sync message shows that the server accepts the connection: a gate refuses a socket after it opens. */
   #stage: Stage = 'handshake';
   /** y-websocket closed a silent socket, for which it emits no `closed` event. */
@@ -174,7 +174,7 @@ export class Uplink<Marks> {
       this.#stage = 'open';
       const { marks, confirmed } = this.#listener;
       const ask = (stateVector: Uint8Array): void => this.#ask(stateVector);
-      this.#custody = new Custody({ doc: this.#doc, ask, marks, confirmed });
+      this.#custody = new AckTracker({ doc: this.#doc, ask, marks, confirmed });
     }
     this.#changed();
   }

@@ -14,7 +14,7 @@ export type Bar =
   /** Most linked nodes refuse this one, so it must not lead beside their leader (M18, E12). */
   | 'outnumbered'
   /** This node does not know the epoch to start above yet, or cannot learn it (E14). */
-  | 'floor'
+  | 'minEpoch'
   /** Another member should lead next: this node has resigned, or a fence has refused its side (E13, X4). */
   | 'yielding'
   /** Voters decide, and this node is none of them (Q2). */

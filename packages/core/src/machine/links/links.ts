@@ -1,4 +1,4 @@
-import { MISSES_MAX, type Pings } from './pings.ts';
+import { MAX_MISSES, type Pings } from './pings.ts';
 
 /** A way to another node: a connection of the transport, or the detour over other members. */
 export interface Link extends Pings {
@@ -90,4 +90,4 @@ export const isDetour = (link: Link): boolean => link.cost === Infinity;
 export const isAccepted = (link: Link): boolean => link.instance !== '' && !link.refused;
 
 /** Whether a link can carry messages: its other end also answers pings. */
-export const isUsable = (link: Link): boolean => isAccepted(link) && link.misses < MISSES_MAX;
+export const isUsable = (link: Link): boolean => isAccepted(link) && link.misses < MAX_MISSES;

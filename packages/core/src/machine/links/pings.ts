@@ -1,15 +1,15 @@
 /** After so many misses in a row this node counts a link as quiet (M5). */
-export const MISSES_MAX = 3;
+export const MAX_MISSES = 3;
 /** Answers to older pings than the last few do not count, as they say too little about the present. */
-const AWAITED_MAX = 8;
+const MAX_AWAITED = 8;
 /** With a shorter time-out, a busy event loop in a browser would look like loss. */
-const TIMEOUT_MIN_MS = 250;
+const MIN_TIMEOUT_MS = 250;
 /** With a longer time-out, this node would suspect a silent member later than M5 says (1.5 s). */
-export const TIMEOUT_MAX_MS = 1500;
+export const MAX_TIMEOUT_MS = 1500;
 /** Before the first answer: generous for a mobile network. */
 const RTT_INITIAL_MS = 250;
 /** Pings that follow each other faster would be lost in the same burst. */
-const BURST_SPACING_MIN_MS = 200;
+const MIN_BURST_SPACING_MS = 200;
 
 /** This node's pings over one link: when to send the next one, and how the last ones were answered. */
 export interface Pings {
@@ -38,15 +38,15 @@ export function isPingDue(pings: Pings, now: number): boolean {
   if (pings.pending && now >= dueAtOf(pings)) {
     pings.pending = null;
     // After a miss this node pings sooner, to tell loss from silence in one second instead of three.
-    const spacingMs = Math.max(BURST_SPACING_MIN_MS, timeoutOf(pings) / 2);
-    if (++pings.misses < MISSES_MAX) hurry(pings, now + spacingMs);
+    const spacingMs = Math.max(MIN_BURST_SPACING_MS, timeoutOf(pings) / 2);
+    if (++pings.misses < MAX_MISSES) hurry(pings, now + spacingMs);
   }
   return now >= dueAtOf(pings);
 }
 
 export function notePing(pings: Pings, ping: Ping, intervalMs: number): void {
   pings.pending = ping;
-  if (pings.sent.push(ping) > AWAITED_MAX) pings.sent.shift();
+  if (pings.sent.push(ping) > MAX_AWAITED) pings.sent.shift();
   pings.pingAt = ping.at + intervalMs;
 }
 
@@ -77,5 +77,5 @@ export function hurry(pings: Pings, at: number): void {
 
 /** How long an answer may take: three round trips, inside fixed bounds. */
 export function timeoutOf({ rttMs = RTT_INITIAL_MS }: Pings): number {
-  return Math.min(Math.max(3 * rttMs, TIMEOUT_MIN_MS), TIMEOUT_MAX_MS);
+  return Math.min(Math.max(3 * rttMs, MIN_TIMEOUT_MS), MAX_TIMEOUT_MS);
 }

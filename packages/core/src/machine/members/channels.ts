@@ -38,8 +38,8 @@ export function takeData(view: View, message: Message<'channel'>, sender: Entry,
   const { channel, base, sequence, epoch, data } = message;
   const last = received.get(channel) ?? base;
   if (sequence <= last) return;
-  if (!received.has(channel) && received.size >= CHANNELS_MAX) {
-    return violation(view, link.peer, 'M11', `more than ${CHANNELS_MAX} channels`);
+  if (!received.has(channel) && received.size >= MAX_CHANNELS) {
+    return violation(view, link.peer, 'M11', `more than ${MAX_CHANNELS} channels`);
   }
   received.set(channel, sequence);
   const missed = sequence - last - 1;
@@ -52,4 +52,4 @@ export function takeData(view: View, message: Message<'channel'>, sender: Entry,
 }
 
 /** This node takes messages of one member on so many channels at most (M11). */
-const CHANNELS_MAX = 256;
+const MAX_CHANNELS = 256;

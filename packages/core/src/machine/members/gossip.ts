@@ -60,7 +60,7 @@ export function reconcile(view: View, digest: number, link: Link): void {
   else if (view.now >= link.recordsAt && view.reconciled.take(view.now, view.intervalMs)) {
     link.recordsAt = view.now + view.intervalMs;
     const rest = news(view, NEWEST_FACTOR ** ++link.mismatches);
-    while (rest.length > 0) send(view, link, wire.asMessage(...rest.splice(0, wire.RECORDS_MAX)));
+    while (rest.length > 0) send(view, link, wire.asMessage(...rest.splice(0, wire.MAX_RECORDS)));
   }
 }
 
@@ -74,7 +74,7 @@ function news(view: View, count: number): MemberRecord[] {
 function sendHello(view: View, link: Link): void {
   const { fingerprint } = view.options;
   const known = link.instance !== '';
-  const records = news(view, HELLO_RECORDS_MAX);
+  const records = news(view, MAX_HELLO_RECORDS);
   send(view, link, { type: 'hello', fingerprint, known, self: view.self.record, records });
 }
 
@@ -92,8 +92,8 @@ function setBirth(view: View, elders: readonly MemberRecord[]): void {
   const { startedAt } = view.self.record;
   const newest = Math.max(...elders.map((elder) => elder.startedAt + 1), startedAt);
   changeSelf(view, {
-    birth: Math.min(Math.max(0, ...elders.map(({ birth }) => birth)) + 1, wire.BIRTH_MAX),
-    startedAt: startedAt && isLed(elders) ? Math.min(newest, wire.STARTED_AT_MAX) : startedAt,
+    birth: Math.min(Math.max(0, ...elders.map(({ birth }) => birth)) + 1, wire.MAX_BIRTH),
+    startedAt: startedAt && isLed(elders) ? Math.min(newest, wire.MAX_STARTED_AT) : startedAt,
   });
 }
 
@@ -103,4 +103,4 @@ const isLed = (records: readonly MemberRecord[]) => records.some(({ claimed }) =
 /** A peer gets so many records first, and so many times as many when its roster still differs after an interval. */
 const NEWEST_FACTOR = 8;
 /** A hello holds the whole roster of a small cluster; in a large one that would make joining quadratic. */
-const HELLO_RECORDS_MAX = 32;
+const MAX_HELLO_RECORDS = 32;

@@ -2,7 +2,7 @@
 import { isPlausible, violation, wake } from '../context.ts';
 import { bestLink, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
-import { compareRecords, MEMBERS_MAX, type MemberRecord } from '../wire/record.ts';
+import { compareRecords, MAX_MEMBERS, type MemberRecord } from '../wire/record.ts';
 import { accuse } from './detector.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { refuseDuplicate, takeRival, vouch } from './refusals.ts';
@@ -110,8 +110,8 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
     // The new instance may be dead as well; if it lives it outbids that, and then speaks for itself.
     else if (isSuspect(namesake)) roster.store(view, { ...record, status: 'dead' });
     else vouch(view, namesake, record);
-  } else if (view.living.size < MEMBERS_MAX) roster.addMember(view, record);
-  else violation(view, link.peer, 'M11', `more than ${MEMBERS_MAX} members`);
+  } else if (view.living.size < MAX_MEMBERS) roster.addMember(view, record);
+  else violation(view, link.peer, 'M11', `more than ${MAX_MEMBERS} members`);
 }
 
 const SEEN_BY_USERS = ['startedAt', 'candidate', 'hidden', 'meta'] as const;

@@ -46,7 +46,7 @@ export function waysTo(view: View, { instance, detour }: Entry): Link[] {
 /** Whether this node is one of a member's watchers, which tell all others when they suspect it (M13). */
 export function watches(view: View, entry: Entry): boolean {
   const isLeader = entry.instance === view.claim?.instance;
-  return others(view).indexOf(entry) < (isLeader ? LEADER_WATCHERS_MAX : WATCHERS_MAX);
+  return others(view).indexOf(entry) < (isLeader ? MAX_LEADER_WATCHERS : MAX_WATCHERS);
 }
 
 function intervalOf(view: View, entry: Entry | undefined): number {
@@ -60,9 +60,9 @@ function intervalOf(view: View, entry: Entry | undefined): number {
 /** After so many direct misses this node pings over others, too: in time for an answer before it suspects. */
 const DETOUR_AT_MISSES = 2;
 /** So many members watch each one. Up to one more than this, everybody watches everybody. */
-const WATCHERS_MAX = 8;
+const MAX_WATCHERS = 8;
 /** Users wait while the leader is silent, so more members watch it; still more would only load the leader. */
-const LEADER_WATCHERS_MAX = 32;
+const MAX_LEADER_WATCHERS = 32;
 /** A member that the signaling server has lost gets four chances to answer within its second (M17). */
 const AWAY_PING_INTERVAL_MS = 250;
 /** This node also pings instances that it holds dead, so a partition heals within this and a round trip (M8). */

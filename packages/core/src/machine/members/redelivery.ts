@@ -1,7 +1,7 @@
 import { wake } from '../context.ts';
 import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
-import { hurry, MISSES_MAX, timeoutOf } from '../links/pings.ts';
-import { DATA_BYTES_MAX, encode } from '../wire/message.ts';
+import { hurry, MAX_MISSES, timeoutOf } from '../links/pings.ts';
+import { encode, MAX_DATA_BYTES } from '../wire/message.ts';
 import type { Entry } from './entry.ts';
 import { digestOf, entryOf } from './roster.ts';
 import { carry, routeTo } from './router.ts';
@@ -35,7 +35,7 @@ export class Redelivery {
   readonly #view: View;
   readonly #backlogs = new Map<Entry, Backlog>();
   /** Numbers the messages to all members, so that no late answer counts for a later message. */
-  #count = SEQUENCE_MIN;
+  #count = MIN_SEQUENCE;
 
   constructor(view: View) {
     this.#view = view;
@@ -46,8 +46,8 @@ export class Redelivery {
     const backlog = this.#backlogs.get(entry) ?? begin(this.#view);
     this.#backlogs.set(entry, backlog);
     move(this.#view, entry.instance, backlog, links);
-    const isFull = backlog.messages.length >= KEPT_MAX;
-    if (isFull || backlog.sizeBytes + bytes.length > KEPT_BYTES_MAX) return;
+    const isFull = backlog.messages.length >= MAX_KEPT;
+    if (isFull || backlog.sizeBytes + bytes.length > MAX_KEPT_BYTES) return;
     backlog.messages.push({ number: ++this.#count, bytes });
     backlog.sizeBytes += bytes.length;
   }
@@ -64,7 +64,7 @@ export class Redelivery {
   /** A member has answered a ping, either one of this class or a heartbeat. */
   answered(sequence: number, entry: Entry): void {
     const backlog = this.#backlogs.get(entry);
-    if (!backlog || sequence < SEQUENCE_MIN) return;
+    if (!backlog || sequence < MIN_SEQUENCE) return;
     backlog.awaitedSince = Infinity;
     backlog.messages = backlog.messages.filter(({ number }) => number > sequence);
     backlog.sizeBytes = backlog.messages.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -109,9 +109,9 @@ function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number)
  */
 function doubt(view: View, to: string, { awaitedSince, sizeBytes }: Backlog): void {
   const link = bestLink(view, to);
-  if (!link || view.now < awaitedSince + timeoutOf(link) || sizeBytes > DOUBTED_BYTES_MAX) return;
+  if (!link || view.now < awaitedSince + timeoutOf(link) || sizeBytes > MAX_DOUBTED_BYTES) return;
   if (linksOf(view, to).filter(isUsable).length < 2) return;
-  link.misses = MISSES_MAX;
+  link.misses = MAX_MISSES;
   hurry(link, view.now);
   wake(view);
 }
@@ -126,12 +126,12 @@ function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
 }
 
 /** These pings have numbers from here on; heartbeats count from 1, and never get so far. */
-const SEQUENCE_MIN = 2 ** 40;
+const MIN_SEQUENCE = 2 ** 40;
 /** Ten small messages a second, while the application sends any. */
 const ASK_INTERVAL_MS = 100;
 /** For each member: room for the largest message and its header. As much fits into an idle link. */
-const KEPT_BYTES_MAX = DATA_BYTES_MAX + 1024;
+const MAX_KEPT_BYTES = MAX_DATA_BYTES + 1024;
 /** Bounds the memory when messages are tiny. */
-const KEPT_MAX = 65_536;
+const MAX_KEPT = 65_536;
 /** If the link was only slow, this node sends so much twice for nothing: half a second at 1 Mbit/s. */
-const DOUBTED_BYTES_MAX = 64 * 1024;
+const MAX_DOUBTED_BYTES = 64 * 1024;

@@ -105,7 +105,7 @@ export function store(view: View, record: MemberRecord): Entry {
     entry.alliedUntil = Math.min(entry.alliedUntil, view.now);
   }
   for (const oldest of known.values()) {
-    if (known.size - living.size <= TOMBSTONES_MAX) break;
+    if (known.size - living.size <= MAX_TOMBSTONES) break;
     if (entryOf(view, oldest.instance)) continue;
     known.delete(oldest.instance);
     view.forgottenSequence = Math.max(view.forgottenSequence, ...oldest.sent.values());
@@ -149,4 +149,4 @@ function reachOf(view: View, entry: Entry): Member['link'] {
 }
 
 /** This node remembers so many ended instances, so that no late record revives them (M8). */
-const TOMBSTONES_MAX = 1024;
+const MAX_TOMBSTONES = 1024;

@@ -2,7 +2,7 @@
 // member came. Without one the router sends copies over a few neighbours, and receivers drop all but the first.
 import { emit, wake } from '../context.ts';
 import { bestLink, isAccepted, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
-import { dueAtOf, hurry, TIMEOUT_MAX_MS } from '../links/pings.ts';
+import { dueAtOf, hurry, MAX_TIMEOUT_MS } from '../links/pings.ts';
 import { encode, type Lane, type Message } from '../wire/message.ts';
 import { entryOf, others } from './roster.ts';
 import type { View } from './view.ts';
@@ -37,14 +37,14 @@ export function broadcast(view: View, message: Message): void {
 export function routeTo(view: View, instance: string): Link[] {
   const direct = bestLink(view, instance);
   if (direct) return [direct];
-  const isHeard = (link: Link) => !link.refused && view.now < link.heardAt + TIMEOUT_MAX_MS;
+  const isHeard = (link: Link) => !link.refused && view.now < link.heardAt + MAX_TIMEOUT_MS;
   return [...linksOf(view, instance).filter(isHeard), ...nextHops(view, instance)];
 }
 
 /** Sends an encoded message over these links; a member that is not its target passes it on. */
 export function carry(view: View, payload: Uint8Array, target: string, route: Link[], lane: Lane) {
   const origin = view.self.instance;
-  const hops = lane === 'data' ? HOPS_MAX + DATA_LANE : HOPS_MAX;
+  const hops = lane === 'data' ? MAX_HOPS + DATA_LANE : MAX_HOPS;
   let relay: Uint8Array | undefined;
   for (const link of route) {
     if (link.instance !== target) {
@@ -60,7 +60,7 @@ export function carry(view: View, payload: Uint8Array, target: string, route: Li
 export function isNew({ seen, self }: View, { origin, sequence }: Message<'relay'>): boolean {
   const key = `${origin}:${sequence}`;
   if (origin === self.instance || seen.has(key)) return false;
-  const [oldest = ''] = seen.add(key).size > SEEN_MAX ? seen : [];
+  const [oldest = ''] = seen.add(key).size > MAX_SEEN ? seen : [];
   seen.delete(oldest);
   return true;
 }
@@ -69,7 +69,7 @@ export function isNew({ seen, self }: View, { origin, sequence }: Message<'relay
 export function forward(view: View, message: Message<'relay'>, from: Link): boolean {
   const { target, hops, payload } = message;
   // All nodes choose the same lane for a message, so that messages from one member to another stay in order.
-  const lane = hops >= DATA_LANE || payload.length > CONTROL_BYTES_MAX ? 'data' : 'control';
+  const lane = hops >= DATA_LANE || payload.length > MAX_CONTROL_BYTES ? 'data' : 'control';
   const direct = bestLink(view, target);
   const entry = entryOf(view, target);
   // A node whose own link to the target is dead, and that knows no other way, sends no copies to its neighbours:
@@ -97,7 +97,7 @@ function nextHops(view: View, target: string, from?: Link): Link[] {
   const known = learnt(view, target, from);
   if (known) return [known];
   const helpers = [...view.links.values()].filter((link) => canHelp(link, target, from));
-  return helpers.length <= HELPERS_ALL ? helpers : helpers.slice(0, HELPERS_MAX);
+  return helpers.length <= HELPERS_ALL ? helpers : helpers.slice(0, MAX_HELPERS);
 }
 
 /** The link over which the last relayed message of a member came, if its other end still answers. */
@@ -111,13 +111,13 @@ function canHelp(link: Link, target: string, from?: Link): boolean {
 }
 
 /** Longest detour; partial meshes of browsers have smaller diameters. */
-const HOPS_MAX = 8;
+const MAX_HOPS = 8;
 /** The origin adds this to the hops of a message that travels in the data lane. */
 const DATA_LANE = 128;
 /** With so many neighbours or fewer, this node sends copies to all; with more, to three (as SWIM does). */
 const HELPERS_ALL = 8;
-const HELPERS_MAX = 3;
+const MAX_HELPERS = 3;
 /** The router remembers so many relayed messages, to drop further copies; these arrive within a second. */
-const SEEN_MAX = 2048;
+const MAX_SEEN = 2048;
 /** Nodes pass larger payloads on in the data lane. */
-const CONTROL_BYTES_MAX = 16 * 1024;
+const MAX_CONTROL_BYTES = 16 * 1024;

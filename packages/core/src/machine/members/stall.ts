@@ -1,5 +1,5 @@
 /** Shorter gaps are ordinary scheduling, and no stall (M9). */
-const LIMIT_MIN_MS = 1000;
+const MIN_LIMIT_MS = 1000;
 /** After a longer gap something may wait in the queue. Timers of hidden tabs come once a second. */
 const PAUSE_MS = 1200;
 /** After a gap the event loop hands over all queued messages within this time. */
@@ -30,7 +30,7 @@ export class Stall {
   #spacingsMs = [0, 0, 0];
 
   constructor(heartbeatIntervalMs: number, now: number) {
-    this.#limitMs = Math.max(2 * heartbeatIntervalMs, LIMIT_MIN_MS);
+    this.#limitMs = Math.max(2 * heartbeatIntervalMs, MIN_LIMIT_MS);
     this.#inputAt = now;
     this.#timerAt = now;
   }

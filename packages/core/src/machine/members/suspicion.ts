@@ -12,14 +12,14 @@ export function leaderLapsesAt(view: View, leader: Entry): number {
 /** How long this node suspects a leader before it gives it up: the shorter, the more members confirm it (M16). */
 function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
   if (hint === 'away') return 0;
-  const { suspicionMs, leaderSuspicionMinMs } = view.options.detection;
+  const { suspicionMs, minLeaderSuspicionMs } = view.options.detection;
   const asked = unsuspected(view);
   const isAlone = asked.length === 0;
   if (view.isIsolated || (isAlone && hint === 'present')) return suspicionMs;
-  if (isAlone) return Math.min(Math.max(UNCONFIRMED_MS, leaderSuspicionMinMs), suspicionMs);
-  const expected = Math.min(CONFIRMATIONS_MAX, asked.length);
+  if (isAlone) return Math.min(Math.max(UNCONFIRMED_MS, minLeaderSuspicionMs), suspicionMs);
+  const expected = Math.min(MAX_CONFIRMATIONS, asked.length);
   const given = asked.filter(({ instance }) => accusers.has(instance)).length;
-  return suspicionWindow(given, expected, leaderSuspicionMinMs, suspicionMs);
+  return suspicionWindow(given, expected, minLeaderSuspicionMs, suspicionMs);
 }
 
 /** From `maxMs` without any confirmation down to `minMs` with all expected (Lifeguard, Dadgar et al. 2018, §IV-B). */
@@ -29,6 +29,6 @@ export function suspicionWindow(given: number, expected: number, minMs: number, 
 }
 
 /** More confirmations than this do not make a suspicion surer: their errors are correlated. */
-const CONFIRMATIONS_MAX = 3;
+const MAX_CONFIRMATIONS = 3;
 /** For so long this node suspects a leader before it gives it up, when no other member can confirm. */
 const UNCONFIRMED_MS = 5000;

@@ -1,12 +1,12 @@
 /**
  * As many microseconds as from 1970 to 2005: a node whose clock was never set still believes honest epochs.
  */
-const LIMIT_MIN = 2 ** 50;
+const MIN_LIMIT = 2 ** 50;
 /** Also with a clock that is centuries ahead, a node believes only epochs that leave room for higher ones. */
-const LIMIT_MAX = 2 ** 53 - 2 ** 33;
+const MAX_LIMIT = 2 ** 53 - 2 ** 33;
 
 /** The highest epoch that messages, stores and fences can carry (E11). */
-export const EPOCH_MAX = 2 ** 53 - 2 ** 32;
+export const MAX_EPOCH = 2 ** 53 - 2 ** 32;
 
 /**
  * Whether to believe an epoch that a peer, a fence, a store or the application names, at `wallNow`
@@ -16,6 +16,6 @@ export const EPOCH_MAX = 2 ** 53 - 2 ** 32;
  * believe, there is always room to count on.
  */
 export function isPlausibleEpoch(epoch: number, wallNow: number): boolean {
-  const limit = Math.max(LIMIT_MIN, 1000 * wallNow);
-  return Number.isSafeInteger(epoch) && epoch >= 1 && epoch <= Math.min(limit, LIMIT_MAX);
+  const limit = Math.max(MIN_LIMIT, 1000 * wallNow);
+  return Number.isSafeInteger(epoch) && epoch >= 1 && epoch <= Math.min(limit, MAX_LIMIT);
 }

@@ -101,8 +101,8 @@ export function uint(max = 2 ** 53 - 1): Field<number> {
 }
 
 /** Bytes after their count. They are read as a view of the message, not as a copy. */
-export function data(bytesMax: number): Field<Uint8Array> {
-  const size = uint(bytesMax);
+export function data(maxBytes: number): Field<Uint8Array> {
+  const size = uint(maxBytes);
   return {
     write: (value) => {
       size.write(value.length);
@@ -161,8 +161,8 @@ export function oneOf<const T>(values: readonly T[], what = 'value'): Field<T> {
 
 export const flag = /* @__PURE__ */ oneOf<boolean>([false, true]);
 
-export function list<T>(field: Field<T>, countMax: number): Field<readonly T[]> {
-  const count = uint(countMax);
+export function list<T>(field: Field<T>, maxCount: number): Field<readonly T[]> {
+  const count = uint(maxCount);
   return {
     write: (values) => {
       count.write(values.length);

@@ -1,4 +1,4 @@
-import { shown } from '../../base/validation.ts';
+import { formatValue } from '../../base/validation.ts';
 import type { Context } from '../context.ts';
 import { type CatalogMessage, MAX_NAMES, type StatusMessage } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
@@ -50,7 +50,7 @@ export class Directory {
     }
     const subject = `the leader (${leader.member.id})`;
     if (this.isMissing(leader, service)) {
-      return `${subject} has no service ${shown(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
+      return `${subject} has no service ${formatValue(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
     }
     const type = this.statusOf(leader, service)?.type;
     if (type === 'opening') {

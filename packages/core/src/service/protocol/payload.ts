@@ -1,4 +1,4 @@
-import { MESSAGE_BYTES_MAX } from '../../node/channel.ts';
+import { MAX_MESSAGE_BYTES } from '../../node/channel.ts';
 import type { ValueCodec } from '../../node/engine.ts';
 import { explainCloneFailure } from './clone-failure.ts';
 
@@ -27,7 +27,7 @@ export class Payloads {
     } catch (cause) {
       throw new TypeError(`${operation}: ${(cause as Error).message}`, { cause });
     }
-    if (bytes.length <= MESSAGE_BYTES_MAX - HEADER_BYTES) return bytes;
+    if (bytes.length <= MAX_MESSAGE_BYTES - HEADER_BYTES) return bytes;
     throw new RangeError(
       `${operation}: ${path} is ${bytes.length} bytes, but messages between devices are limited to 16 MiB. Split it into smaller parts.`,
     );

@@ -1,6 +1,6 @@
 import { DoyenError, fencedEpochOf } from '../../base/error.ts';
 import { abortable } from '../../base/promise.ts';
-import { shown } from '../../base/validation.ts';
+import { formatValue } from '../../base/validation.ts';
 import type { LeadTerm } from '../../node/term.ts';
 import { type Context, formatDuration } from '../context.ts';
 import type { StatusMessage } from '../protocol/messages.ts';
@@ -117,7 +117,7 @@ export class HostedService {
 
   async #runFactory(term: LeadTerm): Promise<Methods> {
     const { engine, fault } = this.#context;
-    const subject = `The factory of service ${shown(this.name)}`;
+    const subject = `The factory of service ${formatValue(this.name)}`;
     const cancelWarning = engine.host.timer(() => {
       fault(
         'service-slow',
@@ -160,15 +160,15 @@ export class HostedService {
     this.hasTimedOut = term.signal.aborted;
     // After a timeout, calls keep waiting for the next attempt. They have timeouts of their own.
     if (!this.hasTimedOut)
-      this.#error = packError(payloads, error, `the factory of ${shown(this.name)}`);
+      this.#error = packError(payloads, error, `the factory of ${formatValue(this.name)}`);
     this.failures += 1;
     this.failingSince ??= engine.host.now();
     this.#cancelRetry = engine.host.timer(() => void this.#open(), backoffMs);
     term.end(error);
-    const detail = error instanceof Error ? error.message : shown(error);
+    const detail = error instanceof Error ? error.message : formatValue(error);
     fault(
       'service-failed',
-      `Service ${shown(this.name)} failed to open and will be retried: ${detail}`,
+      `Service ${formatValue(this.name)} failed to open and will be retried: ${detail}`,
       error,
     );
     this.#owner.onCatalogChange();

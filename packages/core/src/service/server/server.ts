@@ -1,5 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
-import { shown } from '../../base/validation.ts';
+import { formatValue } from '../../base/validation.ts';
 import type { Context } from '../context.ts';
 import {
   type CatalogMessage,
@@ -54,12 +54,12 @@ export class Server implements ServiceOwner, DispatchPolicy {
     const { name } = definition;
     if (this.#services.has(name)) {
       throw new RangeError(
-        `service(): ${shown(name)} is already defined on this node. To replace it, as in a hot reload, pass a signal and abort it first. To only call it, pass null as the factory.`,
+        `service(): ${formatValue(name)} is already defined on this node. To replace it, as in a hot reload, pass a signal and abort it first. To only call it, pass null as the factory.`,
       );
     }
     if (this.#services.size >= MAX_NAMES) {
       throw new RangeError(
-        `service(): cannot define ${shown(name)}: a node has at most ${MAX_NAMES} services. Close unused ones with their signal.`,
+        `service(): cannot define ${formatValue(name)}: a node has at most ${MAX_NAMES} services. Close unused ones with their signal.`,
       );
     }
     const service = new HostedService(this.#context, this, definition);

@@ -1,4 +1,4 @@
-import { shown } from '../../base/validation.ts';
+import { formatValue } from '../../base/validation.ts';
 import type { Context } from '../context.ts';
 import { MAX_NAMES, type NamedVersion, type Version } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
@@ -50,7 +50,7 @@ export class Store {
     if (known) return known;
     if (this.entries.size >= MAX_NAMES) {
       throw new RangeError(
-        `state(): cannot create ${shown(name)}: a cluster has at most ${MAX_NAMES} states. Keep related values in one state, for example in a Map.`,
+        `state(): cannot create ${formatValue(name)}: a cluster has at most ${MAX_NAMES} states. Keep related values in one state, for example in a Map.`,
       );
     }
     const entry: Entry = { name, published: null, held: null, abandoned: null, createdInEpoch: 0 };
@@ -119,7 +119,7 @@ export class Store {
   merge(name: string, version: Version, payload: Payload): void {
     if (!isNewer(version, this.entries.get(name)?.published?.version)) return;
     try {
-      const value = this.#context.payloads.unpack(payload, `state ${shown(name)}`, 'value');
+      const value = this.#context.payloads.unpack(payload, `state ${formatValue(name)}`, 'value');
       this.#publish(this.entry(name), { value, payload }, version);
     } catch (error) {
       this.#context.fault('state-dropped', (error as Error).message, error);
@@ -135,7 +135,7 @@ export class Store {
       entry.createdInEpoch = 0;
       this.#context.fault(
         'state-overwritten',
-        `State ${shown(name)} was set before an earlier value arrived from another member, so that value is lost. Either the member was unreachable, or set() was called before ready() resolved.`,
+        `State ${formatValue(name)} was set before an earlier value arrived from another member, so that value is lost. Either the member was unreachable, or set() was called before ready() resolved.`,
       );
     }
   }

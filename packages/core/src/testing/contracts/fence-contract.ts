@@ -1,12 +1,12 @@
 import { withResolvers } from '../../base/promise.ts';
-import type { Token } from '../../base/token.ts';
+import type { FencingToken } from '../../base/token.ts';
 import type { Fence } from '../../fence/fence.ts';
 import { FencedError } from '../../fence/fenced-error.ts';
 import type { FenceRefusal } from '../../fence/verdict.ts';
 import { type ContractSuite, check, equal, globalSuite } from './contract-suite.ts';
 
 /** What `fenceContract` needs to know of a fence. */
-export interface FenceContractOptions<B extends FenceBench> {
+export interface FenceContractOptions<B extends FenceHarness> {
   /**
    * The functions of the test runner, as for `transportContract`.
    * @defaultValue the global `describe` and `it`
@@ -20,7 +20,7 @@ export interface FenceContractOptions<B extends FenceBench> {
 }
 
 /** The one resource of a test: a list of texts, to which every effect appends one. */
-export interface FenceBench {
+export interface FenceHarness {
   /** A client of the resource, as another process would have it, or else the same one again. */
   client(): FenceClient | Promise<FenceClient>;
   /** The texts in the resource, oldest first. */
@@ -33,9 +33,9 @@ export interface FenceBench {
 export interface FenceClient {
   readonly fence: Fence;
   /** Admits an effect that appends `text`. */
-  append(token: Token, text: string): Promise<unknown>;
+  append(token: FencingToken, text: string): Promise<unknown>;
   /** Admits an effect that appends `text` and then fails, if there is such a thing. */
-  appendAndFail?(token: Token, text: string): Promise<unknown>;
+  appendAndFail?(token: FencingToken, text: string): Promise<unknown>;
 }
 
 /** What may differ between fences. */
@@ -53,7 +53,7 @@ export interface FenceCapabilities {
  * Registers the tests that every fence must pass, those of your own included. Needs no particular
  * test runner; each test makes its own bench.
  */
-export function fenceContract<B extends FenceBench>(options: FenceContractOptions<B>): void {
+export function fenceContract<B extends FenceHarness>(options: FenceContractOptions<B>): void {
   const { describe, it } = options.suite ?? globalSuite('fenceContract');
   const { timeoutMs = 20_000, isDurable = true } = options.capabilities ?? {};
   const rule = (title: string, body: (bench: B) => Promise<void>) => {
@@ -69,15 +69,15 @@ export function fenceContract<B extends FenceBench>(options: FenceContractOption
   });
 }
 
-type Test = (title: string, body: (bench: FenceBench) => Promise<void>) => void;
+type Test = (title: string, body: (bench: FenceHarness) => Promise<void>) => void;
 
 function orderTests(it: Test): void {
   it('X1: before the first token the mark is 0, then it is the highest epoch admitted', async (bench) => {
     const client = await bench.client();
-    equal(await client.fence.high(), 0, 'mark at first');
+    equal(await client.fence.highestEpoch(), 0, 'mark at first');
     for (const epoch of [3, 3, 9]) {
       await client.append(token(epoch), `${epoch}`);
-      equal(await client.fence.high(), epoch, 'mark');
+      equal(await client.fence.highestEpoch(), epoch, 'mark');
     }
     await happened(bench, '3', '3', '9');
   });
@@ -88,7 +88,7 @@ function orderTests(it: Test): void {
     await newer.append(token(34, 'y'), '34');
     await refused(older.append(token(33), 'late'), 'stale', 34);
     await refused(older.append(token(1, 'y'), 'very late'), 'stale', 34);
-    equal(await older.fence.high(), 34, 'mark');
+    equal(await older.fence.highestEpoch(), 34, 'mark');
     await happened(bench, '33', '34');
   });
 
@@ -116,7 +116,7 @@ function orderTests(it: Test): void {
       await refused(client.append(foreign, 'foreign'), 'foreign', 0);
       await refused(client.fence.open(foreign), 'foreign', 0);
     }
-    equal(await client.fence.high(), 5, 'mark');
+    equal(await client.fence.highestEpoch(), 5, 'mark');
     await happened(bench, '5');
   });
 }
@@ -127,7 +127,7 @@ function openTests(it: Test): void {
     await older.fence.open(token(33));
     await older.append(token(33), '33');
     await newer.fence.open(token(34, 'y'));
-    equal(await newer.fence.high(), 34, 'mark');
+    equal(await newer.fence.highestEpoch(), 34, 'mark');
     await refused(older.append(token(33), 'late'), 'stale', 34);
     await newer.append(token(34, 'y'), '34');
     await happened(bench, '33', '34');
@@ -137,7 +137,7 @@ function openTests(it: Test): void {
     const { fence } = await bench.client();
     for (const epoch of [7, 7]) await fence.open(token(epoch));
     await refused(fence.open(token(6)), 'stale', 7);
-    equal(await fence.high(), 7, 'mark');
+    equal(await fence.highestEpoch(), 7, 'mark');
     await happened(bench);
   });
 }
@@ -192,7 +192,7 @@ function atomicityTests(it: Test): void {
     if (!client.appendAndFail) return;
     const outcome = await settled(client.appendAndFail(token(5), '5 x'));
     check(outcome !== undefined && !(outcome instanceof FencedError), 'the effect did not fail');
-    await covered(bench, await client.fence.high());
+    await covered(bench, await client.fence.highestEpoch());
     await client.append(token(6), '6 x');
     check((await bench.effects()).at(-1) === '6 x', 'the fence is stuck after a failed effect');
   });
@@ -216,14 +216,18 @@ function tokenTests(it: Test): void {
     const malformed = poisoned.map((epoch) => ({ ...token(5), epoch }));
     for (const wrong of [...malformed, { ...token(6), holder: '' }, 'a guid', null]) {
       for (const attempt of [
-        client.fence.open(wrong as Token),
-        client.append(wrong as Token, 'wrong'),
+        client.fence.open(wrong as FencingToken),
+        client.append(wrong as FencingToken, 'wrong'),
       ]) {
         const { code } = ((await settled(attempt)) ?? {}) as { readonly code?: string };
-        equal(code, 'bad-token', `code for ${String((wrong as Partial<Token> | null)?.epoch)}`);
+        equal(
+          code,
+          'bad-token',
+          `code for ${String((wrong as Partial<FencingToken> | null)?.epoch)}`,
+        );
       }
     }
-    equal(await client.fence.high(), 5, 'mark');
+    equal(await client.fence.highestEpoch(), 5, 'mark');
     await happened(bench, '5');
   });
 }
@@ -233,7 +237,7 @@ function restartTests(it: Test): void {
     await (await bench.client()).append(token(34), '34');
     await restart(bench);
     const client = await bench.client();
-    equal(await client.fence.high(), 34, 'mark');
+    equal(await client.fence.highestEpoch(), 34, 'mark');
     await refused(client.append(token(33), 'late'), 'stale', 34);
     await refused(client.append(token(34, 'y'), 'rival'), 'conflict', 34);
     await client.append(token(34), '34 again');
@@ -245,7 +249,7 @@ function restartTests(it: Test): void {
     await restart(bench);
     const client = await bench.client();
     await refused(client.append(token(33), 'late'), 'stale', 34);
-    equal(await client.fence.high(), 34, 'mark');
+    equal(await client.fence.highestEpoch(), 34, 'mark');
   });
 
   it('X1: a restart in the middle of effects loses none that was confirmed, and leaves none above the mark', async (bench) => {
@@ -271,11 +275,11 @@ function restartTests(it: Test): void {
     const effects = await bench.effects();
     const lost = confirmed.filter((text) => !effects.includes(text));
     equal(lost.join(), '', 'confirmed effects that were lost');
-    await covered(bench, await fence.high());
+    await covered(bench, await fence.highestEpoch());
   });
 }
 
-async function onBench<B extends FenceBench>(
+async function onBench<B extends FenceHarness>(
   options: FenceContractOptions<B>,
   body: (bench: B) => Promise<void>,
 ): Promise<void> {
@@ -287,11 +291,11 @@ async function onBench<B extends FenceBench>(
   }
 }
 
-function token(epoch: number, holder = 'x'): Token {
+function token(epoch: number, holder = 'x'): FencingToken {
   return { cluster: 'contract', epoch, holder };
 }
 
-async function restart(bench: FenceBench): Promise<void> {
+async function restart(bench: FenceHarness): Promise<void> {
   if (!bench.restart) throw new TypeError('a bench of a durable fence must have restart()');
   return bench.restart();
 }
@@ -304,15 +308,19 @@ function settled(promise: Promise<unknown>): Promise<unknown> {
   );
 }
 
-async function refused(act: Promise<unknown>, verdict: FenceRefusal, high: number): Promise<void> {
+async function refused(
+  act: Promise<unknown>,
+  verdict: FenceRefusal,
+  highestEpoch: number,
+): Promise<void> {
   const error = await settled(act);
   if (!(error instanceof FencedError)) throw error ?? new Error(`admitted, not ${verdict}`);
   equal(error.code, 'fenced', 'code');
   equal(error.verdict, verdict, 'verdict');
-  equal(error.high, high, 'mark in the error');
+  equal(error.highestEpoch, highestEpoch, 'mark in the error');
 }
 
-async function happened(bench: FenceBench, ...expected: readonly string[]): Promise<void> {
+async function happened(bench: FenceHarness, ...expected: readonly string[]): Promise<void> {
   equal((await bench.effects()).join(), expected.join(), 'effects');
 }
 
@@ -326,9 +334,9 @@ function inOrder(effects: readonly string[], count: number): void {
   });
 }
 
-async function covered(bench: FenceBench, high: number): Promise<void> {
+async function covered(bench: FenceHarness, highestEpoch: number): Promise<void> {
   for (const effect of await bench.effects()) {
-    check(epochOf(effect) <= high, `effect ${effect} is above the mark, ${high}`);
+    check(epochOf(effect) <= highestEpoch, `effect ${effect} is above the mark, ${highestEpoch}`);
   }
 }
 

@@ -1,9 +1,9 @@
-import { isSameRecord, RECORD_BYTES_MAX } from '../../store/record.ts';
+import { isSameRecord, MAX_RECORD_BYTES } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 import { type ContractSuite, check, equal, globalSuite } from './contract-suite.ts';
 
 /** What `storeContract` needs to know of a store. */
-export interface StoreContractOptions<B extends StoreBench> {
+export interface StoreContractOptions<B extends StoreHarness> {
   /**
    * The functions of the test runner, as for `transportContract`.
    * @defaultValue the global `describe` and `it`
@@ -17,7 +17,7 @@ export interface StoreContractOptions<B extends StoreBench> {
 }
 
 /** Makes the stores of one test. */
-export interface StoreBench {
+export interface StoreHarness {
   /** A store as a process that has just started would open it: all of one bench share what is kept. */
   open(): Store | Promise<Store>;
 }
@@ -35,7 +35,7 @@ export interface StoreCapabilities {
  * test runner; each test makes its own bench. Whether a record outlives a power cut no such test
  * can tell.
  */
-export function storeContract<B extends StoreBench>(options: StoreContractOptions<B>): void {
+export function storeContract<B extends StoreHarness>(options: StoreContractOptions<B>): void {
   const { describe, it } = options.suite ?? globalSuite('storeContract');
   const { hasKeys = true, timeoutMs = 20_000 } = options.capabilities ?? {};
   const rule = (title: string, body: (bench: B) => Promise<void>) => {
@@ -51,7 +51,7 @@ export function storeContract<B extends StoreBench>(options: StoreContractOption
   });
 }
 
-type Test = (title: string, body: (bench: StoreBench) => Promise<void>) => void;
+type Test = (title: string, body: (bench: StoreHarness) => Promise<void>) => void;
 
 function recordTests(it: Test): void {
   it('there is nothing before the first write', async (bench) => {
@@ -63,7 +63,7 @@ function recordTests(it: Test): void {
   it('what was written is read, byte by byte, whatever its length', async (bench) => {
     const store = await bench.open();
     let previous: Uint8Array | null = null;
-    for (const length of [256, 1, 4096, 2, RECORD_BYTES_MAX, 255]) {
+    for (const length of [256, 1, 4096, 2, MAX_RECORD_BYTES, 255]) {
       const next = Uint8Array.from({ length }, (_, index) => (index * 7 + length) & 255);
       await store.write(KEY, next, previous);
       await holds(store, next);
@@ -153,14 +153,14 @@ function competitionTests(it: Test): void {
 
   it('who reads beside a writer finds one record or the other, whole', async (bench) => {
     const [writer, reader] = [await bench.open(), await bench.open()];
-    const [ones, twos] = [1, 2].map((byte) => new Uint8Array(RECORD_BYTES_MAX).fill(byte));
+    const [ones, twos] = [1, 2].map((byte) => new Uint8Array(MAX_RECORD_BYTES).fill(byte));
     let previous: Uint8Array | null = null;
     let isWriting = true;
     const reading = (async () => {
       while (isWriting) {
         const found = await reader.read(KEY);
         const [first] = found ?? [];
-        check(found === null || found.length === RECORD_BYTES_MAX, 'half a record was read');
+        check(found === null || found.length === MAX_RECORD_BYTES, 'half a record was read');
         check(found?.every((byte) => byte === first) ?? true, 'two records were read as one');
       }
     })();
@@ -224,12 +224,12 @@ function copyTests(it: Test): void {
 function boundTests(it: Test): void {
   it('a record of none or of more than 64 KiB is refused, and changes nothing', async (bench) => {
     const store = await bench.open();
-    for (const length of [0, RECORD_BYTES_MAX + 1]) {
+    for (const length of [0, MAX_RECORD_BYTES + 1]) {
       await rejects(store.write(KEY, new Uint8Array(length), null), 'RangeError');
     }
     await holds(store, null);
     await store.write(KEY, record(1), null);
-    await rejects(store.write(KEY, new Uint8Array(RECORD_BYTES_MAX + 1), record(1)), 'RangeError');
+    await rejects(store.write(KEY, new Uint8Array(MAX_RECORD_BYTES + 1), record(1)), 'RangeError');
     await holds(store, record(1));
   });
 
@@ -269,7 +269,7 @@ function keyTests(it: Test): void {
   });
 }
 
-async function onBench<B extends StoreBench>(
+async function onBench<B extends StoreHarness>(
   options: StoreContractOptions<B>,
   body: (bench: B) => Promise<void>,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { type ContractSuite, check, equal, globalSuite, same } from './contract-
 import { Recorder } from './recorder.ts';
 
 /** What `transportContract` needs to know of a transport. */
-export interface TransportContractOptions<B extends TransportBench> {
+export interface TransportContractOptions<B extends TransportHarness> {
   /**
    * The functions of the test runner: `transportContract({ suite: { describe, it }, … })` with
    * those of vitest, node:test, jest or mocha.
@@ -18,7 +18,7 @@ export interface TransportContractOptions<B extends TransportBench> {
 }
 
 /** Makes the transports of one test, all of which can meet. */
-export interface TransportBench {
+export interface TransportHarness {
   /** A new transport, not yet started, for the node `id`. */
   transport(id: string): Transport;
   /** Name of the cluster to start them with. @defaultValue `'contract'` */
@@ -39,7 +39,7 @@ export interface TransportCapabilities {
  * Registers the tests that every transport must pass. Needs no particular test runner; each test
  * makes its own bench.
  */
-export function transportContract<B extends TransportBench>(
+export function transportContract<B extends TransportHarness>(
   options: TransportContractOptions<B>,
 ): void {
   const { describe, it } = options.suite ?? globalSuite('transportContract');
@@ -225,7 +225,7 @@ interface Actor {
   abort(): void;
 }
 
-async function onStage<B extends TransportBench>(
+async function onStage<B extends TransportHarness>(
   options: TransportContractOptions<B>,
   body: (stage: Stage) => Promise<void>,
 ): Promise<void> {
@@ -242,10 +242,10 @@ async function onStage<B extends TransportBench>(
 /** The transports of one test. */
 class Stage {
   readonly capabilities: TransportCapabilities;
-  readonly #bench: TransportBench;
+  readonly #bench: TransportHarness;
   readonly #actors: Actor[] = [];
 
-  constructor(bench: TransportBench, capabilities: TransportCapabilities) {
+  constructor(bench: TransportHarness, capabilities: TransportCapabilities) {
     this.#bench = bench;
     this.capabilities = capabilities;
   }

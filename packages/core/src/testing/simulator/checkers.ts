@@ -88,7 +88,7 @@ export type Checker = (observed: Observation) => string | null;
 /** What the checkers need to know of the cluster. */
 export interface CheckerOptions {
   readonly suspicionMs: number;
-  readonly leaderSuspicionMinMs: number;
+  readonly minLeaderSuspicionMs: number;
   /** Whether an epoch has one author at most at all times: not so without votes (E3). */
   readonly exclusiveEpochs: boolean;
   /** Whether a node that is no candidate may have to lead: so in elections by votes (Q3). */
@@ -101,7 +101,7 @@ export function allCheckers(options: CheckerOptions): Checker {
   const departures = [departureChecker(), duplicateChecker()];
   const [changes, claims] = [changeChecker(), claimChecker()];
   const authors = authorChecker(options.exclusiveEpochs);
-  const stalls = stallChecker(options.leaderSuspicionMinMs);
+  const stalls = stallChecker(options.minLeaderSuspicionMs);
   const roster = rosterChecker();
   const [rivals, self, size] = [rivalChecker(), selfChecker(options.hasLastResort), sizeChecker()];
   // Most of what happens is messages: each checker sees only what it looks at.
@@ -284,14 +284,14 @@ export function sizeChecker(): Checker {
 }
 
 /** E8: a node that is frozen, or stood still for too long, does not say that it leads at any read. */
-export function stallChecker(leaderSuspicionMinMs: number): Checker {
+export function stallChecker(minLeaderSuspicionMs: number): Checker {
   return (observed) => {
     if (observed.type === 'frozen' && observed.isSelf) {
       return `E8: ${observed.node.id} says that it leads while it is frozen`;
     }
     if (observed.type !== 'stalled' || !observed.isSelf) return null;
     const { node, stalledMs } = observed;
-    if (stalledMs <= leaderSuspicionMinMs) return null;
+    if (stalledMs <= minLeaderSuspicionMs) return null;
     return `E8: ${node.id} says that it leads after it stood still for ${stalledMs} ms`;
   };
 }
@@ -329,9 +329,9 @@ export function rosterChecker(): Checker {
  * own time, from the last message that reached it.
  */
 export function evictionChecker(
-  options: Pick<CheckerOptions, 'suspicionMs' | 'leaderSuspicionMinMs'>,
+  options: Pick<CheckerOptions, 'suspicionMs' | 'minLeaderSuspicionMs'>,
 ): Checker {
-  const { suspicionMs, leaderSuspicionMinMs } = options;
+  const { suspicionMs, minLeaderSuspicionMs } = options;
   const heard = new Map<string, Map<string, number>>();
   const away = new Set<string>();
   const judge = (what: string, of: Identity, by: Identity, local: number, minMs: number) => {
@@ -352,7 +352,7 @@ export function evictionChecker(
       return judge('evicts', member, node, local, suspicionMs);
     } else if (observed.type === 'change' && observed.reason === 'silent' && observed.previous) {
       const { node, previous, local } = observed;
-      const minMs = away.has(previous.instance) ? AWAY_QUIET_MS : QUIET_MS + leaderSuspicionMinMs;
+      const minMs = away.has(previous.instance) ? AWAY_QUIET_MS : QUIET_MS + minLeaderSuspicionMs;
       return judge('gives up', previous, node, local, minMs);
     }
     return null;

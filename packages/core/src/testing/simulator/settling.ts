@@ -15,7 +15,7 @@ export class Settling {
 
   settle(): Promise<void> {
     this.#count += 1;
-    if (this.#nextTick === undefined || this.#count % TICKS_MAX === 0) return this.#turn();
+    if (this.#nextTick === undefined || this.#count % MAX_TICKS === 0) return this.#turn();
     return new Promise(this.#nextTick);
   }
 
@@ -35,4 +35,4 @@ export class Settling {
 type NextTick = (callback: () => void) => void;
 
 /** Ticks alone would keep real timers, such as a test's time limit, from ever firing. */
-const TICKS_MAX = 256;
+const MAX_TICKS = 256;

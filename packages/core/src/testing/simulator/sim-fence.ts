@@ -1,4 +1,4 @@
-import type { Token } from '../../base/token.ts';
+import type { FencingToken } from '../../base/token.ts';
 import { type FenceVerdict, verdictOn } from '../../fence/verdict.ts';
 
 export type { FenceVerdict };
@@ -7,7 +7,7 @@ export type { FenceVerdict };
 export interface FenceEntry {
   /** Virtual milliseconds. */
   readonly at: number;
-  readonly token: Token;
+  readonly token: FencingToken;
   readonly verdict: FenceVerdict;
 }
 
@@ -15,7 +15,7 @@ export interface FenceEntry {
 export class SimFence {
   readonly #record: (entry: Omit<FenceEntry, 'at'>) => FenceEntry;
   readonly #log: FenceEntry[] = [];
-  #mark: Token;
+  #mark: FencingToken;
 
   constructor(cluster: string, record: (entry: Omit<FenceEntry, 'at'>) => FenceEntry) {
     this.#mark = { cluster, epoch: 0, holder: '' };
@@ -28,12 +28,12 @@ export class SimFence {
   }
 
   /** The highest epoch admitted; 0 before the first. */
-  high(): number {
+  highestEpoch(): number {
     return this.#mark.epoch;
   }
 
   /** Judges a token; an admitted one raises the mark in the same step. */
-  admit(token: Token): FenceVerdict {
+  admit(token: FencingToken): FenceVerdict {
     const verdict = verdictOn(token, this.#mark);
     if (verdict === 'admitted') this.#mark = token;
     this.#log.push(this.#record({ token, verdict }));

@@ -91,7 +91,7 @@ export class SimHost implements Host {
     if (this.#condition === 'running') {
       this.#ran();
       happen();
-    } else if (this.#condition === 'paused' && this.#held.length < HELD_MAX_COUNT) {
+    } else if (this.#condition === 'paused' && this.#held.length < MAX_HELD_COUNT) {
       this.#held.push(happen);
     }
   }
@@ -195,4 +195,4 @@ interface Timer {
 }
 
 /** More than a network buffers for a process that does not read; the rest is lost. */
-const HELD_MAX_COUNT = 65_536;
+const MAX_HELD_COUNT = 65_536;

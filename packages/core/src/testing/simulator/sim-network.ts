@@ -262,7 +262,7 @@ export class SimTransport implements Transport {
     if (link === undefined || this.host.condition === 'stopped') return 'dropped';
     if (this.host.condition === 'running') return this.#network.send(link, bytes, lane);
     // A paused host runs nothing: messages that its code still sends go out when it resumes.
-    if (this.#outbox.length >= OUTBOX_MAX_COUNT) return 'dropped';
+    if (this.#outbox.length >= MAX_OUTBOX_COUNT) return 'dropped';
     this.#outbox.push(() => void this.send(peer, bytes, lane));
     return 'queued';
   }
@@ -402,4 +402,4 @@ const NO_STATS: SimStats = {
 };
 
 /** As many messages as a page could plausibly send before it notices that it is paused. */
-const OUTBOX_MAX_COUNT = 4_096;
+const MAX_OUTBOX_COUNT = 4_096;

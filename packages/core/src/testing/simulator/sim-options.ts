@@ -2,10 +2,10 @@ import {
   BOOLEAN,
   checkValue,
   FUNCTION,
+  formatValue,
   integer,
   type Rule,
   type Rules,
-  shown,
   TEXT,
 } from '../../base/validation.ts';
 import type { Strategy } from '../../machine/election/strategy.ts';
@@ -69,14 +69,14 @@ export function nodeOptionsOf(options: SimulateOptions): SimNodeOptions {
 /** Leaves out the options of nodes, which are checked when nodes start. @throws TypeError or RangeError. */
 export function checkSimulateOptions(options: SimulateOptions): void {
   if (typeof options !== 'object' || options === null)
-    throw new TypeError(`options must be an object, got ${shown(options)}`);
+    throw new TypeError(`options must be an object, got ${formatValue(options)}`);
   for (const [name, rule] of Object.entries<Rule>(RULES)) {
     const value: unknown = Reflect.get(options, name);
     if (value !== undefined) checkValue(name, value, rule, 'simulate()');
   }
   const { seed, nodes = 3, latencyMs = [0, 0], startSpreadMs = 0 } = options;
   checkValue('seed', seed, integer(0, 2 ** 32 - 1), 'simulate()');
-  if (typeof nodes === 'number') checkValue('nodes', nodes, integer(0, NODES_MAX), 'simulate()');
+  if (typeof nodes === 'number') checkValue('nodes', nodes, integer(0, MAX_NODES), 'simulate()');
   else {
     checkValue('nodes', nodes, NODES, 'simulate()');
     checkIds(nodes.map((node) => (typeof node === 'string' ? node : node.id)));
@@ -88,7 +88,7 @@ export function checkSimulateOptions(options: SimulateOptions): void {
 /** @throws TypeError or RangeError that names the argument. */
 export function checkNumber(name: string, value: number, low: number, high: number): void {
   if (typeof value !== 'number')
-    throw new TypeError(`${name} must be a number, got ${shown(value)}`);
+    throw new TypeError(`${name} must be a number, got ${formatValue(value)}`);
   if (value >= low && value <= high) return;
   throw new RangeError(`${name} must be from ${low} to ${high}, got ${value}`);
 }
@@ -140,4 +140,4 @@ const RANGE: Rule = [
 ];
 
 /** More nodes than any cluster that the protocol is meant for. */
-const NODES_MAX = 1_000;
+const MAX_NODES = 1_000;

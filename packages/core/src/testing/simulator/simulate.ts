@@ -92,7 +92,7 @@ export class Simulation {
     this.#checker = allCheckers({
       ...detection,
       ...(this.isOfTabs && {
-        leaderSuspicionMinMs: options.hangTimeoutMs ?? DEFAULT_HANG_TIMEOUT_MS,
+        minLeaderSuspicionMs: options.hangTimeoutMs ?? DEFAULT_HANG_TIMEOUT_MS,
       }),
       exclusiveEpochs: this.#mode !== 'rank',
       hasLastResort: this.#mode === 'quorum',
@@ -380,7 +380,7 @@ export class Simulation {
   #start(id: string, own: SimNodeOptions, startAt: number): SimNode {
     this.#startCount += 1;
     const seeded = seededRandom(this.seed, 1 + this.#startCount);
-    const offsetMs = Math.floor(seeded() * CLOCK_OFFSET_MAX_MS);
+    const offsetMs = Math.floor(seeded() * MAX_CLOCK_OFFSET_MS);
     // Instances are drawn first, and must differ from start to start, also without jitter.
     let isNamed = false;
     const random = () => (isNamed && this.#options.jitter === false ? 0.5 : seeded());
@@ -462,7 +462,7 @@ export class Simulation {
   }
 
   #checkQueue(what: string, count: number): void {
-    if (count > QUEUE_MAX) this.#observe({ type: 'queue', what, count, max: QUEUE_MAX });
+    if (count > MAX_QUEUE) this.#observe({ type: 'queue', what, count, max: MAX_QUEUE });
   }
 
   /** Keeps a violation until the event is over: the platform, not the test, gets what a listener throws. */
@@ -521,8 +521,8 @@ export class Simulation {
 }
 
 /** Monotonic clocks begin anywhere within a day, so that mixing up those of two nodes shows. */
-const CLOCK_OFFSET_MAX_MS = 86_400_000;
+const MAX_CLOCK_OFFSET_MS = 86_400_000;
 /** What any queue of a simulation may hold: far above what a healthy run needs. */
-const QUEUE_MAX = 60_000;
+const MAX_QUEUE = 60_000;
 /** As much of the trace as fits an error message. */
 const TAIL_LINES = 40;

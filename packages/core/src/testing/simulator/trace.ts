@@ -13,9 +13,9 @@ export class Trace {
   /** `at` in virtual milliseconds; `who` is a node's id, or `sim` for what the test does. */
   add(at: number, who: string, what: string): void {
     this.#lines.push(`${formatTime(at).padStart(9)}  ${who}  ${what}`);
-    if (this.#lines.length < 2 * LINES_MAX) return;
-    this.#lines = this.#lines.slice(LINES_MAX);
-    this.#lostCount += LINES_MAX;
+    if (this.#lines.length < 2 * MAX_LINES) return;
+    this.#lines = this.#lines.slice(MAX_LINES);
+    this.#lostCount += MAX_LINES;
   }
 
   /** The last lines only, for error messages. */
@@ -54,4 +54,4 @@ function formatTime(at: number): string {
 }
 
 /** A trace keeps at least so many lines: some hours of a busy cluster, some tens of megabytes. */
-const LINES_MAX = 200_000;
+const MAX_LINES = 200_000;

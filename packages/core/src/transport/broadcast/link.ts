@@ -64,7 +64,7 @@ export class Link {
 
   /** The link is not up yet, and this end has not given it up. */
   get isPending(): boolean {
-    return this.#key === null && this.#calls <= CALLS_MAX && !this.isOver;
+    return this.#key === null && this.#calls <= MAX_CALLS && !this.isOver;
   }
 
   get isOver(): boolean {
@@ -75,7 +75,7 @@ export class Link {
     if (this.#key === null || this.isOver) return 'dropped';
     if (this.#isLost()) queueMicrotask(() => this.#lose());
     const waitingBytes = this.#sentBytes - this.#ackedBytes + weight(bytes);
-    if (waitingBytes > WAITING_MAX_BYTES[lane] || !this.#post(whole(bytes))) return 'dropped';
+    if (waitingBytes > MAX_WAITING_BYTES[lane] || !this.#post(whole(bytes))) return 'dropped';
     this.#sentBytes += weight(bytes);
     return waitingBytes > WAITING_HIGH_BYTES ? 'queued' : 'sent';
   }
@@ -193,7 +193,7 @@ export class Link {
   }
 
   #unanswered(): void {
-    if (this.#calls < CALLS_MAX) return this.#call();
+    if (this.#calls < MAX_CALLS) return this.#call();
     this.#calls += 1;
     // The other end holds its lock, so it lives. It may be frozen, and then answers when it goes on.
     if (this.#isWatched) this.#host.changed(this);
@@ -239,15 +239,15 @@ const WAITING_HIGH_BYTES = 1024 * 1024;
  * There must be a limit, since the browser keeps everything that is sent to a frozen page. Heartbeats have some
  * room of their own.
  */
-const DATA_WAITING_MAX_BYTES = 33 * 1024 * 1024;
-const CONTROL_WAITING_MAX_BYTES = DATA_WAITING_MAX_BYTES + 1024 * 1024;
-const WAITING_MAX_BYTES: Readonly<Record<Lane, number>> = {
-  control: CONTROL_WAITING_MAX_BYTES,
-  data: DATA_WAITING_MAX_BYTES,
+const MAX_DATA_WAITING_BYTES = 33 * 1024 * 1024;
+const MAX_CONTROL_WAITING_BYTES = MAX_DATA_WAITING_BYTES + 1024 * 1024;
+const MAX_WAITING_BYTES: Readonly<Record<Lane, number>> = {
+  control: MAX_CONTROL_WAITING_BYTES,
+  data: MAX_DATA_WAITING_BYTES,
 };
 
 /** This end calls after 0, 0.1, 0.3 and 0.7 s, and no longer waits for the other end after 1.5 s. */
-const CALLS_MAX = 4;
+const MAX_CALLS = 4;
 const CALL_MS = 100;
 
 /** Long after a silent member has been evicted. */

@@ -10,7 +10,7 @@ export interface LinksOptions {
   readonly instance: string;
   /** How often this instance has opened its links. Each time it takes another seat. */
   readonly number: number;
-  readonly linksMax: number;
+  readonly maxLinks: number;
   readonly BroadcastChannel: typeof BroadcastChannel;
   /** `null`: there are none. */
   readonly locks: Locks | null;
@@ -172,15 +172,15 @@ export class Links implements LinkHost {
 
   /** Makes a link to a seat that is new here, which also answers the call of that seat. */
   #meet(seat: string, isHeld: boolean): void {
-    const { instance, linksMax } = this.#options;
+    const { instance, maxLinks } = this.#options;
     // The browser may still show the lock that this instance has just let go of.
     const isOwn = seat.slice(0, seat.lastIndexOf('/')) === instance;
     if (this.#isClosed || isOwn || this.#links.has(seat)) return;
-    if (this.#links.size < linksMax) {
+    if (this.#links.size < maxLinks) {
       this.#links.set(seat, new Link(this, seat, isHeld));
     } else if (!this.#isFull) {
       this.#isFull = true;
-      const message = `No more than ${linksMax} links between tabs; see linksMax.`;
+      const message = `No more than ${maxLinks} links between tabs; see maxLinks.`;
       this.handler.fault('links-exhausted', message);
     }
   }

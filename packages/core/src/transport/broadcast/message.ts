@@ -51,7 +51,7 @@ function fieldsOf(data: unknown): Readonly<Record<string, unknown>> {
 
 /** Ids and instances have 128 bytes at most; a seat is an instance and a number. */
 function isName(value: unknown): value is string {
-  return typeof value === 'string' && value !== '' && value.length <= NAME_LENGTH_MAX;
+  return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH;
 }
 
-const NAME_LENGTH_MAX = 160;
+const MAX_NAME_LENGTH = 160;

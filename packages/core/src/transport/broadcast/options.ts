@@ -14,7 +14,7 @@ export interface TabsOptions {
    * Most links at a time. At the limit this node makes no more, and reports one fault `links-exhausted`; it
    * reaches members without a link over others. @defaultValue 64
    */
-  readonly linksMax?: number;
+  readonly maxLinks?: number;
   /**
    * Makes the worker whose timers go on while the page is hidden; it must run the script that
    * {@link WORKER_SCRIPT} is. For pages whose content security policy has no `worker-src blob:`.
@@ -28,12 +28,12 @@ export interface TabsOptions {
   readonly locks?: Locks | null;
 }
 
-export type ResolvedOptions = TabsOptions & Required<Pick<TabsOptions, 'name' | 'linksMax'>>;
+export type ResolvedOptions = TabsOptions & Required<Pick<TabsOptions, 'name' | 'maxLinks'>>;
 
 /** Fills in the defaults. @throws TypeError or RangeError that names the option. */
 export function resolveOptions(options: TabsOptions): ResolvedOptions {
   checkOptions(RULES, options, 'tabs()');
-  return { ...options, name: options.name ?? 'doyen', linksMax: options.linksMax ?? LINKS_MAX };
+  return { ...options, name: options.name ?? 'doyen', maxLinks: options.maxLinks ?? MAX_LINKS };
 }
 
 const RULES: Rules<TabsOptions> = {
@@ -42,7 +42,7 @@ const RULES: Rules<TabsOptions> = {
     '1 to 64 letters, digits, "_", "." and "-", no "-" first',
     (value) => typeof value === 'string' && /^[\w.][\w.-]{0,63}$/.test(value),
   ],
-  linksMax: /* @__PURE__ */ integer(1),
+  maxLinks: /* @__PURE__ */ integer(1),
   worker: [
     'function',
     'false or a function',
@@ -57,4 +57,4 @@ const RULES: Rules<TabsOptions> = {
 };
 
 /** Far more tabs than anybody has of one page; a link costs a channel and a waiting lock request. */
-const LINKS_MAX = 64;
+const MAX_LINKS = 64;

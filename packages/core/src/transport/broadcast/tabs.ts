@@ -89,14 +89,14 @@ class ChannelTransport implements TabsTransport {
     const scope = this.#scope?.name ?? null;
     if (scope === null || !this.#start || this.#end.signal.aborted) return;
     const { handler, options, channelClass } = this.#start;
-    const { name, linksMax, locks = globalThis.navigator?.locks ?? null } = this.#options;
+    const { name, maxLinks, locks = globalThis.navigator?.locks ?? null } = this.#options;
     this.#openCount += 1;
     this.#links = new Links({
       root: `${name}/${encodeURIComponent(options.cluster)}${scope && `#${scope}`}`,
       id: options.id,
       instance: options.instance,
       number: this.#openCount,
-      linksMax,
+      maxLinks,
       BroadcastChannel: channelClass,
       locks,
       handler,

@@ -83,7 +83,7 @@ export class Handshake {
 
 /** The greeting in the first message of the other end; `null` when it is none. */
 function readGreeting(data: unknown): Greeting | null {
-  if (typeof data !== 'string' || data.length > GREETING_LENGTH_MAX) return null;
+  if (typeof data !== 'string' || data.length > MAX_GREETING_LENGTH) return null;
   try {
     const { v, cluster, id, instance, nonce } = Object(JSON.parse(data));
     if (v !== VERSION || ![id, instance, nonce ?? cluster].every(isName)) return null;
@@ -95,6 +95,6 @@ function readGreeting(data: unknown): Greeting | null {
 
 const VERSION = 1;
 /** Four names of 128 bytes each, of which JSON may write every one as six characters. */
-const GREETING_LENGTH_MAX = 4096;
+const MAX_GREETING_LENGTH = 4096;
 
 const UNPROVED: Refusal = [CLOSE.unproved, 'another secret or cluster'];

@@ -1,5 +1,5 @@
 import { pause, withResolvers } from '../../base/promise.ts';
-import { FRAME_BYTES_MAX, Joiner } from '../frames.ts';
+import { MAX_FRAME_BYTES, Reassembler } from '../frames.ts';
 import { type FrameChannel, Lanes } from '../lanes.ts';
 import type { SharedSecret } from '../proof.ts';
 import type { Lane, LinkDownReason, SendResult } from '../transport.ts';
@@ -37,7 +37,7 @@ export class Link {
   readonly #handshake: Handshake;
   readonly #timer: (callback: () => void, delayMs: number) => () => void;
   readonly #events: LinkEvents;
-  readonly #joiner = new Joiner();
+  readonly #joiner = new Reassembler();
   readonly #lanes: Lanes;
   readonly #cancels = new Set<() => void>();
   readonly #watchdog: Watchdog | undefined;
@@ -132,7 +132,7 @@ export class Link {
   #onText(text: string): void {
     if (!this.hasDialled && text === PING) return this.#keepAlive();
     const expectedBytes = Number(/^next (\d{1,5})$/.exec(text)?.[1]);
-    if (this.#watchdog && expectedBytes <= FRAME_BYTES_MAX) this.#watchdog.reset(expectedBytes);
+    if (this.#watchdog && expectedBytes <= MAX_FRAME_BYTES) this.#watchdog.reset(expectedBytes);
     else this.#refuse(CLOSE.malformed, 'no frame');
   }
 
@@ -208,7 +208,7 @@ export class Link {
     };
     const drain = (drained: () => void): void =>
       this.#after(DRAIN_MS, () => {
-        if ((socket.bufferedAmount ?? 0) > FRAME_BYTES_MAX) drain(drained);
+        if ((socket.bufferedAmount ?? 0) > MAX_FRAME_BYTES) drain(drained);
         else drained();
       });
     return {

@@ -18,18 +18,18 @@ export interface WebSocketOptions {
   /** Subprotocols that this node offers when it dials, such as a token. The server must accept one. */
   readonly protocols?: string | readonly string[];
   /** Most sockets at a time, also those whose other end has not greeted yet. @defaultValue 256 */
-  readonly linksMax?: number;
+  readonly maxLinks?: number;
   /** The class by which this node dials. @defaultValue that of the platform; Node 20 has none */
   readonly WebSocket?: SocketClass;
 }
 
-export type CheckedOptions = WebSocketOptions & Required<Pick<WebSocketOptions, 'linksMax'>>;
+export type CheckedOptions = WebSocketOptions & Required<Pick<WebSocketOptions, 'maxLinks'>>;
 
 /** Fills in the defaults. @throws TypeError or RangeError that names the option. */
 export function resolveOptions(options: WebSocketOptions): CheckedOptions {
   checkOptions(RULES, options, 'websocket()');
   if ('secret' in options) checkSecret(options.secret, 'websocket()');
-  return { ...options, linksMax: options.linksMax ?? LINKS_MAX };
+  return { ...options, maxLinks: options.maxLinks ?? MAX_LINKS };
 }
 
 const RULES: Rules<WebSocketOptions> = {
@@ -40,7 +40,7 @@ const RULES: Rules<WebSocketOptions> = {
     'a string, or an array of strings',
     (value) => [value].flat().every((protocol) => typeof protocol === 'string'),
   ],
-  linksMax: /* @__PURE__ */ integer(1),
+  maxLinks: /* @__PURE__ */ integer(1),
   WebSocket: FUNCTION,
 };
 
@@ -53,4 +53,4 @@ function isAddress(value: unknown): boolean {
 }
 
 /** A member that relays for so many others is slow already, long before its sockets run out. */
-const LINKS_MAX = 256;
+const MAX_LINKS = 256;

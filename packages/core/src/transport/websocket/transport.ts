@@ -96,7 +96,7 @@ class SocketTransport implements WebSocketTransport {
     checkValue('socket', socket, SOCKET, 'accept()');
     const count = this.#links.size + this.#early.size;
     if (this.#end.signal.aborted) refuse(socket, CLOSE.left, 'left');
-    else if (count >= this.#options.linksMax && !this.#makeRoom())
+    else if (count >= this.#options.maxLinks && !this.#makeRoom())
       refuse(socket, CLOSE.full, 'full');
     else if (this.#start) this.#link(socket);
     else {
@@ -197,7 +197,7 @@ class SocketTransport implements WebSocketTransport {
     if (this.#hasRefused) return;
     this.#hasRefused = true;
     const message = 'a socket came from a node that has not proved the secret; it was closed';
-    this.#start?.handler.fault('peer-unproved', message);
+    this.#start?.handler.fault('peer-unauthenticated', message);
   }
 
   #tellOfOutage({ code, reason }: Ending): void {

@@ -1,5 +1,5 @@
 // What the pages of the tests run.
-import { createFenceStore, indexedDbFence, type Token } from '../../../src/fence/index.ts';
+import { createFenceStore, type FencingToken, indexedDbFence } from '../../../src/fence/index.ts';
 import { fenceContract } from '../../../src/testing/contracts/fence-contract.ts';
 
 const contract = new Map<string, () => Promise<void>>();
@@ -41,9 +41,9 @@ function listClient(database: IDBDatabase) {
   const fence = indexedDbFence({ database, stores: ['list'] });
   return {
     fence,
-    append: (token: Token, text: string) =>
+    append: (token: FencingToken, text: string) =>
       fence.admit(token, (transaction) => settled(transaction.objectStore('list').add(text))),
-    appendAndFail: (token: Token, text: string) =>
+    appendAndFail: (token: FencingToken, text: string) =>
       fence.admit(token, async (transaction) => {
         await settled(transaction.objectStore('list').add(text));
         throw new Error('failed');
@@ -63,15 +63,15 @@ function settled<Value>(request: IDBRequest<Value>): Promise<Value> {
 }
 
 /** Appends; gives `admitted`, or what the refusal says. */
-async function append(token: Token, text: string): Promise<string> {
+async function append(token: FencingToken, text: string): Promise<string> {
   return outcomeOf(listClient(await openDatabase()).append(token, text));
 }
 
 async function outcomeOf(act: Promise<unknown>): Promise<string> {
   return act.then(
     () => 'admitted',
-    ({ code, verdict, high, name }) => {
-      if (verdict) return `${verdict} ${high}`;
+    ({ code, verdict, highestEpoch, name }) => {
+      if (verdict) return `${verdict} ${highestEpoch}`;
       // Exceptions of the platform have numbers for codes.
       return typeof code === 'string' ? code : name;
     },
@@ -95,7 +95,7 @@ const app = {
   outcomeOf,
   append,
   appendOn,
-  high: async () => listClient(await openDatabase()).fence.high(),
+  highestEpoch: async () => listClient(await openDatabase()).fence.highestEpoch(),
   texts: async () => textsOf(await openDatabase()),
 };
 

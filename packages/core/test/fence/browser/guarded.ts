@@ -1,7 +1,7 @@
-import { createFenceStore, indexedDbFence, type Token } from '../../../src/fence/index.ts';
+import { createFenceStore, type FencingToken, indexedDbFence } from '../../../src/fence/index.ts';
 
 /** Runs in a page: writes something that only the leader may write; gives what came of it. */
-export async function writeGuarded(token: Token): Promise<string> {
+export async function writeGuarded(token: FencingToken): Promise<string> {
   const { cluster, epoch } = token;
   const opening = indexedDB.open(`guarded/${cluster}`, 1);
   opening.onupgradeneeded = () => {

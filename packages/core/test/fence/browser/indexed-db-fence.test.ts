@@ -136,7 +136,7 @@ describe('indexedDbFence in Chromium', () => {
       'storage-failed',
     ]);
     expect(await page.evaluate(() => app.texts())).toEqual([]);
-    expect(await page.evaluate(() => app.high())).toBe(0);
+    expect(await page.evaluate(() => app.highestEpoch())).toBe(0);
   });
 
   it('gives what the effect gives, also when that comes after the transaction', async () => {
@@ -160,7 +160,10 @@ describe('indexedDbFence in Chromium', () => {
       const database = await app.openDatabase();
       const fence = app.indexedDbFence({ database, stores: ['list'] });
       database.close();
-      const closed = [await app.outcomeOf(fence.open(next)), await app.outcomeOf(fence.high())];
+      const closed = [
+        await app.outcomeOf(fence.open(next)),
+        await app.outcomeOf(fence.highestEpoch()),
+      ];
       const plain = await app.settled(indexedDB.open('plain', 1));
       try {
         app.indexedDbFence({ database: plain, stores: [] });
@@ -183,7 +186,10 @@ describe('indexedDbFence in Chromium', () => {
         database.transaction('doyen-fence', 'readwrite').objectStore('doyen-fence');
       await app.settled(marks().put({ epoch: 'one' }, 'fence'));
       const fence = app.indexedDbFence({ database, stores: ['list'] });
-      const codes = [await app.outcomeOf(fence.open(next)), await app.outcomeOf(fence.high())];
+      const codes = [
+        await app.outcomeOf(fence.open(next)),
+        await app.outcomeOf(fence.highestEpoch()),
+      ];
       return [...codes, await app.settled(marks().get('fence'))];
     }, token(9));
     expect(outcome).toEqual(['storage-corrupt', 'storage-corrupt', { epoch: 'one' }]);
@@ -194,7 +200,7 @@ describe('indexedDbFence in Chromium', () => {
       const database = await app.openDatabase();
       const of = (resource: string) => app.indexedDbFence({ database, stores: [], resource });
       await of('a').open(next);
-      return [await of('a').high(), await of('b').high()];
+      return [await of('a').highestEpoch(), await of('b').highestEpoch()];
     }, token(5));
     expect(highs).toEqual([5, 0]);
   });
@@ -215,12 +221,12 @@ describe('indexedDbFence in a browser that is killed', () => {
       await mortal.kill();
       mortal = await launchMortal(profile);
       const again = await open(mortal.browser.contexts()[0] as BrowserContext);
-      const high = await again.evaluate(() => app.high());
+      const highestEpoch = await again.evaluate(() => app.highestEpoch());
       const texts = await again.evaluate(() => app.texts());
-      expect(high).toBeGreaterThanOrEqual(confirmed);
-      expect(texts).toEqual(Array.from({ length: high }, (_, index) => String(index + 1)));
+      expect(highestEpoch).toBeGreaterThanOrEqual(confirmed);
+      expect(texts).toEqual(Array.from({ length: highestEpoch }, (_, index) => String(index + 1)));
       expect(await again.evaluate((old) => app.append(old, 'late'), token(1))).toBe(
-        `stale ${high}`,
+        `stale ${highestEpoch}`,
       );
     } finally {
       await mortal.kill();

@@ -17,7 +17,7 @@ export async function run({ engine, step }: Scenario): Promise<string | undefine
       id,
       meta: { id },
       candidate: id === 'leader',
-      floor: async () => 10,
+      minEpoch: async () => 10,
       preferVisible: { afterMs: 5000 },
       signal: AbortSignal.timeout(10_000),
     };

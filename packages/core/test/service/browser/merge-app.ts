@@ -25,7 +25,7 @@ async function enter(id: string, signaling: string, nodeCount: number | null) {
     start({ ...handler, message }, options);
   };
   // The long timeouts keep a slow machine from causing extra elections.
-  const detection = { suspicionMs: 8000, leaderSuspicionMinMs: 6000 };
+  const detection = { suspicionMs: 8000, minLeaderSuspicionMs: 6000 };
   const node = await join({ cluster: 'room', id, transport, detection, joinGraceMs: 20_000 });
   const topic = state(node, 'topic', '');
   const api = service(node, 'topic', (term) => ({ set: (text: string) => topic.set(term, text) }));

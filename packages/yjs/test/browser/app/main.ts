@@ -1,4 +1,4 @@
-import type { Token } from '@doyen/core';
+import type { FencingToken } from '@doyen/core';
 import { type DoyenNode, join, tabKey } from '@doyen/core/tabs';
 import * as Y from 'yjs';
 import { writeGuarded } from '../../../../core/test/fence/browser/guarded.ts';
@@ -29,7 +29,7 @@ class TestPage {
   /** How often it has come back from the cache. */
   restored = 0;
   #opened: Opened | null = null;
-  #token: Token | null = null;
+  #token: FencingToken | null = null;
 
   /** What to write when the page goes away. */
   bye = '';

@@ -1,4 +1,4 @@
-import { EPOCH_MAX } from '../../wire/epoch.ts';
+import { MAX_EPOCH } from '../../wire/epoch.ts';
 import {
   CodecError,
   type Field,
@@ -13,10 +13,10 @@ import {
   toBytes,
   uint,
 } from '../../wire/fields.ts';
-import { BALLOT_BYTES_MAX, NAME_BYTES_MAX, name } from '../../wire/message.ts';
+import { MAX_BALLOT_BYTES, MAX_NAME_BYTES, name } from '../../wire/message.ts';
 import { compareText } from '../../wire/record.ts';
 import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
-import { VOTERS_MAX, type Voter, type VoterConfig } from './voter-config.ts';
+import { MAX_VOTERS, type Voter, type VoterConfig } from './voter-config.ts';
 import type { Stander } from './voter-record.ts';
 
 /** One message of voters as bytes: version, type, fields in the order of docs/internals/PROTOCOL.md. */
@@ -24,7 +24,7 @@ export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESS
 
 /** Throws `CodecError` for anything but exactly one message; reads nothing outside of `bytes`. */
 export function decodeBallot(bytes: Uint8Array): BallotMessage {
-  if (bytes.length > BALLOT_BYTES_MAX) throw new CodecError(`above ${BALLOT_BYTES_MAX} bytes`);
+  if (bytes.length > MAX_BALLOT_BYTES) throw new CodecError(`above ${MAX_BALLOT_BYTES} bytes`);
   return fromBytes(MESSAGE, bytes);
 }
 
@@ -35,13 +35,13 @@ export function decodeBallot(bytes: Uint8Array): BallotMessage {
 const VERSION = 1;
 
 /** Room for a position or a count of each kind of data; the state itself stays with the application. */
-export const EVIDENCE_BYTES_MAX = 512;
+export const MAX_EVIDENCE_BYTES = 512;
 
 /** A version grows by one with every change of the voters. */
-export const CONFIG_VERSION_MAX = 2 ** 32;
+export const MAX_CONFIG_VERSION = 2 ** 32;
 
-export const epoch = /* @__PURE__ */ uint(EPOCH_MAX);
-export const configVersion = /* @__PURE__ */ uint(CONFIG_VERSION_MAX);
+export const epoch = /* @__PURE__ */ uint(MAX_EPOCH);
+export const configVersion = /* @__PURE__ */ uint(MAX_CONFIG_VERSION);
 export const voter = /* @__PURE__ */ fields<Voter>({ id: name, storageId: name });
 export const stander = /* @__PURE__ */ fields<Stander>({
   id: name,
@@ -52,13 +52,13 @@ export const stander = /* @__PURE__ */ fields<Stander>({
 export const config = /* @__PURE__ */ fields<VoterConfig>({
   epoch,
   version: configVersion,
-  voters: inOrder(list(voter, VOTERS_MAX), ({ id }) => id, 1),
+  voters: inOrder(list(voter, MAX_VOTERS), ({ id }) => id, 1),
 });
 
 /** Uid of a founding; '' before it. */
-const group = /* @__PURE__ */ text(NAME_BYTES_MAX);
+const group = /* @__PURE__ */ text(MAX_NAME_BYTES);
 const count = /* @__PURE__ */ uint();
-const evidence = /* @__PURE__ */ json(EVIDENCE_BYTES_MAX);
+const evidence = /* @__PURE__ */ json(MAX_EVIDENCE_BYTES);
 const denial = /* @__PURE__ */ oneOf<Denial>([
   'epoch',
   'voted',
@@ -101,7 +101,7 @@ const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
   ack: { group, epoch, round: count, voter, configEpoch: epoch, configVersion, evidence },
   introduce: {
     voter,
-    founders: inOrder(list(name, VOTERS_MAX), (id) => id, 0),
+    founders: inOrder(list(name, MAX_VOTERS), (id) => id, 0),
     wantsAnswer: flag,
   },
   config: { group, voter, config, isComplete: flag, wantsAnswer: flag },
@@ -121,7 +121,7 @@ export function optional<T>(field: Field<T>): Field<T | null> {
 function inOrder<T>(
   field: Field<readonly T[]>,
   idOf: (value: T) => string,
-  countMin: number,
+  minCount: number,
 ): Field<readonly T[]> {
   return {
     write: field.write,
@@ -131,7 +131,7 @@ function inOrder<T>(
         const before = values[index - 1];
         return before === undefined || compareText(idOf(before), idOf(value)) < 0;
       });
-      if (!isSorted || values.length < countMin) throw new CodecError('ids out of order, or none');
+      if (!isSorted || values.length < minCount) throw new CodecError('ids out of order, or none');
       return values;
     },
   };

@@ -84,7 +84,7 @@ export interface BallotRules {
   readonly countsOwnEpoch: boolean;
   /** Whether a leader that writes a new config forgets who has stored the one before. */
   readonly clearsHolders: boolean;
-  readonly differenceMax: number;
+  readonly maxDifference: number;
 }
 
 export const BALLOT_RULES: BallotRules = /* @__PURE__ */ Object.freeze({
@@ -98,7 +98,7 @@ export const BALLOT_RULES: BallotRules = /* @__PURE__ */ Object.freeze({
   needsHolders: true,
   countsOwnEpoch: true,
   clearsHolders: true,
-  differenceMax: 1,
+  maxDifference: 1,
 });
 
 /** A voter that starts with what it has stored. */
@@ -241,7 +241,7 @@ export function refusalOf(
   const { config } = ballot.record;
   if (ballot.role !== 'leader' || !config) return 'not-leader';
   if (voters.length === 0) return 'never-empty';
-  if (differenceOf(config.voters, voters) > rules.differenceMax) return 'one-at-a-time';
+  if (differenceOf(config.voters, voters) > rules.maxDifference) return 'one-at-a-time';
   // An id that is listed with two storages would have two votes (Q2).
   if (new Set(voters.map(({ id }) => id)).size < voters.length) return 'one-at-a-time';
   if (!voters.some((voter) => isSameVoter(voter, ballot.self))) return 'leader-stays';

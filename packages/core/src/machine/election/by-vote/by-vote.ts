@@ -88,8 +88,8 @@ export class QuorumElection extends Election implements Voting {
 
   // Requests of the application.
 
-  fenced(high: number): void {
-    seeEpoch(this.view, high);
+  fenced(highestEpoch: number): void {
+    seeEpoch(this.view, highestEpoch);
     this.giveUp('fenced');
   }
 
@@ -129,7 +129,7 @@ export class QuorumElection extends Election implements Voting {
     // The clock may have jumped, and this voter would vote against a leader sooner than it has promised (Q6).
     this.#asFollower.heard(this.#asFollower.leader);
     const { view, bars } = this;
-    if (gapMs <= view.options.detection.leaderSuspicionMinMs) return;
+    if (gapMs <= view.options.detection.minLeaderSuspicionMs) return;
     const isRepeated = view.now - gapMs < this.#resumedAt + STEADY_MS;
     this.#resumedAt = view.now;
     // A leader that keeps resuming just before the election timeout would never be replaced (Q13).

@@ -125,7 +125,7 @@ export class DurableBallot {
   /** Runs `input` now or, while the host writes the record, later; drops it when too many wait already. */
   whenStored(input: () => void): void {
     if (!this.isStoring) input();
-    else if (this.#deferred.length < DEFERRED_MAX) this.#deferred.push(input);
+    else if (this.#deferred.length < MAX_DEFERRED) this.#deferred.push(input);
   }
 
   /** Takes a step of the ballot, and carries out its effects. A node without a ballot does nothing. */
@@ -158,4 +158,4 @@ export class DurableBallot {
 }
 
 /** A write takes milliseconds, in which the other voters send a handful of messages. */
-const DEFERRED_MAX = 64;
+const MAX_DEFERRED = 64;

@@ -21,7 +21,7 @@ export class Evidence {
   read(): string {
     const { evidence } = this.#settings;
     if (!evidence) return '';
-    const isShort = (json: string) => json.length <= EVIDENCE_LENGTH_MAX;
+    const isShort = (json: string) => json.length <= MAX_EVIDENCE_LENGTH;
     return this.#call('evidence()', () => JSON.stringify(evidence()) ?? '', isShort) ?? '';
   }
 
@@ -63,7 +63,7 @@ export class Evidence {
     try {
       const value = call();
       if (isUsable(value)) return value;
-      problem = `gave ${String(value).slice(0, EVIDENCE_LENGTH_MAX)}`;
+      problem = `gave ${String(value).slice(0, MAX_EVIDENCE_LENGTH)}`;
     } catch (error) {
       problem = `threw ${error instanceof Error ? error.message : typeof error}`;
     }
@@ -77,4 +77,4 @@ function isNumber(value: unknown): boolean {
 }
 
 /** Characters of JSON, at most three bytes each: enough for a position in a log. */
-const EVIDENCE_LENGTH_MAX = 160;
+const MAX_EVIDENCE_LENGTH = 160;

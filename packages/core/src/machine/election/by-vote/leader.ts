@@ -155,7 +155,7 @@ export class LeaderRole {
     if (!term || !ballot || !config) return;
     // Had this node not paused, its beats might have been acknowledged in time.
     const hasPaused = view.stall.gapMs > settings.leaseMs / 2;
-    const isEnding = now + settings.beatMs >= term.endsAt;
+    const isEnding = now + settings.heartbeatMs >= term.endsAt;
     if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.doubt();
     if (now >= term.beatAt && !ballot.isStoring) this.#beat(ballot, config, term);
     if (!term.isPublic && this.#leaseUntil > now) this.#proclaim(ballot, term);
@@ -176,7 +176,7 @@ export class LeaderRole {
     const { view, messages, settings } = this.#parts;
     const { now } = view;
     const { epoch, group } = record;
-    term.beatAt = now + settings.beatMs;
+    term.beatAt = now + settings.heartbeatMs;
     const round = term.answers.send(now);
     const written = { configEpoch: config.epoch, configVersion: config.version };
     this.#take({ voter: self, round, ...written, evidence: '' }, term);

@@ -1,5 +1,5 @@
 import { byte, CodecError, fields, fromBytes, text, toBytes } from '../../wire/fields.ts';
-import { NAME_BYTES_MAX, name } from '../../wire/message.ts';
+import { MAX_NAME_BYTES, name } from '../../wire/message.ts';
 import { config, epoch, optional, stander } from './ballot-codec.ts';
 import type { VoterRecord } from './voter-record.ts';
 
@@ -37,7 +37,7 @@ const LAYOUT = /* @__PURE__ */ fields<RecordOwner & { version: number; record: V
   cluster: name,
   id: name,
   record: fields<VoterRecord>({
-    group: text(NAME_BYTES_MAX),
+    group: text(MAX_NAME_BYTES),
     storageId: name,
     epoch,
     votedFor: optional(stander),

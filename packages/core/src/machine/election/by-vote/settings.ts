@@ -22,7 +22,7 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly stickyMs?: number;
   /** Between two beats of the leader. @defaultValue 500, at most a sixth of `stickyMs` */
-  readonly beatMs?: number;
+  readonly heartbeatMs?: number;
   /**
    * Shortest and longest silence of a leader until the first in rank stands; above `stickyMs`.
    * @defaultValue `[stickyMs + 500, stickyMs + 800]`
@@ -45,7 +45,7 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly removeAfterMs?: number | null;
   /** With so many voters or fewer, the leader removes none for its silence. @defaultValue 3 */
-  readonly votersMin?: number;
+  readonly minVoters?: number;
 }
 
 /** The options, checked, with every default filled in, and the ids of the first voters in order. */

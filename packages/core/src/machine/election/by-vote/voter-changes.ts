@@ -49,7 +49,7 @@ export class VoterChanges {
 
   ask(change: VotersChange, done: ChangeDone | null): void {
     const { view } = this.#parts;
-    if (this.#requests.length >= REQUESTS_MAX) return done?.('too-many');
+    if (this.#requests.length >= MAX_REQUESTS) return done?.('too-many');
     const until = view.now + CHANGE_MS;
     this.#requests.push({ ...change, done, until, isWritten: false });
     wake(view);
@@ -172,8 +172,8 @@ export class VoterChanges {
       // The leader adds a newcomer that has gone again when it is back; until then it makes other changes.
       else if (this.#isHere(id)) yield { kind: 'add', id };
     }
-    const { removeAfterMs, votersMin } = this.#parts.settings;
-    if (removeAfterMs === null || voters.length <= votersMin) return;
+    const { removeAfterMs, minVoters } = this.#parts.settings;
+    if (removeAfterMs === null || voters.length <= minVoters) return;
     const gone = voters.find((voter) => this.#isGone(voter, now - removeAfterMs));
     if (gone && this.#isServed(voters)) yield { kind: 'remove', id: gone.id };
   }
@@ -217,7 +217,7 @@ const CHANGE_MS = 10_000;
 const POLL_MS = 250;
 /** Between two changes that the leader makes by itself. */
 const SETTLE_MS = 6000;
-const REQUESTS_MAX = 8;
+const MAX_REQUESTS = 8;
 /**
  * A newcomer becomes a voter once it has acknowledged so many beats, as a voter that cannot keep up could
  * cost the leader its majority.

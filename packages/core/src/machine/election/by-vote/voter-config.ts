@@ -52,4 +52,4 @@ export function sortVoters(voters: readonly Voter[]): Voter[] {
 }
 
 /** More voters would add little safety, and make every majority slower (Q0). */
-export const VOTERS_MAX = 15;
+export const MAX_VOTERS = 15;
