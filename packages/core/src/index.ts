@@ -5,6 +5,7 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from './base/error.ts';
+export type { Member } from './base/member.ts';
 export type {
   ChangeReason,
   FailureCode,
@@ -20,7 +21,6 @@ export {
   oldestNode,
   type Strategy,
 } from './machine/election/strategy.ts';
-export type { Member } from './machine/member.ts';
 export type { Detection } from './machine/options.ts';
 export type { Tiebreak } from './machine/wire/record.ts';
 export { join } from './mesh/join.ts';

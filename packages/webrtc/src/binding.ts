@@ -1,4 +1,4 @@
-import type { SharedSecret } from '@doyen/core/proof';
+import type { SharedSecret } from '@doyen/core/internal';
 
 /**
  * Shows one end of a channel that the other end knows the secret, and that no server sits between them: each

@@ -1,5 +1,5 @@
 import type { Lane, LinkDownReason, SendResult, TransportHandler } from '@doyen/core';
-import { Backoff, Quota } from '@doyen/core/transport';
+import { Backoff, RateLimiter } from '@doyen/core/internal';
 import { Alarm } from '@doyen/signaling';
 import { Attempt, mintNumber } from './attempt.ts';
 import type { Link, LinkEvents } from './link.ts';
@@ -44,7 +44,7 @@ export class Contact {
   readonly #routes = new Set<string>();
   readonly #backoff = new Backoff();
   /** Limits the tries that the other end may start, which else could use up those of this node. */
-  readonly #starts = new Quota(MAX_STARTS);
+  readonly #starts = new RateLimiter(MAX_STARTS);
   /**
    * The greatest number of an offer or call, so that an old one starts nothing: for all routes in a private room,
    * else for each route, as a stranger on another one may name any number.

@@ -1,4 +1,4 @@
 /** A Doyen transport over WebRTC data channels. */
-export { createSecret } from '@doyen/core/transport';
+export { createSecret } from '@doyen/core/internal';
 export type { RtcImplementation, WebRtcOptions } from './options.ts';
 export { webrtc } from './transport.ts';

@@ -1,5 +1,5 @@
 import type { Lane, SendResult, TransportHandler } from '@doyen/core';
-import { Quota } from '@doyen/core/transport';
+import { RateLimiter } from '@doyen/core/internal';
 import { isIceServers, SignalingClient } from '@doyen/signaling';
 import { Contact, type ContactHost } from './contact.ts';
 import { type Introduction, parseIntroduction } from './introduction.ts';
@@ -23,7 +23,7 @@ export class Links implements ContactHost {
   /** By signaling id. */
   readonly #routes = new Map<string, Contact>();
   /** Limits the connections that this node begins: peers that come and go could use up those of a browser. */
-  readonly #begun: Quota;
+  readonly #begun: RateLimiter;
   #pending = -1;
   #isClosed = false;
   /** Codes of the faults that last: this node reports each only once until it is over. */
@@ -34,7 +34,7 @@ export class Links implements ContactHost {
     this.#room = room;
     this.self = node.instance;
     this.handler = handler;
-    this.#begun = new Quota(2 * options.maxLinks);
+    this.#begun = new RateLimiter(2 * options.maxLinks);
     const { signaling: url, token, WebSocket } = options;
     const meta = room.seal(JSON.stringify({ id: node.id, instance: node.instance }));
     this.#signaling = new SignalingClient({ url, room: room.id, meta, token, WebSocket });

@@ -5,7 +5,7 @@ import {
   FUNCTION,
   hasMethods,
   type Rules,
-} from '@doyen/core/transport';
+} from '@doyen/core/internal';
 import { type IceServer, isIceServers, type WebSocketConstructor } from '@doyen/signaling';
 
 /** An implementation of WebRTC, for platforms that have none of their own. */

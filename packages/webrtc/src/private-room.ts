@@ -1,4 +1,4 @@
-import { SharedSecret } from '@doyen/core/proof';
+import type { SharedSecret } from '@doyen/core/internal';
 import { roomIdOf } from '@doyen/signaling';
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { Binding } from './binding.ts';
@@ -14,8 +14,8 @@ export class PrivateRoom implements Room {
   readonly #cluster: string;
   readonly #key: Uint8Array;
 
-  constructor(secret: string, cluster: string) {
-    this.#secret = new SharedSecret(secret);
+  constructor(secret: SharedSecret, cluster: string) {
+    this.#secret = secret;
     this.#cluster = cluster;
     this.#key = this.#secret.prove('signals', cluster);
     this.id = roomIdOf(this.#secret.prove('room', cluster).join());

@@ -6,7 +6,7 @@ import {
   type TransportHandler,
   type TransportStartOptions,
 } from '@doyen/core';
-import { declareSecret, watchPage } from '@doyen/core/transport';
+import { declareSecret, loadSecret, watchPage } from '@doyen/core/internal';
 import { Links } from './links.ts';
 import { type CheckedOptions, checkOptions, type WebRtcOptions } from './options.ts';
 import { openRoom, type Room } from './room.ts';
@@ -50,8 +50,8 @@ class WebRtcTransport implements Transport {
     const { signal: end } = this.#end;
     declareSecret(secret, instance, end);
     // Pages without a secret do not load the ciphers.
-    import('./private-room.ts').then(
-      ({ PrivateRoom }) => end.aborted || enter(new PrivateRoom(secret, cluster)),
+    Promise.all([import('./private-room.ts'), loadSecret(secret)]).then(
+      ([{ PrivateRoom }, shared]) => end.aborted || enter(new PrivateRoom(shared, cluster)),
       (error) => end.aborted || handler.fault('secret-unavailable', `${NOT_LOADED} (${error}).`),
     );
   }

@@ -1,4 +1,4 @@
-import { MAX_EPOCH } from '../machine/wire/epoch.ts';
+import { MAX_EPOCH } from './epoch.ts';
 import { DoyenError } from './error.ts';
 import { formatValue, isName, NAME } from './validation.ts';
 

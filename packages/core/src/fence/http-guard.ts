@@ -1,7 +1,7 @@
+import { isPlausibleEpoch } from '../base/epoch.ts';
 import { DoyenError } from '../base/error.ts';
 import type { FencingToken } from '../base/token.ts';
 import { checkRequired, FUNCTION, type Rules, withMethods } from '../base/validation.ts';
-import { isPlausibleEpoch } from '../machine/wire/epoch.ts';
 import type { FunctionFence } from './fence.ts';
 import { FencedError } from './fenced-error.ts';
 import {

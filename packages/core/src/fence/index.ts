@@ -4,8 +4,8 @@
  * @packageDocumentation
  */
 
+export { isPlausibleEpoch } from '../base/epoch.ts';
 export type { FencingToken } from '../base/token.ts';
-export { isPlausibleEpoch } from '../machine/wire/epoch.ts';
 export { type Fence, type FunctionFence, minEpochOf } from './fence.ts';
 export { FencedError } from './fenced-error.ts';
 export { fetchGuard } from './fetch-guard.ts';

@@ -1,6 +1,6 @@
+import { isPlausibleEpoch } from '../base/epoch.ts';
 import type { Effect } from './effect.ts';
 import type { NodeOptions } from './options.ts';
-import { isPlausibleEpoch } from './wire/epoch.ts';
 
 /** The machine has this in place of a clock, timers and I/O. */
 export interface Context {

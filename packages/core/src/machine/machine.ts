@@ -1,9 +1,9 @@
+import type { Hint, Lifecycle, LinkDownReason } from '../base/link.ts';
+import type { Member } from '../base/member.ts';
 import { emit, isDue, isPlausible, violation, wake } from './context.ts';
 import type { Effect, Failure, NodeState } from './effect.ts';
 import type { Elect, Election } from './election/election.ts';
-import type { Hint, Lifecycle, LinkDownReason } from './input.ts';
 import { bestLink, closeLink, createLink, type Link } from './links/links.ts';
-import type { Member } from './member.ts';
 import { type Outgoing, sendData, takeData } from './members/channels.ts';
 import { beginAmnesty, handleHint, isAmnesty, pollDetector, unlinked } from './members/detector.ts';
 import { hasMetAll, pollHello, pollNews } from './members/gossip.ts';

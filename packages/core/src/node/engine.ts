@@ -1,5 +1,5 @@
+import type { Member } from '../base/member.ts';
 import type { MachineEvent, NodeState } from '../machine/effect.ts';
-import type { Member } from '../machine/member.ts';
 import type { Tiebreak } from '../machine/wire/record.ts';
 import type { Host } from '../platform/host.ts';
 import type { SendResult } from '../transport/transport.ts';

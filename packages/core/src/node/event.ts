@@ -1,6 +1,6 @@
 import type { DoyenError } from '../base/error.ts';
+import type { Member } from '../base/member.ts';
 import type { ChangeReason, LeaveReason, NodeState } from '../machine/effect.ts';
-import type { Member } from '../machine/member.ts';
 
 /** A callback for one type of event, or an object with `handleEvent`. */
 export type Listener<E extends Event> = ((event: E) => void) | { handleEvent(event: E): void };

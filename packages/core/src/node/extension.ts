@@ -1,5 +1,5 @@
 import type { DoyenError } from '../base/error.ts';
-import type { Member } from '../machine/member.ts';
+import type { Member } from '../base/member.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import type { LeadTerm } from './term.ts';
 

@@ -1,10 +1,10 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
 import { DoyenError } from '../base/error.ts';
+import type { Member } from '../base/member.ts';
 import { abortable, withResolvers } from '../base/promise.ts';
 import { checkOptions, SIGNAL } from '../base/validation.ts';
 import type { NodeState } from '../machine/effect.ts';
-import type { Member } from '../machine/member.ts';
 import { type Channel, Channels } from './channel.ts';
 import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
 import {

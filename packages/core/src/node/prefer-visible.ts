@@ -1,5 +1,5 @@
+import type { Member } from '../base/member.ts';
 import { checkParts, integer, type Rules } from '../base/validation.ts';
-import type { Member } from '../machine/member.ts';
 import type { DoyenNode } from './node.ts';
 
 /** The option `preferVisible` of `join()`. */

@@ -1,23 +1,55 @@
+/** Options for {@link Backoff}. */
+export interface BackoffOptions {
+  /**
+   * Upper bound of the first delay, in milliseconds.
+   * @defaultValue 250, about one connection setup on a good network
+   */
+  readonly baseMs?: number;
+  /**
+   * Upper bound of every later delay, in milliseconds.
+   * @defaultValue 10000
+   */
+  readonly maxMs?: number;
+  /**
+   * Returns a number in [0, 1).
+   * @defaultValue `Math.random`
+   */
+  readonly random?: (() => number) | undefined;
+}
+
 /**
- * Full-jitter back-off: uniform in [0, base · 2ⁿ], so that nodes that failed together do not try again
- * together.
+ * Exponential backoff with full jitter: delay n is uniform in [0, min(`maxMs`, `baseMs` · 2ⁿ)).
+ * Jitter is applied after the cap, so clients that failed together do not retry in lockstep.
+ *
+ * @example
+ * const backoff = new Backoff();
+ * socket.onopen = () => backoff.reset();
+ * socket.onclose = () => setTimeout(connect, backoff.nextDelayMs());
  */
 export class Backoff {
+  readonly #options: BackoffOptions;
   #failures = 0;
 
-  /** Milliseconds to wait before the next try. */
-  nextDelayMs(): number {
-    const ceilingMs = Math.min(CEILING_MS, BASE_MS * 2 ** this.#failures);
-    this.#failures += 1;
-    return Math.random() * ceilingMs;
+  constructor(options: BackoffOptions = {}) {
+    this.#options = options;
   }
 
+  /**
+   * Records a failure.
+   *
+   * @param firstMs - Replaces the upper bound, but only for the first failure since `reset()`. A server
+   * can use it to spread out reconnects, but not to make clients reconnect in a tight loop.
+   * @returns The delay before the next attempt, in milliseconds.
+   */
+  nextDelayMs(firstMs?: number): number {
+    const { baseMs = 250, maxMs = 10_000, random = Math.random } = this.#options;
+    const failures = this.#failures++;
+    const boundMs = failures === 0 ? (firstMs ?? baseMs) : Math.min(maxMs, baseMs * 2 ** failures);
+    return random() * boundMs;
+  }
+
+  /** Starts again from the shortest delay. */
   reset(): void {
     this.#failures = 0;
   }
 }
-
-/** About one connection set-up on a good network. */
-const BASE_MS = 250;
-/** A healed network is found within this time. */
-const CEILING_MS = 10_000;

@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../machine/input.ts';
+import type { Lifecycle } from '../base/link.ts';
 
 /**
  * Everything that the runtime asks of its surroundings. The browser and Node get `systemHost()`,

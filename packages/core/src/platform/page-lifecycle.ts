@@ -1,22 +1,41 @@
-/** A transport listens to these changes of its page. */
-interface PageListener {
-  /** The page goes. */
-  hide(): void;
-  /** The page is back from the back/forward cache. */
-  show(): void;
-  /** The network is back. */
-  online?(): void;
+/** Handlers for Page Lifecycle events. Only events that have a handler are subscribed to. */
+export interface PageListener {
+  /** The page became hidden or visible. */
+  readonly visibility?: (state: 'hidden' | 'visible') => void;
+  /** The browser is about to freeze the page. Nothing runs until `resume`. */
+  readonly freeze?: () => void;
+  readonly resume?: () => void;
+  /** The page is unloading or, if `isCached`, entering the back/forward cache. */
+  readonly hide?: (isCached: boolean) => void;
+  /** The page was restored from the back/forward cache. */
+  readonly show?: () => void;
+  /** The network is available again. */
+  readonly online?: () => void;
 }
 
-/** Watches the page until `signal` aborts. Workers and Node have no such events. */
+/**
+ * Watches the page until `signal` aborts. Events that the runtime lacks, as in Node.js, never fire.
+ *
+ * Watchers run in registration order. A node registers before it starts its transport, so its goodbye
+ * is sent before the transport closes the links.
+ */
 export function watchPage(listener: PageListener, signal: AbortSignal): void {
-  const page: Partial<Pick<EventTarget, 'addEventListener'>> = globalThis;
-  const on = (type: string, react: (event: Event) => void) =>
-    page.addEventListener?.(type, react, { signal });
-  // The node listens to `pagehide` since before it started this transport, so it has already said goodbye.
-  on('pagehide', () => listener.hide());
-  on('pageshow', (event) => {
-    if ((event as PageTransitionEvent).persisted) listener.show();
-  });
-  on('online', () => listener.online?.());
+  const { visibility, freeze, resume, hide, show, online } = listener;
+  const { document } = globalThis;
+  const on = (target: Partial<EventTarget> | undefined, type: string, handle: EventListener) =>
+    target?.addEventListener?.(type, handle, { signal });
+  const isCached = (event: Event) => (event as PageTransitionEvent).persisted;
+
+  // `beforeunload` and `unload` are avoided because they disable the back/forward cache.
+  if (online) on(globalThis, 'online', () => online());
+  if (hide) on(globalThis, 'pagehide', (event) => hide(isCached(event)));
+  if (show) on(globalThis, 'pageshow', (event) => isCached(event) && show());
+  if (visibility) on(document, 'visibilitychange', () => visibility(document.visibilityState));
+  if (freeze) on(document, 'freeze', () => freeze());
+  if (resume) on(document, 'resume', () => resume());
+}
+
+/** Always `false` outside a page. */
+export function isPageHidden(): boolean {
+  return globalThis.document?.visibilityState === 'hidden';
 }

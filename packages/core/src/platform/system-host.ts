@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../machine/input.ts';
+import type { Lifecycle } from '../base/link.ts';
 import { type Host, MAX_TIMER_MS } from './host.ts';
 import { nextTask } from './next-task.ts';
 

@@ -1,98 +1,179 @@
 import { MAX_TIMER_MS } from './host.ts';
+import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
-/** The part of a `Worker` that Doyen uses. */
+/** The subset of `Worker` that Doyen uses. */
 export type TimerWorker = Pick<Worker, 'postMessage' | 'terminate' | 'onmessage' | 'onerror'>;
 
 /**
- * The script of the worker: it answers `[number, milliseconds]` with the number after so many milliseconds.
- * A page that may not make a worker from a `blob:` address can serve this line as a file.
+ * The source of the timer worker, which answers `[id, ms]` with `id` after `ms` milliseconds. Serve it
+ * as a file if your Content Security Policy does not allow `blob:` workers.
  */
 export const WORKER_SCRIPT =
   'onmessage = ({ data: [id, ms] }) => setTimeout(() => postMessage(id), ms);';
 
+type WorkerFactory = () => TimerWorker;
+
+interface Timer {
+  readonly dueAt: number;
+  readonly fire: () => void;
+}
+
 /**
- * Timers that go on in a hidden page. Browsers slow the timers of hidden pages down to one a second,
- * later to one a minute, but neither those of workers nor messages. So while the page is hidden each
- * timer is set twice, here and in a worker; whichever fires first counts. Where no worker can be had
- * the plain timer remains, and messages of others still wake the node.
+ * Timers that fire on time in a hidden page.
+ *
+ * Browsers throttle a hidden page's timers to once a second, and later to once a minute, but leave
+ * workers alone. While the page is hidden, each timer is therefore also set in a worker, and whichever
+ * fires first wins. All instances with the same factory share one worker.
  */
 export class WorkerTimer {
-  readonly #make: (() => TimerWorker) | false;
-  readonly #blocked: (why: string) => void;
-  readonly #callbacks = new Map<number, () => void>();
-  #worker: TimerWorker | null = null;
-  #isBlocked = false;
-  #count = 0;
+  readonly #timers = new Map<number, Timer>();
+  readonly #client: ThreadClient;
+  /** `null` if only plain timers are used. */
+  #thread: TimerThread | null;
+  #watching: AbortController | undefined;
 
-  /** `make` may throw. `blocked` is called once when no worker can be had. */
-  constructor(make: (() => TimerWorker) | false, blocked: (why: string) => void) {
-    this.#make = make;
-    this.#blocked = blocked;
+  /**
+   * @param createWorker - May throw. `false` disables the worker.
+   * @param onBlocked - Called once if the worker cannot be started.
+   */
+  constructor(createWorker: WorkerFactory | false, onBlocked?: (message: string) => void) {
+    this.#thread = createWorker ? threadOf(createWorker) : null;
+    this.#client = {
+      onTimeout: (id) => this.#timers.get(id)?.fire(),
+      onBlocked: (reason) => {
+        this.close();
+        onBlocked?.(`Could not start the timer worker (${reason}). ${BLOCKED_ADVICE}`);
+      },
+    };
   }
 
-  /** Calls back once after at least `delayMs`; returns how to cancel. */
+  /** Calls `callback` once after at least `delayMs`. Returns a function that cancels the timer. */
   set(callback: () => void, delayMs: number): () => void {
-    const id = this.#count++;
-    const worker = isHidden() ? this.#ready() : null;
+    const id = this.#thread?.nextId();
     const ms = Math.min(Math.ceil(delayMs), MAX_TIMER_MS);
-    const plain = setTimeout(() => fire(), ms);
     const cancel = () => {
-      clearTimeout(plain);
-      this.#callbacks.delete(id);
+      clearTimeout(timeout);
+      if (id !== undefined) this.#timers.delete(id);
     };
     const fire = () => {
       cancel();
       callback();
     };
-    if (worker) {
-      this.#callbacks.set(id, fire);
-      worker.postMessage([id, ms]);
+    const timeout = setTimeout(fire, ms);
+    if (id !== undefined && globalThis.document) {
+      this.#timers.set(id, { dueAt: performance.now() + ms, fire });
+      this.#watchVisibility();
+      if (isPageHidden()) this.#thread?.schedule(this.#client, id, ms);
     }
     return cancel;
   }
 
-  /** Ends the worker. All timers, also those set later, are then plain ones. */
+  /** Releases the worker. Pending and future timers still fire, as plain timers. */
   close(): void {
-    this.#isBlocked = true;
+    this.#watching?.abort();
+    this.#thread?.release(this.#client);
+    this.#thread = null;
+    this.#timers.clear();
+  }
+
+  #watchVisibility(): void {
+    if (this.#watching) return;
+    this.#watching = new AbortController();
+    watchPage({ visibility: () => this.#onVisibilityChange() }, this.#watching.signal);
+  }
+
+  #onVisibilityChange(): void {
+    if (!isPageHidden()) return this.#thread?.release(this.#client);
+    for (const [id, { dueAt }] of this.#timers) {
+      this.#thread?.schedule(this.#client, id, Math.ceil(dueAt - performance.now()));
+    }
+  }
+}
+
+let alarmTimers: WorkerTimer | undefined;
+
+/** A single {@link WorkerTimer} timeout, for code that has no node to report a blocked worker to. */
+export class Alarm {
+  readonly cancel: () => void;
+
+  constructor(callback: () => void, delayMs: number) {
+    alarmTimers ??= new WorkerTimer(blobWorker);
+    this.cancel = alarmTimers.set(callback, delayMs);
+  }
+}
+
+/** Starts the timer worker from a `blob:` URL, so that no file has to be served. */
+export function blobWorker(): TimerWorker {
+  const url = URL.createObjectURL(new Blob([WORKER_SCRIPT], { type: 'text/javascript' }));
+  try {
+    return new Worker(url, { name: 'doyen timers' });
+  } finally {
+    URL.revokeObjectURL(url);
+  }
+}
+
+interface ThreadClient {
+  onTimeout(id: number): void;
+  onBlocked(reason: string): void;
+}
+
+/** A worker that starts with its first client and terminates when the last one releases it. */
+class TimerThread {
+  readonly #createWorker: WorkerFactory;
+  readonly #clients = new Set<ThreadClient>();
+  #worker: TimerWorker | null = null;
+  #nextId = 0;
+
+  constructor(createWorker: WorkerFactory) {
+    this.#createWorker = createWorker;
+  }
+
+  nextId(): number {
+    return this.#nextId++;
+  }
+
+  schedule(client: ThreadClient, id: number, ms: number): void {
+    this.#clients.add(client);
+    try {
+      this.#worker ??= this.#start();
+    } catch (error) {
+      return this.#fail(String(error));
+    }
+    this.#worker.postMessage([id, ms]);
+  }
+
+  release(client: ThreadClient): void {
+    this.#clients.delete(client);
+    if (this.#clients.size > 0) return;
     this.#worker?.terminate();
     this.#worker = null;
-    this.#callbacks.clear();
   }
 
-  #ready(): TimerWorker | null {
-    if (this.#worker || this.#isBlocked || !this.#make) return this.#worker;
-    try {
-      this.#worker = this.#make();
-    } catch (error) {
-      this.#fail(String(error));
-      return null;
-    }
-    this.#worker.onmessage = ({ data }) => this.#callbacks.get(data)?.();
-    this.#worker.onerror = (event) => {
-      // It is dealt with here; otherwise it would be an error of the page as well.
-      event.preventDefault();
-      this.#fail(event.message || 'the worker did not start');
+  #start(): TimerWorker {
+    const worker = this.#createWorker();
+    worker.onmessage = ({ data }) => {
+      for (const client of this.#clients) client.onTimeout(data);
     };
-    return this.#worker;
+    worker.onerror = (event) => {
+      // Otherwise it is also reported as an uncaught error of the page.
+      event.preventDefault();
+      this.#fail(event.message || 'the script did not load');
+    };
+    return worker;
   }
 
-  #fail(why: string): void {
-    if (this.#isBlocked) return;
-    this.close();
-    this.#blocked(`${why}. Hidden pages are slow here: allow worker-src blob:`);
-  }
-}
-
-/** A worker from a `blob:` address, so that it needs no file. */
-export function blobWorker(): TimerWorker {
-  const address = URL.createObjectURL(new Blob([WORKER_SCRIPT], { type: 'text/javascript' }));
-  try {
-    return new Worker(address, { name: 'doyen timers' });
-  } finally {
-    URL.revokeObjectURL(address);
+  #fail(reason: string): void {
+    for (const client of this.#clients) client.onBlocked(reason);
   }
 }
 
-function isHidden(): boolean {
-  return typeof document !== 'undefined' && document.visibilityState === 'hidden';
+const threads = new WeakMap<WorkerFactory, TimerThread>();
+
+function threadOf(createWorker: WorkerFactory): TimerThread {
+  const thread = threads.get(createWorker) ?? new TimerThread(createWorker);
+  threads.set(createWorker, thread);
+  return thread;
 }
+
+const BLOCKED_ADVICE =
+  'Timers will be throttled while the page is hidden. Allow "worker-src blob:" in the Content Security Policy.';

@@ -1,4 +1,4 @@
-import type { Member } from '../machine/member.ts';
+import type { Member } from '../base/member.ts';
 import type { Term } from '../node/term.ts';
 
 /**

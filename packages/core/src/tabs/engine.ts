@@ -1,5 +1,5 @@
+import type { Member } from '../base/member.ts';
 import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../machine/effect.ts';
-import type { Member } from '../machine/member.ts';
 import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../node/engine.ts';
 import type { SendResult } from '../transport/transport.ts';
 import type { Browser, PageEvent } from './browser.ts';

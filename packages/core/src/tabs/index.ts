@@ -5,8 +5,8 @@
  */
 
 export type { DoyenNode } from '../node/node.ts';
+export type { Locks } from '../platform/locks.ts';
 export { type TimerWorker, WORKER_SCRIPT } from '../platform/worker-timer.ts';
-export type { Locks } from '../transport/broadcast/locks.ts';
 export type { TabsOptions } from '../transport/broadcast/options.ts';
 export { type TabsTransport, tabs } from '../transport/broadcast/tabs.ts';
 export { browserKey } from './browser-key.ts';

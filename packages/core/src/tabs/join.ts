@@ -1,4 +1,5 @@
 import { DoyenError } from '../base/error.ts';
+import type { Member } from '../base/member.ts';
 import {
   ANYTHING,
   BOOLEAN,
@@ -9,7 +10,6 @@ import {
   type Rules,
   SIGNAL,
 } from '../base/validation.ts';
-import type { Member } from '../machine/member.ts';
 import { plainMeta } from '../node/meta.ts';
 import { readMinEpoch } from '../node/min-epoch.ts';
 import { DoyenNode } from '../node/node.ts';

@@ -1,5 +1,5 @@
+import { isPlausibleEpoch } from '../base/epoch.ts';
 import type { TermEndReason } from '../machine/effect.ts';
-import { isPlausibleEpoch } from '../machine/wire/epoch.ts';
 import type { Browser } from './browser.ts';
 
 /** The tab that asks for the lock. */

@@ -1,4 +1,4 @@
-import type { Member } from '../machine/member.ts';
+import type { Member } from '../base/member.ts';
 
 /** A tab as it describes itself to the others. */
 export type TabRecord = Omit<Member, 'link'>;

@@ -1,4 +1,4 @@
-import type { Member } from '../machine/member.ts';
+import type { Member } from '../base/member.ts';
 import type { SendResult } from '../transport/transport.ts';
 import type { TabChannel } from './browser.ts';
 import type { DataMessage, HereMessage, Message } from './message.ts';

@@ -1,5 +1,5 @@
+import type { Member } from '../base/member.ts';
 import type { FailureCode } from '../machine/effect.ts';
-import type { Member } from '../machine/member.ts';
 import type { EngineEvent, OutgoingMessage } from '../node/engine.ts';
 import type { SendResult } from '../transport/transport.ts';
 import type { Browser, TabChannel } from './browser.ts';

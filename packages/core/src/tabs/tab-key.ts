@@ -1,6 +1,6 @@
 import { DoyenError } from '../base/error.ts';
+import { hold, type Locks } from '../platform/locks.ts';
 import { randomKey } from '../platform/random-key.ts';
-import { hold, type Locks } from '../transport/broadcast/locks.ts';
 
 /**
  * A key of this tab that survives a reload, for use as the `id` or in the `meta` of its node. It is

@@ -5,16 +5,6 @@
  * @packageDocumentation
  */
 
-/** @internal Shared with `@doyen/webrtc`. */
-export { ANYTHING, checkRequired, FUNCTION, hasMethods, type Rules } from '../base/validation.ts';
-/** @internal Shared with `@doyen/webrtc`. */
-export { Quota } from '../machine/links/quota.ts';
-export { Backoff } from '../platform/backoff.ts';
-/** @internal Shared with `@doyen/webrtc`. */
-export { watchPage } from '../platform/page-lifecycle.ts';
-/** @internal Shared with `@doyen/webrtc`. */
-export { declareSecret } from './declare-secret.ts';
+export { Backoff, type BackoffOptions } from '../platform/backoff.ts';
 export { Reassembler } from './frames.ts';
 export { type FrameChannel, Lanes } from './lanes.ts';
-/** @internal Shared with `@doyen/webrtc`. */
-export { checkSecret, createSecret } from './secret.ts';

@@ -1,4 +1,4 @@
-import type { Hint, Lifecycle, LinkDownReason } from '../machine/input.ts';
+import type { Hint, Lifecycle, LinkDownReason } from '../base/link.ts';
 import type { Redeliver } from '../machine/members/redelivery.ts';
 import type { Lane } from '../machine/wire/message.ts';
 

@@ -4,6 +4,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { finished } from 'node:stream/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { withResolvers } from '../../src/base/promise.ts';
 import {
   fetchGuard,
@@ -15,7 +16,6 @@ import {
   storeFence,
 } from '../../src/fence/index.ts';
 import { DoyenError } from '../../src/index.ts';
-import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { memoryStore } from '../../src/store/index.ts';
 import { token } from './token.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { fenceHeader, parseFenceHeader } from '../../src/fence/http-header.ts';
 import { fetchGuard, httpFence, memoryFence } from '../../src/fence/index.ts';
-import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { buildServer, HttpBench, httpClient } from './http-bench.ts';
 import { token } from './token.ts';

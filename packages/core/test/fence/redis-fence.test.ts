@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { type FenceVerdict, type FencingToken, judge, redisFence } from '../../src/fence/index.ts';
-import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
 import { type Connection, ioRedis, nodeRedis, RedisBench, RedisServer } from './redis-bench.ts';
 import { token } from './token.ts';

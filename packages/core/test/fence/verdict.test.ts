@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { FencedError, type FencingToken, judge } from '../../src/fence/index.ts';
 import { DoyenError } from '../../src/index.ts';
-import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { token } from './token.ts';
 
 describe('judge', () => {

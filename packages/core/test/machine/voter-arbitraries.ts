@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import {
   MAX_CONFIG_VERSION,
   MAX_EVIDENCE_BYTES,
@@ -6,7 +7,6 @@ import {
 import type { BallotMessage, Denial } from '../../src/machine/election/by-vote/ballot-message.ts';
 import { MAX_VOTERS, sortVoters } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { MAX_EPOCH } from '../../src/machine/wire/epoch.ts';
 import { MAX_NAME_BYTES } from '../../src/machine/wire/message.ts';
 import { compareText } from '../../src/machine/wire/record.ts';
 

@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../../src/machine/input.ts';
+import type { Lifecycle } from '../../src/base/link.ts';
 import { createNode } from '../../src/mesh/join.ts';
 import type { MeshNode } from '../../src/mesh/mesh-node.ts';
 import type { JoinOptions } from '../../src/mesh/options.ts';

@@ -1,6 +1,6 @@
+import type { Member } from '../../src/base/member.ts';
 import type { Effect, MachineEvent, NodeState } from '../../src/machine/effect.ts';
 import type { Machine } from '../../src/machine/machine.ts';
-import type { Member } from '../../src/machine/member.ts';
 import type { Outgoing } from '../../src/machine/members/channels.ts';
 
 /** A machine that does what a test says, so that the runtime around it is tested alone. */

@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../../src/machine/input.ts';
+import type { Lifecycle } from '../../src/base/link.ts';
 import type { Host } from '../../src/platform/host.ts';
 
 interface Timer {

@@ -38,7 +38,10 @@ describe('timers of a hidden page', () => {
     vi.stubGlobal('document', page);
     page.visibilityState = 'hidden';
     for (const list of [workers, problems, fired]) list.length = 0;
-    timers = new WorkerTimer(make, (why) => problems.push(why));
+    timers = new WorkerTimer(
+      () => make(),
+      (why) => problems.push(why),
+    );
   });
 
   afterEach(() => {

@@ -1,9 +1,10 @@
 // The members of the cluster, and the former ones: one entry an instance, one living instance an id.
+
+import type { Member } from '../../base/member.ts';
 import { emit, wake } from '../context.ts';
 import type { LeaveReason, MemberChange } from '../effect.ts';
 import { isUsable, linksOf } from '../links/links.ts';
 import { dueAtOf, hurry } from '../links/pings.ts';
-import type { Member } from '../member.ts';
 import { compareText, hashClaim, hashRecord, type MemberRecord } from '../wire/record.ts';
 import { createEntry, type Entry, isSuspect, memberOf } from './entry.ts';
 import type { View } from './view.ts';

@@ -1,4 +1,4 @@
-import type { Member } from '../../machine/member.ts';
+import type { Member } from '../../base/member.ts';
 import type { Engine } from '../../node/engine.ts';
 import { EXTENSION_CHANNEL } from '../../node/extension.ts';
 import { isCount, isMessage, type Message } from './messages.ts';

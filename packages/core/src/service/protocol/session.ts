@@ -1,4 +1,4 @@
-import type { Member } from '../../machine/member.ts';
+import type { Member } from '../../base/member.ts';
 import type { Message } from './messages.ts';
 
 /** A connection to one member that delivers each message exactly once and in order, until it closes. */

@@ -1,4 +1,4 @@
-import type { Member } from '../../machine/member.ts';
+import type { Member } from '../../base/member.ts';
 import { type Engine, hasEnded } from '../../node/engine.ts';
 import { isBounce } from '../../node/extension.ts';
 import type { Message } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../../machine/input.ts';
+import type { Lifecycle } from '../../base/link.ts';
 import { uid } from '../../platform/uid.ts';
 import type { Browser, PageEvent, TabChannel } from '../../tabs/browser.ts';
 import type { Scheduler } from './scheduler.ts';

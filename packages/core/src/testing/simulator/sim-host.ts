@@ -1,4 +1,4 @@
-import type { Lifecycle } from '../../machine/input.ts';
+import type { Lifecycle } from '../../base/link.ts';
 import type { Host } from '../../platform/host.ts';
 import { sleepAwareClock } from '../../platform/system-host.ts';
 import type { Scheduler, Task } from './scheduler.ts';

@@ -1,5 +1,5 @@
+import type { Member } from '../../base/member.ts';
 import type { Strategy } from '../../machine/election/strategy.ts';
-import type { Member } from '../../machine/member.ts';
 import type { Detection } from '../../machine/options.ts';
 import { MeshNode } from '../../mesh/mesh-node.ts';
 import type { JoinOptions } from '../../mesh/options.ts';

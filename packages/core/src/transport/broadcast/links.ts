@@ -1,6 +1,6 @@
+import { hold, LockNames, type Locks, whenFree } from '../../platform/locks.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { Link, type LinkHost } from './link.ts';
-import { hold, LockNames, type Locks, whenFree } from './locks.ts';
 import { type HereMessage, parseHere } from './message.ts';
 
 export interface LinksOptions {

@@ -1,6 +1,6 @@
 import { checkOptions, FUNCTION, hasMethods, integer, type Rules } from '../../base/validation.ts';
+import type { Locks } from '../../platform/locks.ts';
 import type { TimerWorker } from '../../platform/worker-timer.ts';
-import type { Locks } from './locks.ts';
 
 /** Options of `tabs()`. */
 export interface TabsOptions {

@@ -1,4 +1,4 @@
-import { MAX_EPOCH } from '../../wire/epoch.ts';
+import { MAX_EPOCH } from '../../../base/epoch.ts';
 import {
   CodecError,
   type Field,

@@ -1,5 +1,5 @@
 /** Lets a node do something a number of times in each interval. */
-export class Quota {
+export class RateLimiter {
   readonly #max: number;
   #since = -Infinity;
   #used = 0;

@@ -1,4 +1,4 @@
-import { withResolvers } from '../../base/promise.ts';
+import { withResolvers } from '../base/promise.ts';
 
 /** The part of the Web Locks API that is used. */
 export type Locks = Pick<LockManager, 'request' | 'query'>;

@@ -1,0 +1,17 @@
+/**
+ * Helpers shared with the other `@doyen` packages. This is not a public API: anything here can change
+ * in any release.
+ *
+ * @packageDocumentation
+ */
+
+export { abortable, type Deferred, withResolvers } from './base/promise.ts';
+export { RateLimiter } from './base/rate-limiter.ts';
+export * from './base/validation.ts';
+export { Backoff } from './platform/backoff.ts';
+export { MAX_TIMER_MS } from './platform/host.ts';
+export { watchPage } from './platform/page-lifecycle.ts';
+export { Alarm } from './platform/worker-timer.ts';
+export { declareSecret, loadSecret } from './transport/declare-secret.ts';
+export type { SharedSecret } from './transport/proof.ts';
+export { checkSecret, createSecret } from './transport/secret.ts';
