@@ -1,11 +1,12 @@
 /// <reference path="../src/simplepeer.d.ts" />
-import { loadSecret } from '@doyen/core/internal';
+
 import { connectSignaling, type SignalingClient } from '@doyen/signaling';
 import { createSecret } from '@doyen/webrtc';
 import wrtc from '@roamhq/wrtc';
 import SimplePeer from 'simple-peer/simplepeer.min.js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
+import { SharedSecret } from '../../core/src/transport/proof.ts';
 import { Binding } from '../src/binding.ts';
 import { Link, type LinkSignal } from '../src/link.ts';
 import { PrivateRoom } from '../src/private-room.ts';
@@ -33,7 +34,7 @@ describe('a room with a secret', () => {
 
   /** Takes a place in the private room, as somebody can who knows no more than its id. */
   async function enter(meta?: string): Promise<SignalingClient> {
-    const { id } = new PrivateRoom(await loadSecret(secret), room.cluster);
+    const { id } = new PrivateRoom(new SharedSecret(secret), room.cluster);
     const stranger = connectSignaling({
       url: room.url,
       room: id,
@@ -107,7 +108,7 @@ describe('a room with a secret', () => {
     const { WebSocket, sockets } = watchedSockets();
     const [a, b] = await room.pair({ secret, signaling }, { secret, signaling, rtc, WebSocket });
     const call = { kind: 'call', attempt: 1, from: 'a', to: 'b', seq: 0 } as const;
-    const data = new PrivateRoom(await loadSecret(secret), room.cluster).seal(encodeSignal(call));
+    const data = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(encodeSignal(call));
     // The end that offers is the first that sends a signal.
     const [, from] = routes;
     sockets[0]?.emit('message', JSON.stringify({ type: 'signal', from, data }), false);
@@ -135,7 +136,9 @@ describe('a room with a secret', () => {
     const b = room.start('b', { secret, signaling });
     await Promise.all([a, b].map((end) => end.untilLinks(1)));
     isSpent = true;
-    const meta = new PrivateRoom(await loadSecret(secret), room.cluster).seal('{"id":"b","instance":"b"}');
+    const meta = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(
+      '{"id":"b","instance":"b"}',
+    );
     const { from: peer } = offers[0] as PassingSignal;
     const left = { type: 'left', peer, reason: 'timeout', seq: 1 };
     const joined = { type: 'joined', peer, meta, seq: 2 };
@@ -150,7 +153,9 @@ describe('a room with a secret', () => {
   it('S18: an offer that comes late, and from a stranger, does not hold up a newer one', async () => {
     const signaling = server.url;
     const { WebSocket, sockets, signals } = watchedSockets();
-    const meta = new PrivateRoom(await loadSecret(secret), room.cluster).seal('{"id":"b","instance":"b"}');
+    const meta = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(
+      '{"id":"b","instance":"b"}',
+    );
     const { peer: from = '' } = await enter(meta);
     server.tamper = (offer) => {
       server.tamper = (signal) => [signal];
@@ -198,7 +203,7 @@ describe('a channel', () => {
     const signals: { receive?: (signal: LinkSignal) => void } = {};
     const other = self === 'a' ? 'b' : 'a';
     const binding =
-      knows === null ? undefined : new Binding((await loadSecret(knows)), 'room', self, other);
+      knows === null ? undefined : new Binding(new SharedSecret(knows), 'room', self, other);
     const initiator = self === 'b';
     const settled = new Promise<void>((resolve) => {
       const note = (event: string) => {
