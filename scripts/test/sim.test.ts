@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { playScenario } from '../../packages/core/test/sim/scenario.ts';
+import { playScenario } from '../../test-support/fault-schedules/scenario.ts';
 import { runSchedule } from '../../test-support/fault-schedules/schedule-run.ts';
 import { command } from '../command.mjs';
 import { root } from '../workspace.mjs';

@@ -5,7 +5,7 @@ export interface TestBrowser<Tab extends TestTab = TestTab> {
   closeTabs(): Promise<void>;
   close(): Promise<void>;
   /** Starts another one, as a user would: at one page, with a profile that is kept in a folder. */
-  start(options: { url: string; profile: string }): Promise<Mortal>;
+  start(options: { url: string; profile: string }): Promise<Killable>;
 }
 
 export interface TestTab {
@@ -22,7 +22,7 @@ export interface TestTab {
   kill(): Promise<void>;
 }
 
-export interface Mortal {
+export interface Killable {
   /** Ends all its processes at once, as the system would; resolves when it is gone. */
   kill(): Promise<void>;
 }

@@ -1,6 +1,6 @@
-import { launchMortal } from '../../packages/core/test/store/browser/lab.ts';
-import { launchChromium, type Tab } from '../../packages/webrtc/test/browser/chromium.ts';
 import type { TestBrowser } from './browser.ts';
+import { launchKillable } from './killable-chromium.ts';
+import { launchChromium, type Tab } from './lifecycle-chromium.ts';
 
 export async function launch(): Promise<TestBrowser<Tab>> {
   const chromium = await launchChromium({ throttleAfterS: 600 });
@@ -17,10 +17,10 @@ export async function launch(): Promise<TestBrowser<Tab>> {
     },
     close: () => chromium.close(),
     start: async ({ url, profile }) => {
-      const mortal = await launchMortal(profile);
-      const [context] = mortal.browser.contexts();
+      const killable = await launchKillable(profile);
+      const [context] = killable.browser.contexts();
       await (await context?.newPage())?.goto(url);
-      return mortal;
+      return killable;
     },
   };
 }

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import type { Mortal } from './browser.ts';
+import type { Killable } from './browser.ts';
 
 /** A program with all that it starts. */
-export class ProcessGroup implements Mortal {
+export class ProcessGroup implements Killable {
   readonly #file: string;
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;

@@ -1,6 +1,6 @@
 import { join, MemoryNetwork, memory } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
-import { eventsOf, settled } from './rules/cluster.ts';
+import { eventsOf, settled } from '../../../test-support/simulated-cluster.ts';
 
 // Cases of docs/internals/CASES.md that no test of a rule covers.
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { SCHEDULES } from '../../core/test/sim/schedules.ts';
+import { SCHEDULES } from '../../../test-support/fault-schedules/schedule-count.ts';
 import { acts, Crowd, rooms } from './crowd.ts';
 import { HubDriver, type Told } from './hub-driver.ts';
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { encodeAwarenessUpdate } from 'y-protocols/awareness';
 import * as Y from 'yjs';
 import { decodeMessage, encodeMessage, type RoomMessage } from '../src/message.ts';
-import { Lab, type Tab } from './lab.ts';
+import { ProviderCluster, type Tab } from './provider-cluster.ts';
 
 const VALID: readonly RoomMessage[] = [
   {
@@ -65,24 +65,24 @@ describe('messages of a room', () => {
 });
 
 describe('a hostile member', () => {
-  let lab: Lab;
+  let cluster: ProviderCluster;
   let victim: Tab;
   beforeEach(async () => {
-    lab = new Lab({ seed: 5, nodes: 2 });
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    lab.sim.add('evil');
-    await lab.sim.runUntil(() => lab.running.length === 3);
-    lab.tab('evil').provider.destroy();
-    lab.act('n1', ({ doc }) => doc.getText('text').insert(0, 'ours'));
-    await lab.sim.run(2_000);
-    victim = lab.tab('n1');
+    cluster = new ProviderCluster({ seed: 5, nodes: 2 });
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    cluster.sim.add('evil');
+    await cluster.sim.runUntil(() => cluster.running.length === 3);
+    cluster.tab('evil').provider.destroy();
+    cluster.act('n1', ({ doc }) => doc.getText('text').insert(0, 'ours'));
+    await cluster.sim.run(2_000);
+    victim = cluster.tab('n1');
   });
-  afterEach(() => lab.close());
+  afterEach(() => cluster.close());
 
   /** Sends bytes on the channel of the room, past the provider. */
   async function say(bytes: Uint8Array): Promise<void> {
-    lab.sim.node('evil').channel(`doyen.yjs.v1/${victim.provider.room}`).send('n1', bytes);
-    await lab.sim.run(100);
+    cluster.sim.node('evil').channel(`doyen.yjs.v1/${victim.provider.room}`).send('n1', bytes);
+    await cluster.sim.run(100);
   }
 
   const codes = (): string[] => victim.faults.map(({ code }) => code);
@@ -130,9 +130,9 @@ describe('a hostile member', () => {
   });
 
   test('Y5: a confirmation of another’s session, or of more than there was, confirms nothing false', async () => {
-    lab.stopServer();
-    await lab.sim.run(200);
-    lab.act('n1', ({ doc }) => doc.getText('text').insert(0, 'x'));
+    cluster.stopServer();
+    await cluster.sim.run(200);
+    cluster.act('n1', ({ doc }) => doc.getText('text').insert(0, 'x'));
     await say(encodeMessage({ type: 'confirmed', of: 1, changes: 1_000 }, 1));
     expect(victim.provider.unsynced).toBe(1);
   });
@@ -143,14 +143,14 @@ describe('a hostile member', () => {
     doc.clientID = own;
     await say(encodeMessage({ type: 'presences', update: removalOf(victim) }, 1));
     expect(victim.provider.awareness.getLocalState()).not.toBeNull();
-    await lab.sim.run(200);
-    expect(lab.tab('n2').provider.awareness.getStates().has(own)).toBe(true);
+    await cluster.sim.run(200);
+    expect(cluster.tab('n2').provider.awareness.getStates().has(own)).toBe(true);
   });
 
   /** What the victim answers to messages of the protocol, from now on. */
   async function listen(): Promise<RoomMessage[]> {
     const heard: RoomMessage[] = [];
-    const channel = lab.sim.node('evil').channel(`doyen.yjs.v1/${victim.provider.room}`);
+    const channel = cluster.sim.node('evil').channel(`doyen.yjs.v1/${victim.provider.room}`);
     channel.addEventListener('message', ({ data }) => heard.push(decodeMessage(data).message));
     await say(encodeMessage({ type: 'renew' }, 1));
     heard.length = 0;
@@ -169,12 +169,12 @@ describe('a hostile member', () => {
     const foreign = filled();
     const update = Y.encodeStateAsUpdate(foreign);
     await say(encodeMessage({ type: 'update', changes: 5, count: 1, update }, 1));
-    await lab.sim.run(1_000);
+    await cluster.sim.run(1_000);
     expect(heard.map(({ type }) => type)).toContain('ask');
     expect(heard.map(({ type }) => type)).not.toContain('confirmed');
     const stateVector = Y.encodeStateVector(foreign);
     await say(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
-    await lab.sim.run(1_000);
+    await cluster.sim.run(1_000);
     expect(heard).toContainEqual({ type: 'confirmed', of: 1, changes: 5 });
   });
 
@@ -183,15 +183,15 @@ describe('a hostile member', () => {
     const stateVector = Y.encodeStateVector(new Map([[12_345, 6]]));
     const update = Y.encodeStateAsUpdate(new Y.Doc());
     await say(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
-    await lab.sim.run(1_000);
+    await cluster.sim.run(1_000);
     expect(heard.map(({ type }) => type)).not.toContain('confirmed');
   });
 
   async function expectWorking(): Promise<void> {
     expect(text()).toContain('ours');
-    lab.act('n2', ({ doc }) => doc.getText('text').insert(0, 'more '));
-    await lab.sim.runUntil(() => text().includes('more '));
-    expect(lab.tab('n2').doc.getText('text').toString()).toContain('ours');
+    cluster.act('n2', ({ doc }) => doc.getText('text').insert(0, 'more '));
+    await cluster.sim.runUntil(() => text().includes('more '));
+    expect(cluster.tab('n2').doc.getText('text').toString()).toContain('ours');
   }
 });
 
@@ -204,17 +204,19 @@ describe('a hostile server', () => {
     ['an answer that is none', Uint8Array.of(0, 1, 2, 9, 9)],
     ['awareness that is none', Uint8Array.of(1, 3, 1, 5, 3)],
   ])('Y5: %s from the server throws nowhere', async (_what, bytes) => {
-    const lab = new Lab({ seed: 6, nodes: 2 });
+    const cluster = new ProviderCluster({ seed: 6, nodes: 2 });
     try {
-      await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-      const [wire] = [...lab.wires.all];
+      await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+      const [wire] = [...cluster.wires.all];
       wire?.server.send(bytes, {}, () => undefined);
-      await lab.sim.run(100);
-      lab.act('n2', ({ doc }) => doc.getText('text').insert(0, 'on'));
-      await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.unsynced === 0));
-      expect(lab.serverDoc.getText('text').toString()).toBe('on');
+      await cluster.sim.run(100);
+      cluster.act('n2', ({ doc }) => doc.getText('text').insert(0, 'on'));
+      await cluster.sim.runUntil(() =>
+        cluster.running.every(({ provider }) => provider.unsynced === 0),
+      );
+      expect(cluster.serverDoc.getText('text').toString()).toBe('on');
     } finally {
-      lab.close();
+      cluster.close();
     }
   });
 });

@@ -1,44 +1,59 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { Awareness } from 'y-protocols/awareness';
 import { doyenProvider } from '../src/index.ts';
-import { Lab, type LabOptions, type Outsider, type Tab } from './lab.ts';
+import {
+  type Outsider,
+  ProviderCluster,
+  type ProviderClusterOptions,
+  type Tab,
+} from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 
-const labs: Lab[] = [];
+const labs: ProviderCluster[] = [];
 afterEach(() => {
-  for (const lab of labs.splice(0)) lab.close();
+  for (const cluster of labs.splice(0)) cluster.close();
 });
 
 /** A cluster in which every tab has a name, and somebody who is connected by plain y-websocket. */
-async function start(options: Partial<LabOptions> = {}): Promise<Lab & { outsider: Outsider }> {
-  const lab = new Lab({ seed: 2, nodes: 3, ...options });
-  labs.push(lab);
-  await lab.sim.runUntil(
-    () => lab.running.length === 3 && lab.running.every(({ provider }) => provider.synced),
+async function start(
+  options: Partial<ProviderClusterOptions> = {},
+): Promise<ProviderCluster & { outsider: Outsider }> {
+  const cluster = new ProviderCluster({ seed: 2, nodes: 3, ...options });
+  labs.push(cluster);
+  await cluster.sim.runUntil(
+    () => cluster.running.length === 3 && cluster.running.every(({ provider }) => provider.synced),
   );
-  for (const { id } of lab.running) name(lab, id);
-  const outsider = lab.enter();
+  for (const { id } of cluster.running) name(cluster, id);
+  const outsider = cluster.enter();
   outsider.provider.awareness.setLocalState({ name: 'outsider' });
-  await lab.sim.runUntil(() => everybodySees(lab, outsider, ['n1', 'n2', 'n3', 'outsider']));
-  return Object.assign(lab, { outsider });
+  await cluster.sim.runUntil(() =>
+    everybodySees(cluster, outsider, ['n1', 'n2', 'n3', 'outsider']),
+  );
+  return Object.assign(cluster, { outsider });
 }
 
-function name(lab: Lab, id: string): void {
-  lab.act(id, ({ provider }) => provider.awareness.setLocalStateField('name', id));
+function name(cluster: ProviderCluster, id: string): void {
+  cluster.act(id, ({ provider }) => provider.awareness.setLocalStateField('name', id));
 }
 
 function names(awareness: Awareness): string[] {
   return [...awareness.getStates().values()].map((state) => String(state['name'])).sort();
 }
 
-function everybodySees(lab: Lab, outsider: Outsider, expected: readonly string[]): boolean {
-  const all = [...lab.running, outsider].map(({ provider }) => provider.awareness);
-  return [...all, lab.serverDoc.awareness].every((one) => String(names(one)) === String(expected));
+function everybodySees(
+  cluster: ProviderCluster,
+  outsider: Outsider,
+  expected: readonly string[],
+): boolean {
+  const all = [...cluster.running, outsider].map(({ provider }) => provider.awareness);
+  return [...all, cluster.serverDoc.awareness].every(
+    (one) => String(names(one)) === String(expected),
+  );
 }
 
-function leaderOf(lab: Lab): Tab {
-  if (!lab.leader) throw new Error('nobody leads');
-  return lab.leader;
+function leaderOf(cluster: ProviderCluster): Tab {
+  if (!cluster.leader) throw new Error('nobody leads');
+  return cluster.leader;
 }
 
 /** Everything that an awareness told of being taken away. */
@@ -54,178 +69,195 @@ function removals({ provider: { awareness } }: Tab | Outsider): string[] {
 
 describe('who is there', () => {
   test('Y3: a tab is seen by one that its first words have not reached', async () => {
-    const lab = await start();
-    const [one, other] = lab.followers as [Tab, Tab];
-    lab.act(one.id, ({ provider }) => provider.disconnect());
-    const channel = lab.sim.node(other.id).channel(`doyen.yjs.v1/${other.provider.room}`);
+    const cluster = await start();
+    const [one, other] = cluster.followers as [Tab, Tab];
+    cluster.act(one.id, ({ provider }) => provider.disconnect());
+    const channel = cluster.sim.node(other.id).channel(`doyen.yjs.v1/${other.provider.room}`);
     const send = channel.send.bind(channel);
     channel.send = (to, data) => (to === one.id ? 'sent' : send(to, data));
-    lab.act(one.id, ({ provider }) => provider.connect());
-    await lab.sim.run(500);
+    cluster.act(one.id, ({ provider }) => provider.connect());
+    await cluster.sim.run(500);
     channel.send = send;
-    lab.act(other.id, ({ doc }) => doc.getText('text').insert(0, 'more'));
-    await lab.sim.runUntil(() => names(one.provider.awareness).includes(other.id), {
+    cluster.act(other.id, ({ doc }) => doc.getText('text').insert(0, 'more'));
+    await cluster.sim.runUntil(() => names(one.provider.awareness).includes(other.id), {
       withinMs: 1_000,
     });
   });
 
   test('Y3: a tab is seen by all without having said anything of itself', async () => {
-    const lab = new Lab({ seed: 3, nodes: 3 });
-    labs.push(lab);
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const documents = [...lab.running.map(({ provider }) => provider), lab.serverDoc];
-    await lab.sim.runUntil(
+    const cluster = new ProviderCluster({ seed: 3, nodes: 3 });
+    labs.push(cluster);
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const documents = [...cluster.running.map(({ provider }) => provider), cluster.serverDoc];
+    await cluster.sim.runUntil(
       () => documents.every(({ awareness }) => awareness.getStates().size === 3),
       { withinMs: 2_000 },
     );
   });
 
   test('Y3: when the leader dies, its cursor goes everywhere and all others are back at once', async () => {
-    const lab = await start();
-    const victim = leaderOf(lab).id;
+    const cluster = await start();
+    const victim = leaderOf(cluster).id;
     const rest = ['n1', 'n2', 'n3', 'outsider'].filter((id) => id !== victim);
-    const seen = lab.followers.map(removals);
-    lab.crash(victim);
-    lab.sim.proof(victim);
-    await lab.sim.runUntil(() => lab.leader !== undefined);
-    await lab.sim.runUntil(() => everybodySees(lab, lab.outsider, rest), { withinMs: 1_000 });
+    const seen = cluster.followers.map(removals);
+    cluster.crash(victim);
+    cluster.sim.proof(victim);
+    await cluster.sim.runUntil(() => cluster.leader !== undefined);
+    await cluster.sim.runUntil(() => everybodySees(cluster, cluster.outsider, rest), {
+      withinMs: 1_000,
+    });
     // Tabs never lost sight of each other, nor of the outsider.
     expect(seen).toEqual([[victim], [victim]]);
   });
 
   test('Y3: after a reconnection all are seen at once, not with their next renewal', async () => {
-    const lab = await start();
-    const seen = lab.running.map(removals);
-    lab.wires.isReachable = (client) => client === 'outsider';
-    for (const wire of lab.wires.of(leaderOf(lab).id)) wire.server.terminate();
-    await lab.sim.run(3_000);
-    lab.startServer();
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    await lab.sim.runUntil(() => everybodySees(lab, lab.outsider, ['n1', 'n2', 'n3', 'outsider']), {
-      withinMs: 4_000,
-    });
+    const cluster = await start();
+    const seen = cluster.running.map(removals);
+    cluster.wires.isReachable = (client) => client === 'outsider';
+    for (const wire of cluster.wires.of(leaderOf(cluster).id)) wire.server.terminate();
+    await cluster.sim.run(3_000);
+    cluster.startServer();
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    await cluster.sim.runUntil(
+      () => everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'outsider']),
+      {
+        withinMs: 4_000,
+      },
+    );
     expect(seen).toEqual([[], [], []]);
   });
 
   test('Y3: a handover keeps everybody', async () => {
-    const lab = await start();
-    const first = leaderOf(lab);
-    await lab.sim.node(first.id).leadership.resign();
-    await lab.sim.runUntil(() => lab.leader !== undefined && lab.leader !== first);
-    await lab.sim.runUntil(() => everybodySees(lab, lab.outsider, ['n1', 'n2', 'n3', 'outsider']), {
-      withinMs: 1_000,
-    });
+    const cluster = await start();
+    const first = leaderOf(cluster);
+    await cluster.sim.node(first.id).leadership.resign();
+    await cluster.sim.runUntil(() => cluster.leader !== undefined && cluster.leader !== first);
+    await cluster.sim.runUntil(
+      () => everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'outsider']),
+      {
+        withinMs: 1_000,
+      },
+    );
   });
 
   test('Y3: a follower that dies is gone everywhere with its membership', async () => {
-    const lab = await start();
-    const [victim] = lab.followers;
+    const cluster = await start();
+    const [victim] = cluster.followers;
     if (!victim) throw new Error('too few tabs');
     const rest = ['n1', 'n2', 'n3', 'outsider'].filter((id) => id !== victim.id);
-    lab.crash(victim.id);
-    lab.sim.proof(victim.id);
-    await lab.sim.runUntil(() => everybodySees(lab, lab.outsider, rest), { withinMs: 200 });
+    cluster.crash(victim.id);
+    cluster.sim.proof(victim.id);
+    await cluster.sim.runUntil(() => everybodySees(cluster, cluster.outsider, rest), {
+      withinMs: 200,
+    });
   });
 
   test('Y3: when all have left after a handover, no cursor stays behind at the server', async () => {
-    const lab = await start();
-    while (lab.running.length > 0) {
-      lab.sim.leave(leaderOf(lab).id);
-      await lab.sim.runUntil(() => lab.running.length === 0 || lab.leader !== undefined);
-      await lab.sim.run(1_000);
+    const cluster = await start();
+    while (cluster.running.length > 0) {
+      cluster.sim.leave(leaderOf(cluster).id);
+      await cluster.sim.runUntil(
+        () => cluster.running.length === 0 || cluster.leader !== undefined,
+      );
+      await cluster.sim.run(1_000);
     }
-    expect(names(lab.serverDoc.awareness)).toEqual(['outsider']);
+    expect(names(cluster.serverDoc.awareness)).toEqual(['outsider']);
   });
 
   test('Y3: one that died while there was no connection is not left behind at the server', async () => {
-    const lab = await start({ hasGate: false });
-    const [victim] = lab.followers;
-    const leader = leaderOf(lab);
+    const cluster = await start({ hasGate: false });
+    const [victim] = cluster.followers;
+    const leader = leaderOf(cluster);
     if (!victim) throw new Error('too few tabs');
     // The connection breaks, and the server does not notice.
-    for (const wire of lab.wires.of(leader.id)) wire.lose();
-    lab.crash(victim.id);
-    lab.sim.proof(victim.id);
-    await lab.sim.run(100);
-    expect(names(lab.serverDoc.awareness)).toContain(victim.id);
+    for (const wire of cluster.wires.of(leader.id)) wire.lose();
+    cluster.crash(victim.id);
+    cluster.sim.proof(victim.id);
+    await cluster.sim.run(100);
+    expect(names(cluster.serverDoc.awareness)).toContain(victim.id);
     const rest = ['n1', 'n2', 'n3', 'outsider'].filter((id) => id !== victim.id);
-    await lab.sim.runUntil(() => everybodySees(lab, lab.outsider, rest), { withinMs: 20_000 });
+    await cluster.sim.runUntil(() => everybodySees(cluster, cluster.outsider, rest), {
+      withinMs: 20_000,
+    });
   });
 
   test('Y3: a connection that the server takes for alive takes nobody with it when it ends', async () => {
-    const lab = await start({ hasGate: false });
-    const former = leaderOf(lab);
-    lab.pause(former.id);
-    await lab.sim.runUntil(() => lab.leader !== undefined && lab.leader !== former);
+    const cluster = await start({ hasGate: false });
+    const former = leaderOf(cluster);
+    cluster.pause(former.id);
+    await cluster.sim.runUntil(() => cluster.leader !== undefined && cluster.leader !== former);
     const rest = ['n1', 'n2', 'n3', 'outsider'].filter((id) => id !== former.id);
-    await lab.sim.run(5_000);
-    for (const wire of lab.wires.of(former.id)) wire.server.terminate();
-    await lab.sim.run(500);
-    for (const one of [...lab.running, lab.outsider]) {
+    await cluster.sim.run(5_000);
+    for (const wire of cluster.wires.of(former.id)) wire.server.terminate();
+    await cluster.sim.run(500);
+    for (const one of [...cluster.running, cluster.outsider]) {
       if (one !== former)
         expect(names(one.provider.awareness)).toEqual(expect.arrayContaining(rest));
     }
   });
 
   test('Y3: a room that is closed takes its user away at once', async () => {
-    const lab = await start();
-    const [one] = lab.followers;
+    const cluster = await start();
+    const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
     one.provider.destroy();
     const rest = ['n1', 'n2', 'n3', 'outsider'].filter((id) => id !== one.id);
-    await lab.sim.run(200);
-    for (const other of [...lab.running, lab.outsider]) {
+    await cluster.sim.run(200);
+    for (const other of [...cluster.running, cluster.outsider]) {
       if (other !== one) expect(names(other.provider.awareness)).toEqual(rest);
     }
   });
 
   test('Y3: a room that is opened again with the same awareness shows outsiders at once', async () => {
-    const lab = await start();
-    const [one] = lab.followers;
+    const cluster = await start();
+    const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
     const { awareness, room } = one.provider;
     const options = {
-      node: lab.sim.node(one.id),
+      node: cluster.sim.node(one.id),
       room,
       url: 'ws://server',
-      WebSocket: lab.wires.socketClass(one.id),
+      WebSocket: cluster.wires.socketClass(one.id),
     };
-    lab.act(one.id, ({ provider }) => provider.destroy());
+    cluster.act(one.id, ({ provider }) => provider.destroy());
     const given = runAs(one.id, () => new Awareness(one.doc));
     const open = () =>
       runAs(one.id, () => doyenProvider(one.doc, { ...options, awareness: given }));
     const first = open();
-    await lab.sim.run(500);
+    await cluster.sim.run(500);
     expect(names(given)).toContain('outsider');
     first.destroy();
     expect(awareness.getStates().size).toBe(0);
     expect(given.getStates().size).toBe(1);
     const second = open();
-    await lab.sim.run(500);
+    await cluster.sim.run(500);
     expect(names(given)).toContain('outsider');
     second.destroy();
     given.destroy();
   });
 
   test('Y3: a hidden tab whose timers come once a minute does not flicker', async () => {
-    const lab = await start();
-    const [hidden] = lab.followers;
+    const cluster = await start();
+    const [hidden] = cluster.followers;
     if (!hidden) throw new Error('too few tabs');
-    const seen = [...lab.running, lab.outsider].map(removals);
-    lab.sim.throttle(hidden.id, 60_000);
-    await lab.sim.run(150_000);
+    const seen = [...cluster.running, cluster.outsider].map(removals);
+    cluster.sim.throttle(hidden.id, 60_000);
+    await cluster.sim.run(150_000);
     expect(seen.flat()).toEqual([]);
   });
 
   test('Y3: an outsider is seen in all tabs, and its end, too', async () => {
-    const lab = await start();
-    lab.outsider.provider.awareness.setLocalStateField('name', 'renamed');
-    await lab.sim.runUntil(() => everybodySees(lab, lab.outsider, ['n1', 'n2', 'n3', 'renamed']), {
-      withinMs: 200,
-    });
-    lab.outsider.close();
-    await lab.sim.run(200);
-    for (const { provider } of lab.running) {
+    const cluster = await start();
+    cluster.outsider.provider.awareness.setLocalStateField('name', 'renamed');
+    await cluster.sim.runUntil(
+      () => everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'renamed']),
+      {
+        withinMs: 200,
+      },
+    );
+    cluster.outsider.close();
+    await cluster.sim.run(200);
+    for (const { provider } of cluster.running) {
       expect(names(provider.awareness)).toEqual(['n1', 'n2', 'n3']);
     }
   });

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
 import { doyenProvider, type ProviderOptions } from '../src/index.ts';
-import { Lab } from './lab.ts';
+import { ProviderCluster } from './provider-cluster.ts';
 import { runAs, timerCount } from './virtual-platform.ts';
 
 const undo: (() => Promise<void> | void)[] = [];
@@ -118,20 +118,20 @@ describe('options', () => {
 
 describe('params', () => {
   test('Y1: are asked for in each term, and one that never come hold up nobody', async () => {
-    const lab = new Lab({ seed: 13, nodes: 1 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const { doc, provider } = lab.tab('n1');
+    const cluster = new ProviderCluster({ seed: 13, nodes: 1 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const { doc, provider } = cluster.tab('n1');
     provider.destroy();
     const { room } = provider;
-    const node = lab.sim.node('n1');
+    const node = cluster.sim.node('n1');
     let asked = 0;
     const again = runAs('n1', () =>
       doyenProvider(doc, {
         node,
         room,
         url: 'ws://server',
-        WebSocket: lab.wires.socketClass('n1'),
+        WebSocket: cluster.wires.socketClass('n1'),
         params: () => {
           asked += 1;
           return asked === 1 ? new Promise(() => undefined) : { token: String(asked) };
@@ -139,26 +139,26 @@ describe('params', () => {
       }),
     );
     undo.push(() => again.destroy());
-    await lab.sim.run(1_000);
+    await cluster.sim.run(1_000);
     expect(again.status).toBe('connecting');
     await node.leadership.resign();
-    await lab.sim.runUntil(() => again.synced);
-    expect(lab.wires.urls.at(-1)).toContain('token=2');
+    await cluster.sim.runUntil(() => again.synced);
+    expect(cluster.wires.urls.at(-1)).toContain('token=2');
   });
 
   test('Y1: that fail are a fault, and asked for again', async () => {
-    const lab = new Lab({ seed: 14, nodes: 1 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const { doc, provider } = lab.tab('n1');
+    const cluster = new ProviderCluster({ seed: 14, nodes: 1 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const { doc, provider } = cluster.tab('n1');
     provider.destroy();
     let asked = 0;
     const again = runAs('n1', () =>
       doyenProvider(doc, {
-        node: lab.sim.node('n1'),
+        node: cluster.sim.node('n1'),
         room: provider.room,
         url: 'ws://server',
-        WebSocket: lab.wires.socketClass('n1'),
+        WebSocket: cluster.wires.socketClass('n1'),
         params: async () => {
           asked += 1;
           if (asked === 1) throw new Error('no token');
@@ -169,24 +169,24 @@ describe('params', () => {
     undo.push(() => again.destroy());
     const faults: unknown[] = [];
     again.on('fault', ({ code }) => faults.push(code));
-    await lab.sim.run(1_000);
+    await cluster.sim.run(1_000);
     expect([faults, again.status]).toEqual([['refused'], 'disconnected']);
-    await lab.sim.runUntil(() => again.synced, { withinMs: 31_000 });
+    await cluster.sim.runUntil(() => again.synced, { withinMs: 31_000 });
   });
 
   test('Y1: a server that closes for good is a fault, and asked again after 30 s', async () => {
-    const lab = new Lab({ seed: 15, nodes: 2 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const before = lab.wires.urls.length;
-    for (const wire of [...lab.wires.all]) wire.server.close(4401, 'token expired');
-    await lab.sim.run(29_000);
-    expect(lab.wires.urls.length).toBe(before);
-    expect(lab.leader?.faults).toMatchObject([{ code: 'refused', closeCode: 4401 }]);
-    expect(lab.running.map(({ provider }) => provider.status)).toEqual(
+    const cluster = new ProviderCluster({ seed: 15, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const before = cluster.wires.urls.length;
+    for (const wire of [...cluster.wires.all]) wire.server.close(4401, 'token expired');
+    await cluster.sim.run(29_000);
+    expect(cluster.wires.urls.length).toBe(before);
+    expect(cluster.leader?.faults).toMatchObject([{ code: 'refused', closeCode: 4401 }]);
+    expect(cluster.running.map(({ provider }) => provider.status)).toEqual(
       Array(2).fill('disconnected'),
     );
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced), {
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced), {
       withinMs: 3_000,
     });
   });
@@ -194,10 +194,10 @@ describe('params', () => {
 
 describe('the end', () => {
   /** Listeners that a provider has on its node. */
-  function listeners(lab: Lab, id: string): number {
-    const node = lab.sim.node(id);
+  function listeners(cluster: ProviderCluster, id: string): number {
+    const node = cluster.sim.node(id);
     const types = ['memberjoin', 'memberleave', 'memberalive', 'linkchange', 'statechange'];
-    const channel = node.channel(`doyen.yjs.v1/${lab.tab(id).provider.room}`);
+    const channel = node.channel(`doyen.yjs.v1/${cluster.tab(id).provider.room}`);
     return [
       ...types.map((type) => getEventListeners(node, type)),
       getEventListeners(node.leadership, 'change'),
@@ -206,56 +206,56 @@ describe('the end', () => {
   }
 
   test('Y8: destroy leaves no timer, no listener and no connection, however often it is called', async () => {
-    const lab = new Lab({ seed: 7, nodes: 2 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    for (const { id, provider, doc } of lab.running) {
-      const doubled = listeners(lab, id);
+    const cluster = new ProviderCluster({ seed: 7, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    for (const { id, provider, doc } of cluster.running) {
+      const doubled = listeners(cluster, id);
       provider.destroy();
       provider.destroy();
       expect(provider.status).toBe('disconnected');
-      await lab.sim.run(100);
+      await cluster.sim.run(100);
       // As many again are the recorder's of the simulation.
-      expect(doubled - listeners(lab, id)).toBe(9);
+      expect(doubled - listeners(cluster, id)).toBe(9);
       const { _observers } = doc as unknown as { _observers: Map<string, Set<unknown>> };
       expect([...(_observers.get('update') ?? [])]).toEqual([]);
     }
-    await lab.sim.run(100);
-    expect(lab.running.map(({ id }) => timerCount(id))).toEqual([0, 0]);
-    expect(lab.wires.open).toBe(0);
+    await cluster.sim.run(100);
+    expect(cluster.running.map(({ id }) => timerCount(id))).toEqual([0, 0]);
+    expect(cluster.wires.open).toBe(0);
   });
 
   test('Y8: opening, closing and opening in one turn leaves one that works', async () => {
-    const lab = new Lab({ seed: 8, nodes: 2 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const { id, doc, provider } = lab.tab('n2');
+    const cluster = new ProviderCluster({ seed: 8, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const { id, doc, provider } = cluster.tab('n2');
     provider.destroy();
     const options = {
-      node: lab.sim.node(id),
+      node: cluster.sim.node(id),
       room: provider.room,
       url: 'ws://server',
-      WebSocket: lab.wires.socketClass(id),
+      WebSocket: cluster.wires.socketClass(id),
     };
     runAs(id, () => doyenProvider(doc, options).destroy());
     const again = runAs(id, () => doyenProvider(doc, options));
     undo.push(() => again.destroy());
-    lab.act(id, () => doc.getText('text').insert(0, 'again'));
-    await lab.sim.runUntil(() => again.synced && again.unsynced === 0);
-    expect(lab.serverDoc.getText('text').toString()).toBe('again');
-    expect(lab.wires.open).toBe(1);
+    cluster.act(id, () => doc.getText('text').insert(0, 'again'));
+    await cluster.sim.runUntil(() => again.synced && again.unsynced === 0);
+    expect(cluster.serverDoc.getText('text').toString()).toBe('again');
+    expect(cluster.wires.open).toBe(1);
   });
 
   test('Y8: the end of the document, or of the node, is that of the provider', async () => {
-    const lab = new Lab({ seed: 9, nodes: 3 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    lab.tab('n2').doc.destroy();
-    expect(lab.tab('n2').provider.status).toBe('disconnected');
+    const cluster = new ProviderCluster({ seed: 9, nodes: 3 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    cluster.tab('n2').doc.destroy();
+    expect(cluster.tab('n2').provider.status).toBe('disconnected');
     const told: string[] = [];
-    lab.tab('n1').provider.on('status', ({ status }) => told.push(status));
-    lab.sim.leave('n1');
-    await lab.sim.run(2_000);
+    cluster.tab('n1').provider.on('status', ({ status }) => told.push(status));
+    cluster.sim.leave('n1');
+    await cluster.sim.run(2_000);
     expect(told.at(-1)).toBe('disconnected');
     expect(timerCount('n1')).toBe(0);
   });
@@ -277,39 +277,42 @@ describe('the end', () => {
 describe('faults', () => {
   test('Y1: a leader that has not opened the room is told as a fault', async () => {
     // One that may lead would be given the lead.
-    const lab = new Lab({ seed: 10, nodes: ['n1', { id: 'n2', candidate: false }] });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    lab.leader?.provider.destroy();
-    const [follower] = lab.followers;
-    await lab.sim.run(30_000);
+    const cluster = new ProviderCluster({
+      seed: 10,
+      nodes: ['n1', { id: 'n2', candidate: false }],
+    });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    cluster.leader?.provider.destroy();
+    const [follower] = cluster.followers;
+    await cluster.sim.run(30_000);
     expect(follower?.faults.map(({ code }) => code)).toEqual(['leader-absent']);
     expect(follower?.provider.status).toBe('connecting');
   });
 
   test('Y5: a document that does not fit into a message is a fault, not an exception', async () => {
-    const lab = new Lab({ seed: 11, nodes: 2 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const [one] = lab.followers;
+    const cluster = new ProviderCluster({ seed: 11, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
-    lab.act(one.id, ({ doc }) => doc.getMap('map').set('big', 'x'.repeat(17 * 1024 * 1024)));
-    await lab.sim.run(1_000);
+    cluster.act(one.id, ({ doc }) => doc.getMap('map').set('big', 'x'.repeat(17 * 1024 * 1024)));
+    await cluster.sim.run(1_000);
     expect(one.faults.map(({ code }) => code)).toContain('too-large');
     expect(one.provider.unsynced).toBe(1);
   });
 
   test('Y4: an observer that throws does not stop the exchange', async () => {
-    const lab = new Lab({ seed: 12, nodes: 2 });
-    undo.push(() => lab.close());
-    await lab.sim.runUntil(() => lab.running.every(({ provider }) => provider.synced));
-    const [one] = lab.followers;
-    if (!one || !lab.leader) throw new Error('too few tabs');
+    const cluster = new ProviderCluster({ seed: 12, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
+    const [one] = cluster.followers;
+    if (!one || !cluster.leader) throw new Error('too few tabs');
     one.doc.getText('text').observe(() => {
       throw new Error('of the application');
     });
-    lab.act(lab.leader.id, ({ doc }) => doc.getText('text').insert(0, 'on'));
-    await lab.sim.run(500);
+    cluster.act(cluster.leader.id, ({ doc }) => doc.getText('text').insert(0, 'on'));
+    await cluster.sim.run(500);
     expect(one.doc.getText('text').toString()).toBe('on');
     expect(one.faults).toMatchObject([{ code: 'apply-failed' }]);
   });

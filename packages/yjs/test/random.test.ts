@@ -1,26 +1,26 @@
 import { afterEach, expect, test } from 'vitest';
 import type { Awareness } from 'y-protocols/awareness';
-import { SCHEDULES } from '../../core/test/sim/schedules.ts';
-import { Lab, type LabOptions } from './lab.ts';
+import { SCHEDULES } from '../../../test-support/fault-schedules/schedule-count.ts';
+import { ProviderCluster, type ProviderClusterOptions } from './provider-cluster.ts';
 import { Storm } from './storm.ts';
 
 const FIRST = Number(process.env['DOYEN_YJS_SEED'] ?? 1);
 const COUNT = 2 * SCHEDULES;
 const SEEDS = Array.from({ length: COUNT }, (_, at) => FIRST + at);
 
-const labs: Lab[] = [];
+const labs: ProviderCluster[] = [];
 afterEach(() => {
-  for (const lab of labs.splice(0)) lab.close();
+  for (const cluster of labs.splice(0)) cluster.close();
 });
 
 /** A minute of random edits and faults; then all is well again. */
-async function storm(seed: number, options: Partial<LabOptions>) {
-  const lab = new Lab({ seed, nodes: 2 + (seed % 4), ...options });
-  labs.push(lab);
-  const weather = new Storm(lab, seed);
+async function storm(seed: number, options: Partial<ProviderClusterOptions>) {
+  const cluster = new ProviderCluster({ seed, nodes: 2 + (seed % 4), ...options });
+  labs.push(cluster);
+  const weather = new Storm(cluster, seed);
   await weather.rage(60_000);
   await weather.calm();
-  return { lab, weather };
+  return { cluster, weather };
 }
 
 function clientsIn(awareness: Awareness): string {
@@ -30,23 +30,23 @@ function clientsIn(awareness: Awareness): string {
 test.each(SEEDS)(
   'Y2, Y3, Y4: after any faults all is the same everywhere (seed %d)',
   async (seed) => {
-    const { lab, weather } = await storm(seed, { fallback: seed % 2 === 0 });
-    await lab.sim.runUntil(
-      () => lab.isConverged && lab.running.every(({ provider }) => provider.unsynced === 0),
+    const { cluster, weather } = await storm(seed, { fallback: seed % 2 === 0 });
+    await cluster.sim.runUntil(
+      () => cluster.isConverged && cluster.running.every(({ provider }) => provider.unsynced === 0),
       { withinMs: 120_000 },
     );
-    expect(weather.misplaced(), lab.shown()).toEqual([]);
+    expect(weather.misplaced(), cluster.shown()).toEqual([]);
     expect(weather.lies).toEqual([]);
     // A socket is open a moment before the gate counts it.
-    await lab.sim.runUntil(() => {
-      const { leaders, guests } = lab.gate?.counts ?? {};
-      return lab.wires.open === 1 && leaders === 1 && guests === 0;
+    await cluster.sim.runUntil(() => {
+      const { leaders, guests } = cluster.gate?.counts ?? {};
+      return cluster.wires.open === 1 && leaders === 1 && guests === 0;
     });
     // States whose end nobody was left to tell live on for half a minute.
-    await lab.sim.runUntil(
+    await cluster.sim.runUntil(
       () => {
-        const present = String(lab.running.map(({ doc }) => doc.clientID).sort());
-        const all = [lab.serverDoc, ...lab.running.map(({ provider }) => provider)];
+        const present = String(cluster.running.map(({ doc }) => doc.clientID).sort());
+        const all = [cluster.serverDoc, ...cluster.running.map(({ provider }) => provider)];
         return all.every(({ awareness }) => clientsIn(awareness) === present);
       },
       { withinMs: 40_000 },
@@ -55,7 +55,7 @@ test.each(SEEDS)(
 );
 
 test.each(SEEDS.slice(0, COUNT / 4))('Y2: without a server, too (seed %d)', async (seed) => {
-  const { lab, weather } = await storm(seed, { hasServer: false });
-  await lab.sim.runUntil(() => lab.isConverged, { withinMs: 120_000 });
-  expect(weather.misplaced(), lab.shown()).toEqual([]);
+  const { cluster, weather } = await storm(seed, { hasServer: false });
+  await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 120_000 });
+  expect(weather.misplaced(), cluster.shown()).toEqual([]);
 });

@@ -1,48 +1,48 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { doyenProvider, type ProviderOptions } from '../src/index.ts';
-import { Lab } from './lab.ts';
+import { ProviderCluster } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 import { type Accept, Wires } from './wire.ts';
 
 /** Opens a provider on a single node, and runs for one second. */
 async function start(options: Partial<ProviderOptions> = {}) {
-  const lab = new Lab({ seed: 31, nodes: 1, hasGate: false });
-  await lab.sim.runUntil(() => lab.tabs.get('n1')?.provider.synced === true);
-  const { doc, provider: first } = lab.tab('n1');
+  const cluster = new ProviderCluster({ seed: 31, nodes: 1, hasGate: false });
+  await cluster.sim.runUntil(() => cluster.tabs.get('n1')?.provider.synced === true);
+  const { doc, provider: first } = cluster.tab('n1');
   first.destroy();
-  const target = { node: lab.sim.node('n1'), room: first.room, url: 'ws://server' };
+  const target = { node: cluster.sim.node('n1'), room: first.room, url: 'ws://server' };
   const provider = runAs('n1', () =>
-    doyenProvider(doc, { ...target, WebSocket: lab.wires.socketClass('n1'), ...options }),
+    doyenProvider(doc, { ...target, WebSocket: cluster.wires.socketClass('n1'), ...options }),
   );
   onTestFinished(() => {
     provider.destroy();
-    lab.close();
+    cluster.close();
   });
   const faults: string[] = [];
   provider.on('fault', ({ code }) => faults.push(code));
-  await lab.sim.run(1000);
-  return { lab, provider, faults };
+  await cluster.sim.run(1000);
+  return { cluster, provider, faults };
 }
 
 test.each([1006, 4401, 4403])(
   'Y12: reconnects with a fresh token after close code %d',
   async (code) => {
     let token = 'old';
-    const { lab, provider } = await start({ params: async () => ({ token }) });
+    const { cluster, provider } = await start({ params: async () => ({ token }) });
     token = 'fresh';
-    for (const wire of [...lab.wires.all]) wire.server.close(code);
-    await lab.sim.run(1000);
-    expect(lab.wires.urls.at(-1)).toContain('token=fresh');
+    for (const wire of [...cluster.wires.all]) wire.server.close(code);
+    await cluster.sim.run(1000);
+    expect(cluster.wires.urls.at(-1)).toContain('token=fresh');
     expect(provider.synced).toBe(true);
   },
 );
 
 test('Y12: reconnects with a fresh token after a silent connection times out', async () => {
   let calls = 0;
-  const { lab, provider } = await start({ params: () => ({ token: String(++calls) }) });
-  for (const wire of lab.wires.all) wire.deafen();
-  await lab.sim.run(40_000);
-  expect(lab.wires.urls.at(-1)).toContain('token=2');
+  const { cluster, provider } = await start({ params: () => ({ token: String(++calls) }) });
+  for (const wire of cluster.wires.all) wire.deafen();
+  await cluster.sim.run(40_000);
+  expect(cluster.wires.urls.at(-1)).toContain('token=2');
   expect(provider.synced).toBe(true);
 });
 
@@ -51,18 +51,18 @@ test('Y12: backs off from a server that rejects every token', async () => {
     (socket) => socket.close(4401),
     () => 5,
   );
-  const { lab } = await start({ WebSocket: wires.socketClass('n1'), params: () => ({}) });
-  await lab.sim.run(50_000);
+  const { cluster } = await start({ WebSocket: wires.socketClass('n1'), params: () => ({}) });
+  await cluster.sim.run(50_000);
   expect(wires.urls).toHaveLength(7);
 });
 
 test('Y13: failed handshakes are one fault per outage, and a quick restart is none', async () => {
-  const { lab, provider, faults } = await start();
+  const { cluster, provider, faults } = await start();
   for (const outageMs of [1000, 60_000, 5000]) {
-    lab.stopServer();
-    await lab.sim.run(outageMs);
-    lab.startServer();
-    await lab.sim.runUntil(() => provider.synced, { withinMs: 3000 });
+    cluster.stopServer();
+    await cluster.sim.run(outageMs);
+    cluster.startServer();
+    await cluster.sim.runUntil(() => provider.synced, { withinMs: 3000 });
   }
   expect(faults).toEqual(['connect-failed', 'connect-failed']);
 });
@@ -72,17 +72,17 @@ test.each<[string, Accept]>([
   ['hangs up', (socket) => socket.close(1002)],
   ['sends no sync message', (socket) => socket.send(Uint8Array.of(3), {}, () => undefined)],
 ])('Y13: a server that %s is one fault', async (_, accept) => {
-  const { lab, provider, faults } = await start({
+  const { cluster, provider, faults } = await start({
     WebSocket: new Wires(accept, () => 5).socketClass('n1'),
   });
   for (const ms of [10_000, 60_000]) {
-    await lab.sim.run(ms);
+    await cluster.sim.run(ms);
     expect([provider.status, faults]).toEqual(['connecting', ['sync-failed']]);
   }
 });
 
 test('Y13: a params() that never settles is a fault', async () => {
-  const { lab, faults } = await start({ params: () => new Promise(() => undefined) });
-  await lab.sim.run(10_000);
+  const { cluster, faults } = await start({ params: () => new Promise(() => undefined) });
+  await cluster.sim.run(10_000);
   expect(faults).toEqual(['connect-failed']);
 });

@@ -1,25 +1,25 @@
 import type * as Y from 'yjs';
-import type { Lab, Tab } from './lab.ts';
+import type { ProviderCluster, Tab } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 
 /** Random edits and random faults, by a seed. */
 export class Storm {
   /** Changes that `unsynced` called confirmed, and the server did not have. */
   readonly lies: string[] = [];
-  readonly #lab: Lab;
+  readonly #cluster: ProviderCluster;
   readonly #random: () => number;
   /** Every piece of text that was inserted, by the tab whose document it was. */
   readonly #pieces: { readonly text: string; readonly tab: Tab }[] = [];
   #isServerUp = true;
   #editCount = 0;
 
-  constructor(lab: Lab, seed: number) {
-    this.#lab = lab;
+  constructor(cluster: ProviderCluster, seed: number) {
+    this.#cluster = cluster;
     this.#random = generator(seed);
   }
 
   async rage(ms: number): Promise<void> {
-    const { sim } = this.#lab;
+    const { sim } = this.#cluster;
     const end = sim.now + ms;
     await sim.run(100);
     while (sim.now < end) {
@@ -32,25 +32,25 @@ export class Storm {
 
   /** Everything works from here on, and all tabs that were killed stay dead. */
   async calm(): Promise<void> {
-    const { sim } = this.#lab;
+    const { sim } = this.#cluster;
     for (const id of sim.running) {
-      this.#lab.resume(id);
+      this.#cluster.resume(id);
       // One that was about to leave has left.
       if (!sim.running.includes(id)) continue;
       sim.throttle(id, 0);
-      this.#lab.act(id, ({ provider }) => provider.connect());
+      this.#cluster.act(id, ({ provider }) => provider.connect());
     }
     sim.net.heal();
     sim.net.loss(0);
-    this.#lab.startServer();
+    this.#cluster.startServer();
     if (sim.running.length === 0) sim.add('last');
     await sim.run(1);
   }
 
   /** Pieces that are not exactly once in the document of a tab that lived on. */
   misplaced(): string[] {
-    const text = this.#lab.running[0]?.doc.getText('text').toString() ?? '';
-    const living = new Set(this.#lab.running);
+    const text = this.#cluster.running[0]?.doc.getText('text').toString() ?? '';
+    const living = new Set(this.#cluster.running);
     return this.#pieces
       .filter(({ text: piece, tab }) => {
         const count = text.split(piece).length - 1;
@@ -80,19 +80,19 @@ export class Storm {
   }
 
   #fault(): void {
-    const { sim } = this.#lab;
+    const { sim } = this.#cluster;
     const kind = Math.floor(this.#random() * 14);
-    const tab = this.#pick(this.#lab.running);
-    if (kind === 0 && sim.running.length > 2 && tab) this.#lab.crash(tab.id);
+    const tab = this.#pick(this.#cluster.running);
+    if (kind === 0 && sim.running.length > 2 && tab) this.#cluster.crash(tab.id);
     if (kind === 1 && sim.ids.length < 12) sim.add(`m${sim.ids.length}`);
-    if (kind === 2 && tab) this.#lab.pause(tab.id);
-    if (kind === 3) for (const { id } of this.#lab.running) this.#lab.resume(id);
+    if (kind === 2 && tab) this.#cluster.pause(tab.id);
+    if (kind === 3) for (const { id } of this.#cluster.running) this.#cluster.resume(id);
     if (kind === 4) this.#partition();
     if (kind === 5) sim.net.heal();
     if (kind === 6) sim.net.loss(this.#random() * 0.2);
     if (kind === 7) sim.net.loss(0);
     if (kind === 8) this.#toggleServer();
-    if (kind === 10 && tab) this.#lab.freeze(tab.id);
+    if (kind === 10 && tab) this.#cluster.freeze(tab.id);
     if (kind === 11 && tab) sim.throttle(tab.id, this.#random() < 0.5 ? 0 : 1_000);
     if (kind === 9 && sim.running.length > 2 && tab) sim.leave(tab.id);
     if (kind >= 12) this.#turnOver(this.#pick(this.#awake()));
@@ -106,7 +106,7 @@ export class Storm {
   }
 
   #partition(): void {
-    const { sim } = this.#lab;
+    const { sim } = this.#cluster;
     const [one, two] = [[] as string[], [] as string[]];
     for (const id of sim.running) (this.#random() < 0.5 ? one : two).push(id);
     sim.net.partition([one, two]);
@@ -114,15 +114,15 @@ export class Storm {
 
   #toggleServer(): void {
     this.#isServerUp = !this.#isServerUp;
-    if (this.#isServerUp) this.#lab.startServer();
-    else this.#lab.stopServer();
+    if (this.#isServerUp) this.#cluster.startServer();
+    else this.#cluster.stopServer();
   }
 
   /** Where nothing is unsynced, the server has all that was inserted there. */
   #checkHonesty(): void {
     let text: string;
     try {
-      text = this.#lab.serverDoc.getText('text').toString();
+      text = this.#cluster.serverDoc.getText('text').toString();
     } catch (_nobodyYet) {
       return;
     }
@@ -134,8 +134,8 @@ export class Storm {
   }
 
   #awake(): Tab[] {
-    return this.#lab.sim.awake
-      .map((id) => this.#lab.tabs.get(id))
+    return this.#cluster.sim.awake
+      .map((id) => this.#cluster.tabs.get(id))
       .filter((tab) => tab !== undefined);
   }
 

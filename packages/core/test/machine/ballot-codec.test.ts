@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   decodeBallot,
   encodeBallot,
@@ -14,7 +15,6 @@ import { MAX_VOTERS } from '../../src/machine/election/by-vote/voter-config.ts';
 import { CodecError } from '../../src/machine/wire/fields.ts';
 import { MAX_BALLOT_BYTES } from '../../src/machine/wire/message.ts';
 import { between, seededRandom } from '../../src/testing/simulator/sim-random.ts';
-import { SCHEDULES } from '../sim/schedules.ts';
 import { ballots } from './voter-arbitraries.ts';
 
 const long = (text: string) => text.padEnd(128, 'x');

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { scriptedEngine } from '../node/scripted-engine.ts';
 import { member } from '../node/scripted-machine.ts';
-import { stage } from '../node/stage.ts';
 import { settle } from '../node/virtual-host.ts';
 
 it('E8: the signals of a term abort before anything else of the same drain is told', async () => {
-  const { input, leadership, log, engine } = stage();
+  const { input, leadership, log, engine } = scriptedEngine();
   for (const name of ['first', 'second']) {
     void leadership.lead(({ signal }) => {
       signal.addEventListener('abort', () => {
@@ -31,7 +31,7 @@ it('E8: the signals of a term abort before anything else of the same drain is to
 });
 
 it('E8: at the abort isSelf and isValid() are false already', () => {
-  const { input, leadership } = stage();
+  const { input, leadership } = scriptedEngine();
   const seen: boolean[] = [];
   void leadership.lead((term) => {
     expect([leadership.isSelf, term.isValid()]).toEqual([true, true]);
@@ -43,7 +43,7 @@ it('E8: at the abort isSelf and isValid() are false already', () => {
 });
 
 it('an event that a listener causes is told after those that were there before', () => {
-  const { input, leadership, log } = stage();
+  const { input, leadership, log } = scriptedEngine();
   leadership.addEventListener('change', ({ leader }) => {
     if (leader) input((script) => script.endTerm('resigned'));
   });
@@ -55,7 +55,7 @@ it('an event that a listener causes is told after those that were there before',
 });
 
 it('what a transport reports inside send() does not overtake what is still to be sent', () => {
-  const scene = stage();
+  const scene = scriptedEngine();
   scene.onSend = () => {
     scene.onSend = () => undefined;
     scene.input((script) => script.send('third'));
@@ -68,7 +68,7 @@ it('what a transport reports inside send() does not overtake what is still to be
 });
 
 it('a transport that throws has dropped the message, is told of once, and gets the next ones', () => {
-  const scene = stage();
+  const scene = scriptedEngine();
   scene.onSend = () => {
     throw new Error('socket closed');
   };
@@ -83,7 +83,7 @@ it('a transport that throws has dropped the message, is told of once, and gets t
 });
 
 it('the deadline is kept with one timer, and moving it away costs none', async () => {
-  const { host, input, script } = stage();
+  const { host, input, script } = scriptedEngine();
   input((s) => {
     s.deadline = 100;
   });
@@ -107,7 +107,7 @@ it('the deadline is kept with one timer, and moving it away costs none', async (
 });
 
 it('W4: nothing more happens once the page has gone', async () => {
-  const { engine, host, input, log, script } = stage();
+  const { engine, host, input, log, script } = scriptedEngine();
   input((s) => {
     s.deadline = 100;
   });
@@ -124,13 +124,13 @@ it('W4: nothing more happens once the page has gone', async () => {
 });
 
 it('a strategy that calls into its node is told so, and nothing changes', () => {
-  const { engine, input, script } = stage();
+  const { engine, input, script } = scriptedEngine();
   input(() => expect(() => engine.setCandidacy(false)).toThrow('must not call into its node'));
   expect(script.inputs.map(([name]) => name)).not.toContain('bar');
 });
 
 it('E8: a term that an abort listener of the term before ends is over, and the next one begins', async () => {
-  const { input, leadership } = stage();
+  const { input, leadership } = scriptedEngine();
   const epochs: number[] = [];
   void leadership.lead(({ epoch, signal }) => {
     epochs.push(epoch);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { EngineEvent } from '../../src/node/engine.ts';
+import { scriptedEngine } from './scripted-engine.ts';
 import { member } from './scripted-machine.ts';
-import { stage } from './stage.ts';
 import { settle } from './virtual-host.ts';
 
 function message(channel: string, data: Uint8Array): EngineEvent & { type: 'message' } {
@@ -9,13 +9,13 @@ function message(channel: string, data: Uint8Array): EngineEvent & { type: 'mess
 }
 
 it('is the same object for the same name', () => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   expect(channels.channel('work')).toBe(channels.channel('work'));
   expect(channels.channel('work')).not.toBe(channels.channel('play'));
 });
 
 it('gives what came early to its first listener, in order, before what comes later', async () => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   const seen: number[] = [];
   channels.deliver(message('work', Uint8Array.of(1)));
   const channel = channels.channel('work');
@@ -30,7 +30,7 @@ it('gives what came early to its first listener, in order, before what comes lat
 });
 
 it('M11: what waits for a listener is bounded over all channels, and room comes back', async () => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   const large = new Uint8Array(100 * 1024);
   expect(channels.deliver(message('a', large))).toBe(true);
   expect(channels.deliver(message('b', large))).toBe(true);
@@ -41,14 +41,14 @@ it('M11: what waits for a listener is bounded over all channels, and room comes 
 });
 
 it('M11: empty messages count as well', () => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   let count = 0;
   while (count < 10_000 && channels.deliver(message(`c${count}`, new Uint8Array()))) count += 1;
   expect(count).toBe(4096);
 });
 
 it('M11: a node has at most 256 channels', () => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   for (let count = 0; count < 256; count += 1) channels.channel(`c${count}`);
   expect(() => channels.channel('one more')).toThrow(RangeError);
   expect(channels.channel('c7').name).toBe('c7');
@@ -59,7 +59,7 @@ it.each([
   ['queued', 'queued'],
   ['dropped', 'dropped'],
 ] as const)('says %s when the transport does', (answer, result) => {
-  const scene = stage();
+  const scene = scriptedEngine();
   scene.script.reactions['channelSend'] = () => {
     scene.script.send('a ping', 'control');
     scene.script.send('the message', 'data');
@@ -69,7 +69,7 @@ it.each([
 });
 
 it('says dropped when there is no route', () => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   expect(channels.channel('work').send('nobody', Uint8Array.of(1))).toBe('dropped');
 });
 
@@ -78,7 +78,7 @@ it.each([
   ['text', TypeError, 'data must be a Uint8Array, got "text"'],
   [[1], TypeError, 'data must be a Uint8Array, got an array'],
 ])('refuses what it cannot carry', (data, type, message) => {
-  const { channels, script } = stage();
+  const { channels, script } = scriptedEngine();
   const send = (): unknown => channels.channel('work').send('other', data as Uint8Array);
   expect(send).toThrow(type);
   expect(send).toThrow(message);
@@ -91,6 +91,6 @@ it.each([
   ['line\nbreak', RangeError],
   [7, TypeError],
 ])('refuses the name %j', (name, type) => {
-  const { channels } = stage();
+  const { channels } = scriptedEngine();
   expect(() => channels.channel(name as string)).toThrow(type);
 });

@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ReportEvent } from '../../src/node/event.ts';
 import { createTabsNode } from '../../src/tabs/join.ts';
-import { BrowserStage } from '../sim/browser-stage.ts';
+import { BrowserHarness } from '../sim/browser-harness.ts';
 
 function setup() {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
-  const stage = new BrowserStage();
-  const node = createTabsNode({ cluster: 'c' }, stage.page('one'));
+  const harness = new BrowserHarness();
+  const node = createTabsNode({ cluster: 'c' }, harness.page('one'));
   let count = 0;
   /** Dispatches a fault and returns whether it was logged. */
   const warns = (code = 'test', message = `fault ${++count}`) => {
@@ -15,16 +15,16 @@ function setup() {
     node.dispatchEvent(new ReportEvent({ type: 'fault', code, message }));
     return warn.mock.calls.length > 0;
   };
-  return { stage, node, warn, warns };
+  return { harness, node, warn, warns };
 }
 
 it('logs an unhandled fault with its cause', async () => {
-  const { stage, warn } = setup();
+  const { harness, warn } = setup();
   const cause = new Error('Disk full');
-  const page = stage.page('two');
+  const page = harness.page('two');
   page.count = () => Promise.reject(cause);
   createTabsNode({ cluster: 'd' }, page);
-  await stage.run(1000);
+  await harness.run(1000);
   expect(warn.mock.calls).toEqual([
     ['%s', expect.stringContaining('epoch-not-stored in cluster "d"'), cause],
   ]);
@@ -58,9 +58,9 @@ it('tracks listeners with once or a signal', () => {
 });
 
 it('logs at most five distinct messages per code and minute', async () => {
-  const { stage, warns } = setup();
+  const { harness, warns } = setup();
   expect(Array.from({ length: 100 }, () => warns('a')).filter(Boolean)).toHaveLength(5);
   expect([warns('b', 'same'), warns('b', 'same')]).toEqual([true, false]);
-  await stage.run(60_000);
+  await harness.run(60_000);
   expect([warns('a'), warns('b', 'same')]).toEqual([true, true]);
 });

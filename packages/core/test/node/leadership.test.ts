@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { DoyenError } from '../../src/base/error.ts';
 import type { Term } from '../../src/index.ts';
-import { stage } from './stage.ts';
+import { scriptedEngine } from './scripted-engine.ts';
 import { settle } from './virtual-host.ts';
 
 /** Work that goes on until its term ends, and tells what it does. */
@@ -23,7 +23,7 @@ function code(error: unknown): string | undefined {
 
 describe('lead()', () => {
   it('runs its work in every term, and hands it the epoch', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     void leadership.lead(untilAborted(log));
     input((script) => script.startTerm(1));
@@ -34,7 +34,7 @@ describe('lead()', () => {
   });
 
   it('starts at once when this node leads already', () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     input((script) => script.startTerm(4));
     void leadership.lead(untilAborted(log));
@@ -42,7 +42,7 @@ describe('lead()', () => {
   });
 
   it('keeps the leadership when work returns, and does not run it again in this term', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     const epochs: number[] = [];
     void leadership.lead(({ epoch }) => {
       epochs.push(epoch);
@@ -66,7 +66,7 @@ describe('lead()', () => {
       },
     ],
   ])('resigns and rejects with the error when work throws %s', async (_when, work) => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     const call = leadership.lead(work);
     input((s) => s.startTerm(1));
@@ -76,7 +76,7 @@ describe('lead()', () => {
   });
 
   it('rejects with whatever work throws, also when nothing of it can be read', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     const { proxy, revoke } = Proxy.revocable({}, {});
     revoke();
@@ -88,7 +88,7 @@ describe('lead()', () => {
   });
 
   it('swallows the abort reason of the term, also as the cause of a platform error', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     const epochs: number[] = [];
     void leadership.lead(async ({ epoch, signal }) => {
       epochs.push(epoch);
@@ -106,7 +106,7 @@ describe('lead()', () => {
   });
 
   it('lets the work of a new term wait for that of the old one, and tells of an overrun', async () => {
-    const { host, input, leadership } = stage();
+    const { host, input, leadership } = scriptedEngine();
     const log: string[] = [];
     leadership.addEventListener('overrun', ({ epoch }) => log.push(`overrun ${epoch}`));
     const finish: (() => void)[] = [];
@@ -127,7 +127,7 @@ describe('lead()', () => {
   });
 
   it('skips a term that ended while the old work was still running', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const epochs: number[] = [];
     const finish: (() => void)[] = [];
     void leadership.lead(({ epoch }) => {
@@ -145,7 +145,7 @@ describe('lead()', () => {
   });
 
   it('rejects with the reason of its signal, after the running work has settled', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const controller = new AbortController();
     const reasons: unknown[] = [];
     let finish = (): void => undefined;
@@ -172,7 +172,7 @@ describe('lead()', () => {
   });
 
   it('rejects with the reason at once when its signal has aborted before', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     input((script) => script.startTerm(1));
     const signal = AbortSignal.abort('no');
@@ -181,7 +181,7 @@ describe('lead()', () => {
   });
 
   it('runs several calls independently', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     const controller = new AbortController();
     const first = leadership.lead(untilAborted(log), { signal: controller.signal });
@@ -193,7 +193,7 @@ describe('lead()', () => {
   });
 
   it('resolves when the node leaves, once its work has settled', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     const call = leadership.lead(untilAborted(log));
     const idle = leadership.lead(() => undefined);
@@ -205,49 +205,56 @@ describe('lead()', () => {
   });
 
   it('rejects on a node that has left, and on one that failed', async () => {
-    const left = stage();
+    const left = scriptedEngine();
     left.leadership.close(null);
     expect(code(await left.leadership.lead(() => undefined).catch((error) => error))).toBe('left');
-    const failed = stage();
+    const failed = scriptedEngine();
     const call = failed.leadership.lead(() => undefined);
     failed.leadership.close(new DoyenError('duplicate-id', 'twice'));
     expect(code(await call.catch((error) => error))).toBe('duplicate-id');
   });
 
   it.each([
-    [() => stage().leadership.lead(5 as never), TypeError, 'work must be a function, got 5'],
     [
-      () => stage().leadership.lead(() => undefined, { drainMs: -1 }),
+      () => scriptedEngine().leadership.lead(5 as never),
+      TypeError,
+      'work must be a function, got 5',
+    ],
+    [
+      () => scriptedEngine().leadership.lead(() => undefined, { drainMs: -1 }),
       RangeError,
       'drainMs must be 0 or more milliseconds, got -1',
     ],
     [
-      () => stage().leadership.lead(() => undefined, { drainMs: '5' as never }),
+      () => scriptedEngine().leadership.lead(() => undefined, { drainMs: '5' as never }),
       TypeError,
       'drainMs must be 0 or more milliseconds, got "5"',
     ],
     [
-      () => stage().leadership.lead(() => undefined, 5000 as never),
+      () => scriptedEngine().leadership.lead(() => undefined, 5000 as never),
       TypeError,
       'options must be an object, got 5000',
     ],
     [
-      () => stage().leadership.lead(() => undefined, { drain: 5 } as never),
+      () => scriptedEngine().leadership.lead(() => undefined, { drain: 5 } as never),
       TypeError,
       'unknown option "drain"',
     ],
     [
-      () => stage().leadership.lead(() => undefined, { signal: new AbortController() as never }),
+      () =>
+        scriptedEngine().leadership.lead(() => undefined, {
+          signal: new AbortController() as never,
+        }),
       TypeError,
       'signal must be an AbortSignal, got an object',
     ],
     [
-      () => stage().leadership.waitForLeader({ signal: 5 as never }),
+      () => scriptedEngine().leadership.waitForLeader({ signal: 5 as never }),
       TypeError,
       'signal must be an AbortSignal, got 5',
     ],
     [
-      () => stage().leadership.waitForLeader({ withinMs: 5 } as never),
+      () => scriptedEngine().leadership.waitForLeader({ withinMs: 5 } as never),
       TypeError,
       'unknown option "withinMs"',
     ],
@@ -260,7 +267,7 @@ describe('lead()', () => {
 
 describe('resign() and transfer()', () => {
   it('E13, Q10: resign() drains the work before the machine resigns', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     let finish = (): void => undefined;
     const reasons: unknown[] = [];
     void leadership.lead(({ signal }) => {
@@ -282,7 +289,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: resign() waits no longer than drainMs', async () => {
-    const { host, input, leadership, script } = stage();
+    const { host, input, leadership, script } = scriptedEngine();
     void leadership.lead(() => new Promise(() => undefined), { drainMs: 100 });
     input((s) => s.startTerm(1));
     script.reactions['resign'] = () => script.endTerm('resigned');
@@ -294,7 +301,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: resign() without work acts at once, and without a term does nothing', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     await leadership.resign();
     input((s) => s.startTerm(1));
     script.reactions['resign'] = () => script.endTerm('resigned');
@@ -303,7 +310,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: transfer() drains the work, and resolves when the target leads', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     const log: string[] = [];
     void leadership.lead(untilAborted(log));
     input((s) => s.startTerm(1));
@@ -319,7 +326,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: after a failed transfer this node leads on, and interrupted work is run anew', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     const done: number[] = [];
     void leadership.lead(untilAborted(log));
@@ -340,7 +347,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: work may wait for its own resign(): after 500 ms that resolves, and the work ends', async () => {
-    const { host, input, leadership, script } = stage();
+    const { host, input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     let isOver = false;
     void leadership.lead(async () => {
@@ -355,7 +362,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: work may wait for its own transfer(), and is run anew when that fails later', async () => {
-    const { host, input, leadership, script } = stage();
+    const { host, input, leadership, script } = scriptedEngine();
     const log: string[] = [];
     void leadership.lead(async () => {
       log.push('begin');
@@ -373,7 +380,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: work that is interrupted by a transfer may resign at its end, however late', async () => {
-    const { host, input, leadership, script } = stage();
+    const { host, input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     let runs = 0;
     void leadership.lead(async () => {
@@ -394,7 +401,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: transfer() refuses who does not lead, and whom it does not know', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     expect(code(await leadership.transfer('other').catch((error) => error))).toBe('not-leader');
     input((s) => s.startTerm(1));
     await expect(leadership.transfer('me')).rejects.toThrow(RangeError);
@@ -404,7 +411,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: a transfer whose term ends while work is drained has not taken place', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     let finish = (): void => undefined;
     void leadership.lead(
       () =>
@@ -421,7 +428,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: resign() during a transfer waits for its end', async () => {
-    const { input, leadership, script } = stage();
+    const { input, leadership, script } = scriptedEngine();
     input((s) => s.startTerm(1));
     script.reactions['resign'] = () => script.endTerm('resigned');
     void leadership.transfer('other').catch(() => undefined);
@@ -433,7 +440,7 @@ describe('resign() and transfer()', () => {
 });
 
 describe('a term', () => {
-  async function openTerm(scene: ReturnType<typeof stage>): Promise<Term> {
+  async function openTerm(scene: ReturnType<typeof scriptedEngine>): Promise<Term> {
     return new Promise((resolve) => {
       void scene.leadership.lead(resolve);
       scene.input((script) => script.startTerm(7));
@@ -441,12 +448,12 @@ describe('a term', () => {
   }
 
   it('X1: its token names the cluster, the epoch and the instance', async () => {
-    const term = await openTerm(stage());
+    const term = await openTerm(scriptedEngine());
     expect(term.token).toEqual({ cluster: 'c', epoch: 7, holder: 'me-1' });
   });
 
   it('E8: isValid() asks the machine at every call', async () => {
-    const scene = stage();
+    const scene = scriptedEngine();
     const term = await openTerm(scene);
     expect([term.isValid(1000), term.isValid(1001), term.validUntil]).toEqual([true, false, 1000]);
     scene.script.isLeading = false;
@@ -458,7 +465,7 @@ describe('a term', () => {
   });
 
   it('Q7: confirm() resolves with the round that it asked for', async () => {
-    const scene = stage();
+    const scene = scriptedEngine();
     const term = await openTerm(scene);
     const confirmed = term.confirm();
     await null;
@@ -470,7 +477,7 @@ describe('a term', () => {
   });
 
   it('Q7: confirm() rejects when the round fails or the term ends, with the reason as cause', async () => {
-    const scene = stage();
+    const scene = scriptedEngine();
     const term = await openTerm(scene);
     const failed = term.confirm().catch((error: unknown) => error);
     await null;
@@ -485,7 +492,7 @@ describe('a term', () => {
   });
 
   it('Q7: confirm() rejects at once while 64 rounds wait for answers', async () => {
-    const scene = stage();
+    const scene = scriptedEngine();
     const term = await openTerm(scene);
     const endings: string[] = [];
     for (let round = 0; round < 65; round++) {
@@ -496,7 +503,7 @@ describe('a term', () => {
   });
 
   it('Q7: ensure() asks for a round only when the term is not valid for long enough', async () => {
-    const scene = stage();
+    const scene = scriptedEngine();
     const term = await openTerm(scene);
     await term.ensure(500);
     expect(scene.script.inputs).toEqual([]);
@@ -512,7 +519,7 @@ describe('a term', () => {
   });
 
   it('Q7: work that waits to start leaves the page its turns while rounds are refused at once', async () => {
-    const { host, input, leadership, script } = stage();
+    const { host, input, leadership, script } = scriptedEngine();
     let rounds = 0;
     script.reactions['ask'] = () => {
       rounds += 1;
@@ -535,7 +542,7 @@ describe('a term', () => {
   });
 
   it('work that lets confirm() reject because its term is over ends no lead() call', async () => {
-    const scene = stage();
+    const scene = scriptedEngine();
     const epochs: number[] = [];
     void scene.leadership.lead(async (term) => {
       epochs.push(term.epoch);
@@ -551,7 +558,7 @@ describe('a term', () => {
 
 describe('waitForLeader()', () => {
   it('resolves with the leader, at once or when there is one', async () => {
-    const { input, leadership } = stage();
+    const { input, leadership } = scriptedEngine();
     const waiting = leadership.waitForLeader();
     input((script) => script.startTerm(1));
     expect((await waiting).id).toBe('me');
@@ -559,7 +566,7 @@ describe('waitForLeader()', () => {
   });
 
   it('rejects with the reason of its signal, and when the node leaves', async () => {
-    const { leadership } = stage();
+    const { leadership } = scriptedEngine();
     const controller = new AbortController();
     const aborted = leadership.waitForLeader({ signal: controller.signal });
     const left = leadership.waitForLeader();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { DoyenError } from '../../src/base/error.ts';
 import { highestId } from '../../src/machine/election/strategy.ts';
 import type { Transport } from '../../src/transport/transport.ts';
-import { Cluster } from './cluster.ts';
+import { MemoryCluster } from './memory-cluster.ts';
 import { settle } from './virtual-host.ts';
 
 function codeOf(promise: Promise<unknown>): Promise<unknown> {
@@ -14,7 +14,7 @@ function codeOf(promise: Promise<unknown>): Promise<unknown> {
 
 describe('a node', () => {
   it('E9: is ready, and leads, as soon as it knows that it is alone', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     expect([node.state, node.leadership.epoch, node.leadership.current]).toEqual([
       'joining',
@@ -34,7 +34,7 @@ describe('a node', () => {
   });
 
   it('E9: leads alone after joinGraceMs when its transport finds nothing out', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const silent: Transport = {
       start: () => undefined,
       send: () => 'dropped',
@@ -48,18 +48,18 @@ describe('a node', () => {
   });
 
   it('E1, E5: agrees with the others on the oldest', async () => {
-    const seats = await new Cluster().of('c', 'b', 'a');
-    expect(seats.map(({ node }) => node.leadership.current?.id)).toEqual(['c', 'c', 'c']);
-    expect(seats.map(({ node }) => node.members.map(({ id }) => id).join())).toEqual([
+    const testNodes = await new MemoryCluster().of('c', 'b', 'a');
+    expect(testNodes.map(({ node }) => node.leadership.current?.id)).toEqual(['c', 'c', 'c']);
+    expect(testNodes.map(({ node }) => node.members.map(({ id }) => id).join())).toEqual([
       'a,b,c',
       'a,b,c',
       'a,b,c',
     ]);
-    expect(seats.map(({ node }) => node.leadership.isSelf)).toEqual([true, false, false]);
+    expect(testNodes.map(({ node }) => node.leadership.isSelf)).toEqual([true, false, false]);
   });
 
   it('M3: what it says of itself reaches the others', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     const meta = { color: 'red' };
     const seen: unknown[] = [];
@@ -75,7 +75,7 @@ describe('a node', () => {
   });
 
   it('M7, E7: a leave is told first, and the next leader follows without suspicion', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const log: string[] = [];
@@ -100,7 +100,7 @@ describe('a node', () => {
   });
 
   it('M7: leave() is idempotent, and what comes after it has no effect', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     await cluster.pass(10);
     const states: string[] = [];
@@ -119,7 +119,7 @@ describe('a node', () => {
   });
 
   it('M7: lead() is refused from the moment on at which the state is left', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     await cluster.pass(10);
     const answers: Promise<unknown>[] = [];
@@ -135,7 +135,7 @@ describe('a node', () => {
   });
 
   it('M7: a leave that nobody acknowledges ends after a second', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     b?.transport.crash();
     let hasLeft = false;
@@ -149,7 +149,7 @@ describe('a node', () => {
   });
 
   it('a leave before it is ready ends ready() with the code left', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     const ready = codeOf(node.ready());
     void node.leave();
@@ -162,7 +162,7 @@ describe('a node', () => {
   });
 
   it('tells when its transport does not close', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const transport: Transport = {
       start: (handler) => handler.discovery(0),
       send: () => 'dropped',
@@ -178,7 +178,7 @@ describe('a node', () => {
   });
 
   it('is not made when its transport cannot start', () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const transport: Transport = {
       start: () => {
         throw new DoyenError('unsupported', 'no such thing here');
@@ -191,7 +191,7 @@ describe('a node', () => {
   });
 
   it('E12: says so when its cluster elects in another way, and waits', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node: first } = cluster.add('a');
     await cluster.pass(1000);
     const { node } = cluster.add('b', { election: highestId() });
@@ -210,7 +210,7 @@ describe('a node', () => {
 
 describe('the page lifecycle', () => {
   it('B2, W4: pagehide says goodbye within its own task', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const epoch = b.node.leadership.epoch;
@@ -222,7 +222,7 @@ describe('the page lifecycle', () => {
   });
 
   it('B2, E8: freeze hands the lead over, and a thawed node follows', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const reasons: string[] = [];
@@ -242,7 +242,7 @@ describe('the page lifecycle', () => {
   });
 
   it('B2: a frozen node can leave', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node, report } = cluster.add('a');
     await cluster.pass(10);
     report('freeze');
@@ -255,7 +255,7 @@ describe('the page lifecycle', () => {
 
 describe('leadership', () => {
   it('E13, Q10: a transfer goes to the member that was named, work drained first', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b, c] = await cluster.of('a', 'b', 'c');
     if (!a || !b || !c) throw new Error('three nodes were asked for');
     const log: string[] = [];
@@ -277,7 +277,7 @@ describe('leadership', () => {
   });
 
   it('E13: a transfer to a dead member fails, and the leader goes on', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const epochs: number[] = [];
@@ -295,7 +295,7 @@ describe('leadership', () => {
   });
 
   it('E13: after resign() another leads, and work that throws resigns as well', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     await a.node.leadership.resign();
@@ -308,7 +308,7 @@ describe('leadership', () => {
   });
 
   it('E13: a node that joined with candidate: false never leads, until it is made a candidate', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const page = cluster.add('page', { candidate: false });
     await cluster.pass(5000);
     expect([page.node.state, page.node.leadership.epoch]).toEqual(['joined', 0]);
@@ -324,7 +324,7 @@ describe('leadership', () => {
   });
 
   it('E8, M9: after a stall isSelf reads false before anything was told', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a] = await cluster.of('a', 'b');
     expect(a?.node.leadership.isSelf).toBe(true);
     cluster.host.stall(3000);
@@ -332,7 +332,7 @@ describe('leadership', () => {
   });
 
   it('Q7: confirm() and ensure() ask the members', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a] = await cluster.of('a', 'b');
     const outcomes: unknown[] = [];
     void a?.node.leadership.lead(async (term) => {
@@ -346,7 +346,7 @@ describe('leadership', () => {
   });
 
   it('E14: the minEpoch is awaited before the first claim, and the epoch starts above it', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     let answer = (_epoch: number): void => undefined;
     const { node } = cluster.add('a', {
       minEpoch: () =>
@@ -367,7 +367,7 @@ describe('leadership', () => {
     ['gives no epoch', () => Promise.resolve(-1)],
     ['takes longer than 5 s', () => new Promise<number>(() => undefined)],
   ])('E14: a minEpoch that %s makes the node ineligible, and is told', async (_how, minEpoch) => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const { node } = cluster.add('a', { minEpoch });
     const faults: string[] = [];
     node.addEventListener('fault', ({ code }) => faults.push(code));
@@ -379,12 +379,12 @@ describe('leadership', () => {
 
 describe('channels', () => {
   it('say dropped when nobody is there to broadcast to', async () => {
-    const { node } = new Cluster().add('a');
+    const { node } = new MemoryCluster().add('a');
     expect(node.channel('work').broadcast(Uint8Array.of(1))).toBe('dropped');
   });
 
   it('carry messages between members, stamped in a term', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const seen: unknown[] = [];
@@ -405,7 +405,7 @@ describe('channels', () => {
   });
 
   it('M11: what comes for a channel that nobody listens to is dropped with an event', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const lost: unknown[] = [];
@@ -421,7 +421,7 @@ describe('channels', () => {
   });
 
   it('X1, E4: a message of an older term is dropped with a stale event', async () => {
-    const cluster = new Cluster();
+    const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
     const seen: unknown[] = [];

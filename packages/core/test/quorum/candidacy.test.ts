@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,
@@ -11,7 +10,8 @@ import {
   outcomeOf,
   settle,
   voting,
-} from './cluster.ts';
+} from '../../../../test-support/simulated-cluster.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 /** How often anybody has told of another leader since `at`. */
 function changesSince(sim: Simulation, at: number): number {

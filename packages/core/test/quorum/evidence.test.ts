@@ -1,7 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import {
+  eventsOf,
+  isLed,
+  leaderOf,
+  nextLeader,
+  termOf,
+  voting,
+} from '../../../../test-support/simulated-cluster.ts';
 import { type QuorumOptions, quorum } from '../../src/mesh/quorum.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
-import { eventsOf, isLed, leaderOf, nextLeader, termOf, voting } from './cluster.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];
 

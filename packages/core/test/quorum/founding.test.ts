@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import {
+  eventsOf,
+  isLed,
+  leaderOf,
+  led,
+  nextLeader,
+  settle,
+  votersOf,
+  voting,
+} from '../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
-import { eventsOf, isLed, leaderOf, led, nextLeader, settle, votersOf, voting } from './cluster.ts';
 
 describe('founding', () => {
   it('Q0: the lowest id founds once all are there, and whoever ranks first leads in epoch 1', async () => {

@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Term } from '../../src/node/term.ts';
-import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,
@@ -11,7 +9,9 @@ import {
   runWatched,
   settle,
   termOf,
-} from './cluster.ts';
+} from '../../../../test-support/simulated-cluster.ts';
+import type { Term } from '../../src/node/term.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 /** Work that goes on for `ms` after its term was interrupted; tells when it has ended. */
 function slowWork(

@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
+import {
+  led,
+  nextLeader,
+  outcomeOf,
+  settle,
+  votersOf,
+} from '../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
-import { led, nextLeader, outcomeOf, settle, votersOf } from './cluster.ts';
 
 /** Starts one node per key of `positions`, led by n1. The first `voterCount` nodes vote. */
 async function start(positions: Record<string, number | undefined>, voterCount = 3) {

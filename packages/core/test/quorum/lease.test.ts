@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,
@@ -12,7 +11,8 @@ import {
   settle,
   termOf,
   voting,
-} from './cluster.ts';
+} from '../../../../test-support/simulated-cluster.ts';
+import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 describe('lease', () => {
   it('Q6: it counts from when the beat was sent that a majority has acknowledged', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { leaderOf, led, runWatched } from '../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
-import { leaderOf, led, runWatched } from './cluster.ts';
 
 async function stall(sim: Simulation, id: string, times: number, awakeMs = 1000): Promise<void> {
   for (let count = 0; count < times; count++) {

@@ -11,7 +11,7 @@ import {
   termOf,
   votersOf,
   voting,
-} from './cluster.ts';
+} from '../../../../test-support/simulated-cluster.ts';
 
 describe('the record of a voter', () => {
   it('Q1: a vote outlives a restart: nobody else gets it in that epoch', async () => {

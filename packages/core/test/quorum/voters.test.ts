@@ -1,7 +1,4 @@
 import { describe, expect, it, vi } from 'vitest';
-import { oldestNode } from '../../src/machine/election/strategy.ts';
-import { Machine } from '../../src/machine/machine.ts';
-import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 import {
   eventsOf,
   isLed,
@@ -13,7 +10,10 @@ import {
   runWatched,
   settle,
   votersOf,
-} from './cluster.ts';
+} from '../../../../test-support/simulated-cluster.ts';
+import { oldestNode } from '../../src/machine/election/strategy.ts';
+import { Machine } from '../../src/machine/machine.ts';
+import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

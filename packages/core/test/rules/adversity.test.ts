@@ -1,8 +1,8 @@
 // Faults that need no liar: dead links, slow clocks, stalls and restarts, each at the worst moment.
 import { describe, expect, it } from 'vitest';
+import { cluster } from '../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from '../machine/machine-network.ts';
-import { cluster } from './cluster.ts';
 
 describe('members under adversity', () => {
   it('M18: a duplicate that is refused does not shut the living one out where no link leads to it', () => {

@@ -1,5 +1,6 @@
 // Work that computes without a pause stalls its own node: that alone must not run it again and again.
 import { describe, expect, it } from 'vitest';
+import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
 import {
@@ -7,7 +8,6 @@ import {
   type Simulation,
   simulate,
 } from '../../src/testing/simulator/simulate.ts';
-import { SCHEDULES } from '../sim/schedules.ts';
 
 /**
  * Every node that leads computes for `ms` at a stretch, `afterMs` later; gives who did, in order, and

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { settled } from '../../../../test-support/simulated-cluster.ts';
 import type { Term } from '../../src/node/term.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
-import { settled } from './cluster.ts';
 
 /** The term of a node that leads. */
 async function termOf(sim: Simulation, id: string): Promise<Term> {

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { eventsOf, follows, knowsAll, settled } from './cluster.ts';
+import {
+  eventsOf,
+  follows,
+  knowsAll,
+  settled,
+} from '../../../../test-support/simulated-cluster.ts';
 
 describe('second instances', () => {
   it('M1: a sleeper that wakes with old links does not throw a restarted member out', async () => {

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import {
+  cluster,
+  eventsOf,
+  follows,
+  knowsAll,
+  settled,
+} from '../../../../test-support/simulated-cluster.ts';
 import { highestId } from '../../src/machine/election/strategy.ts';
-import { cluster, eventsOf, follows, knowsAll, settled } from './cluster.ts';
 
 describe('winner', () => {
   it('E1: the smallest non-zero startedAt leads, zero counts as youngest', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { eventsOf, follows, settled } from '../../../../test-support/simulated-cluster.ts';
 import { highestId, type Tiebreak } from '../../src/index.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
-import { eventsOf, follows, settled } from './cluster.ts';
 
 /** Cuts `side` off until both sides have a leader, then heals. Returns the time of the heal. */
 async function splitAndHeal(sim: Simulation, side: string[]): Promise<number> {

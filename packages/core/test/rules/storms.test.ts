@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { eventsOf, follows, knowsAll, settled } from './cluster.ts';
+import {
+  eventsOf,
+  follows,
+  knowsAll,
+  settled,
+} from '../../../../test-support/simulated-cluster.ts';
 
 describe('storms', () => {
   it('M11, M13: heavy loss costs a bounded number of messages, and evicts nobody', async () => {

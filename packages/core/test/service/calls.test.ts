@@ -1,13 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { service } from '../../src/service/index.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
-import { type CallContext, ENGINES, type Place, settle, stage, watch } from './stage.ts';
+import {
+  type CallContext,
+  ENGINES,
+  type FactoryContext,
+  settle,
+  simulateService,
+  watch,
+} from './simulated-service.ts';
 
 describe.each(ENGINES)('calls over the %s engine', (engine) => {
   /** Notes what happens to it. */
   function bench(options: { retry?: readonly 'write'[] } & Partial<SimulateOptions> = {}) {
     const log: string[] = [];
-    const open = ({ id, sim }: Place) => {
+    const open = ({ id, sim }: FactoryContext) => {
       log.push(`open ${id}`);
       return {
         add: ({ a, b }: { a: number; b: number }) => a + b,
@@ -23,7 +30,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
         },
       };
     };
-    return { log, ...stage(engine, open, options) };
+    return { log, ...simulateService(engine, open, options) };
   }
 
   it('L1: every member calls the leader, the leader itself too, also before anybody leads', async () => {
@@ -36,7 +43,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
 
   it('L1: a method gets the member that calls as it is now, the leader itself too', async () => {
     const members = new Map<string, unknown>();
-    const { sim, db } = stage(engine, () => ({
+    const { sim, db } = simulateService(engine, () => ({
       note: (id: string, { from }: CallContext) => void members.set(id, from),
     }));
     await sim.run(5000);
@@ -52,7 +59,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     const opening = new Promise<void>((resolve) => {
       opened = resolve;
     });
-    const { sim, db } = stage(engine, async () => {
+    const { sim, db } = simulateService(engine, async () => {
       await opening;
       return { ping: () => 'pong' };
     });
@@ -117,13 +124,13 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
 
   it('L3: a repeated call has the same id, which no other service or caller has', async () => {
     const ids: string[] = [];
-    const note = ({ id, sim }: Place) => ({
+    const note = ({ id, sim }: FactoryContext) => ({
       note: async (_: undefined, call: CallContext) => {
         ids.push(call.id);
         await sim.sleep(1000, { node: id });
       },
     });
-    const { sim, db } = stage(engine, note, { retry: ['note'] });
+    const { sim, db } = simulateService(engine, note, { retry: ['note'] });
     const others = sim.ids.map((id) => {
       return service(sim.node(id), 'other', (term) => note({ id, sim, term }));
     });
@@ -231,7 +238,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
   });
 
   it('L5: a method that never ends keeps nobody from leading, nor from serving again', async () => {
-    const { sim, db } = stage(engine, ({ id }) => ({
+    const { sim, db } = simulateService(engine, ({ id }) => ({
       hang: () => new Promise<void>(() => undefined),
       who: () => id,
     }));
@@ -250,7 +257,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
 
   it('L5: calls of a leader that a fence refuses go the way of those of a lost one', async () => {
     const refusal = Object.assign(new Error('stale'), { code: 'fenced', highestEpoch: 5 });
-    const { sim, db } = stage(
+    const { sim, db } = simulateService(
       engine,
       ({ term }) => ({
         write: () => {
@@ -268,7 +275,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
 
   it('L5: what a fence refuses to a term does not end a later one', async () => {
     let refuse = (): void => undefined;
-    const { sim, db } = stage(engine, ({ term }) => ({
+    const { sim, db } = simulateService(engine, ({ term }) => ({
       late: () =>
         new Promise<void>((_, reject) => {
           refuse = () =>

@@ -1,12 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { service, withLeader } from '../../src/service/index.ts';
-import { type CallContext, ENGINES, intercept, settle, stage, watch } from './stage.ts';
+import {
+  type CallContext,
+  ENGINES,
+  intercept,
+  settle,
+  simulateService,
+  watch,
+} from './simulated-service.ts';
 
 describe.each(ENGINES)('delivery over the %s engine', (engine) => {
   async function start() {
     const log: string[] = [];
     const scopes: CallContext['scope'][] = [];
-    const cluster = stage(
+    const cluster = simulateService(
       engine,
       ({ id, sim, term }) => ({
         put: (text: string, { scope }: CallContext) => {
@@ -125,7 +132,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
 
   it('L19: a reply leaves before a method starts that is not known to be quick', async () => {
     let countReplies = () => 0;
-    const { sim, db } = stage(engine, () => ({
+    const { sim, db } = simulateService(engine, () => ({
       quick: async () => 0,
       unknown: () => countReplies(),
     }));

@@ -4,18 +4,18 @@ import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { DoyenError } from '../../src/index.ts';
 import { service, state } from '../../src/service/index.ts';
-import { ENGINES, settle, stage, watch } from './stage.ts';
+import { ENGINES, settle, simulateService, watch } from './simulated-service.ts';
 
 describe.each(ENGINES)('errors over the %s engine', (engine) => {
   /** What a follower catches when a method throws this value. */
   function caught(thrown: unknown): Promise<unknown> {
-    const { sim, db } = stage(engine, () => ({ fail: () => Promise.reject(thrown) }));
+    const { sim, db } = simulateService(engine, () => ({ fail: () => Promise.reject(thrown) }));
     return settle(sim, db('n2').fail());
   }
 
   /** The error of a call with these arguments to a method that returns `result`. */
   async function errorOf(args: unknown[], result?: unknown): Promise<string> {
-    const { sim, db } = stage(engine, () => ({ save: () => result }));
+    const { sim, db } = simulateService(engine, () => ({ save: () => result }));
     return String(await settle(sim, db('n2').save(...(args as []))));
   }
 
@@ -65,9 +65,12 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
   it('L4: a timeout says what the call was waiting for', async () => {
     const never = () => new Promise<never>(() => undefined);
     const cases = [
-      [stage(engine, () => ({ f: never }), { candidate: false }), 'the cluster has no leader'],
-      [stage<{ f: typeof never }>(engine, never), 'the leader (n1) is still opening'],
-      [stage(engine, () => ({ f: never })), 'the leader (n1) has not answered'],
+      [
+        simulateService(engine, () => ({ f: never }), { candidate: false }),
+        'the cluster has no leader',
+      ],
+      [simulateService<{ f: typeof never }>(engine, never), 'the leader (n1) is still opening'],
+      [simulateService(engine, () => ({ f: never })), 'the leader (n1) has not answered'],
     ] as const;
     for (const [{ sim, db }, reason] of cases) {
       const error = await settle(sim, db('n2').f(undefined, { timeoutMs: 8000 }));
@@ -76,7 +79,7 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
   });
 
   it('L4: the 10,001st pending call rejects with busy', async () => {
-    const { sim, db } = stage(engine, () => ({ echo: (n: number) => n }));
+    const { sim, db } = simulateService(engine, () => ({ echo: (n: number) => n }));
     const calls = Array.from({ length: 10_001 }, (_, n) => watch(db('n2').echo(n)));
     await sim.run(5000);
     expect(calls.slice(-2).map((call) => call())).toEqual([9999, 'busy']);
@@ -110,7 +113,7 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
   });
 
   it('L8: 15 MiB arrive, and only devices limit a value to 16 MiB', async () => {
-    const { sim, db } = stage(engine, () => ({
+    const { sim, db } = simulateService(engine, () => ({
       big: (size: number) => new Uint8Array(size * 2 ** 20),
     }));
     expect(await settle(sim, db('n2').big(15))).toHaveLength(15 * 2 ** 20);
@@ -133,7 +136,7 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
         return this._drop();
       }
     }
-    const { sim, db } = stage(engine, () => new Database());
+    const { sim, db } = simulateService(engine, () => new Database());
     for (const name of ['lazy', '_drop', 'constructor', '__proto__', 'toString', 'nope']) {
       expect(await settle(sim, Reflect.get(db('n2'), name)())).toMatchObject({
         code: 'method-not-found',
@@ -145,7 +148,7 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
   });
 
   it('L8: a missing await and a missing term are explained', () => {
-    const node = stage(engine, () => ({})).sim.node('n1');
+    const node = simulateService(engine, () => ({})).sim.node('n1');
     expect(() => service(Promise.resolve(node) as never, 'a', null)).toThrow(
       /service\(\).*await join/,
     );

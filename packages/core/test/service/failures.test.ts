@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { service } from '../../src/service/index.ts';
 import { simulate } from '../../src/testing/simulator/simulate.ts';
-import { ENGINES, faultsOf, settle, stage, watch } from './stage.ts';
+import { ENGINES, faultsOf, settle, simulateService, watch } from './simulated-service.ts';
 
 const never = () => new Promise<never>(() => undefined);
 
 describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
   it('L6: a factory that throws is reported and released, and a healthy member answers', async () => {
     const signals: AbortSignal[] = [];
-    const { sim, db } = stage(engine, ({ id, term }) => {
+    const { sim, db } = simulateService(engine, ({ id, term }) => {
       signals.push(term.signal);
       if (id !== 'n3') throw new Error('locked');
       return { who: () => id };
@@ -26,9 +26,13 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     'L6: a factory that never resolves is replaced in a cluster of %i',
     async (nodes) => {
       let runs = 0;
-      const { sim, db } = stage(engine, () => (runs++ === 0 ? never() : { ping: () => 'pong' }), {
-        nodes,
-      });
+      const { sim, db } = simulateService(
+        engine,
+        () => (runs++ === 0 ? never() : { ping: () => 'pong' }),
+        {
+          nodes,
+        },
+      );
       expect(await settle(sim, db('n1').ping())).toBe('pong');
       expect(faultsOf(sim, 'n1')).toEqual(['service-slow', 'service-failed']);
     },
@@ -50,7 +54,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     'L6: a factory that fails on all %i members spares other services',
     async (nodes) => {
       let [attempts, opens] = [0, 0];
-      const { sim, db } = stage<{ f(): void }>(
+      const { sim, db } = simulateService<{ f(): void }>(
         engine,
         () => Promise.reject(new URIError(`${++attempts}`)),
         { nodes },
@@ -69,7 +73,11 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
 
   it('L6: preferVisible does not keep choosing a member whose factory fails', async () => {
     const options = { nodes: 2, preferVisible: { afterMs: 1000 } };
-    const { sim } = stage(engine, ({ id }) => (id === 'n2' ? Promise.reject('404') : {}), options);
+    const { sim } = simulateService(
+      engine,
+      ({ id }) => (id === 'n2' ? Promise.reject('404') : {}),
+      options,
+    );
     await sim.run(5000);
     sim.hide('n1');
     await sim.run(300_000);
@@ -77,7 +85,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
   });
 
   it('L6: a member whose factory failed earlier gets another turn', async () => {
-    const { sim, db } = stage(engine, ({ id, sim }) => {
+    const { sim, db } = simulateService(engine, ({ id, sim }) => {
       if (id !== 'n1' || sim.now < 10_000) throw new Error('offline');
       return { who: () => id };
     });
@@ -128,7 +136,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
 
   it('L17: a retried call stops after a few hung leaders', async () => {
     const victims: string[] = [];
-    const { sim, db } = stage(
+    const { sim, db } = simulateService(
       engine,
       ({ id, sim }) => ({
         block: () => {
@@ -148,7 +156,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
   });
 
   it('L18: a stuck node keeps serving while the only other candidate hangs', async () => {
-    const { sim, db } = stage(engine, ({ id }) => ({ who: () => id }), { nodes: 2 });
+    const { sim, db } = simulateService(engine, ({ id }) => ({ who: () => id }), { nodes: 2 });
     void sim.node('n1').leadership.lead(never);
     await sim.run(5000);
     void sim.node('n1').leadership.transfer('n2');

@@ -4,7 +4,14 @@ import { EXTENSION_CHANNEL } from '../../src/node/extension.ts';
 import { state } from '../../src/service/index.ts';
 import { Payloads } from '../../src/service/protocol/payload.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
-import { type CallContext, ENGINES, intercept, settle, stage, watch } from './stage.ts';
+import {
+  type CallContext,
+  ENGINES,
+  intercept,
+  settle,
+  simulateService,
+  watch,
+} from './simulated-service.ts';
 
 const odd = fc.constantFrom<unknown>(
   null,
@@ -92,7 +99,7 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
   async function start() {
     const started: string[] = [];
     let itemCount = 0;
-    const cluster = stage(engine, ({ id, sim }) => ({
+    const cluster = simulateService(engine, ({ id, sim }) => ({
       write: async (_: undefined, call: CallContext) => {
         started.push(call.id);
         await sim.sleep(1000, { node: id });

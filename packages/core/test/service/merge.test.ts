@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { highestId, oldestNode, type Term } from '../../src/index.ts';
 import { state } from '../../src/service/index.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
-import { stage, watch } from './stage.ts';
+import { simulateService, watch } from './simulated-service.ts';
 
 /** Six members share one state, except `stateless`. */
 async function room(options: Partial<SimulateOptions>, stateless = '') {
@@ -116,7 +116,7 @@ describe.each([1, 2, 3])('seed %i', (seed) => {
 
   async function splitService() {
     let runs = 0;
-    const staged = stage(
+    const staged = simulateService(
       'mesh',
       ({ sim }) => ({
         async work(ms: number) {

@@ -1,11 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { type CallContext, ENGINES, intercept, type Place, settle, stage, watch } from './stage.ts';
+import {
+  type CallContext,
+  ENGINES,
+  type FactoryContext,
+  intercept,
+  settle,
+  simulateService,
+  watch,
+} from './simulated-service.ts';
 
 describe.each(ENGINES)('streams over the %s engine', (engine) => {
   /** Generators that note how far they have come. */
   function bench(retry: readonly 'count'[] = []) {
     const log: string[] = [];
-    const open = ({ id, sim }: Place) => ({
+    const open = ({ id, sim }: FactoryContext) => ({
       count: async function* (to: number, call: CallContext) {
         try {
           for (let count = 1; count <= to; count += 1) {
@@ -21,7 +29,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
       },
       ping: () => 'pong',
     });
-    return { log, ...stage(engine, open, { retry }) };
+    return { log, ...simulateService(engine, open, { retry }) };
   }
 
   /** Reads items into a list, at most `most`, with a pause after each. */
@@ -123,7 +131,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
 
   it('L7: return() during a pending next() ends the read and aborts call.signal', async () => {
     let signal: AbortSignal | undefined;
-    const { sim, db } = stage(engine, () => ({
+    const { sim, db } = simulateService(engine, () => ({
       async *quiet(_: undefined, call: CallContext) {
         ({ signal } = call);
         yield await new Promise(() => undefined);
@@ -149,7 +157,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
   });
 
   it('L12: resume continues without gaps or duplicates across many crashes', async () => {
-    const { sim, db } = stage(
+    const { sim, db } = simulateService(
       engine,
       () => ({
         async *after(cursor: number) {
@@ -192,7 +200,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
   });
 
   it('L7: a stream that waits for a leader ends in time', async () => {
-    const { sim, db } = stage(
+    const { sim, db } = simulateService(
       engine,
       ({ id }) => ({
         count: async function* () {

@@ -2,14 +2,14 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { WebSocket } from 'ws';
 import { combine, type DoyenNode, join, type Term, type Transport } from '../../src/index.ts';
 import { service, state } from '../../src/service/index.ts';
-import { Lab } from '../websocket/lab.ts';
+import { ListeningEndpoint } from '../websocket/listening-endpoint.ts';
 
 const EVENTUALLY = { timeout: 30_000, interval: 5 };
 
-async function listen(): Promise<Lab> {
-  const lab = await Lab.open();
-  onTestFinished(() => lab.close());
-  return lab;
+async function listen(): Promise<ListeningEndpoint> {
+  const endpoint = await ListeningEndpoint.open();
+  onTestFinished(() => endpoint.close());
+  return endpoint;
 }
 
 /** Only the node named `leader` is a candidate, and a slow machine does not make it a suspect. */
@@ -27,8 +27,8 @@ async function start(id: string, transport: Transport): Promise<DoyenNode> {
 }
 
 /** The server's end of the newest connection. */
-function lastSocket(lab: Lab): WebSocket {
-  return lab.sockets.at(-1) as WebSocket;
+function lastSocket(endpoint: ListeningEndpoint): WebSocket {
+  return endpoint.sockets.at(-1) as WebSocket;
 }
 
 describe('services and state over real WebSockets', () => {

@@ -1,160 +1,169 @@
 import { describe, expect, it } from 'vitest';
-import { BrowserStage } from './browser-stage.ts';
+import { BrowserHarness } from './browser-harness.ts';
 
 // What browsers do, as it was seen in Chromium, Firefox and WebKit.
 
 describe('locks of a simulated browser', () => {
   it('B5: an exclusive lock has one holder, and who has asked first is next', async () => {
-    const stage = new BrowserStage();
-    const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
-    const release = stage.hold(a, 'x');
-    stage.hold(b, 'x');
-    stage.hold(c, 'x');
-    await stage.run(100);
-    expect(stage.news()).toEqual(['a holds x']);
+    const harness = new BrowserHarness();
+    const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
+    const release = harness.hold(a, 'x');
+    harness.hold(b, 'x');
+    harness.hold(c, 'x');
+    await harness.run(100);
+    expect(harness.takeLog()).toEqual(['a holds x']);
     release();
-    await stage.run(100);
-    expect(stage.news()).toEqual(['a is done with x', 'b holds x']);
+    await harness.run(100);
+    expect(harness.takeLog()).toEqual(['a is done with x', 'b holds x']);
   });
 
   it('B5: shared locks have many holders, but do not overtake who waits to be alone', async () => {
-    const stage = new BrowserStage();
-    const [a, b, c, d] = [stage.page('a'), stage.page('b'), stage.page('c'), stage.page('d')];
-    const releases = [a, b].map((page) => stage.hold(page, 'x', { mode: 'shared' }));
-    await stage.run(10);
-    stage.hold(c, 'x');
-    await stage.run(10);
-    stage.hold(d, 'x', { mode: 'shared' });
-    await stage.run(10);
-    expect(stage.news()).toEqual(['a holds x', 'b holds x']);
+    const harness = new BrowserHarness();
+    const [a, b, c, d] = [
+      harness.page('a'),
+      harness.page('b'),
+      harness.page('c'),
+      harness.page('d'),
+    ];
+    const releases = [a, b].map((page) => harness.hold(page, 'x', { mode: 'shared' }));
+    await harness.run(10);
+    harness.hold(c, 'x');
+    await harness.run(10);
+    harness.hold(d, 'x', { mode: 'shared' });
+    await harness.run(10);
+    expect(harness.takeLog()).toEqual(['a holds x', 'b holds x']);
     for (const release of releases) release();
-    await stage.run(10);
-    expect(stage.news()).toEqual(['a is done with x', 'b is done with x', 'c holds x']);
+    await harness.run(10);
+    expect(harness.takeLog()).toEqual(['a is done with x', 'b is done with x', 'c holds x']);
   });
 
   it('B5: who asks only for a free lock is told at once that it is not', async () => {
-    const stage = new BrowserStage();
-    stage.hold(stage.page('a'), 'x');
-    await stage.run(10);
-    stage.hold(stage.page('b'), 'x', { ifAvailable: true });
-    await stage.run(10);
-    expect(stage.news()).toEqual(['a holds x', 'b does not get x', 'b is done with x']);
+    const harness = new BrowserHarness();
+    harness.hold(harness.page('a'), 'x');
+    await harness.run(10);
+    harness.hold(harness.page('b'), 'x', { ifAvailable: true });
+    await harness.run(10);
+    expect(harness.takeLog()).toEqual(['a holds x', 'b does not get x', 'b is done with x']);
   });
 
   it('B5: a crash frees the locks of a page, and its places in the queues', async () => {
-    const stage = new BrowserStage();
-    const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
-    for (const page of [a, b, c]) stage.hold(page, 'x');
-    await stage.run(10);
-    stage.hold(a, 'y');
+    const harness = new BrowserHarness();
+    const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
+    for (const page of [a, b, c]) harness.hold(page, 'x');
+    await harness.run(10);
+    harness.hold(a, 'y');
     b.stop();
     a.stop();
-    await stage.run(10);
-    expect(stage.news()).toEqual(['a holds x', 'c holds x']);
-    const { held, pending } = await answered(stage, c.locks.query());
+    await harness.run(10);
+    expect(harness.takeLog()).toEqual(['a holds x', 'c holds x']);
+    const { held, pending } = await answered(harness, c.locks.query());
     expect([held?.map(({ name }) => name), pending]).toEqual([['x'], []]);
   });
 
   it('B5: a page that hangs or is frozen keeps its locks, and its places in the queues', async () => {
-    const stage = new BrowserStage();
-    const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
-    const release = stage.hold(a, 'x');
-    stage.hold(b, 'x');
-    stage.hold(c, 'x');
-    await stage.run(10);
+    const harness = new BrowserHarness();
+    const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
+    const release = harness.hold(a, 'x');
+    harness.hold(b, 'x');
+    harness.hold(c, 'x');
+    await harness.run(10);
     b.pause();
     release();
-    await stage.run(60_000);
-    expect(stage.news()).toEqual(['a holds x', 'a is done with x']);
+    await harness.run(60_000);
+    expect(harness.takeLog()).toEqual(['a holds x', 'a is done with x']);
     b.resume(() => undefined);
-    await stage.run(10);
-    expect(stage.news()).toEqual(['b holds x']);
+    await harness.run(10);
+    expect(harness.takeLog()).toEqual(['b holds x']);
   });
 
   it('B5: a theft goes ahead of all who wait, and the robbed holder is told', async () => {
-    const stage = new BrowserStage();
-    const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
-    stage.hold(a, 'x');
-    stage.hold(b, 'x');
-    await stage.run(10);
-    stage.hold(c, 'x', { steal: true });
-    await stage.run(10);
-    expect(stage.news().toSorted()).toEqual(['a holds x', 'a loses x: AbortError', 'c holds x']);
+    const harness = new BrowserHarness();
+    const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
+    harness.hold(a, 'x');
+    harness.hold(b, 'x');
+    await harness.run(10);
+    harness.hold(c, 'x', { steal: true });
+    await harness.run(10);
+    expect(harness.takeLog().toSorted()).toEqual([
+      'a holds x',
+      'a loses x: AbortError',
+      'c holds x',
+    ]);
   });
 
   it('B5: a page that hung is called back for a lock that it was granted and robbed of meanwhile', async () => {
     for (const isWebKit of [false, true]) {
-      const stage = new BrowserStage({ isWebKit });
-      const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
-      const release = stage.hold(a, 'x');
-      stage.hold(b, 'x');
-      await stage.run(10);
+      const harness = new BrowserHarness({ isWebKit });
+      const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
+      const release = harness.hold(a, 'x');
+      harness.hold(b, 'x');
+      await harness.run(10);
       b.pause();
       release();
-      await stage.run(10);
-      stage.hold(c, 'x', { steal: true });
-      await stage.run(10);
-      stage.news();
+      await harness.run(10);
+      harness.hold(c, 'x', { steal: true });
+      await harness.run(10);
+      harness.takeLog();
       b.resume(() => undefined);
-      await stage.run(10);
-      expect(stage.news()).toEqual(['b holds x', 'b loses x: AbortError']);
+      await harness.run(10);
+      expect(harness.takeLog()).toEqual(['b holds x', 'b loses x: AbortError']);
     }
   });
 
   it('B5: a page that hung hears of a theft before a later grant, but in WebKit only once that has begun', async () => {
     const order = async (isWebKit: boolean) => {
-      const stage = new BrowserStage({ isWebKit });
-      const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
-      const release = stage.hold(a, 'leader');
-      stage.hold(b, 'next');
-      await stage.run(10);
+      const harness = new BrowserHarness({ isWebKit });
+      const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
+      const release = harness.hold(a, 'leader');
+      harness.hold(b, 'next');
+      await harness.run(10);
       const work = async () => {
-        stage.log.push('b begins');
+        harness.log.push('b begins');
         await null;
-        stage.log.push('b goes on');
+        harness.log.push('b goes on');
       };
       void b.locks.request('leader', work);
-      await stage.run(10);
+      await harness.run(10);
       b.pause();
-      stage.hold(c, 'next', { steal: true });
-      await stage.run(10);
+      harness.hold(c, 'next', { steal: true });
+      await harness.run(10);
       release();
-      await stage.run(10);
-      stage.news();
+      await harness.run(10);
+      harness.takeLog();
       b.resume(() => undefined);
-      await stage.run(10);
-      return stage.news();
+      await harness.run(10);
+      return harness.takeLog();
     };
     expect(await order(false)).toEqual(['b loses next: AbortError', 'b begins', 'b goes on']);
     expect(await order(true)).toEqual(['b begins', 'b loses next: AbortError', 'b goes on']);
   });
 
   it('B5: a request that is aborted after the grant and before its callback frees the lock', async () => {
-    const stage = new BrowserStage({ latencyMs: [10, 10] });
-    const [a, b] = [stage.page('a'), stage.page('b')];
+    const harness = new BrowserHarness({ latencyMs: [10, 10] });
+    const [a, b] = [harness.page('a'), harness.page('b')];
     const waiting = new AbortController();
-    stage.hold(a, 'x', { signal: waiting.signal });
-    stage.hold(b, 'x');
-    await stage.run(15);
-    expect(stage.browser.manager.snapshot().held).toHaveLength(1);
+    harness.hold(a, 'x', { signal: waiting.signal });
+    harness.hold(b, 'x');
+    await harness.run(15);
+    expect(harness.browser.manager.snapshot().held).toHaveLength(1);
     waiting.abort();
-    await stage.run(100);
-    expect(stage.news()).toEqual(['a loses x: AbortError', 'b holds x']);
+    await harness.run(100);
+    expect(harness.takeLog()).toEqual(['a loses x: AbortError', 'b holds x']);
   });
 
   it('B5: the holders and the waiters can be asked for, by page', async () => {
-    const stage = new BrowserStage();
-    const [a, b] = [stage.page('a'), stage.page('b')];
-    stage.hold(a, 'x');
-    stage.hold(b, 'x');
-    const { held = [], pending = [] } = await answered(stage, a.locks.query());
+    const harness = new BrowserHarness();
+    const [a, b] = [harness.page('a'), harness.page('b')];
+    harness.hold(a, 'x');
+    harness.hold(b, 'x');
+    const { held = [], pending = [] } = await answered(harness, a.locks.query());
     expect([held.length, pending.length]).toEqual([1, 1]);
     expect(held[0]).toMatchObject({ name: 'x', mode: 'exclusive' });
     expect(held[0]?.clientId).not.toBe(pending[0]?.clientId);
   });
 
   it('B5: options that exclude each other are refused, as the platform does', async () => {
-    const { locks } = new BrowserStage().page('a');
+    const { locks } = new BrowserHarness().page('a');
     const { signal } = new AbortController();
     const refused = [
       { steal: true, signal },
@@ -173,8 +182,8 @@ describe('locks of a simulated browser', () => {
 
 describe('channels of a simulated browser', () => {
   it('B1: a message is copied when it is sent, and reaches all who opened the name but the channel itself', async () => {
-    const stage = new BrowserStage();
-    const [a, b, c] = [stage.page('a'), stage.page('b'), stage.page('c')];
+    const harness = new BrowserHarness();
+    const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
     const heard: unknown[] = [];
     const [from] = [a, a, b, c].map((page, index) => {
       const channel = page.openChannel(page === c ? 'other' : 'x');
@@ -184,7 +193,7 @@ describe('channels of a simulated browser', () => {
     const message = { list: [1] };
     from?.postMessage(message);
     message.list.push(2);
-    await stage.run(10);
+    await harness.run(10);
     expect(heard).toEqual([
       [1, { list: [1] }],
       [2, { list: [1] }],
@@ -195,8 +204,8 @@ describe('channels of a simulated browser', () => {
   });
 
   it('B1: messages of one page arrive in order, over any channels, and after a hang', async () => {
-    const stage = new BrowserStage({ latencyMs: [1, 50] });
-    const [a, b] = [stage.page('a'), stage.page('b')];
+    const harness = new BrowserHarness({ latencyMs: [1, 50] });
+    const [a, b] = [harness.page('a'), harness.page('b')];
     const heard: unknown[] = [];
     const channels = ['x', 'y'].map((name) => {
       b.openChannel(name).onmessage = ({ data }) => heard.push(data);
@@ -207,79 +216,79 @@ describe('channels of a simulated browser', () => {
       if (number === 10) b.pause();
       if (number === 30) b.resume(() => undefined);
       channels[number % 2]?.postMessage(number);
-      await stage.run(5);
+      await harness.run(5);
     }
-    await stage.run(100);
+    await harness.run(100);
     expect(heard).toEqual(numbers);
   });
 
   it('B1: after a hang, what was said may be heard before or after what became of the locks', async () => {
     const orders = new Set<string>();
     for (let seed = 1; seed <= 40; seed += 1) {
-      const stage = new BrowserStage({ seed });
-      const [a, b] = [stage.page('a'), stage.page('b')];
-      b.openChannel('x').onmessage = () => stage.log.push('b hears a');
+      const harness = new BrowserHarness({ seed });
+      const [a, b] = [harness.page('a'), harness.page('b')];
+      b.openChannel('x').onmessage = () => harness.log.push('b hears a');
       const channel = a.openChannel('x');
       b.pause();
-      stage.hold(b, 'lock');
-      await stage.run(10);
+      harness.hold(b, 'lock');
+      await harness.run(10);
       channel.postMessage(1);
-      await stage.run(10);
+      await harness.run(10);
       b.resume(() => undefined);
-      await stage.run(10);
-      orders.add(stage.news().join());
+      await harness.run(10);
+      orders.add(harness.takeLog().join());
     }
     expect(orders).toEqual(new Set(['b holds lock,b hears a', 'b hears a,b holds lock']));
   });
 
   it('B1: what a page has said before it crashed is still heard', async () => {
-    const stage = new BrowserStage();
-    const [a, b] = [stage.page('a'), stage.page('b')];
+    const harness = new BrowserHarness();
+    const [a, b] = [harness.page('a'), harness.page('b')];
     const heard: unknown[] = [];
     b.openChannel('x').onmessage = ({ data }) => heard.push(data);
     const channel = a.openChannel('x');
     channel.postMessage(1);
     a.stop();
     channel.postMessage(2);
-    await stage.run(10);
+    await harness.run(10);
     expect(heard).toEqual([1]);
   });
 });
 
 describe('the counter of a simulated browser', () => {
   it('B5: no two counts give one number, and each is above what it was asked to exceed', async () => {
-    const stage = new BrowserStage();
-    const [a, b] = [stage.page('a'), stage.page('b')];
+    const harness = new BrowserHarness();
+    const [a, b] = [harness.page('a'), harness.page('b')];
     const counts = [a.count(0), b.count(0), a.count(7), b.count(3)];
-    expect(await answered(stage, Promise.all(counts))).toEqual([1, 2, 8, 9]);
+    expect(await answered(harness, Promise.all(counts))).toEqual([1, 2, 8, 9]);
   });
 
   it('B5: a count under way goes through although its page crashes', async () => {
-    const stage = new BrowserStage();
-    const [a, b] = [stage.page('a'), stage.page('b')];
+    const harness = new BrowserHarness();
+    const [a, b] = [harness.page('a'), harness.page('b')];
     void a.count(0);
     a.stop();
-    expect(await answered(stage, b.count(0))).toBe(2);
+    expect(await answered(harness, b.count(0))).toBe(2);
   });
 
   it('B5: a full disk and a blocked one give an error and no number', async () => {
-    const stage = new BrowserStage();
-    const page = stage.page('a');
+    const harness = new BrowserHarness();
+    const page = harness.page('a');
     for (const failure of ['full', 'refused'] as const) {
-      stage.browser.failCounter(failure);
+      harness.browser.failCounter(failure);
       const error = await answered(
-        stage,
+        harness,
         page.count(0).catch((reason: Error) => reason.name),
       );
       expect(error).toBe(failure === 'full' ? 'QuotaExceededError' : 'SecurityError');
     }
-    stage.browser.failCounter(null);
-    expect(await answered(stage, page.count(0))).toBe(1);
+    harness.browser.failCounter(null);
+    expect(await answered(harness, page.count(0))).toBe(1);
   });
 });
 
 /** What comes of it within a second of virtual time. */
-async function answered<T>(stage: BrowserStage, promise: Promise<T>): Promise<T> {
-  await stage.run(1_000);
+async function answered<T>(harness: BrowserHarness, promise: Promise<T>): Promise<T> {
+  await harness.run(1_000);
   return promise;
 }

@@ -1,5 +1,5 @@
+import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { runSchedule } from '../../../../test-support/fault-schedules/schedule-run.ts';
-import { SCHEDULES } from './schedules.ts';
 
 /**
  * The first lines of what goes wrong in clusters that each go through a minute of random faults, with

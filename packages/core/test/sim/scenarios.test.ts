@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { playScenario } from './scenario.ts';
+import { playScenario } from '../../../../test-support/fault-schedules/scenario.ts';
 
 // `npx vitest run packages/core/test/sim/scenarios.test.ts -u` writes the traces anew. Do that only
 // when you can say why each changed line is right.

@@ -1,32 +1,32 @@
 import { expect, it } from 'vitest';
 import type { DoyenNode } from '../../src/index.ts';
 import { createTabsNode } from '../../src/tabs/join.ts';
-import { BrowserStage } from '../sim/browser-stage.ts';
+import { BrowserHarness } from '../sim/browser-harness.ts';
 
 /** Two tabs of one cluster, which have met, and what they have told since. */
 async function openTwo() {
-  const stage = new BrowserStage();
+  const harness = new BrowserHarness();
   const events: string[] = [];
   const [one, two] = ['one', 'two'].map((id) => {
-    const node = createTabsNode({ cluster: 'c', id }, stage.page(id));
+    const node = createTabsNode({ cluster: 'c', id }, harness.page(id));
     for (const type of ['memberjoin', 'memberleave', 'fault', 'statechange'] as const)
       node.addEventListener(type, () => events.push(`${id} ${type}`));
     return node;
   }) as [DoyenNode, DoyenNode];
-  await stage.run(3_000);
+  await harness.run(3_000);
   expect([one.members.length, two.members.length]).toEqual([2, 2]);
   events.length = 0;
-  return { stage, one, two, events };
+  return { harness, one, two, events };
 }
 
 /** Of what the platform copies, this alone cannot be turned into text. */
 const UNREADABLE = { toString: null, valueOf: null };
 
 it('B1: what foreign code puts on the channels throws nothing and changes nothing', async () => {
-  const { stage, events } = await openTwo();
-  const { held = [] } = stage.browser.manager.snapshot();
+  const { harness, events } = await openTwo();
+  const { held = [] } = harness.browser.manager.snapshot();
   const seats = held.flatMap(({ name = '' }) => name.split('/alive/').slice(1));
-  const foreigner = stage.page('foreigner');
+  const foreigner = harness.page('foreigner');
   for (const name of ['all', seats.sort().join('/')]) {
     const channel = foreigner.openChannel(`doyen/c/${name}`);
     const wrong = [null, 7, 'x', {}, [], ['x'], [1], [1, UNREADABLE], [UNREADABLE]];
@@ -34,17 +34,17 @@ it('B1: what foreign code puts on the channels throws nothing and changes nothin
     for (const type of [null, 'x', 'here', 'constructor', ['here'], UNREADABLE])
       channel.postMessage({ type });
   }
-  await stage.run(1_000);
+  await harness.run(1_000);
   expect(events).toEqual([]);
 });
 
 it('B8: a tab of another version is no member, and each tab tells of it once', async () => {
-  const { stage, one, two, events } = await openTwo();
-  const lobby = stage.page('other').openChannel('doyen/c/all');
+  const { harness, one, two, events } = await openTwo();
+  const lobby = harness.page('other').openChannel('doyen/c/all');
   const answers: unknown[] = [];
   lobby.onmessage = ({ data }) => answers.push(data);
   for (const seat of ['other', 'another', 'other']) lobby.postMessage([2, seat]);
-  await stage.run(1_000);
+  await harness.run(1_000);
   expect(events.sort()).toEqual(['one fault', 'two fault']);
   expect([one.members.length, two.members.length]).toEqual([2, 2]);
   // Both tabs answer each newcomer once, so that it learns of them too.
@@ -52,20 +52,20 @@ it('B8: a tab of another version is no member, and each tab tells of it once', a
 });
 
 it('B1: a part of Doyen that fails on a message keeps no event from anybody', async () => {
-  const { stage, one, two, events } = await openTwo();
+  const { harness, one, two, events } = await openTwo();
   one.parts.channels.deliver = () => {
     throw new Error('broken');
   };
   two.parts.engine.send({ channel: 'broken', to: 'one', data: null, epoch: 0 });
-  await expect(stage.run(100)).rejects.toThrow('broken');
+  await expect(harness.run(100)).rejects.toThrow('broken');
   void two.leave();
-  await stage.run(100);
+  await harness.run(100);
   expect(events).toEqual(['two statechange', 'one memberleave']);
 });
 
 it('B1: a tab whose channels all fail says so about twice a second, and leads on', async () => {
-  const stage = new BrowserStage();
-  const page = stage.page('one');
+  const harness = new BrowserHarness();
+  const page = harness.page('one');
   const open = page.openChannel.bind(page);
   page.openChannel = (name) =>
     Object.assign(open(name), {
@@ -76,7 +76,7 @@ it('B1: a tab whose channels all fail says so about twice a second, and leads on
   const node = createTabsNode({ cluster: 'c', id: 'one' }, page);
   const codes: string[] = [];
   node.addEventListener('fault', ({ code }) => codes.push(code));
-  await stage.run(10_000);
+  await harness.run(10_000);
   expect(node.leadership.isSelf).toBe(true);
   expect(new Set(codes)).toEqual(new Set(['channel-failed']));
   expect(codes.length).toBeLessThanOrEqual(21);

@@ -5,7 +5,7 @@ import { state } from '../../src/service/index.ts';
 import type { TabsEngine } from '../../src/tabs/engine.ts';
 import { createTabsNode, type JoinTabsOptions, join } from '../../src/tabs/join.ts';
 import type { SimPage } from '../../src/testing/simulator/sim-browser.ts';
-import { BrowserStage } from '../sim/browser-stage.ts';
+import { BrowserHarness } from '../sim/browser-harness.ts';
 
 const enter = (page: SimPage, options: Partial<JoinTabsOptions> = {}): DoyenNode =>
   createTabsNode({ cluster: 'c', id: page.id, ...options }, page);
@@ -24,15 +24,15 @@ function termsOf(node: DoyenNode): string[] {
 it.each([true, false])(
   'E5, E11: a tab whose minEpoch comes late (candidate: %s) still knows who leads',
   async (candidate) => {
-    const stage = new BrowserStage();
-    const leader = enter(stage.page('leader'));
+    const harness = new BrowserHarness();
+    const leader = enter(harness.page('leader'));
     const faults: string[] = [];
     leader.addEventListener('fault', ({ code }) => faults.push(code));
-    await stage.run(1_000);
-    const page = stage.page('late');
+    await harness.run(1_000);
+    const page = harness.page('late');
     const minEpoch = () => new Promise<number>((answer) => void page.timer(() => answer(100), 500));
     const late = enter(page, { candidate, minEpoch });
-    await stage.run(2_000);
+    await harness.run(2_000);
     const [one, other] = [leader, late].map(({ leadership }) => leadership);
     expect(one?.current?.id).toBe(other?.current?.id);
     expect(one?.current).not.toBeNull();
@@ -42,85 +42,85 @@ it.each([true, false])(
 );
 
 it('E11, B2: a visible tab whose minEpoch has failed is offered no lead', async () => {
-  const stage = new BrowserStage();
-  const page = stage.page('leader');
+  const harness = new BrowserHarness();
+  const page = harness.page('leader');
   const terms = termsOf(enter(page, { preferVisible: { afterMs: 1_000 } }));
-  await stage.run(100);
-  enter(stage.page('other'), {
+  await harness.run(100);
+  enter(harness.page('other'), {
     minEpoch: async () => {
       throw new Error('503');
     },
   });
-  await stage.run(1_000);
+  await harness.run(1_000);
   page.lifecycle('hidden');
-  await stage.run(60_000);
+  await harness.run(60_000);
   expect(terms).toEqual(['begin 1']);
 });
 
 it('E11: a tab that has left tells nothing more when its minEpoch fails', async () => {
-  const stage = new BrowserStage();
-  const page = stage.page('only');
+  const harness = new BrowserHarness();
+  const page = harness.page('only');
   const minEpoch = () =>
     new Promise<number>((_, reject) => void page.timer(() => reject(new Error('503')), 500));
   const node = enter(page, { minEpoch });
   const events: string[] = [];
   for (const type of ['fault', 'memberupdate', 'statechange'] as const)
     node.addEventListener(type, () => events.push(type));
-  await stage.run(100);
+  await harness.run(100);
   void node.leave();
-  await stage.run(1_000);
+  await harness.run(1_000);
   expect(events.at(-1)).toBe('statechange');
 });
 
 it('E7: a count that fails after another has succeeded ends no term', async () => {
-  const stage = new BrowserStage();
-  const page = stage.page('only');
+  const harness = new BrowserHarness();
+  const page = harness.page('only');
   const count = page.count.bind(page);
   page.count = () => {
     page.count = count;
     return new Promise((_, reject) => void page.timer(() => reject(new Error('slow')), 4_000));
   };
   const terms = termsOf(enter(page));
-  await stage.run(20_000);
+  await harness.run(20_000);
   expect(terms).toEqual(['begin 1']);
 });
 
 it('B5, B8: a tab that has lost its own lock leads again, also after it met another version', async () => {
-  const stage = new BrowserStage();
-  const node = enter(stage.page('only'));
-  await stage.run(1_000);
-  stage.page('old').openChannel('doyen/c/all').postMessage([2, 'old']);
-  await stage.run(100);
-  const { held = [] } = stage.browser.manager.snapshot();
-  stage.browser.steal(held.find(({ name }) => name?.includes('/alive/'))?.name ?? '');
-  await stage.run(50);
+  const harness = new BrowserHarness();
+  const node = enter(harness.page('only'));
+  await harness.run(1_000);
+  harness.page('old').openChannel('doyen/c/all').postMessage([2, 'old']);
+  await harness.run(100);
+  const { held = [] } = harness.browser.manager.snapshot();
+  harness.browser.steal(held.find(({ name }) => name?.includes('/alive/'))?.name ?? '');
+  await harness.run(50);
   void node.parts.engine.confirm();
-  await stage.run(5_000);
+  await harness.run(5_000);
   expect(node.leadership.isSelf).toBe(true);
 });
 
 it('X2: a tab whose fences have seen higher epochs than its browser leads above them at once', async () => {
-  const stage = new BrowserStage();
+  const harness = new BrowserHarness();
   const fences = [memoryFence(), memoryFence()];
   for (const [at, fence] of fences.entries())
     await fence.open({ cluster: 'c', epoch: 500 + 400 * at, holder: 'before' });
   const epochs: number[] = [];
   const work = async ({ epoch }: { readonly epoch: number }) => void epochs.push(epoch);
-  void enter(stage.page('only')).leadership.lead(work, { fences });
-  await stage.run(1_000);
+  void enter(harness.page('only')).leadership.lead(work, { fences });
+  await harness.run(1_000);
   expect(epochs).toEqual([901]);
 });
 
 it('X4: two browsers that share a fence do not take it from each other all the time', async () => {
-  const one = new BrowserStage();
-  const other = new BrowserStage({ seed: 2, scheduler: one.scheduler });
+  const one = new BrowserHarness();
+  const other = new BrowserHarness({ seed: 2, scheduler: one.scheduler });
   // Otherwise the pages of both would draw the same ids.
   for (const id of ['unused', 'too']) other.page(id);
   const fence = memoryFence();
   let terms = 0;
-  for (const [name, stage] of Object.entries({ one, other })) {
+  for (const [name, harness] of Object.entries({ one, other })) {
     for (const number of [1, 2]) {
-      const page = stage.page(`${name}${number}`);
+      const page = harness.page(`${name}${number}`);
       void enter(page).leadership.lead(
         async ({ token, signal }) => {
           terms += 1;
@@ -139,8 +139,8 @@ it('X4: two browsers that share a fence do not take it from each other all the t
 
 it('B1, L9: a member has the newest value although the leader has lost its seat meanwhile', async () => {
   for (let seed = 1; seed <= 20; seed += 1) {
-    const stage = new BrowserStage({ seed, latencyMs: [1, 30] });
-    const pages = ['one', 'two'].map((id) => stage.page(id)) as [SimPage, SimPage];
+    const harness = new BrowserHarness({ seed, latencyMs: [1, 30] });
+    const pages = ['one', 'two'].map((id) => harness.page(id)) as [SimPage, SimPage];
     const nodes = pages.map((page) => enter(page));
     const carts = nodes.map((node) => state(node, 'cart', 0));
     const set: ((value: number) => void)[] = [];
@@ -148,72 +148,72 @@ it('B1, L9: a member has the newest value although the leader has lost its seat 
       void leadership.lead(async (term) => {
         set.push((value) => carts[at]?.set(term, value));
       });
-    await stage.run(3_000);
+    await harness.run(3_000);
     const leader = nodes.find(({ leadership }) => leadership.isSelf) as DoyenNode;
     const follower = pages.find(({ id }) => id !== leader.id) as SimPage;
     set[0]?.(1);
-    await stage.run(1_000);
+    await harness.run(1_000);
     follower.pause();
-    stage.browser.steal((leader.parts.engine as TabsEngine).ownLock);
-    await stage.run(800);
+    harness.browser.steal((leader.parts.engine as TabsEngine).ownLock);
+    await harness.run(800);
     set[0]?.(2);
-    await stage.run(200);
+    await harness.run(200);
     follower.resume(() => undefined);
-    await stage.run(10_000);
+    await harness.run(10_000);
     expect(carts.map(({ value }) => value)).toEqual([2, 2]);
   }
 });
 
 it('E13: a lone tab leads again 10 s after it resigned, also when timers fire early', async () => {
-  const stage = new BrowserStage();
-  const page = stage.page('only');
+  const harness = new BrowserHarness();
+  const page = harness.page('only');
   const timer = page.timer.bind(page);
   page.timer = (callback, delayMs) => timer(callback, delayMs - 1);
   const node = enter(page);
-  await stage.run(1_000);
+  await harness.run(1_000);
   // After this no tab takes the lock from one that is silent.
-  stage.page('old').openChannel('doyen/c/all').postMessage([2, 'old']);
-  await stage.run(100);
+  harness.page('old').openChannel('doyen/c/all').postMessage([2, 'old']);
+  await harness.run(100);
   void node.leadership.resign();
-  await stage.run(11_000);
+  await harness.run(11_000);
   expect(node.leadership.isSelf).toBe(true);
 });
 
 it('B8: a tab whose lock was stolen just after it had joined is not taken for one from before', async () => {
   const ends: unknown[] = [];
   for (let seed = 1; seed <= 40; seed += 1) {
-    const stage = new BrowserStage({ seed });
-    const older = stage.page('older');
-    await stage.run(1_000);
-    const page = stage.page('younger');
+    const harness = new BrowserHarness({ seed });
+    const older = harness.page('older');
+    await harness.run(1_000);
+    const page = harness.page('younger');
     const robbed = enter(page);
-    await stage.run(1_000);
+    await harness.run(1_000);
     page.lifecycle('freeze');
     page.pause();
     const nodes = [robbed, enter(older)];
-    await stage.run(5_000);
-    stage.browser.steal((robbed.parts.engine as TabsEngine).ownLock);
-    await stage.run(1_000);
+    await harness.run(5_000);
+    harness.browser.steal((robbed.parts.engine as TabsEngine).ownLock);
+    await harness.run(1_000);
     page.resume(() => page.lifecycle('resume'));
-    await stage.run(5_000);
+    await harness.run(5_000);
     ends.push(...nodes.filter(({ state }) => state === 'failed'));
   }
   expect(ends).toEqual([]);
 });
 
 it('B8: after the data of the site were cleared, the tabs from before end', async () => {
-  const stage = new BrowserStage();
-  const old = ['one', 'two'].map((id) => enter(stage.page(id)));
+  const harness = new BrowserHarness();
+  const old = ['one', 'two'].map((id) => enter(harness.page(id)));
   const codes: unknown[] = [];
   for (const node of old)
     node.addEventListener('statechange', ({ error }) => codes.push(error?.code));
-  await stage.run(5_000);
+  await harness.run(5_000);
   // The browser gives newer pages other locks, and an empty database; the channels are the same.
-  const cleared = new BrowserStage({ seed: 2, scheduler: stage.scheduler });
-  Object.assign(cleared.browser, { channels: stage.browser.channels });
+  const cleared = new BrowserHarness({ seed: 2, scheduler: harness.scheduler });
+  Object.assign(cleared.browser, { channels: harness.browser.channels });
   for (const id of ['unused', 'too']) cleared.page(id);
   const young = ['three', 'four'].map((id) => enter(cleared.page(id)));
-  await stage.run(5_000);
+  await harness.run(5_000);
   expect(old.map(({ state }) => state)).toEqual(['failed', 'failed']);
   expect(codes.filter(Boolean)).toEqual(['storage-cleared', 'storage-cleared']);
   expect(young.map(({ leadership }) => leadership.current?.id)).toEqual(['three', 'three']);

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { combine, type DoyenNode, highestId, type JoinOptions } from '../../src/index.ts';
-import { Cluster } from '../node/cluster.ts';
+import { MemoryCluster } from '../node/memory-cluster.ts';
 import { Wire } from './wire.ts';
 
 /** Two nodes that cannot be members of one cluster, with two links between them. */
 async function twoLinks(ids: readonly [string, string], other: Partial<JoinOptions> = {}) {
-  const cluster = new Cluster();
+  const cluster = new MemoryCluster();
   const wires = [1, 2].map((cost) => new Wire(cluster.host, { cost, delayMs: 40 }));
   const endsOf = (at: 0 | 1) => combine(...wires.map(({ ends }) => ends[at]));
   const nodes: readonly DoyenNode[] = [

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { combine, type DoyenNode } from '../../src/index.ts';
 import { faults } from '../../src/testing/faults.ts';
-import { Cluster } from '../node/cluster.ts';
+import { MemoryCluster } from '../node/memory-cluster.ts';
 import { Wire } from './wire.ts';
 
 /** How a link ends. */
@@ -19,7 +19,7 @@ const ENDINGS: Readonly<Record<string, (wire: Wire) => void>> = {
 /** Shorter and longer than it takes to notice a silence, and to replace the link. */
 const DOWN_MS = [300, 1700, 4100];
 
-let cluster: Cluster;
+let cluster: MemoryCluster;
 /** Between the two members: a direct link, and a dearer one over a server. */
 let direct: Wire;
 let server: Wire;
@@ -29,7 +29,7 @@ let sentCount: number;
 let heard: number[];
 
 beforeEach(() => {
-  cluster = new Cluster();
+  cluster = new MemoryCluster();
   direct = new Wire(cluster.host, { cost: 1, delayMs: 40 });
   server = new Wire(cluster.host, { cost: 2, delayMs: 60 });
   sentCount = 0;

@@ -1,6 +1,6 @@
 import { describe, it } from 'vitest';
 import { transportContract } from '../../src/testing/index.ts';
-import { Lab } from './lab.ts';
+import { ListeningEndpoint } from './listening-endpoint.ts';
 
 transportContract({
   suite: {
@@ -8,10 +8,10 @@ transportContract({
     it: (title, body, timeoutMs) => it(`W8: ${title}`, body, timeoutMs),
   },
   setup: async () => {
-    const lab = await Lab.open();
-    const ends = [lab.listener];
-    return { lab, transport: () => ends.shift() ?? lab.dialer() };
+    const endpoint = await ListeningEndpoint.open();
+    const ends = [endpoint.listener];
+    return { endpoint, transport: () => ends.shift() ?? endpoint.dialer() };
   },
-  teardown: ({ lab }) => lab.close(),
+  teardown: ({ endpoint }) => endpoint.close(),
   capabilities: { maxBytes: 16 * 1024 * 1024, quietMs: 100 },
 });

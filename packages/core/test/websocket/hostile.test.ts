@@ -4,19 +4,19 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
-import { Lab } from './lab.ts';
+import { ListeningEndpoint } from './listening-endpoint.ts';
 
 describe('what sockets may do', () => {
-  let lab: Lab;
+  let endpoint: ListeningEndpoint;
   const started: WebSocketTransport[] = [];
 
   beforeEach(async () => {
-    lab = await Lab.open({ maxLinks: 1 });
+    endpoint = await ListeningEndpoint.open({ maxLinks: 1 });
   });
 
   afterEach(async () => {
     await Promise.all(started.splice(0).map((transport) => transport.close()));
-    await lab.close();
+    await endpoint.close();
   });
 
   function start(transport: WebSocketTransport, id: string, recorder = new Recorder()): Recorder {
@@ -28,7 +28,7 @@ describe('what sockets may do', () => {
 
   /** Opens a socket by hand, and sends a frame that no client may send. */
   async function sendIllegalFrame(): Promise<void> {
-    const port = Number(new URL(lab.url).port);
+    const port = Number(new URL(endpoint.url).port);
     const socket = connect(port, '127.0.0.1');
     const key = Buffer.alloc(16).toString('base64');
     socket.write(
@@ -44,33 +44,33 @@ describe('what sockets may do', () => {
     [
       'above maxLinks',
       async () => {
-        start(lab.listener, 'edge');
-        await once(new WebSocket(lab.url), 'open');
+        start(endpoint.listener, 'edge');
+        await once(new WebSocket(endpoint.url), 'open');
       },
     ],
-    ['after the node has left', () => lab.listener.close()],
+    ['after the node has left', () => endpoint.listener.close()],
   ])('W8: an illegal frame on a socket that came %s ends nothing', async (_, prepare) => {
     // An error that nobody hears would end the process, and the test with it.
     await prepare();
     await sendIllegalFrame();
-    expect(lab.sockets.at(-1)?.readyState).toBeGreaterThanOrEqual(WebSocket.CLOSING);
+    expect(endpoint.sockets.at(-1)?.readyState).toBeGreaterThanOrEqual(WebSocket.CLOSING);
   });
 
   it('W8: a socket may be accepted long after it was opened', async () => {
-    const dialer = start(lab.dialer(), 'ada');
-    const [socket] = await once(lab.server, 'connection');
+    const dialer = start(endpoint.dialer(), 'ada');
+    const [socket] = await once(endpoint.server, 'connection');
     // Other code has it meanwhile, and lets it in.
     await new Promise((resolve) => setTimeout(resolve, 100));
     expect(dialer.reports).toEqual([]);
     expect(socket.readyState).toBe(WebSocket.OPEN);
-    const listener = start(lab.listener, 'edge');
+    const listener = start(endpoint.listener, 'edge');
     await listener.until('a link', () => listener.links.length === 1, 5000);
     expect(dialer.links).toHaveLength(1);
     expect(dialer.of('fault')).toEqual([]);
   });
 
   it('W8: a WebSocket that cannot be made is an outage, and dialled again', async () => {
-    start(lab.listener, 'edge');
+    start(endpoint.listener, 'edge');
     let count = 0;
     class Moody extends WebSocket {
       constructor(url: string) {
@@ -79,10 +79,10 @@ describe('what sockets may do', () => {
         super(url);
       }
     }
-    const dialer = start(lab.dialer({ WebSocket: Moody }), 'ada');
+    const dialer = start(endpoint.dialer({ WebSocket: Moody }), 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 10_000);
     expect(dialer.of('fault').map(({ message }) => message)).toEqual([
-      `no link to ${lab.url} (1006, Error: not now); it is dialled again`,
+      `no link to ${endpoint.url} (1006, Error: not now); it is dialled again`,
     ]);
   });
 
@@ -107,8 +107,8 @@ describe('what sockets may do', () => {
   });
 
   it('W8: nothing is reported after a close amid a report', async () => {
-    start(lab.listener, 'edge');
-    const transport = lab.dialer();
+    start(endpoint.listener, 'edge');
+    const transport = endpoint.dialer();
     class Leaver extends Recorder {
       override linkDown(...down: Parameters<Recorder['linkDown']>): void {
         super.linkDown(...down);
@@ -117,7 +117,7 @@ describe('what sockets may do', () => {
     }
     const dialer = start(transport, 'ada', new Leaver());
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
-    lab.sockets[0]?.terminate();
+    endpoint.sockets[0]?.terminate();
     await dialer.until('its end', () => dialer.links.length === 0, 5000);
     await transport.close();
     expect(dialer.of('fault')).toEqual([]);

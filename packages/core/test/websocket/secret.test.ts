@@ -4,19 +4,19 @@ import { WebSocket } from 'ws';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import type { Transport } from '../../src/transport/transport.ts';
 import { createSecret, websocket } from '../../src/transport/websocket/index.ts';
-import { Lab } from './lab.ts';
+import { ListeningEndpoint } from './listening-endpoint.ts';
 
 const secret = createSecret();
 
 describe('a WebSocket between members that share a secret', () => {
-  let lab: Lab;
+  let endpoint: ListeningEndpoint;
   const end = new AbortController();
 
   beforeEach(async () => {
-    lab = await Lab.open({ secret });
+    endpoint = await ListeningEndpoint.open({ secret });
   });
 
-  afterEach(() => lab.close());
+  afterEach(() => endpoint.close());
 
   function start(transport: Transport, id: string): Recorder {
     const recorder = new Recorder();
@@ -26,7 +26,7 @@ describe('a WebSocket between members that share a secret', () => {
 
   /** Dials as a stranger who answers each message with what `reply` gives; resolves to the close code. */
   async function intrude(reply: (data: Buffer, count: number) => unknown): Promise<number> {
-    const socket = new WebSocket(lab.url);
+    const socket = new WebSocket(endpoint.url);
     let count = 0;
     socket.on('message', (data: Buffer) => {
       count += 1;
@@ -38,8 +38,8 @@ describe('a WebSocket between members that share a secret', () => {
   }
 
   it('W6: is a link once both have proved it, and carries both lanes', async () => {
-    const listener = start(lab.listener, 'edge');
-    const transport = lab.dialer({ secret });
+    const listener = start(endpoint.listener, 'edge');
+    const transport = endpoint.dialer({ secret });
     const dialer = start(transport, 'ada');
     for (const one of [listener, dialer])
       await one.until('a link', () => one.links.length === 1, 5000);
@@ -53,8 +53,8 @@ describe('a WebSocket between members that share a secret', () => {
     ['no secret', undefined],
     ['another secret', createSecret()],
   ])('W6: a member with %s gets no link, and both ends tell', async (_, other) => {
-    const listener = start(lab.listener, 'edge');
-    const transport = lab.dialer(other === undefined ? {} : { secret: other });
+    const listener = start(endpoint.listener, 'edge');
+    const transport = endpoint.dialer(other === undefined ? {} : { secret: other });
     const dialer = start(transport, 'eve');
     for (const one of [listener, dialer])
       await one.until('a fault', () => one.of('fault').length === 1, 5000);
@@ -67,7 +67,7 @@ describe('a WebSocket between members that share a secret', () => {
   it.each(['orders', 'payroll'])(
     'W6: a client that guesses the cluster name %s learns nothing',
     async (cluster) => {
-      start(lab.listener, 'edge');
+      start(endpoint.listener, 'edge');
       const received: string[] = [];
       const code = await intrude((data) => {
         received.push(String(data));
@@ -79,8 +79,8 @@ describe('a WebSocket between members that share a secret', () => {
   );
 
   it('W6: the same secret does not link different clusters', async () => {
-    const listener = start(lab.listener, 'edge');
-    const transport = lab.dialer({ secret });
+    const listener = start(endpoint.listener, 'edge');
+    const transport = endpoint.dialer({ secret });
     transport.start(new Recorder(), {
       cluster: 'payroll',
       id: 'ada',
@@ -93,7 +93,7 @@ describe('a WebSocket between members that share a secret', () => {
   });
 
   it('W6: a proof counts on no other socket, and not for the end that made it', async () => {
-    const listener = start(lab.listener, 'edge');
+    const listener = start(endpoint.listener, 'edge');
     const sent: unknown[] = [];
     class Overheard extends WebSocket {
       override send(data: string): void {
@@ -101,7 +101,7 @@ describe('a WebSocket between members that share a secret', () => {
         super.send(data);
       }
     }
-    const transport = lab.dialer({ secret, WebSocket: Overheard });
+    const transport = endpoint.dialer({ secret, WebSocket: Overheard });
     const dialer = start(transport, 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
     await transport.close();
@@ -112,9 +112,9 @@ describe('a WebSocket between members that share a secret', () => {
   });
 
   it('W6: a stranger between two members that both listen gets no link to either', async () => {
-    const other = await Lab.open({ secret });
-    const members = [start(lab.listener, 'edge'), start(other.listener, 'brink')];
-    const sockets = [lab, other].map(({ url }) => new WebSocket(url));
+    const other = await ListeningEndpoint.open({ secret });
+    const members = [start(endpoint.listener, 'edge'), start(other.listener, 'brink')];
+    const sockets = [endpoint, other].map(({ url }) => new WebSocket(url));
     const opened = Promise.all(sockets.map((socket) => once(socket, 'open')));
     const [toOne, toOther] = sockets as [WebSocket, WebSocket];
     const pass = (from: WebSocket, to: WebSocket) =>

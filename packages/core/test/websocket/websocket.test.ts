@@ -4,22 +4,22 @@ import { WebSocket } from 'ws';
 import { combine, type DoyenNode, join, type Transport } from '../../src/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
-import { Lab } from './lab.ts';
+import { ListeningEndpoint } from './listening-endpoint.ts';
 
 /** Guards against hanging; a busy machine is slow at times. */
 const WITHIN = { timeout: 20_000 };
 
 describe('WebSocket links', () => {
-  let lab: Lab;
+  let endpoint: ListeningEndpoint;
   const ended: (() => unknown)[] = [];
 
   beforeEach(async () => {
-    lab = await Lab.open({ maxLinks: 3 });
+    endpoint = await ListeningEndpoint.open({ maxLinks: 3 });
   });
 
   afterEach(async () => {
     for (const end of ended.splice(0)) await end();
-    await lab.close();
+    await endpoint.close();
   });
 
   function start(transport: WebSocketTransport, id: string, cluster = 'orders'): Recorder {
@@ -38,7 +38,7 @@ describe('WebSocket links', () => {
 
   /** Connects a socket that belongs to no node; gives the code and the reason with which it is closed. */
   async function intrude(first?: string | Uint8Array): Promise<[code: number, reason: string]> {
-    const socket = new WebSocket(lab.url);
+    const socket = new WebSocket(endpoint.url);
     await once(socket, 'open');
     if (first !== undefined) socket.send(first);
     const [code, reason] = await once(socket, 'close');
@@ -48,8 +48,8 @@ describe('WebSocket links', () => {
   const names = (node: DoyenNode) => node.members.map(({ id }) => id);
 
   it('W8: members that only dial reach each other over the one that listens', async () => {
-    const nodes = [await enter('edge', lab.listener)];
-    for (const id of ['ada', 'bob']) nodes.push(await enter(id, lab.dialer()));
+    const nodes = [await enter('edge', endpoint.listener)];
+    for (const id of ['ada', 'bob']) nodes.push(await enter(id, endpoint.dialer()));
     await vi.waitUntil(() => nodes.every((node) => names(node).length === 3), { timeout: 10_000 });
     const leaders = new Set(nodes.map(({ leadership }) => leadership.current?.id));
     expect([...leaders]).toHaveLength(1);
@@ -64,16 +64,16 @@ describe('WebSocket links', () => {
   });
 
   it('M14: with combine() no message is lost or doubled while sockets break', async () => {
-    const other = await Lab.open();
+    const other = await ListeningEndpoint.open();
     ended.push(() => other.close());
-    const ada = await enter('ada', combine(lab.dialer(), other.dialer()));
-    const edge = await enter('edge', combine(lab.listener, other.listener));
+    const ada = await enter('ada', combine(endpoint.dialer(), other.dialer()));
+    const edge = await enter('edge', combine(endpoint.listener, other.listener));
     const heard: (number | undefined)[] = [];
     edge.channel('work').addEventListener('message', ({ data }) => heard.push(data[0]));
     for (let number = 0; number < 200; number += 1) {
       const data = Uint8Array.of(number);
       await vi.waitUntil(() => ada.channel('work').send('edge', data) !== 'dropped', WITHIN);
-      if (number % 40 === 10) lab.sockets.at(-1)?.terminate();
+      if (number % 40 === 10) endpoint.sockets.at(-1)?.terminate();
       if (number % 40 === 30) other.sockets.at(-1)?.terminate();
     }
     await vi.waitUntil(() => heard.length >= 200, WITHIN);
@@ -81,10 +81,10 @@ describe('WebSocket links', () => {
   });
 
   it('W8: a link that is lost is dialled again, and the outage is one fault', async () => {
-    const listener = start(lab.listener, 'edge');
-    const dialer = start(lab.dialer(), 'ada');
+    const listener = start(endpoint.listener, 'edge');
+    const dialer = start(endpoint.dialer(), 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
-    lab.sockets[0]?.terminate();
+    endpoint.sockets[0]?.terminate();
     await dialer.until('another', () => dialer.of('linkUp').length === 2, 5000);
     expect(dialer.of('linkDown').map(({ why }) => why)).toEqual(['failed']);
     expect(dialer.of('fault').map(({ code }) => code)).toEqual(['websocket-unreachable']);
@@ -92,8 +92,8 @@ describe('WebSocket links', () => {
   });
 
   it('W8: a node of another cluster gets no link, and says so', async () => {
-    const listener = start(lab.listener, 'edge');
-    const dialer = start(lab.dialer(), 'ada', 'letters');
+    const listener = start(endpoint.listener, 'edge');
+    const dialer = start(endpoint.dialer(), 'ada', 'letters');
     await dialer.until('a fault', () => dialer.of('fault').length === 1, 5000);
     expect(dialer.of('fault')[0]).toMatchObject({ code: 'websocket-refused' });
     expect(dialer.of('fault')[0]?.message).toContain('another cluster');
@@ -113,16 +113,16 @@ describe('WebSocket links', () => {
       JSON.stringify({ v: 1, cluster: 'orders', id: 'a', instance: 'a', more: 'x'.repeat(10_000) }),
     ],
   ])('W8: a socket whose first message %s is closed', async (_, first) => {
-    const listener = start(lab.listener, 'edge');
+    const listener = start(endpoint.listener, 'edge');
     expect(await intrude(first)).toEqual([4400, 'no greeting']);
     expect(listener.of('linkUp')).toEqual([]);
   });
 
   it('W8: garbage after the greeting ends only the link that it came on', async () => {
-    const listener = start(lab.listener, 'edge');
-    const dialer = start(lab.dialer(), 'ada');
+    const listener = start(endpoint.listener, 'edge');
+    const dialer = start(endpoint.dialer(), 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
-    const socket = new WebSocket(lab.url);
+    const socket = new WebSocket(endpoint.url);
     await once(socket, 'open');
     socket.send(JSON.stringify({ v: 1, cluster: 'orders', id: 'eve', instance: 'eve' }));
     socket.send('and now?');
@@ -132,11 +132,11 @@ describe('WebSocket links', () => {
   });
 
   it('W8: at maxLinks the oldest socket that is no link yet makes way, and no link does', async () => {
-    const listener = start(lab.listener, 'edge');
-    const silent = Array.from({ length: 3 }, () => new WebSocket(lab.url));
+    const listener = start(endpoint.listener, 'edge');
+    const silent = Array.from({ length: 3 }, () => new WebSocket(endpoint.url));
     await Promise.all(silent.map((socket) => once(socket, 'open')));
     const isClosed = Promise.race(silent.map((socket) => once(socket, 'close')));
-    for (let i = 0; i < 3; i += 1) start(lab.dialer(), `member ${i}`);
+    for (let i = 0; i < 3; i += 1) start(endpoint.dialer(), `member ${i}`);
     expect(await isClosed).toEqual([4503, Buffer.from('full')]);
     await listener.until('all members', () => listener.links.length === 3, 5000);
     expect(await intrude()).toEqual([4503, 'full']);
@@ -144,21 +144,21 @@ describe('WebSocket links', () => {
   });
 
   it('W8: a node that dials its own address gets no link to itself', async () => {
-    const url = lab.url;
+    const url = endpoint.url;
     const transport = websocket({ url, WebSocket });
-    lab.server.removeAllListeners('connection');
-    lab.server.on('connection', (socket) => transport.accept(socket));
+    endpoint.server.removeAllListeners('connection');
+    endpoint.server.on('connection', (socket) => transport.accept(socket));
     const recorder = start(transport, 'edge');
     await recorder.until('a fault', () => recorder.of('fault').length > 0, 5000);
     expect(recorder.of('linkUp')).toEqual([]);
   });
 
   it('W8: sockets that come before the node starts wait for it, and after its end are closed', async () => {
-    const dialer = start(lab.dialer(), 'ada');
-    await vi.waitUntil(() => lab.sockets.length === 1);
-    start(lab.listener, 'edge');
+    const dialer = start(endpoint.dialer(), 'ada');
+    await vi.waitUntil(() => endpoint.sockets.length === 1);
+    start(endpoint.listener, 'edge');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
-    await lab.listener.close();
+    await endpoint.listener.close();
     await dialer.until('its end', () => dialer.links.length === 0, 5000);
     expect(dialer.of('linkDown').map(({ why }) => why)).toEqual(['closed']);
     expect(await intrude()).toEqual([1001, 'left']);

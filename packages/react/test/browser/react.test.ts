@@ -1,20 +1,30 @@
-import { type BrowserContext, chromium, type Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
+import { createElement } from 'react';
+import { renderToString } from 'react-dom/server';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { headlessOptions } from '../../../../scripts/chromium-options.mjs';
-import { openSite } from './site.ts';
+import { launchHeadless } from '../../../../test-support/browsers/chromium-fixture.ts';
+import { openSite } from '../../../../test-support/site.ts';
+import { App } from './app/app.ts';
 
-const site = await openSite();
+const html = renderToString(createElement(App));
+const site = await openSite(new URL('app/main.ts', import.meta.url), {
+  // React reports hydration mismatches in development builds.
+  esbuild: { define: { 'process.env.NODE_ENV': '"development"' } },
+  html: () =>
+    `<!doctype html><link rel="icon" href="data:,"><main>${html}</main><script type="module" src="/main.js"></script>`,
+  headers: { '/logout': { 'clear-site-data': '"storage"' } },
+});
 const errors: string[] = [];
 let context: BrowserContext;
 
 beforeAll(async () => {
-  const browser = await chromium.launch(headlessOptions());
+  const browser = await launchHeadless();
   context = await browser.newContext();
 });
 beforeEach(() => errors.splice(0));
 afterAll(async () => {
   await context.browser()?.close();
-  site.close();
+  await site.close();
 });
 
 async function open(hash = ''): Promise<Page> {
@@ -23,14 +33,14 @@ async function open(hash = ''): Promise<Page> {
     if (['error', 'warning'].includes(message.type())) errors.push(message.text());
   });
   page.on('pageerror', ({ message }) => errors.push(message));
-  await page.goto(site.url + hash);
+  await page.goto(`${site.origin}/${hash}`);
   return page;
 }
 
 const buttons = (page: Page): Promise<string[]> => page.locator('button').allTextContents();
 
 test('a server renders what is there before anybody has joined', () => {
-  expect(site.html.match(/waits: 0/g)).toHaveLength(2);
+  expect(html.match(/waits: 0/g)).toHaveLength(2);
 });
 
 test('two components in StrictMode share one node, call the leader, and carry on when it is closed', async () => {

@@ -3,8 +3,12 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { EVENTUALLY, hang, setUpChromium } from '../../../core/test/service/browser/fixture.ts';
-import { readSnippet } from '../../../core/test/service/browser/snippet.ts';
+import {
+  EVENTUALLY,
+  hang,
+  setUpChromium,
+} from '../../../../test-support/browsers/chromium-fixture.ts';
+import { readSnippet } from '../../../../test-support/snippet.ts';
 import type { App } from './app/blank.ts';
 
 declare const app: App;

@@ -12,11 +12,13 @@ import type { Page } from 'playwright-core';
 import { createServer } from 'vite';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { ChromiumFixture } from '../../../../test-support/browsers/chromium-fixture.ts';
+import type { Site } from '../../../../test-support/site.ts';
 import { Recorder } from '../../../core/src/testing/contracts/recorder.ts';
 import { webrtc } from '../../src/index.ts';
 import type { TestMember, TestPage } from './app/main.ts';
-import { buildPeer, type Lab, openLab } from './lab.ts';
-import { APP } from './site.ts';
+import { buildPeer } from './build-peer.ts';
+import { APP, serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 declare const member: TestMember;
@@ -36,25 +38,30 @@ const HidingConnection = new Proxy(wrtc.RTCPeerConnection, {
 });
 
 describe('Chromium', () => {
-  let lab: Lab;
+  let site: Site;
+  let chromium: ChromiumFixture;
   const nodes: DoyenNode[] = [];
   const children: ChildProcess[] = [];
 
   beforeAll(async () => {
-    lab = await openLab();
+    site = await serveApp();
+    chromium = await ChromiumFixture.launch(site.origin);
   });
 
-  afterAll(() => lab.close());
+  afterAll(async () => {
+    await chromium.close();
+    await site.close();
+  });
 
   async function clear(): Promise<void> {
     for (const child of children.splice(0)) child.kill('SIGKILL');
     await Promise.all(nodes.splice(0).map((node) => node.leave()));
-    await lab.closePages();
-    expect(lab.pageErrors.splice(0)).toEqual([]);
+    await chromium.closeTabs();
+    expect(chromium.pageErrors.splice(0)).toEqual([]);
   }
 
   async function joinPage(id: string, startedAt: number, cluster: string): Promise<Page> {
-    const tab = await lab.open();
+    const tab = await chromium.openDevice();
     await tab.evaluate(
       async ({ signaling, ...options }) => {
         const node = await page.join({ ...options, transport: page.webrtc({ signaling }) });
@@ -62,7 +69,7 @@ describe('Chromium', () => {
         // The first leader stays leader, so the tests start the next node only when this one knows who leads.
         await node.leadership.waitForLeader();
       },
-      { id, startedAt, cluster, detection: DETECTION, signaling: lab.site.signaling },
+      { id, startedAt, cluster, detection: DETECTION, signaling: site.signaling },
     );
     return tab;
   }
@@ -71,7 +78,7 @@ describe('Chromium', () => {
     id: string,
     startedAt: number,
     cluster: string,
-    transport = webrtc({ signaling: lab.site.signaling, rtc: wrtc, WebSocket }),
+    transport = webrtc({ signaling: site.signaling, rtc: wrtc, WebSocket }),
   ): Promise<DoyenNode> {
     const node = await join({ id, startedAt, cluster, transport, detection: DETECTION });
     nodes.push(node);
@@ -84,7 +91,7 @@ describe('Chromium', () => {
     const given = JSON.stringify({
       ...options,
       detection: DETECTION,
-      signaling: lab.site.signaling,
+      signaling: site.signaling,
     });
     const child = spawn(process.execPath, [await buildPeer(), given], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -149,9 +156,9 @@ describe('Chromium', () => {
     });
 
     it('W10: paused pages keep their link, whichever end offered it', async () => {
-      const tabs = await Promise.all([lab.open(), lab.open()]);
+      const tabs = await Promise.all([chromium.openDevice(), chromium.openDevice()]);
       for (const [index, tab] of tabs.entries()) {
-        const options = { cluster: 'paused', id: `tab-${index}`, signaling: lab.site.signaling };
+        const options = { cluster: 'paused', id: `tab-${index}`, signaling: site.signaling };
         await tab.evaluate((given) => page.start({ ...given, rtc: page.rtc }), options);
       }
       // A paused leader steps down (E8). Whoever leads, equal answers mean that a call has crossed the link.
@@ -205,13 +212,13 @@ describe('Chromium', () => {
       const node = await joinNode('node', 3, 'alone');
       await untilNode(node, 'one', 3);
       await untilLeader(two, 'one', 3);
-      await lab.site.stopSignaling();
+      await site.stopSignaling();
       try {
         await one.close();
         await untilLeader(two, 'two', 2);
         await untilNode(node, 'two', 2);
       } finally {
-        lab.site.startSignaling();
+        site.startSignaling();
       }
       const late = await joinPage('late', 4, 'alone');
       await untilLeader(late, 'two', 3);
@@ -245,7 +252,7 @@ describe('Chromium', () => {
         server: { host: '127.0.0.1', port: 0, ws: false },
       });
       await server.listen();
-      const tab = await lab.open();
+      const tab = await chromium.openDevice();
       try {
         await tab.goto(server.resolvedUrls?.local[0] ?? '');
         await tab.waitForFunction(() => 'page' in globalThis);
@@ -268,7 +275,7 @@ describe('Chromium', () => {
     }) => {
       const tab = await joinPage('tab', 1, 'crash');
       const downs: string[] = [];
-      const inner = webrtc({ signaling: lab.site.signaling, rtc: wrtc, WebSocket });
+      const inner = webrtc({ signaling: site.signaling, rtc: wrtc, WebSocket });
       const transport: Transport = {
         start: (handler, options) => inner.start({ ...handler, linkDown: note(handler) }, options),
         send: (...message) => inner.send(...message),
@@ -296,7 +303,7 @@ describe('Chromium', () => {
     }) => {
       const tab = await joinPage('tab', 1, 'hints');
       const rtc = { ...wrtc, RTCPeerConnection: HidingConnection };
-      const transport = webrtc({ signaling: lab.site.signaling, rtc, WebSocket });
+      const transport = webrtc({ signaling: site.signaling, rtc, WebSocket });
       const recorder = new Recorder();
       const { signal } = new AbortController();
       transport.start(recorder, { cluster: 'hints', id: 'witness', instance: 'witness', signal });

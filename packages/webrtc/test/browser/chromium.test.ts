@@ -1,5 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type Chromium, launchChromium, type Tab } from './chromium.ts';
+import {
+  type Chromium,
+  launchChromium,
+  type Tab,
+} from '../../../../test-support/browsers/lifecycle-chromium.ts';
 
 // What other tests rely on: that a tab really is what they have made of it.
 

@@ -1,9 +1,11 @@
 import { createSecret } from '@doyen/webrtc';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { TestBrowser } from '../../../../test-support/browsers/browser.ts';
+import { ChromiumFixture } from '../../../../test-support/browsers/chromium-fixture.ts';
 import { launch } from '../../../../test-support/browsers/firefox.ts';
+import type { Site } from '../../../../test-support/site.ts';
 import type { TestMember, TestPage } from './app/main.ts';
-import { type Lab, openLab } from './lab.ts';
+import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 declare const member: TestMember;
@@ -17,19 +19,24 @@ const askLeader = () => member.api.leaderId();
 const countLinks = () => member.node.members.filter(({ link }) => link === 'direct').length;
 
 describe.runIf(process.platform === 'linux')('Firefox and Chromium in one room', () => {
-  let lab: Lab;
+  let site: Site;
+  let chromium: ChromiumFixture;
   let firefox: TestBrowser;
 
   beforeAll(async () => {
-    [lab, firefox] = await Promise.all([openLab(), launch()]);
+    site = await serveApp();
+    [chromium, firefox] = await Promise.all([ChromiumFixture.launch(site.origin), launch()]);
   });
 
-  afterEach(() => Promise.all([lab.closePages(), firefox.closeTabs()]));
-  afterAll(() => Promise.all([lab.close(), firefox.close()]));
+  afterEach(() => Promise.all([chromium.closeTabs(), firefox.closeTabs()]));
+  afterAll(async () => {
+    await Promise.all([chromium.close(), firefox.close()]);
+    await site.close();
+  });
 
   it('W3, W6: a Firefox guest exchanges 1 MB with a Chromium host in a private room', async () => {
-    const room = { cluster: 'private', signaling: lab.site.signaling, secret: createSecret() };
-    const [host, guest] = await Promise.all([lab.open(), firefox.open(lab.site.origin)]);
+    const room = { cluster: 'private', signaling: site.signaling, secret: createSecret() };
+    const [host, guest] = await Promise.all([chromium.openDevice(), firefox.open(site.origin)]);
     await host.evaluate(start, { ...room, id: 'chromium' });
     await guest.evaluate(start, { ...room, id: 'firefox' });
     await expect.poll(() => guest.evaluate(askLeader), PATIENCE).toBe('chromium');
@@ -41,10 +48,10 @@ describe.runIf(process.platform === 'linux')('Firefox and Chromium in one room',
   });
 
   it('W4, W11: Chromium guests fail over when their Firefox host closes', async () => {
-    const room = { cluster: crypto.randomUUID(), signaling: lab.site.signaling };
-    const host = await firefox.open(lab.site.origin);
+    const room = { cluster: crypto.randomUUID(), signaling: site.signaling };
+    const host = await firefox.open(site.origin);
     await host.evaluate(start, { ...room, id: 'firefox' });
-    const guests = await Promise.all([lab.open(), lab.open()]);
+    const guests = await Promise.all([chromium.openDevice(), chromium.openDevice()]);
     for (const [index, guest] of guests.entries()) {
       await guest.evaluate(start, { ...room, id: `guest-${index}` });
     }

@@ -3,10 +3,15 @@ import { connectSignaling, roomIdOf } from '@doyen/signaling';
 import wrtc from '@roamhq/wrtc';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
+import {
+  type Chromium,
+  launchChromium,
+  type Tab,
+} from '../../../../test-support/browsers/lifecycle-chromium.ts';
+import type { Site } from '../../../../test-support/site.ts';
 import { webrtc } from '../../src/index.ts';
 import type { TestPage } from './app/main.ts';
-import { type Chromium, launchChromium, type Tab } from './chromium.ts';
-import { openSite, type Site } from './site.ts';
+import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 /** When a client of the page last asked for a token. */
@@ -26,7 +31,7 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
   let node: DoyenNode | undefined;
 
   beforeAll(async () => {
-    [chromium, site] = await Promise.all([launchChromium(), openSite()]);
+    [chromium, site] = await Promise.all([launchChromium(), serveApp()]);
     [one, two, strict] = await Promise.all([openHidden(), openHidden(), openHidden()]);
   });
 

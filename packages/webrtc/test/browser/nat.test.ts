@@ -2,8 +2,9 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Network, TURN_SERVER } from '../../../../scripts/network.mjs';
 import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
+import type { Site } from '../../../../test-support/site.ts';
 import type { TestMember, TestPage } from './app/main.ts';
-import { openSite, type Site } from './site.ts';
+import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 declare const member: TestMember;
@@ -23,7 +24,7 @@ describe.runIf(canCreateNamespaces)('two browsers behind symmetric NATs, with co
   beforeAll(async () => {
     network = new Network();
     for (const id of [HOST, GUEST]) network.addHostBehindNat(id);
-    [site, turn] = await Promise.all([openSite(network), network.startTurn()]);
+    [site, turn] = await Promise.all([serveApp(network), network.startTurn()]);
     for (const id of [HOST, GUEST])
       browsers.push(await chromium.launch(network.chromiumOptions(id)));
   });

@@ -1,10 +1,11 @@
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { Baseline } from '../../../core/test/tabs/browser/baseline.ts';
-import { until } from '../real-server.ts';
+import { ChromiumFixture } from '../../../../test-support/browsers/chromium-fixture.ts';
+import type { Baseline } from '../../../../test-support/in-page/baseline.ts';
+import { type RealServer, until } from '../real-server.ts';
 import type { TestPage } from './app/main.ts';
-import { type Lab, openLab } from './lab.ts';
 import { type Editor, eventually, Meeting } from './meeting.ts';
+import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 declare const baseline: Baseline;
@@ -12,25 +13,30 @@ declare const baseline: Baseline;
 const WITHIN = { timeout: 30_000, polling: 20 };
 
 describe('tabs of one browser', () => {
-  let lab: Lab;
+  let server: RealServer;
+  let chromium: ChromiumFixture;
   let meeting: Meeting<Editor>;
 
   beforeAll(async () => {
-    lab = await openLab();
+    server = await serveApp();
+    chromium = await ChromiumFixture.launch(`http://localhost:${server.port}`);
   });
 
-  afterAll(() => lab.close());
+  afterAll(async () => {
+    await chromium.close();
+    await server.close();
+  });
 
   afterEach(async () => {
-    await lab.closeTabs();
-    await until(() => lab.server.open === 0);
-    expect(lab.pageErrors.splice(0)).toEqual([]);
+    await chromium.closeTabs();
+    await until(() => server.open === 0);
+    expect(chromium.pageErrors.splice(0)).toEqual([]);
   });
 
   /** All at once. Gives the tabs by name. */
   async function open(...names: readonly string[]): Promise<Map<string, Page>> {
-    meeting = new Meeting(lab.server);
-    const tabs = await Promise.all(names.map(() => lab.open()));
+    meeting = new Meeting(server);
+    const tabs = await Promise.all(names.map(() => chromium.open()));
     const opened = names.map((name, at) => [name, tabs[at] as Page] as const);
     await Promise.all(opened.map(([name, tab]) => meeting.enter(name, tab)));
     await meeting.share([]);
@@ -53,8 +59,8 @@ describe('tabs of one browser', () => {
 
   /** One of those that are left has the only socket, and only they have cursors. */
   async function untilMoved(): Promise<void> {
-    await until(() => lab.server.open === 1 && lab.server.guard.counts.leaders === 1);
-    await until(() => String(lab.server.names(meeting.room)) === String(meeting.names));
+    await until(() => server.open === 1 && server.guard.counts.leaders === 1);
+    await until(() => String(server.names(meeting.room)) === String(meeting.names));
   }
 
   async function crash(tab: Page): Promise<void> {
@@ -70,7 +76,7 @@ describe('tabs of one browser', () => {
     expect(meeting.admitted).toEqual([1]);
     expect(meeting.visits).toHaveLength(1);
     const names = String(meeting.names);
-    await until(() => String(lab.server.names(meeting.room)) === names);
+    await until(() => String(server.names(meeting.room)) === names);
     for (const tab of tabs.values()) {
       await tab.waitForFunction((all) => String(page.names) === all, names, WITHIN);
       expect(await tab.evaluate(() => page.text)).toBe(meeting.text);
@@ -106,14 +112,14 @@ describe('tabs of one browser', () => {
     await leader.evaluate(() => page.connect());
     meeting.editors.set('back', leader);
     await meeting.share(pieces);
-    expect(lab.server.open).toBe(1);
+    expect(server.open).toBe(1);
   });
 
   it('Y6: a lone tab that is reloaded is connected again at once', async () => {
     const tab = (await open('one')).get('one') as Page;
     await writeAll('kept');
     await tab.reload();
-    await lab.untilLoaded(tab);
+    await chromium.untilLoaded(tab);
     const begun = Date.now();
     await meeting.enter('one', tab);
     await meeting.share(['<kept-one>']);
@@ -150,15 +156,15 @@ describe('tabs of one browser', () => {
   });
 
   it('B4, Y1, Y2: a tab that is duplicated is a member of its own, and both write', async () => {
-    meeting = new Meeting(lab.server);
-    const tab = await lab.open();
+    meeting = new Meeting(server);
+    const tab = await chromium.open();
     await meeting.enter('one', tab, { isKeyed: true });
     // An opened page gets a copy of the session storage, as a duplicated one does.
     const opening = tab.waitForEvent('popup');
     await tab.evaluate(() => void window.open(location.href));
     const copy = await opening;
-    lab.watch(copy);
-    await lab.untilLoaded(copy);
+    chromium.watch(copy);
+    await chromium.untilLoaded(copy);
     expect(await copy.evaluate(() => sessionStorage.length)).toBe(1);
     await meeting.enter('copy', copy, { isKeyed: true });
     await writeAll('both');
@@ -169,7 +175,7 @@ describe('tabs of one browser', () => {
 
   it('B5, Y1, Y2: a worker opens the document as a page does, and has the socket when it leads', async () => {
     const tab = (await open('tab')).get('tab') as Page;
-    const host = await lab.open();
+    const host = await chromium.open();
     const starting = host.waitForEvent('worker');
     await host.evaluate(() => void new Worker('/main.js'));
     await meeting.enter('worker', await starting);
@@ -179,15 +185,15 @@ describe('tabs of one browser', () => {
     meeting.lose('tab');
     await tab.close({ runBeforeUnload: true });
     expect(await meeting.leader()).toBe('worker');
-    await meeting.enter('late', await lab.open());
+    await meeting.enter('late', await chromium.open());
     await writeAll('after');
     await meeting.share(['<last>']);
     expect(meeting.admitted).toEqual([1, 1]);
   });
 
   it('E13, Y1, Y2: a page that never leads hangs, and its worker leads on with the socket', async () => {
-    meeting = new Meeting(lab.server);
-    const [host, tab] = [await lab.open(), await lab.open()];
+    meeting = new Meeting(server);
+    const [host, tab] = [await chromium.open(), await chromium.open()];
     const starting = host.waitForEvent('worker');
     await host.evaluate(() => void new Worker('/main.js'));
     await meeting.enter('page', host, { candidate: false });
@@ -204,10 +210,10 @@ describe('tabs of one browser', () => {
   });
 
   it('B9, Y1, Y2: in an insecure page, without locks, one tab has the socket', async () => {
-    meeting = new Meeting(lab.server);
+    meeting = new Meeting(server);
     const tabs = new Map<string, Page>();
     for (const name of ['one', 'two']) {
-      const tab = await lab.open(lab.url('insecure.test'));
+      const tab = await chromium.open(`http://insecure.test:${server.port}`);
       tabs.set(name, tab);
       expect(await tab.evaluate(() => isSecureContext)).toBe(false);
       await meeting.enter(name, tab);
@@ -220,8 +226,8 @@ describe('tabs of one browser', () => {
   });
 
   it('B5, Y8: fifty joins and leaves leave nothing behind, neither in the pages nor at the server', async () => {
-    meeting = new Meeting(lab.server);
-    const tabs = [await lab.open(), await lab.open()];
+    meeting = new Meeting(server);
+    const tabs = [await chromium.open(), await chromium.open()];
     for (const tab of tabs) await tab.evaluate(() => page.countPlatform());
     const counts = () => Promise.all(tabs.map((tab) => tab.evaluate(() => baseline.counts())));
     const round = async (what: string) => {
@@ -243,7 +249,7 @@ describe('tabs of one browser', () => {
     }
     for (let at = 1; at < 25; at += 1) await round(`${at}`);
     await eventually(counts, before, 'what the pages have');
-    await until(() => lab.server.open === 0);
-    expect(lab.server.guard.counts).toMatchObject({ leaders: 0, guests: 0 });
+    await until(() => server.open === 0);
+    expect(server.guard.counts).toMatchObject({ leaders: 0, guests: 0 });
   });
 });

@@ -1,10 +1,14 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type Chromium, launchChromium, type Tab } from '../../../webrtc/test/browser/chromium.ts';
+import {
+  type Chromium,
+  launchChromium,
+  type Tab,
+} from '../../../../test-support/browsers/lifecycle-chromium.ts';
 import { CLOSE } from '../../src/gate-protocol.ts';
 import { NO_STATUS, type RealServer, until } from '../real-server.ts';
 import type { TestPage } from './app/main.ts';
 import { eventually, Meeting } from './meeting.ts';
-import { AWAY, openSite } from './site.ts';
+import { AWAY, serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 
@@ -14,7 +18,7 @@ describe('tabs that browsers put to sleep', { timeout: 150_000 }, () => {
   let meeting: Meeting<Tab>;
 
   beforeAll(async () => {
-    server = await openSite();
+    server = await serveApp();
     browser = await launchChromium({ throttleAfterS: 600 });
   });
 
@@ -152,7 +156,7 @@ describe('hidden tabs whose timers come once a minute', { timeout: 150_000 }, ()
   let meeting: Meeting<Tab>;
 
   beforeAll(async () => {
-    server = await openSite();
+    server = await serveApp();
     meeting = new Meeting(server);
     browser = await launchChromium();
   });

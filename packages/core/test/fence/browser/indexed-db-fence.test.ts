@@ -3,9 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { launchHeadless } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { launchKillable } from '../../../../../test-support/browsers/killable-chromium.ts';
+import { openSite, type Site } from '../../../../../test-support/site.ts';
 import { memoryFence } from '../../../src/fence/index.ts';
 import { fenceContract } from '../../../src/testing/contracts/fence-contract.ts';
-import { launch, launchMortal, openSite, type Site } from '../../store/browser/lab.ts';
 import { listClient } from '../list-client.ts';
 import { token } from '../token.ts';
 import type { App } from './app.ts';
@@ -30,7 +32,7 @@ describe('X3: indexedDbFence in Chromium, by the contract', () => {
   let browser: Browser;
   let page: Page;
   beforeAll(async () => {
-    browser = await launch();
+    browser = await launchHeadless();
     page = await open(await browser.newContext());
   });
   afterAll(() => browser.close());
@@ -53,7 +55,7 @@ describe('indexedDbFence in Chromium', () => {
   const pageErrors: string[] = [];
 
   beforeAll(async () => {
-    browser = await launch();
+    browser = await launchHeadless();
   });
   beforeEach(async () => {
     context = await browser.newContext();
@@ -209,18 +211,18 @@ describe('indexedDbFence in Chromium', () => {
 describe('indexedDbFence in a browser that is killed', () => {
   it('X1: keeps what it has confirmed, and leaves no effect above the mark', async () => {
     const profile = await mkdtemp(join(tmpdir(), 'doyen-profile-'));
-    let mortal = await launchMortal(profile);
+    let killable = await launchKillable(profile);
     try {
       let confirmed = 0;
-      const page = await open(mortal.browser.contexts()[0] as BrowserContext);
+      const page = await open(killable.browser.contexts()[0] as BrowserContext);
       await page.exposeFunction('said', (epoch: number) => {
         confirmed = epoch;
       });
       void page.evaluate(() => app.appendOn(said)).catch(() => undefined);
       await expect.poll(() => confirmed, { timeout: 30_000 }).toBeGreaterThan(20);
-      await mortal.kill();
-      mortal = await launchMortal(profile);
-      const again = await open(mortal.browser.contexts()[0] as BrowserContext);
+      await killable.kill();
+      killable = await launchKillable(profile);
+      const again = await open(killable.browser.contexts()[0] as BrowserContext);
       const highestEpoch = await again.evaluate(() => app.highestEpoch());
       const texts = await again.evaluate(() => app.texts());
       expect(highestEpoch).toBeGreaterThanOrEqual(confirmed);
@@ -229,7 +231,7 @@ describe('indexedDbFence in a browser that is killed', () => {
         `stale ${highestEpoch}`,
       );
     } finally {
-      await mortal.kill();
+      await killable.kill();
       await rm(profile, { recursive: true, force: true });
     }
   });

@@ -1,6 +1,10 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { EVENTUALLY, setUpChromium, setUpSignaling } from './fixture.ts';
+import {
+  EVENTUALLY,
+  setUpChromium,
+  setUpSignaling,
+} from '../../../../../test-support/browsers/chromium-fixture.ts';
 import type { App, Room } from './merge-app.ts';
 
 declare const app: App;

@@ -1,10 +1,14 @@
 import { build, type Plugin } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
+import {
+  EVENTUALLY,
+  setUpChromium,
+  setUpSignaling,
+} from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { readSnippet } from '../../../../../test-support/snippet.ts';
 import type { DoyenNode } from '../../../src/index.ts';
-import { EVENTUALLY, setUpChromium, setUpSignaling } from './fixture.ts';
 import type { App } from './readme-app.ts';
-import { readSnippet } from './snippet.ts';
 
 declare const app: App;
 declare const node: DoyenNode;

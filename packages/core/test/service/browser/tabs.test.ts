@@ -1,8 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
+import {
+  EVENTUALLY,
+  hang,
+  setUpChromium,
+} from '../../../../../test-support/browsers/chromium-fixture.ts';
 import type { Term } from '../../../src/index.ts';
-import { EVENTUALLY, hang, setUpChromium } from './fixture.ts';
 import type { App, Member } from './tabs-app.ts';
 
 declare const app: App;

@@ -1,8 +1,8 @@
 // To replay one schedule and print its trace:
 //   DOYEN_REPLAY=mesh:17 npx vitest run service/random
 import { describe, expect, it } from 'vitest';
+import { SCHEDULES } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../../sim/failures.ts';
-import { SCHEDULES } from '../../sim/schedules.ts';
 import type { History } from './history.ts';
 import { COMBINATIONS, ENGINES, type Plan, planFor } from './plan.ts';
 import { runSchedule } from './schedule.ts';

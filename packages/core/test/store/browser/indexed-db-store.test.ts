@@ -5,15 +5,20 @@ import { indexedDbStore } from '@doyen/core/store';
 import { storeContract } from '@doyen/core/testing';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { launchHeadless } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import {
+  type KillableBrowser,
+  launchKillable,
+} from '../../../../../test-support/browsers/killable-chromium.ts';
+import { openSite, type Site } from '../../../../../test-support/site.ts';
 import type { App } from './app.ts';
-import { launch, launchMortal, type MortalBrowser, openSite, type Site } from './lab.ts';
 
 declare const app: App;
 declare const told: (number: number) => void;
 
 let site: Site;
 beforeAll(async () => {
-  site = await openSite();
+  site = await openSite(new URL('app.ts', import.meta.url));
 });
 afterAll(() => site.close());
 
@@ -28,7 +33,7 @@ describe('indexedDbStore() in Chromium, by the contract', () => {
   let browser: Browser;
   let page: Page;
   beforeAll(async () => {
-    browser = await launch();
+    browser = await launchHeadless();
     page = await open(await browser.newContext());
   });
   afterAll(() => browser.close());
@@ -51,7 +56,7 @@ describe('indexedDbStore() in Chromium', () => {
   const pageErrors: string[] = [];
 
   beforeAll(async () => {
-    browser = await launch();
+    browser = await launchHeadless();
   });
   beforeEach(async () => {
     context = await browser.newContext();
@@ -241,28 +246,28 @@ describe('indexedDbStore() in Chromium', () => {
 
 describe('indexedDbStore() in a Chromium that is killed', () => {
   let profile: string;
-  let mortal: MortalBrowser;
+  let killable: KillableBrowser;
   beforeEach(async () => {
     profile = await mkdtemp(join(tmpdir(), 'doyen-profile-'));
   });
   afterEach(async () => {
-    await mortal.kill();
+    await killable.kill();
     await rm(profile, { recursive: true, maxRetries: 10, retryDelay: 100 });
   });
 
   async function start(): Promise<Page> {
-    mortal = await launchMortal(profile);
-    return open(mortal.browser.contexts()[0] as BrowserContext);
+    killable = await launchKillable(profile);
+    return open(killable.browser.contexts()[0] as BrowserContext);
   }
 
   it('Q1: a record is there when the browser was killed as soon as it was written', async () => {
     let page = await start();
     expect(await page.evaluate(() => app.write([1, 2, 3], null))).toBeNull();
-    await mortal.kill();
+    await killable.kill();
     page = await start();
     expect(await page.evaluate(() => app.read())).toEqual([1, 2, 3]);
     expect(await page.evaluate(() => app.write([4], [1, 2, 3]))).toBeNull();
-    await mortal.kill();
+    await killable.kill();
     page = await start();
     expect(await page.evaluate(() => app.read())).toEqual([4]);
   });
@@ -279,7 +284,7 @@ describe('indexedDbStore() in a Chromium that is killed', () => {
     await page.waitForFunction(() => 'told' in globalThis);
     page.evaluate(() => app.writeOn(told)).catch(() => undefined);
     await many;
-    await mortal.kill();
+    await killable.kill();
     const last = confirmed;
     page = await start();
     const found = Uint8Array.from((await page.evaluate(() => app.read())) as number[]);

@@ -1,8 +1,10 @@
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { ChromiumFixture } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import type { Baseline } from '../../../../../test-support/in-page/baseline.ts';
+import type { Site } from '../../../../../test-support/site.ts';
 import type { TestPage } from './app/main.ts';
-import type { Baseline } from './baseline.ts';
-import { type Lab, openLab } from './lab.ts';
+import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 declare const baseline: Baseline;
@@ -11,21 +13,26 @@ declare const baseline: Baseline;
 const WITHIN = { timeout: 30_000, interval: 20, polling: 20 };
 
 describe('tabs in Chromium', () => {
-  let lab: Lab;
+  let site: Site;
+  let chromium: ChromiumFixture;
 
   beforeAll(async () => {
-    lab = await openLab();
+    site = await serveApp();
+    chromium = await ChromiumFixture.launch(site.origin);
   });
 
-  afterAll(() => lab.close());
+  afterAll(async () => {
+    await chromium.close();
+    await site.close();
+  });
 
   afterEach(async () => {
-    await lab.closeTabs();
-    expect(lab.pageErrors.splice(0)).toEqual([]);
+    await chromium.closeTabs();
+    expect(chromium.pageErrors.splice(0)).toEqual([]);
   });
 
   async function enter(id: string, startedAt: number, url?: string): Promise<Page> {
-    const tab = await lab.open(url);
+    const tab = await chromium.open(url);
     await tab.evaluate((options) => page.enter({ cluster: 'c', ...options }), { id, startedAt });
     return tab;
   }
@@ -47,7 +54,7 @@ describe('tabs in Chromium', () => {
   const logOf = (tab: Page) => tab.evaluate(() => page.log);
 
   it('B1: twelve tabs that are opened at once agree on one leader', async () => {
-    const opened = await Promise.all(Array.from({ length: 12 }, () => lab.open()));
+    const opened = await Promise.all(Array.from({ length: 12 }, () => chromium.open()));
     await Promise.all(
       opened.map((tab, index) =>
         tab.evaluate((id) => page.enter({ cluster: 'c', id }), `t${index}`),
@@ -80,7 +87,7 @@ describe('tabs in Chromium', () => {
     const leader = await enter('leader', 1);
     const heirs = [await enter('heir', 2), await enter('other', 3)];
     for (const heir of heirs) await untilLed(heir, 'leader', 3);
-    await lab.crash(leader);
+    await chromium.crash(leader);
     for (const heir of heirs) {
       await untilLed(heir, 'heir', 2);
       const log = await logOf(heir);
@@ -143,7 +150,7 @@ describe('tabs in Chromium', () => {
       ['/', []],
       ['/strict', ['no-worker-timers']],
     ] as const) {
-      const tab = await lab.open(lab.url(path));
+      const tab = await chromium.open(site.origin + path);
       // Under Playwright no page is hidden, nor are its timers slow: it is told that it is, and
       // those that the transport sets wait for ever where a worker can be had.
       const seen = await tab.evaluate(async (isPlain) => {
@@ -170,11 +177,11 @@ describe('tabs in Chromium', () => {
   });
 
   it('B4: a tab key survives a reload; a duplicated tab gets one of its own', async () => {
-    const tab = await lab.open();
+    const tab = await chromium.open();
     const keyOf = (of: Page) => of.evaluate(() => page.tabKey());
     const key = await keyOf(tab);
     expect(await keyOf(tab)).toBe(key);
-    await lab.load(tab);
+    await chromium.load(tab);
     expect(await keyOf(tab)).toBe(key);
     // An opened page gets a copy of the session storage, as a duplicated one does.
     const opening = tab.waitForEvent('popup');
@@ -184,12 +191,12 @@ describe('tabs in Chromium', () => {
     expect(await copy.evaluate(() => sessionStorage.getItem('doyen/tab-key'))).toBe(key);
     const otherKey = await keyOf(copy);
     expect(otherKey).not.toBe(key);
-    await Promise.all([lab.load(tab), lab.load(copy)]);
+    await Promise.all([chromium.load(tab), chromium.load(copy)]);
     expect([await keyOf(tab), await keyOf(copy)]).toEqual([key, otherKey]);
   });
 
   it('B4: a tab keeps its key although a frame in it has one too', async () => {
-    const tab = await lab.open();
+    const tab = await chromium.open();
     const keysOf = () =>
       tab.evaluate(async () => {
         const frame = document.createElement('iframe');
@@ -201,12 +208,12 @@ describe('tabs in Chromium', () => {
       });
     const keys = await keysOf();
     expect(new Set(keys).size).toBe(2);
-    await lab.load(tab);
+    await chromium.load(tab);
     expect(await keysOf()).toEqual(keys);
   });
 
   it('B4: a browser has a key although other code has made the database, empty', async () => {
-    const tab = await lab.open();
+    const tab = await chromium.open();
     await tab.evaluate(async () => {
       const opening = indexedDB.open('doyen-browser-key');
       await new Promise((resolve) => opening.addEventListener('success', resolve));
@@ -216,8 +223,8 @@ describe('tabs in Chromium', () => {
   });
 
   it('B4, B6: all tabs and workers of a browser have one key, on plain http too', async () => {
-    const url = lab.url('/', 'insecure.test');
-    const opened = await Promise.all(Array.from({ length: 4 }, () => lab.open(url)));
+    const url = site.insecureOrigin;
+    const opened = await Promise.all(Array.from({ length: 4 }, () => chromium.open(url)));
     const keys = await Promise.all(opened.map((tab) => tab.evaluate(() => page.browserKey())));
     expect(keys[0]).toMatch(/^[0-9a-z]{21}$/);
     const [tab, ...others] = opened as [Page, ...Page[]];
@@ -227,15 +234,15 @@ describe('tabs in Chromium', () => {
       return new Promise((resolve) => worker.addEventListener('message', (e) => resolve(e.data)));
     });
     await Promise.all(others.map((other) => other.close()));
-    await lab.load(tab, url);
+    await chromium.load(tab, url);
     const later = await tab.evaluate(() => page.browserKey());
     expect(new Set([...keys, inWorker, later]).size).toBe(1);
-    const stranger = await lab.open(url, 'another');
+    const stranger = await chromium.open(url, 'another');
     expect(await stranger.evaluate(() => page.browserKey())).not.toBe(later);
   });
 
   it('B6: an insecure page elects without locks, and says so; a tab key is refused there', async () => {
-    const url = lab.url('/', 'insecure.test');
+    const url = site.insecureOrigin;
     const one = await enter('one', 1, url);
     const two = await enter('two', 2, url);
     expect(await one.evaluate(() => isSecureContext)).toBe(false);
@@ -252,7 +259,7 @@ describe('tabs in Chromium', () => {
 
   it('B1: fifty joins and leaves leave no lock, channel, timer, worker or listener behind', async () => {
     const other = await enter('other', 1);
-    const tab = await lab.open();
+    const tab = await chromium.open();
     await tab.evaluate(() => page.countPlatform());
     const counts = () => tab.evaluate(() => baseline.counts());
     const before = await counts();
@@ -271,7 +278,7 @@ describe('tabs in Chromium', () => {
 
   it('M7: join, leave and join in one turn leave one member', async () => {
     const other = await enter('other', 1);
-    const tab = await lab.open();
+    const tab = await chromium.open();
     const refusal = await tab.evaluate(async () => {
       const first = new AbortController();
       const { signal } = first;
@@ -290,20 +297,20 @@ describe('tabs in Chromium', () => {
 
   it('B1: one roster and one leader over tabs of two browsers', async () => {
     const join = async (id: string, startedAt: number, profile: string): Promise<Page> => {
-      const tab = await lab.open(lab.url(), profile);
+      const tab = await chromium.open(site.origin, profile);
       await tab.evaluate(
         ({ signaling, ...options }) => {
           const transport = page.combine(page.tabs(), page.webrtc({ signaling }));
           return page.enter({ cluster: 'wide', transport, ...options });
         },
-        { id, startedAt, signaling: lab.signaling },
+        { id, startedAt, signaling: site.signaling },
       );
       return tab;
     };
     const [a1, a2] = [await join('a1', 1, 'a'), await join('a2', 2, 'a')];
     const [b1, b2] = [await join('b1', 3, 'b'), await join('b2', 4, 'b')];
     for (const tab of [a1, a2, b1, b2]) await untilLed(tab, 'a1', 4);
-    await lab.crash(a1);
+    await chromium.crash(a1);
     const epochs = await Promise.all([a2, b1, b2].map((tab) => untilLed(tab, 'a2')));
     expect(new Set(epochs).size).toBe(1);
     // In the other browser it is only suspected yet.

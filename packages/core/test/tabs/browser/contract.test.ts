@@ -1,21 +1,28 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ChromiumFixture } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import type { Site } from '../../../../../test-support/site.ts';
 import { transportContract } from '../../../src/testing/index.ts';
 import type { TestPage } from './app/main.ts';
-import { type Lab, openLab } from './lab.ts';
+import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 
 describe('tabs transport in Chromium', () => {
-  let lab: Lab;
+  let site: Site;
+  let chromium: ChromiumFixture;
   let tab: Page;
 
   beforeAll(async () => {
-    lab = await openLab();
-    tab = await lab.open();
+    site = await serveApp();
+    chromium = await ChromiumFixture.launch(site.origin);
+    tab = await chromium.open();
   });
 
-  afterAll(() => lab.close());
+  afterAll(async () => {
+    await chromium.close();
+    await site.close();
+  });
 
   // The titles are taken from here, the tests run in the page.
   transportContract({
@@ -28,7 +35,7 @@ describe('tabs transport in Chromium', () => {
             if (!test) throw new Error(`The page has no test "${name}".`);
             return test();
           }, title);
-          expect(lab.pageErrors).toEqual([]);
+          expect(chromium.pageErrors).toEqual([]);
         };
         it(title, run, timeoutMs);
       },

@@ -3,8 +3,8 @@ import {
   type Chromium,
   launchChromium,
   type Tab,
-} from '../../../../webrtc/test/browser/chromium.ts';
-import { openSite, type Site } from '../../store/browser/lab.ts';
+} from '../../../../../test-support/browsers/lifecycle-chromium.ts';
+import { openSite, type Site } from '../../../../../test-support/site.ts';
 import type { TestPage } from './app/main.ts';
 
 declare const page: TestPage;

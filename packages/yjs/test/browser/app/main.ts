@@ -1,8 +1,8 @@
 import type { FencingToken } from '@doyen/core';
 import { type DoyenNode, join, tabKey } from '@doyen/core/tabs';
 import * as Y from 'yjs';
-import { writeGuarded } from '../../../../core/test/fence/browser/guarded.ts';
-import { countPlatform } from '../../../../core/test/tabs/browser/baseline.ts';
+import { countPlatform } from '../../../../../test-support/in-page/baseline.ts';
+import { writeGuarded } from '../../../../../test-support/in-page/guarded-write.ts';
 import { type DoyenProvider, doyenProvider } from '../../../src/index.ts';
 
 /** Who opens which document. */

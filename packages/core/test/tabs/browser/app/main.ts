@@ -1,8 +1,8 @@
 import { combine, type DoyenNode, type JoinOptions, join } from '@doyen/core';
 import { browserKey, tabKey, tabs } from '@doyen/core/tabs';
 import { transportContract } from '@doyen/core/testing';
+import { countPlatform } from '../../../../../../test-support/in-page/baseline.ts';
 import { webrtc } from '../../../../../webrtc/src/index.ts';
-import { countPlatform } from '../baseline.ts';
 
 /** The contract's tests by title, to be run one by one from outside. */
 const contract = new Map<string, () => Promise<void>>();

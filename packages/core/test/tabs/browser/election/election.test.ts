@@ -6,8 +6,8 @@ import type { TestBrowser } from '../../../../../../test-support/browsers/browse
 import * as chromium from '../../../../../../test-support/browsers/chromium.ts';
 import * as firefox from '../../../../../../test-support/browsers/firefox.ts';
 import * as webkit from '../../../../../../test-support/browsers/webkit.ts';
-import { openSite, type Site } from '../../../store/browser/lab.ts';
-import { Cluster } from './cluster.ts';
+import { openSite, type Site } from '../../../../../../test-support/site.ts';
+import { ElectionObserver } from './election-observer.ts';
 import type { ElectionPage, Report } from './page.ts';
 
 declare const page: ElectionPage;
@@ -25,13 +25,13 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
   ({ name, launch, isCached, hasFreeze, hasFiles }) => {
     let site: Site;
     let browser: TestBrowser;
-    let cluster: Cluster;
+    let cluster: ElectionObserver;
     let count = 0;
 
     beforeAll(async () => {
-      site = await openSite(new URL('page.ts', import.meta.url), (report) =>
-        cluster.hear(report as Report),
-      );
+      site = await openSite(new URL('page.ts', import.meta.url), {
+        onPost: (report) => cluster.record(report as Report),
+      });
       browser = await launch();
     });
 
@@ -42,14 +42,14 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
 
     beforeEach(() => {
       count += 1;
-      cluster = new Cluster({ browser, origin: site.origin, name: `${name}-${count}` });
+      cluster = new ElectionObserver({ browser, origin: site.origin, name: `${name}-${count}` });
     });
 
     afterEach(async () => {
-      const { faults, leadersMost, story } = cluster;
+      const { faults, maxLeaders, timeline } = cluster;
       await browser.closeTabs();
       expect(faults).toEqual([]);
-      expect(leadersMost, story).toBe(1);
+      expect(maxLeaders, timeline).toBe(1);
     });
 
     it('B5: twelve tabs that enter at once have one leader, and all name it', async () => {

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { TestBrowser } from '../../../../../../test-support/browsers/browser.ts';
 import { launch } from '../../../../../../test-support/browsers/chromium.ts';
-import type { Tab } from '../../../../../webrtc/test/browser/chromium.ts';
-import { openSite, type Site } from '../../../store/browser/lab.ts';
-import { Cluster } from './cluster.ts';
+import type { Tab } from '../../../../../../test-support/browsers/lifecycle-chromium.ts';
+import { openSite, type Site } from '../../../../../../test-support/site.ts';
+import { ElectionObserver } from './election-observer.ts';
 import type { ElectionPage, Report } from './page.ts';
 
 declare const page: ElectionPage;
@@ -12,13 +12,13 @@ declare const page: ElectionPage;
 describe('the election of tabs that Chromium hides, freezes or stops', () => {
   let site: Site;
   let browser: TestBrowser<Tab>;
-  let cluster: Cluster<Tab>;
+  let cluster: ElectionObserver<Tab>;
   let count = 0;
 
   beforeAll(async () => {
-    site = await openSite(new URL('page.ts', import.meta.url), (report) =>
-      cluster.hear(report as Report),
-    );
+    site = await openSite(new URL('page.ts', import.meta.url), {
+      onPost: (report) => cluster.record(report as Report),
+    });
     browser = await launch();
   });
 
@@ -29,7 +29,7 @@ describe('the election of tabs that Chromium hides, freezes or stops', () => {
 
   beforeEach(() => {
     count += 1;
-    cluster = new Cluster({ browser, origin: site.origin, name: `lifecycle-${count}` });
+    cluster = new ElectionObserver({ browser, origin: site.origin, name: `lifecycle-${count}` });
   });
 
   afterEach(async () => {

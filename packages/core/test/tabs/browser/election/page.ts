@@ -1,6 +1,6 @@
+import { writeGuarded } from '../../../../../../test-support/in-page/guarded-write.ts';
 import type { DoyenNode, Term } from '../../../../src/index.ts';
 import { type JoinTabsOptions, join, tabKey } from '../../../../src/tabs/index.ts';
-import { writeGuarded } from '../../../fence/browser/guarded.ts';
 
 /**
  * What a page tells the site of itself, so that no test has to ask: the page may hang, and its

@@ -9,7 +9,7 @@ import { MemoryNetwork, memory } from '../../src/transport/memory.ts';
 import { VirtualHost } from './virtual-host.ts';
 
 /** A node, and what a test needs to act on it. */
-export interface Seat {
+export interface TestNode {
   readonly node: MeshNode;
   readonly transport: FaultyTransport;
   /** The page of this node reports its lifecycle. */
@@ -17,11 +17,11 @@ export interface Seat {
 }
 
 /** Real nodes on one memory network and one virtual clock. */
-export class Cluster {
+export class MemoryCluster {
   readonly host = new VirtualHost();
   readonly #network = new MemoryNetwork();
 
-  add(id: string, options: Partial<JoinOptions> = {}): Seat {
+  add(id: string, options: Partial<JoinOptions> = {}): TestNode {
     const transport = faults(memory({ network: this.#network }));
     const { host } = this;
     const page = new VirtualHost();
@@ -43,13 +43,13 @@ export class Cluster {
   }
 
   /** Starts nodes one second after another, so that the first is the oldest, and lets them meet. */
-  async of(...ids: string[]): Promise<Seat[]> {
-    const seats: Seat[] = [];
+  async of(...ids: string[]): Promise<TestNode[]> {
+    const testNodes: TestNode[] = [];
     for (const id of ids) {
-      seats.push(this.add(id));
+      testNodes.push(this.add(id));
       await this.pass(1000);
     }
     await this.pass(1000);
-    return seats;
+    return testNodes;
   }
 }

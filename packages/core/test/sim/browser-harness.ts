@@ -10,7 +10,7 @@ import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 
 /** A simulated browser without any node, and a log of what its pages are told. */
-export class BrowserStage {
+export class BrowserHarness {
   readonly scheduler: Scheduler;
   readonly browser: SimBrowser;
   readonly log: string[] = [];
@@ -52,7 +52,7 @@ export class BrowserStage {
   }
 
   /** What the pages were told since it was asked last. */
-  news(): string[] {
+  takeLog(): string[] {
     return this.log.splice(0);
   }
 

@@ -1,4 +1,8 @@
-import { createFenceStore, type FencingToken, indexedDbFence } from '../../../src/fence/index.ts';
+import {
+  createFenceStore,
+  type FencingToken,
+  indexedDbFence,
+} from '../../packages/core/src/fence/index.ts';
 
 /** Runs in a page: writes something that only the leader may write; gives what came of it. */
 export async function writeGuarded(token: FencingToken): Promise<string> {

@@ -24,7 +24,7 @@ export interface Outsider {
   close(): void;
 }
 
-export interface LabOptions extends Omit<SimulateOptions, 'started'> {
+export interface ProviderClusterOptions extends Omit<SimulateOptions, 'started'> {
   /** Without one, tabs are peers only. @defaultValue true */
   readonly hasServer?: boolean;
   /** @defaultValue true */
@@ -33,19 +33,19 @@ export interface LabOptions extends Omit<SimulateOptions, 'started'> {
 }
 
 /** A cluster of tabs around a real y-websocket server, in virtual time. */
-export class Lab {
+export class ProviderCluster {
   readonly sim: Simulation;
   readonly gate: Gate | null;
   readonly wires: Wires;
   /** Of nodes that run or have crashed, by id; the last one started. */
   readonly tabs = new Map<string, Tab>();
-  readonly #options: LabOptions;
+  readonly #options: ProviderClusterOptions;
   readonly #room = `room-${randomUUID()}`;
   readonly #opened: Tab[] = [];
   readonly #guests: (() => void)[] = [];
   readonly #contents = new Map<string, (doc: Y.Doc) => void>();
 
-  constructor(options: LabOptions) {
+  constructor(options: ProviderClusterOptions) {
     const { hasServer: _server, hasGate = true, fallback: _fallback, ...simulation } = options;
     this.#options = options;
     this.gate = hasGate ? gate() : null;

@@ -15,16 +15,16 @@ export const ENGINES = ['tabs', 'mesh'] as const;
 export type EngineName = (typeof ENGINES)[number];
 
 /** What a test's service can do, and where it runs. */
-export interface Place {
+export interface FactoryContext {
   readonly id: string;
   readonly term: Term;
   readonly sim: Simulation;
 }
 
 /** Three nodes in virtual time, each with the same service; `n1` leads first. */
-export function stage<M extends object>(
+export function simulateService<M extends object>(
   engine: EngineName,
-  open: (place: Place) => M | Promise<M>,
+  open: (place: FactoryContext) => M | Promise<M>,
   options: { readonly retry?: readonly (keyof M & string)[] } & Partial<SimulateOptions> = {},
 ) {
   const { retry = [], ...others } = options;

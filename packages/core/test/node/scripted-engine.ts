@@ -7,7 +7,7 @@ import { ScriptedMachine } from './scripted-machine.ts';
 import { VirtualHost } from './virtual-host.ts';
 
 /** The handles and the engine of the mesh around a scripted machine. */
-export interface Stage {
+export interface ScriptedEngine {
   readonly host: VirtualHost;
   readonly script: ScriptedMachine;
   readonly engine: MeshEngine;
@@ -25,7 +25,7 @@ export interface Stage {
   input(act: (script: ScriptedMachine) => void): void;
 }
 
-export function stage(): Stage {
+export function scriptedEngine(): ScriptedEngine {
   const host = new VirtualHost();
   const script = new ScriptedMachine();
   const log: string[] = [];

@@ -1,5 +1,5 @@
-import { views } from '../../../../test-support/fault-schedules/script.ts';
-import { Story } from '../../../../test-support/fault-schedules/story.ts';
+import { views } from './script.ts';
+import { Story } from './story.ts';
 
 /**
  * Plays a scenario, and gives its text with what really happened.

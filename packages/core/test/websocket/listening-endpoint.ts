@@ -8,7 +8,7 @@ import {
 } from '../../src/transport/websocket/index.ts';
 
 /** A WebSocket server whose sockets go to one listening transport. */
-export class Lab {
+export class ListeningEndpoint {
   readonly server: WebSocketServer;
   readonly listener: WebSocketTransport;
   readonly sockets: Socket[] = [];
@@ -22,10 +22,10 @@ export class Lab {
     });
   }
 
-  static async open(options: WebSocketOptions = {}): Promise<Lab> {
+  static async open(options: WebSocketOptions = {}): Promise<ListeningEndpoint> {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0, maxPayload: 64 * 1024 });
     await once(server, 'listening');
-    return new Lab(server, options);
+    return new ListeningEndpoint(server, options);
   }
 
   get url(): string {

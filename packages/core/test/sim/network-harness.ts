@@ -11,13 +11,13 @@ export interface Station {
   readonly transport: SimTransport;
   readonly recorder: Recorder;
   /** First bytes of the messages that came. */
-  heard(): number[];
+  received(): number[];
   /** Sends one byte over the newest link. */
-  say(value: number, lane?: 'control' | 'data'): string;
+  send(value: number, lane?: 'control' | 'data'): string;
 }
 
 /** A simulated network without any node. */
-export class Stage {
+export class NetworkHarness {
   readonly scheduler = new Scheduler();
   readonly closed: string[] = [];
   readonly network = new SimNetwork({
@@ -51,8 +51,8 @@ export class Stage {
       host,
       transport,
       recorder,
-      heard: () => recorder.of('message').map(({ bytes }) => bytes[0] as number),
-      say: (value, lane = 'control') => {
+      received: () => recorder.of('message').map(({ bytes }) => bytes[0] as number),
+      send: (value, lane = 'control') => {
         return transport.send(recorder.links.at(-1) ?? 'none', Uint8Array.of(value), lane);
       },
     };

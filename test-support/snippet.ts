@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-const ROOT = new URL('../../../../../', import.meta.url);
+const ROOT = new URL('../', import.meta.url);
 
 /** Returns the first code block in a Markdown file that contains `marker`. */
 export function readSnippet(file: string, marker: string): string {

@@ -3,7 +3,7 @@ import type { TestBrowser, TestTab } from '../../../../../../test-support/browse
 import type { Report } from './page.ts';
 
 /** The tabs of one cluster, as their pages tell of themselves. */
-export class Cluster<Tab extends TestTab = TestTab> {
+export class ElectionObserver<Tab extends TestTab = TestTab> {
   readonly #browser: TestBrowser<Tab>;
   readonly #name: string;
   readonly #url: string;
@@ -42,7 +42,7 @@ export class Cluster<Tab extends TestTab = TestTab> {
     return { one, two, three, epoch: await this.led('one') };
   }
 
-  hear(report: Report): void {
+  record(report: Report): void {
     // Pages that were closed may be heard late.
     if (report.cluster !== this.#name) return;
     // Pages that open together can be loaded in the same millisecond.
@@ -85,7 +85,7 @@ export class Cluster<Tab extends TestTab = TestTab> {
         settle();
       };
       const look = () => isMet() && end(resolve);
-      const fail = () => reject(new Error(`Never came: ${isMet}\n${this.story}`));
+      const fail = () => reject(new Error(`Never came: ${isMet}\n${this.timeline}`));
       const limit = setTimeout(() => end(fail), WITHIN_MS);
       this.#waiting.add(look);
       look();
@@ -109,7 +109,7 @@ export class Cluster<Tab extends TestTab = TestTab> {
   }
 
   /** The most tabs that led at one instant. */
-  get leadersMost(): number {
+  get maxLeaders(): number {
     const log = new LeaderLog();
     for (const { id, atMs, event } of this.#reports) {
       if (event === 'begin') log.leads(id, atMs);
@@ -124,7 +124,7 @@ export class Cluster<Tab extends TestTab = TestTab> {
     return this.#reports.map(({ event }) => event).filter((event) => /^(fault|error)/.test(event));
   }
 
-  get story(): string {
+  get timeline(): string {
     const reports = this.#reports.sort((one, other) => one.atMs - other.atMs);
     const line = ({ atMs, id, event, leader, epoch }: Report) =>
       `${Math.round(atMs - (reports[0]?.atMs ?? 0))} ${id}: ${event} (${leader} leads in ${epoch})`;

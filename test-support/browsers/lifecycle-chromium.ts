@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import puppeteer, { type Browser, type BrowserContext, type Page } from 'puppeteer-core';
-import { chromiumOptions } from '../../../../scripts/chromium-options.mjs';
+import { chromiumOptions } from '../../scripts/chromium-options.mjs';
 
 /** When a timer of the page last came. */
 declare const tickedAtMs: number;

@@ -1,0 +1,17 @@
+import { fileURLToPath } from 'node:url';
+import { build as bundle } from 'esbuild';
+
+/** The Node peer as one file, in a place from which it finds its native modules. */
+export async function buildPeer(): Promise<string> {
+  const outfile = fileURLToPath(new URL('../../node_modules/.cache/peer.mjs', import.meta.url));
+  await bundle({
+    entryPoints: [fileURLToPath(new URL('peer.ts', import.meta.url))],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    conditions: ['doyen-source'],
+    external: ['@roamhq/wrtc', 'ws'],
+  });
+  return outfile;
+}

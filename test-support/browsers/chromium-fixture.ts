@@ -1,0 +1,152 @@
+import {
+  type Browser,
+  type BrowserContext,
+  chromium,
+  type Page,
+  type Route,
+} from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
+import { withResolvers } from '../../packages/core/src/base/promise.ts';
+import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { openSite, Site } from '../site.ts';
+
+/** A generous polling deadline, which only guards against hanging. */
+export const EVENTUALLY = { timeout: 30_000 };
+
+/** Launches headless Chromium, with `insecure.test` resolving to loopback. */
+export function launchHeadless(): Promise<Browser> {
+  const hosts = '--host-resolver-rules=MAP insecure.test 127.0.0.1, MAP localhost 127.0.0.1';
+  return chromium.launch(headlessOptions(hosts));
+}
+
+/** Opens a test app in tabs that are always visible. For hidden tabs, see `lifecycle-chromium.ts`. */
+export class ChromiumFixture {
+  /** The messages of uncaught errors in all tabs. */
+  readonly pageErrors: string[] = [];
+  readonly #browser: Browser;
+  readonly #url: string;
+  readonly #readyGlobal: string;
+  readonly #profiles = new Map<string, Promise<BrowserContext>>();
+
+  private constructor(browser: Browser, url: string, readyGlobal: string) {
+    this.#browser = browser;
+    this.#url = url;
+    this.#readyGlobal = readyGlobal;
+  }
+
+  /**
+   * @param url - The page that tabs open by default.
+   * @param readyGlobal - The global that the app defines once it has loaded.
+   */
+  static async launch(url: string, readyGlobal = 'page'): Promise<ChromiumFixture> {
+    return new ChromiumFixture(await launchHeadless(), url, readyGlobal);
+  }
+
+  /** Opens a tab. Tabs in the same profile share locks, channels and storage. */
+  async open(url = this.#url, profile = 'default'): Promise<Page> {
+    const context = this.#profiles.get(profile) ?? this.#browser.newContext();
+    this.#profiles.set(profile, context);
+    const tab = await (await context).newPage();
+    this.watch(tab);
+    await this.load(tab, url);
+    return tab;
+  }
+
+  /** Opens a tab in a new profile, so that it acts as a separate device. */
+  openDevice(): Promise<Page> {
+    return this.open(this.#url, crypto.randomUUID());
+  }
+
+  /** Collects a tab's uncaught errors in {@link pageErrors}. */
+  watch(tab: Page): void {
+    tab.on('pageerror', ({ message }) => this.pageErrors.push(message));
+  }
+
+  async load(tab: Page, url = this.#url): Promise<void> {
+    await tab.goto(url);
+    await this.untilLoaded(tab);
+  }
+
+  async untilLoaded(tab: Page): Promise<void> {
+    await tab.waitForFunction((name) => name in globalThis, this.#readyGlobal);
+  }
+
+  /** Crashes a tab's renderer process. Returns the time at which the crash was requested. */
+  async crash(tab: Page): Promise<number> {
+    const crashed = new Promise((resolve) => tab.once('crash', resolve));
+    const session = await tab.context().newCDPSession(tab);
+    const startedAt = Date.now();
+    void session.send('Page.crash').catch(() => undefined);
+    await crashed;
+    return startedAt;
+  }
+
+  async closeTabs(): Promise<void> {
+    const profiles = [...this.#profiles.values()];
+    this.#profiles.clear();
+    await Promise.all(profiles.map(async (context) => (await context).close()));
+  }
+
+  close(): Promise<void> {
+    return this.#browser.close();
+  }
+}
+
+/**
+ * Serves `entry`, which must define `globalThis.app`, to Chromium for the enclosing suite.
+ * An uncaught error in a page fails the test.
+ *
+ * @returns A function that opens a tab. Tabs in different profiles act as separate devices.
+ */
+export function setUpChromium(entry: URL): (profile?: string) => Promise<Page> {
+  let site: Site;
+  let browser: ChromiumFixture;
+
+  beforeAll(async () => {
+    site = await openSite(entry);
+    browser = await ChromiumFixture.launch(site.origin, 'app');
+  });
+
+  afterEach(async () => {
+    const uncaught = [...browser.pageErrors];
+    await browser.closeTabs();
+    browser.pageErrors.length = 0;
+    expect(uncaught).toEqual([]);
+  });
+
+  afterAll(async () => {
+    await browser?.close();
+    await site?.close();
+  });
+
+  return (profile) => browser.open(site.origin, profile);
+}
+
+/** Runs a signaling server for each test in the enclosing suite. Returns a getter for its URL. */
+export function setUpSignaling(): () => string {
+  let site: Site;
+
+  beforeEach(async () => {
+    site = await Site.listen();
+    site.startSignaling({ origins: '*' });
+    return () => site.close();
+  });
+
+  return () => site.signaling;
+}
+
+/** Blocks a tab's main thread. Resolves once it is blocked, with a function that unblocks it. */
+export async function hang(tab: Page): Promise<() => Promise<void>> {
+  const { promise, resolve } = withResolvers<Route>();
+  await tab.route('**/hang', resolve);
+  // A synchronous request blocks for exactly as long as the test wants, without using a core.
+  await tab.evaluate(() => {
+    setTimeout(() => {
+      const request = new XMLHttpRequest();
+      request.open('GET', '/hang', false);
+      request.send();
+    });
+  });
+  const route = await promise;
+  return () => route.fulfill({ body: '' });
+}

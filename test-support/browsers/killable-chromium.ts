@@ -1,0 +1,52 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { type Browser, chromium } from 'playwright-core';
+import { chromiumOptions } from '../../scripts/chromium-options.mjs';
+
+/** A browser with a profile on disk, whose process can be killed. */
+export interface KillableBrowser {
+  readonly browser: Browser;
+  /** Kills it and all its processes, as the system would; resolves when it is gone. */
+  kill(): Promise<void>;
+}
+
+export async function launchKillable(profile: string): Promise<KillableBrowser> {
+  const own = ['--headless=new', '--remote-debugging-port=0', `--user-data-dir=${profile}`];
+  const { executablePath, args } = chromiumOptions(...own, 'about:blank');
+  // A group of its own, so that all of its processes can be killed at once.
+  const child = spawn(executablePath, args, {
+    detached: true,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  const exit = once(child, 'exit');
+  const kill = async (): Promise<void> => {
+    if (child.exitCode === null && child.signalCode === null)
+      process.kill(-pidOf(child), 'SIGKILL');
+    await exit;
+  };
+  try {
+    return { browser: await chromium.connectOverCDP(await endpoint(child)), kill };
+  } catch (error) {
+    await kill();
+    throw error;
+  }
+}
+
+/** The browser says on its error output where it listens. */
+async function endpoint(child: ChildProcess): Promise<string> {
+  const lines = createInterface({ input: child.stderr as NodeJS.ReadableStream });
+  for await (const line of lines) {
+    const found = /DevTools listening on (ws:\S+)/.exec(line)?.[1];
+    if (found) {
+      child.stderr?.resume();
+      return found;
+    }
+  }
+  throw new Error('The browser ended before it listened.');
+}
+
+function pidOf({ pid }: ChildProcess): number {
+  if (pid === undefined) throw new Error('The browser did not start.');
+  return pid;
+}
