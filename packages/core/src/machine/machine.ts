@@ -4,10 +4,16 @@ import { emit, isDue, isPlausible, violation, wake } from './context.ts';
 import type { Effect, Failure, NodeState } from './effect.ts';
 import type { Elect, Election } from './election/election.ts';
 import { bestLink, closeLink, createLink, type Link } from './links/links.ts';
-import { type Outgoing, sendData, takeData } from './members/channels.ts';
-import { beginAmnesty, handleHint, isAmnesty, pollDetector, unlinked } from './members/detector.ts';
-import { hasMetAll, pollHello, pollNews } from './members/gossip.ts';
-import { open, takePing } from './members/inbox.ts';
+import { handleData, type Outgoing, sendData } from './members/channels.ts';
+import {
+  beginGracePeriod,
+  handleHint,
+  handleLinkDown,
+  isInGracePeriod,
+  pollDetector,
+} from './members/detector.ts';
+import { hasMetAll, pollHello, pollSelfUpdate } from './members/gossip.ts';
+import { handlePing, open } from './members/inbox.ts';
 import { beginLeave, pollLeave } from './members/leave.ts';
 import { merge } from './members/merge.ts';
 import { pingNow, pollPing } from './members/pinger.ts';
@@ -50,7 +56,7 @@ export class Machine {
 
   /** Every input comes through here: `act` calls the methods below. `lateMs`: how late it is, if it is a timer. */
   input(now: number, act: (machine: this) => void, lateMs?: number): void {
-    if (this.#isOver) return;
+    if (this.#hasEnded) return;
     const view = this.#view;
     view.now = now;
     const gapMs = view.stall.input(now, lateMs);
@@ -58,8 +64,8 @@ export class Machine {
     act(this);
     this.#report();
     // Any answer may end the time after a stall in which nobody is judged (M9).
-    if (isAmnesty(view)) wake(view);
-    for (let turn = 0; now >= view.dueAt && !this.#isOver; turn++) {
+    if (isInGracePeriod(view)) wake(view);
+    for (let turn = 0; now >= view.dueAt && !this.#hasEnded; turn++) {
       // The machine does the rest a millisecond later, so that the event loop has a turn in between.
       if (turn === MAX_TURNS) view.dueAt = now + 1;
       else this.#poll(view);
@@ -68,7 +74,7 @@ export class Machine {
 
   #stalled(gapMs: number): void {
     const view = this.#view;
-    beginAmnesty(view, gapMs);
+    beginGracePeriod(view, gapMs);
     this.election.stalled(gapMs);
     // Others may hold this node dead by now: it comes back as a new incarnation (M8).
     if (gapMs > view.options.detection.suspicionMs) changeSelf(view, {});
@@ -91,7 +97,7 @@ export class Machine {
       pollHello(view, link);
       pollPing(view, link);
     }
-    pollNews(view);
+    pollSelfUpdate(view);
     this.#redelivery?.poll();
     pollDetector(view);
     this.#report();
@@ -106,16 +112,16 @@ export class Machine {
 
   /** A node on the smaller side of those that refuse each other does not lead (M18, E12). */
   #pollRefusals(view: View): void {
-    const isBarred = isOutnumbered(view);
-    this.election.bar('outnumbered', isBarred);
-    if (!isBarred || !isDuplicate(view)) return;
+    const isIneligible = isOutnumbered(view);
+    this.election.setIneligible('outnumbered', isIneligible);
+    if (!isIneligible || !isDuplicate(view)) return;
     this.election.leave();
     this.#enter('failed', { code: 'duplicate-id', message: 'this id is used by two nodes' });
   }
 
   #enter(state: NodeState, error?: Failure): void {
     const previous = this.#state;
-    if (previous === state || this.#isOver) return;
+    if (previous === state || this.#hasEnded) return;
     this.#state = state;
     emit(this.#view, { type: 'statechange', state, previous, error });
   }
@@ -126,7 +132,7 @@ export class Machine {
 
   /** When the host must call `advance`; `Infinity` after the end, and in a frozen page that does not leave. */
   nextDeadline(): number {
-    return this.#isOver || (this.#isFrozen && !this.#view.leave) ? Infinity : this.#view.dueAt;
+    return this.#hasEnded || (this.#isFrozen && !this.#view.leave) ? Infinity : this.#view.dueAt;
   }
 
   advance(now: number): void {
@@ -140,20 +146,20 @@ export class Machine {
     const arrival = link && open(this.#view, bytes, link);
     // The sender may be a leader that this node had given up.
     this.#report();
-    if (arrival) this.#take(this.#view, ...arrival);
+    if (arrival) this.#dispatch(this.#view, ...arrival);
   }
 
-  #take(view: View, message: Message, from: string, link: Link): void {
+  #dispatch(view: View, message: Message, from: string, link: Link): void {
     const { type } = message;
     // A node that is no member can only ping, and become one by its record (M8).
     const sender = entryOf(view, from);
     if (type === 'records') merge(view, message.records, from, link);
     else if (type === 'ping' || type === 'pong') {
       if (type === 'pong' && sender) this.#redelivery?.answered(message.sequence, sender);
-      if (link.instance === from) takePing(view, message, link);
+      if (link.instance === from) handlePing(view, message, link);
     } else if (type === 'hello' || type === 'relay') {
       violation(view, link.peer, 'M11', `"${type}" inside a relay`);
-    } else if (sender && type === 'channel') takeData(view, message, sender, link);
+    } else if (sender && type === 'channel') handleData(view, message, sender, link);
     else if (sender && type !== 'channel') this.election.receive(message, sender.record, link);
   }
 
@@ -171,7 +177,7 @@ export class Machine {
   }
 
   linkDown(peer: string, why: LinkDownReason): void {
-    unlinked(this.#view, peer, why === 'closed');
+    handleLinkDown(this.#view, peer, why === 'closed');
     wake(this.#view);
   }
 
@@ -198,7 +204,7 @@ export class Machine {
       this.#isFrozen = kind === 'freeze';
       // Even after a short pause, messages that came during it may still wait in the queue (M9).
       if (!this.#isFrozen) this.#stalled(0);
-      this.election.bar('frozen', this.#isFrozen);
+      this.election.setIneligible('frozen', this.#isFrozen);
     }
     wake(this.#view);
   }
@@ -227,7 +233,7 @@ export class Machine {
   }
 
   /** Whether a cluster can have reached an epoch from the application; if not, a fault says so (E11). */
-  believes(epoch: number, consequence: string): boolean {
+  checkEpoch(epoch: number, consequence: string): boolean {
     if (isPlausible(this.#view, epoch)) return true;
     const message = `no cluster can have reached epoch ${epoch}: ${consequence}`;
     emit(this.#view, { type: 'fault', code: 'epoch-out-of-reach', message });
@@ -259,11 +265,11 @@ export class Machine {
 
   /** Round trip to a member in ms, when measured. */
   rtt(id: string): number | undefined {
-    const entry = this.#view.living.get(id);
-    return entry && (bestLink(this.#view, entry.instance)?.rttMs ?? entry.detour.rttMs);
+    const entry = this.#view.alive.get(id);
+    return entry && (bestLink(this.#view, entry.instance)?.rttMs ?? entry.indirect.rttMs);
   }
 
-  get #isOver(): boolean {
+  get #hasEnded(): boolean {
     return this.#state === 'left' || this.#state === 'failed';
   }
 }

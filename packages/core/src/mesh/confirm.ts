@@ -15,17 +15,17 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
     next = null;
     if (openCount >= MAX_QUESTIONS) return false;
     openCount++;
-    return ask(driver).finally(() => openCount--);
+    return requestConfirmation(driver).finally(() => openCount--);
   };
   return () => (next ??= askSoon());
 }
 
 /** Resolves at the latest when the term ends. */
-async function ask(driver: Driver): Promise<boolean> {
+async function requestConfirmation(driver: Driver): Promise<boolean> {
   const { host, machine } = driver;
   const { election, epoch } = machine;
   const since = host.now();
-  driver.input(() => election.ask());
+  driver.input(() => election.requestConfirmation());
   // A term that is in doubt, or between two leases, may still be confirmed.
   while (election.isInTerm && machine.epoch === epoch && host.now() < since + CONFIRM_MS) {
     if (machine.validUntil(host.now()) > 0 && election.isConfirmed(since)) return true;

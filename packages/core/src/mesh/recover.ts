@@ -47,7 +47,7 @@ async function leadAbove(
     const known = await Promise.all(epochs);
     driver.input((machine) => {
       const believed = known.filter((epoch) => {
-        return epoch === 0 || machine.believes(epoch, 'this node does not start above it');
+        return epoch === 0 || machine.checkEpoch(epoch, 'this node does not start above it');
       });
       machine.election.setMinEpoch(Math.max(0, ...believed));
     });

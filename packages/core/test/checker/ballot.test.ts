@@ -1,40 +1,44 @@
 import { describe, expect, it } from 'vitest';
-import {
-  type Ballot,
-  receiveConfig,
-  receiveVote,
-  refusalOf,
-  stand,
-  startBallot,
-  stored,
-} from '../../src/machine/election/by-vote/ballot.ts';
 import type { VoteMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
 import { Campaign } from '../../src/machine/election/by-vote/campaign.ts';
 import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import { blankRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+import {
+  createVoterState,
+  receiveConfig,
+  receiveVote,
+  refusalOf,
+  startCampaign,
+  stored,
+  type VoterState,
+} from '../../src/machine/election/by-vote/voter-state.ts';
 
 describe('a config', () => {
   it('Q9: who takes one enters the epoch that it was written in, and stands above it', () => {
     const config = { epoch: 4, version: 2, voters: votersOf('abc') };
-    const fresh = startBallot('c', 'c-1', blankRecord('c1'));
-    const taken = stored(receiveConfig(fresh, 'group', config).ballot).ballot;
+    const fresh = createVoterState('c', 'c-1', blankRecord('c1'));
+    const taken = stored(receiveConfig(fresh, 'group', config).voterState).voterState;
     expect(taken.record).toMatchObject({ epoch: 4, votedFor: null, config });
-    expect(stand(taken, 0).ballot.record.epoch).toBe(5);
+    expect(startCampaign(taken, 0).voterState.record.epoch).toBe(5);
   });
 
   it('Q8, Q9: one of a higher epoch ends a term, one of its own epoch does not', () => {
     const leader = leaderOf('a');
     const config = (epoch: number) => ({ epoch, version: 2, voters: votersOf('ab') });
-    expect(receiveConfig(leader, 'group', config(1)).ballot).toBe(leader);
-    const { ballot, effects } = receiveConfig(leader, 'group', config(2));
-    expect(ballot).toMatchObject({ role: 'follower', record: { epoch: 2, config: config(2) } });
+    expect(receiveConfig(leader, 'group', config(1)).voterState).toBe(leader);
+    const { voterState, effects } = receiveConfig(leader, 'group', config(2));
+    expect(voterState).toMatchObject({ role: 'follower', record: { epoch: 2, config: config(2) } });
     expect(effects.map(({ type }) => type)).toEqual(['follow', 'store']);
   });
 
   it('Q2: who is no voter in its own does not even elect itself', () => {
     const stranger = ballotOf('b', configOf('a'));
-    const { ballot, effects } = stored(stand(stranger, 0).ballot);
-    expect([ballot.role, ballot.grants, effects]).toEqual(['candidate', [], [{ type: 'solicit' }]]);
+    const { voterState, effects } = stored(startCampaign(stranger, 0).voterState);
+    expect([voterState.role, voterState.grants, effects]).toEqual([
+      'candidate',
+      [],
+      [{ type: 'solicit' }],
+    ]);
   });
 
   it.each([
@@ -86,40 +90,49 @@ describe('a tally', () => {
     const voters = votersOf('abcdefg'.slice(0, answers.length));
     const self = voters[answers.indexOf('y')] as Voter;
     const config = { epoch: 0, version: 1, voters };
-    let ballot = stored(stand(ballotOf(self.id, config), 0).ballot).ballot;
-    const about = { isTrial: false, epoch: 1, permit: null, evidence: '', group: 'group' };
-    const campaign = new Campaign({ type: 'ask', ...about, config, candidate: ballot.self }, 0);
+    let voterState = stored(startCampaign(ballotOf(self.id, config), 0).voterState).voterState;
+    const about = { isPreVote: false, epoch: 1, permit: null, evidence: '', group: 'group' };
+    const campaign = new Campaign(
+      { type: 'request-vote', ...about, config, candidate: voterState.self },
+      0,
+    );
     for (const [index, voter] of voters.entries()) {
       if (voter === self || answers[index] === '_') continue;
-      const vote = voteOf(voter.id, ballot, answers[index] === 'y' ? null : 'voted');
+      const vote = voteOf(voter.id, voterState, answers[index] === 'y' ? null : 'voted');
       // What comes twice counts once.
       for (const answer of [vote, vote]) campaign.count(answer);
-      ballot = receiveVote(receiveVote(ballot, vote).ballot, vote).ballot;
+      voterState = receiveVote(receiveVote(voterState, vote).voterState, vote).voterState;
     }
     expect(campaign.tally).toBe(tally);
-    expect(ballot.role).toBe(tally === 'won' ? 'elect' : 'candidate');
+    expect(voterState.role).toBe(tally === 'won' ? 'elect' : 'candidate');
   });
 });
 
-function leaderOf(ids: string): Ballot {
-  const candidate = stored(stand(ballotOf(ids.charAt(0), configOf(ids)), 0).ballot).ballot;
+function leaderOf(ids: string): VoterState {
+  const candidate = stored(
+    startCampaign(ballotOf(ids.charAt(0), configOf(ids)), 0).voterState,
+  ).voterState;
   const others = [...ids].slice(1);
   const elect = others.reduce(
-    (ballot, id) => receiveVote(ballot, voteOf(id, ballot)).ballot,
+    (voterState, id) => receiveVote(voterState, voteOf(id, voterState)).voterState,
     candidate,
   );
-  return stored(elect).ballot;
+  return stored(elect).voterState;
 }
 
-function ballotOf(id: string, config: VoterConfig): Ballot {
-  return startBallot(id, `${id}-1`, { ...blankRecord(`${id}1`), group: 'group', config });
+function ballotOf(id: string, config: VoterConfig): VoterState {
+  return createVoterState(id, `${id}-1`, { ...blankRecord(`${id}1`), group: 'group', config });
 }
 
-function voteOf(id: string, { self }: Ballot, denial: VoteMessage['denial'] = null): VoteMessage {
+function voteOf(
+  id: string,
+  { self }: VoterState,
+  denial: VoteMessage['denial'] = null,
+): VoteMessage {
   return {
     type: 'vote',
     group: 'group',
-    isTrial: false,
+    isPreVote: false,
     epoch: 1,
     candidate: self.instance,
     voter: { id, storageId: `${id}1` },

@@ -1,4 +1,4 @@
-import type { BallotRules } from '../../src/machine/election/by-vote/ballot.ts';
+import type { SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
 
 /** How large a world is, and what can happen in it. */
 export interface Bounds {
@@ -37,7 +37,7 @@ export const WATCHED: readonly Watch[] = ['wins', 'fence', 'disk'];
 
 export interface WorldOptions extends Partial<Bounds> {
   /** @defaultValue those that are shipped */
-  readonly rules?: BallotRules;
+  readonly rules?: SafetyRules;
   /** @defaultValue all */
   readonly watched?: readonly Watch[];
 }

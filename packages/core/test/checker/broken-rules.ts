@@ -1,11 +1,11 @@
-import { BALLOT_RULES, type BallotRules } from '../../src/machine/election/by-vote/ballot.ts';
 import { majorityOf } from '../../src/machine/election/by-vote/voter-config.ts';
+import { SAFETY_RULES, type SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
 import type { WorldOptions } from './bounds.ts';
 
 /** A rule that is taken away. */
 export interface BrokenRule {
   /** The member of the rules that it takes. */
-  readonly name: keyof BallotRules;
+  readonly name: keyof SafetyRules;
   /** When two lead in one epoch then. */
   readonly when: string;
   /** The smallest world in which that is found. */
@@ -54,11 +54,11 @@ export const BROKEN_RULES: readonly BrokenRule[] = [
 ];
 
 function broken(
-  name: keyof BallotRules,
+  name: keyof SafetyRules,
   when: string,
-  rules: Partial<BallotRules>,
+  rules: Partial<SafetyRules>,
   bounds: WorldOptions = {},
 ): BrokenRule {
-  const world = { epochs: 2, ...bounds, rules: { ...BALLOT_RULES, ...rules } };
+  const world = { epochs: 2, ...bounds, rules: { ...SAFETY_RULES, ...rules } };
   return { name, when, world };
 }

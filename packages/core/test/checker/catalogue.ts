@@ -1,17 +1,17 @@
-import { type BallotRules, refusalOf } from '../../src/machine/election/by-vote/ballot.ts';
 import {
   differenceOf,
   isSameVoter,
   type Voter,
 } from '../../src/machine/election/by-vote/voter-config.ts';
+import { refusalOf, type SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
 import { breachOf } from './disk.ts';
 import { Interner } from './interner.ts';
+import { diskOf, type Input, type ModelVoter, type Outcome, outcomeOf } from './model-voter.ts';
 import type { Packet } from './packet.ts';
 import { isRelevant } from './relevance.ts';
-import { diskOf, type Input, type Outcome, outcomeOf, type VoterState } from './voter-state.ts';
 
 export interface CatalogueOptions {
-  readonly rules: BallotRules;
+  readonly rules: SafetyRules;
   readonly epochs: number;
   readonly versions: number;
   readonly founders: readonly Voter[];
@@ -40,7 +40,7 @@ type Kind = Omit<Move, 'number' | 'input'>;
  * functions run once for each pair, and the search goes on with numbers.
  */
 export class Catalogue {
-  readonly states = new Interner<VoterState>();
+  readonly states = new Interner<ModelVoter>();
   readonly packets = new Interner<Packet>();
   readonly inputs = new Interner<Input>();
   readonly #options: CatalogueOptions;
@@ -57,7 +57,7 @@ export class Catalogue {
     this.#options = options;
   }
 
-  state(state: VoterState): number {
+  state(state: ModelVoter): number {
     const number = this.states.number(state);
     if (number < this.#relevance.length) return number;
     const row = new Uint8Array(this.#capacity);
@@ -107,18 +107,18 @@ export class Catalogue {
   }
 
   #hear(state: number, packet: number): readonly Move[] {
-    const isDeaf = this.states.value(state).ballot.isStoring;
+    const isDeaf = this.states.value(state).voterState.isStoring;
     if (isDeaf || this.relevance(state)[packet] === 0) return [];
     const heard = this.packets.value(packet);
-    const hasEvidence = heard.type === 'ask' && !this.#options.isCalm;
+    const hasEvidence = heard.type === 'request-vote' && !this.#options.isCalm;
     const ways = hasEvidence ? [true, false] : [true];
     return ways.flatMap((isRecent) =>
       this.#movesOf(state, { type: 'hear', packet: heard, isRecent }),
     );
   }
 
-  #inputsOf({ ballot }: VoterState): Input[] {
-    const { role, record, isStoring } = ballot;
+  #inputsOf({ voterState }: ModelVoter): Input[] {
+    const { role, record, isStoring } = voterState;
     const { isCalm, rules } = this.#options;
     const inputs: Input[] = isCalm ? [] : [{ type: 'crash', isWritten: true }];
     // While a record is being written, only the end of a lease is acted upon.
@@ -126,9 +126,9 @@ export class Catalogue {
     if (isLeaving) inputs.push({ type: 'stand-down' });
     if (isStoring) return [...inputs, { type: 'crash', isWritten: false }, { type: 'stored' }];
     const isFree = role === 'follower' || role === 'candidate';
-    if (isFree && record.config) inputs.push({ type: 'stand' });
+    if (isFree && record.config) inputs.push({ type: 'campaign' });
     const changes = this.#changesOf(record.config?.voters ?? []);
-    const allowed = changes.filter((voters) => refusalOf(ballot, voters, rules) === null);
+    const allowed = changes.filter((voters) => refusalOf(voterState, voters, rules) === null);
     return [...inputs, ...allowed.map((voters) => ({ type: 'reconfigure', voters }) as const)];
   }
 
@@ -158,7 +158,7 @@ export class Catalogue {
   #endsOf({ state, sent, won }: Outcome, breach: string | null): Kind[] {
     if (!this.#isWithin(state)) return [];
     const { hasOpenWrites, isCalm, rules } = this.#options;
-    if (hasOpenWrites || !state.ballot.isStoring) {
+    if (hasOpenWrites || !state.voterState.isStoring) {
       const packets = new Set(sent.map((packet) => this.packet(packet)));
       const inOrder = [...packets].sort((a, b) => a - b);
       return [{ state: this.state(state), sent: inOrder, won, breach }];
@@ -171,12 +171,12 @@ export class Catalogue {
     });
   }
 
-  #isWithin({ ballot }: VoterState): boolean {
-    const { epoch, config } = ballot.record;
+  #isWithin({ voterState }: ModelVoter): boolean {
+    const { epoch, config } = voterState.record;
     return epoch <= this.#options.epochs && (config?.version ?? 0) <= this.#options.versions;
   }
 
-  #judge(packet: number, state: VoterState): number {
+  #judge(packet: number, state: ModelVoter): number {
     const value = this.packets.value(packet);
     const isHearsay = value.type === 'config' || value.type === 'epoch';
     if (isHearsay && this.#options.isCalm) return 0;

@@ -103,7 +103,7 @@ function statesAtRest(options: WorldOptions): ReadonlySet<string> {
   const texts = new Set<string>();
   const onVisit = (state: Int32Array) => {
     const voters = world.voters(state);
-    if (voters.some(({ ballot }) => ballot.isStoring)) return;
+    if (voters.some(({ voterState }) => voterState.isStoring)) return;
     const packets = world.packets(state).map(canonical).sort();
     texts.add(canonical([voters, packets, world.history(state)]));
   };

@@ -1,5 +1,5 @@
 import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
-import type { Stander, VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+import type { CandidateId, VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
 
 /** What a disk must never do from one record to the next (Q1, Q3); `null` when it does not. */
 export function breachOf(before: VoterRecord, after: VoterRecord): string | null {
@@ -14,6 +14,6 @@ export function breachOf(before: VoterRecord, after: VoterRecord): string | null
   return 'disk: a config, then an older one';
 }
 
-function isSame(a: Stander | null, b: Stander | null): boolean {
+function isSame(a: CandidateId | null, b: CandidateId | null): boolean {
   return a?.storageId === b?.storageId && a?.instance === b?.instance;
 }

@@ -1,7 +1,7 @@
 import { judge } from '../../src/fence/verdict.ts';
-import type { Ballot } from '../../src/machine/election/by-vote/ballot.ts';
+import type { VoterState } from '../../src/machine/election/by-vote/voter-state.ts';
 import { Interner } from './interner.ts';
-import { GROUP } from './voter-state.ts';
+import { GROUP } from './model-voter.ts';
 
 /** What has happened and no voter knows. */
 export interface History {
@@ -47,7 +47,7 @@ export class Histories {
   }
 
   /** An epoch is won; never twice, by whomever (Q8). */
-  win(number: number, epoch: number, { self }: Ballot): Event {
+  win(number: number, epoch: number, { self }: VoterState): Event {
     const { instance } = self;
     return this.#remember(number, 2 * epoch, instance, (history) => {
       const before = history.wonBy[epoch] ?? null;
@@ -59,7 +59,7 @@ export class Histories {
   }
 
   /** A leader uses what a fence guards: its mark never goes down, and has one holder an epoch. */
-  act(number: number, { record, self }: Ballot): Event {
+  act(number: number, { record, self }: VoterState): Event {
     const { epoch } = record;
     const holder = self.instance;
     return this.#remember(number, 2 * epoch + 1, holder, (history) => {

@@ -1,17 +1,20 @@
-import type { BallotEffect } from '../../src/machine/election/by-vote/ballot.ts';
-import type { AskMessage, BeatMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
+import type {
+  HeartbeatMessage,
+  RequestVoteMessage,
+} from '../../src/machine/election/by-vote/ballot-message.ts';
 import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+import type { VoterEffect } from '../../src/machine/election/by-vote/voter-state.ts';
 
-export type Reply = Extract<BallotEffect, { type: 'reply' }>;
+export type Reply = Extract<VoterEffect, { type: 'reply' }>;
 
 /**
  * What is under way. `config` and `epoch` are hearsay: they stand for all messages that say so (a
  * refusal, an answer to a beat, a config that is passed on), and anybody may hear them of anybody.
  */
 export type Packet =
-  | AskMessage
-  | BeatMessage
+  | RequestVoteMessage
+  | HeartbeatMessage
   | Reply
   /** Of a voter with a new storage, which may be added. */
   | { readonly type: 'introduce'; readonly voter: Voter }

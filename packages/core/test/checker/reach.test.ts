@@ -5,7 +5,7 @@ import { files, parse, place, read, root, visit } from '../../../../scripts/test
 
 // Tests alone can take a rule away: nothing that ships hands others in, or lets an application do so.
 
-const BALLOT = 'packages/core/src/machine/election/by-vote/ballot.ts';
+const BALLOT = 'packages/core/src/machine/election/by-vote/voter-state.ts';
 
 it('Q8: no shipped file but the ballot names its rules, or hands any in', () => {
   const takers = takersOf(BALLOT);

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { BALLOT_RULES } from '../../src/machine/election/by-vote/ballot.ts';
 import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
+import { SAFETY_RULES } from '../../src/machine/election/by-vote/voter-state.ts';
+import { type ModelVoter, outcomeOf } from './model-voter.ts';
 import type { Packet } from './packet.ts';
 import { search } from './search.ts';
-import { outcomeOf, type VoterState } from './voter-state.ts';
 import { World } from './world.ts';
 
 // What the checker leaves out must be what nobody would miss.
@@ -13,7 +13,7 @@ it('Q8, Q9: a packet that is left out changes nobody, and never will', { timeout
   search(world);
   const { catalogue } = world;
   const [stateCount, packetCount] = [catalogue.states.size, catalogue.packets.size];
-  const missed: (readonly [Packet, VoterState])[] = [];
+  const missed: (readonly [Packet, ModelVoter])[] = [];
   let idleCount = 0;
   for (let state = 0; state < stateCount; state += 1) {
     const later = successorsOf(world, state, packetCount);
@@ -40,9 +40,9 @@ function successorsOf({ catalogue }: World, state: number, packetCount: number):
 }
 
 /** Whether hearing it leaves the voter as it is, and gives no vote. */
-function isIdle(packet: Packet, state: VoterState): boolean {
+function isIdle(packet: Packet, state: ModelVoter): boolean {
   return [true, false].every((isRecent) => {
-    const outcome = outcomeOf(state, { type: 'hear', packet, isRecent }, BALLOT_RULES);
+    const outcome = outcomeOf(state, { type: 'hear', packet, isRecent }, SAFETY_RULES);
     const votes = outcome.sent.filter(
       (sent) => sent.type === 'reply' && sent.message.type === 'vote',
     );
@@ -51,11 +51,11 @@ function isIdle(packet: Packet, state: VoterState): boolean {
 }
 
 /** An answer comes to who has asked, and after it has reached the epoch and the config in question. */
-function canCome(packet: Packet, { ballot }: VoterState): boolean {
-  const { epoch, config } = ballot.record;
+function canCome(packet: Packet, { voterState }: ModelVoter): boolean {
+  const { epoch, config } = voterState.record;
   if (packet.type !== 'reply') return true;
   const { to, message } = packet;
-  if (to !== ballot.self.instance || message.epoch > epoch) return false;
+  if (to !== voterState.self.instance || message.epoch > epoch) return false;
   if (message.type === 'vote') return true;
   const held = { epoch: message.configEpoch, version: message.configVersion };
   return config !== null && compareConfigs(config, held) >= 0;

@@ -1,19 +1,19 @@
-import type { BallotRules } from '../../src/machine/election/by-vote/ballot.ts';
 import {
   isSameVoter,
   type Voter,
   type VoterConfig,
 } from '../../src/machine/election/by-vote/voter-config.ts';
+import type { SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
+import type { ModelVoter } from './model-voter.ts';
 import type { Packet, Reply } from './packet.ts';
-import type { VoterState } from './voter-state.ts';
 
 /**
  * Whether a packet can still change anything at a voter. Epochs and configs on a disk only grow, so
  * what matters to nobody never will again, and need not be remembered as being under way.
  */
-export function isRelevant(packet: Packet, state: VoterState, rules: BallotRules): boolean {
-  const { ballot, disk } = state;
-  const records = disk ? [disk, ballot.record] : [ballot.record];
+export function isRelevant(packet: Packet, state: ModelVoter, rules: SafetyRules): boolean {
+  const { voterState, disk } = state;
+  const records = disk ? [disk, voterState.record] : [voterState.record];
   const isNews = (config: VoterConfig) =>
     records.some((record) => !record.config || rules.compareConfigs(config, record.config) > 0);
   switch (packet.type) {
@@ -23,15 +23,15 @@ export function isRelevant(packet: Packet, state: VoterState, rules: BallotRules
       return records.some(({ epoch }) => epoch < packet.epoch);
     case 'config':
       return isNews(packet.config);
-    case 'beat':
+    case 'heartbeat':
       // All that is no news to a voter does the same beat without a config.
       if (packet.config) return isNews(packet.config);
       return !rules.countsOwnEpoch || records.some(({ epoch }) => epoch <= packet.epoch);
     case 'reply':
       return isAwaited(packet, state, rules);
-    case 'ask': {
+    case 'request-vote': {
       const { config, candidate, epoch } = packet;
-      const isMember = rules.hasVoter(config, candidate) && rules.hasVoter(config, ballot.self);
+      const isMember = rules.hasVoter(config, candidate) && rules.hasVoter(config, voterState.self);
       const isOpen = ({ votedFor }: { votedFor: Voter | null }) =>
         votedFor === null || !rules.votesOnce || isSameVoter(votedFor, candidate);
       const isTimely = records.some(
@@ -43,8 +43,12 @@ export function isRelevant(packet: Packet, state: VoterState, rules: BallotRules
 }
 
 /** A vote while its candidacy lasts, an acknowledgement while its config is in force; each once. */
-function isAwaited({ to, message }: Reply, { ballot }: VoterState, rules: BallotRules): boolean {
-  const { self, role, record, grants, holders } = ballot;
+function isAwaited(
+  { to, message }: Reply,
+  { voterState }: ModelVoter,
+  rules: SafetyRules,
+): boolean {
+  const { self, role, record, grants, holders } = voterState;
   const { config, epoch } = record;
   const isIn = (voters: readonly Voter[]) => voters.some((one) => isSameVoter(one, message.voter));
   if (to !== self.instance || !config) return false;

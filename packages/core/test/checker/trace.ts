@@ -1,7 +1,7 @@
 import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
+import type { Input, ModelVoter } from './model-voter.ts';
 import type { Packet } from './packet.ts';
 import type { Finding, Step } from './search.ts';
-import type { Input, VoterState } from './voter-state.ts';
 import { ACTS, LOSES, type World } from './world.ts';
 
 /** A counterexample to read: what has happened, and what the voter is in afterwards. */
@@ -14,7 +14,7 @@ export function traceOf(world: World, { breach, steps }: Finding): string {
 }
 
 function causeOf(world: World, { actor, input, state }: Step): string {
-  const { id } = world.voter(state, actor).ballot.self;
+  const { id } = world.voter(state, actor).voterState.self;
   if (input === ACTS) return `${id} acts at the fence`;
   if (input === LOSES) return `${id} loses its storage, and starts with a new one`;
   return `${id} ${cause(world.catalogue.inputs.value(input))}`;
@@ -24,7 +24,7 @@ function cause(input: Input): string {
   switch (input.type) {
     case 'hear':
       return `hears ${packetText(input.packet)}${input.isRecent ? '' : ', with older evidence'}`;
-    case 'stand':
+    case 'campaign':
       return 'stands';
     case 'stand-down':
       return 'stands down';
@@ -39,9 +39,9 @@ function cause(input: Input): string {
 
 function packetText(packet: Packet): string {
   switch (packet.type) {
-    case 'ask':
+    case 'request-vote':
       return `${nameOf(packet.candidate)} ask in epoch ${packet.epoch} with ${configText(packet.config)}`;
-    case 'beat': {
+    case 'heartbeat': {
       const { leader, epoch, config } = packet;
       return `the beat of ${nameOf(leader)} in epoch ${epoch}${config ? ` with ${configText(config)}` : ''}`;
     }
@@ -62,15 +62,15 @@ function packetText(packet: Packet): string {
 }
 
 function after(world: World, { actor, state }: Step): string {
-  const { ballot, disk }: VoterState = world.voter(state, actor);
-  const { record, role, isStoring, grants, holders } = ballot;
+  const { voterState, disk }: ModelVoter = world.voter(state, actor);
+  const { record, role, isStoring, grants, holders } = voterState;
   const parts = [`epoch ${record.epoch}`, record.config ? configText(record.config) : 'no config'];
   if (record.votedFor) parts.push(`voted for ${nameOf(record.votedFor)}`);
   if (role !== 'follower') parts.push(role);
   if (grants.length > 0) parts.push(`granted by ${namesOf(grants)}`);
   if (role === 'leader') parts.push(`held by ${namesOf(holders)}`);
   if (isStoring) parts.push(`writing, over epoch ${disk?.epoch}`);
-  return `${nameOf(ballot.self)}: ${parts.join(', ')}`;
+  return `${nameOf(voterState.self)}: ${parts.join(', ')}`;
 }
 
 function configText({ epoch, version, voters }: VoterConfig): string {

@@ -1,14 +1,14 @@
-import { BALLOT_RULES, startBallot } from '../../src/machine/election/by-vote/ballot.ts';
 import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
 import { blankRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+import { createVoterState, SAFETY_RULES } from '../../src/machine/election/by-vote/voter-state.ts';
 import { BOUNDS, type Bounds, WATCHED, type Watch, type WorldOptions } from './bounds.ts';
 import { Catalogue, type Move } from './catalogue.ts';
 import { Histories, type History } from './history.ts';
+import { GROUP, type ModelVoter } from './model-voter.ts';
 import { NumberSets } from './number-sets.ts';
 import type { Packet } from './packet.ts';
 import { renamingsOf } from './renaming.ts';
 import { Symmetry } from './symmetry.ts';
-import { GROUP, type VoterState } from './voter-state.ts';
 
 /** Told each next state, which is lent, whose step it is, its input, and what breaks by it. */
 export type Visit = (next: Int32Array, actor: number, input: number, breach: string | null) => void;
@@ -46,7 +46,7 @@ export class World {
   #madeAt = new Int32Array(1 << 10);
   #turn = 0;
 
-  constructor({ rules = BALLOT_RULES, watched = WATCHED, ...bounds }: WorldOptions = {}) {
+  constructor({ rules = SAFETY_RULES, watched = WATCHED, ...bounds }: WorldOptions = {}) {
     this.bounds = { ...BOUNDS, ...bounds };
     const { voters, epochs, hasSymmetry } = this.bounds;
     const founders = NAMES.slice(0, voters).map((id) => ({ id, storageId: `${id}1` }));
@@ -86,11 +86,11 @@ export class World {
     return this.#symmetry.weight(state);
   }
 
-  voter(state: Int32Array, actor: number): VoterState {
+  voter(state: Int32Array, actor: number): ModelVoter {
     return this.catalogue.states.value(state[actor] as number);
   }
 
-  voters(state: Int32Array): VoterState[] {
+  voters(state: Int32Array): ModelVoter[] {
     const actors = Array.from({ length: this.#netAt }, (_, actor) => actor);
     return actors.map((actor) => this.voter(state, actor));
   }
@@ -156,15 +156,19 @@ export class World {
   #win(state: Int32Array, actor: number, epoch: number): string | null {
     if (epoch === 0) return null;
     const before = state[this.#historyAt] as number;
-    const { history, breach } = this.histories.win(before, epoch, this.voter(state, actor).ballot);
+    const { history, breach } = this.histories.win(
+      before,
+      epoch,
+      this.voter(state, actor).voterState,
+    );
     this.#next[this.#historyAt] = history;
     return this.#watched.has('wins') ? breach : null;
   }
 
   #act(state: Int32Array, actor: number, visit: Visit): void {
-    const { ballot } = this.voter(state, actor);
-    if (ballot.role !== 'leader') return;
-    const { history, breach } = this.histories.act(state[this.#historyAt] as number, ballot);
+    const { voterState } = this.voter(state, actor);
+    if (voterState.role !== 'leader') return;
+    const { history, breach } = this.histories.act(state[this.#historyAt] as number, voterState);
     this.#next.set(state);
     this.#next[this.#historyAt] = history;
     visit(this.#next, actor, ACTS, this.#watched.has('fence') ? breach : null);
@@ -176,7 +180,7 @@ export class World {
     this.#next.set(state);
     this.#next[actor] = this.#blank;
     this.#next[this.#historyAt] = this.histories.lose(state[this.#historyAt] as number);
-    const { id, storageId } = this.voter(this.#next, actor).ballot.self;
+    const { id, storageId } = this.voter(this.#next, actor).voterState.self;
     const news = this.catalogue.packet({ type: 'introduce', voter: { id, storageId } });
     this.#deliver(state, [news]);
     visit(this.#next, actor, LOSES, null);
@@ -187,8 +191,8 @@ export class World {
     const config: VoterConfig = { epoch: 0, version: 1, voters };
     const states = voters.map(({ id, storageId }) => {
       const record = { ...blankRecord(storageId), group: GROUP, config };
-      const ballot = startBallot(id, instanceOf(storageId), record);
-      return this.catalogue.state({ ballot, disk: null });
+      const voterState = createVoterState(id, instanceOf(storageId), record);
+      return this.catalogue.state({ voterState, disk: null });
     });
     const net = this.nets.number([this.catalogue.packet({ type: 'config', config })]);
     return Int32Array.of(...states, net, this.histories.initial);
@@ -209,10 +213,10 @@ export class World {
 }
 
 /** A voter that has lost what it had stored is another one (Q2). */
-function blankState(id: string): VoterState {
+function blankState(id: string): ModelVoter {
   const storageId = `${id}2`;
-  const ballot = startBallot(id, instanceOf(storageId), blankRecord(storageId));
-  return { ballot, disk: null };
+  const voterState = createVoterState(id, instanceOf(storageId), blankRecord(storageId));
+  return { voterState, disk: null };
 }
 
 function instanceOf(storageId: string): string {

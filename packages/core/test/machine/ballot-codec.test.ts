@@ -7,9 +7,9 @@ import {
   MAX_EVIDENCE_BYTES,
 } from '../../src/machine/election/by-vote/ballot-codec.ts';
 import type {
-  AskMessage,
   BallotMessage,
   IntroduceMessage,
+  RequestVoteMessage,
 } from '../../src/machine/election/by-vote/ballot-message.ts';
 import { MAX_VOTERS } from '../../src/machine/election/by-vote/voter-config.ts';
 import { CodecError } from '../../src/machine/wire/fields.ts';
@@ -23,10 +23,10 @@ const voters = Array.from({ length: MAX_VOTERS }, (_, index) => ({
   storageId: long('storage'),
 }));
 /** The largest ask that there is. */
-const ask: AskMessage = {
-  type: 'ask',
+const ask: RequestVoteMessage = {
+  type: 'request-vote',
   group: long('group'),
-  isTrial: false,
+  isPreVote: false,
   epoch: 2 ** 53 - 2 ** 32,
   candidate: { id: long('a'), storageId: long('storage'), instance: long('instance') },
   config: { epoch: 2 ** 53 - 2 ** 32, version: 2 ** 32, voters },
@@ -42,7 +42,7 @@ const introduce: IntroduceMessage = {
 
 const isRefused = (message: BallotMessage) =>
   expect(() => decodeBallot(encodeBallot(message))).toThrow(CodecError);
-const askOf = (some: AskMessage['config']['voters']): AskMessage => ({
+const askOf = (some: RequestVoteMessage['config']['voters']): RequestVoteMessage => ({
   ...ask,
   config: { ...ask.config, voters: some },
 });

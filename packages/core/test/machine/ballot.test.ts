@@ -1,25 +1,25 @@
 import { describe, expect, test } from 'vitest';
-import {
-  receiveVote,
-  stand,
-  startBallot,
-  stored,
-} from '../../src/machine/election/by-vote/ballot.ts';
 import type { VoteMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
+import {
+  createVoterState,
+  receiveVote,
+  startCampaign,
+  stored,
+} from '../../src/machine/election/by-vote/voter-state.ts';
 
 const voters = ['a', 'b', 'c'].map((id) => ({ id, storageId: `${id}-disk` }));
 
 function candidate() {
   const config = { epoch: 0, version: 1, voters };
   const record = { group: 'g', storageId: 'a-disk', epoch: 0, votedFor: null, config };
-  return stored(stand(startBallot('a', 'a-1', record), 0).ballot).ballot;
+  return stored(startCampaign(createVoterState('a', 'a-1', record), 0).voterState).voterState;
 }
 
 function vote(patch: Partial<VoteMessage>): VoteMessage {
   return {
     type: 'vote',
     group: 'g',
-    isTrial: false,
+    isPreVote: false,
     epoch: 1,
     candidate: 'a-1',
     voter: { id: 'b', storageId: 'b-disk' },
@@ -33,11 +33,11 @@ function vote(patch: Partial<VoteMessage>): VoteMessage {
 
 describe('a vote', () => {
   test('Q3: of a majority wins', () => {
-    expect(receiveVote(candidate(), vote({})).ballot.role).toBe('elect');
+    expect(receiveVote(candidate(), vote({})).voterState.role).toBe('elect');
   });
 
   test('Q4: what a trial was answered is none, however late it comes', () => {
-    expect(receiveVote(candidate(), vote({ isTrial: true, reached: 0 })).ballot.role).toBe(
+    expect(receiveVote(candidate(), vote({ isPreVote: true, reached: 0 })).voterState.role).toBe(
       'candidate',
     );
   });
@@ -50,7 +50,7 @@ describe('a vote', () => {
       { voter: { id: 'd', storageId: 'd-disk' } },
     ];
     for (const patch of others) {
-      expect(receiveVote(candidate(), vote(patch)).ballot.role).toBe('candidate');
+      expect(receiveVote(candidate(), vote(patch)).voterState.role).toBe('candidate');
     }
   });
 
@@ -58,8 +58,10 @@ describe('a vote', () => {
     const five = [...voters, { id: 'd', storageId: 'd-disk' }, { id: 'e', storageId: 'e-disk' }];
     const config = { epoch: 0, version: 1, voters: five };
     const record = { group: 'g', storageId: 'a-disk', epoch: 0, votedFor: null, config };
-    const one = stored(stand(startBallot('a', 'a-1', record), 0).ballot).ballot;
-    const twice = receiveVote(receiveVote(one, vote({})).ballot, vote({})).ballot;
+    const one = stored(
+      startCampaign(createVoterState('a', 'a-1', record), 0).voterState,
+    ).voterState;
+    const twice = receiveVote(receiveVote(one, vote({})).voterState, vote({})).voterState;
     expect(twice.role).toBe('candidate');
   });
 });

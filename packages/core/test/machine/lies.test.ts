@@ -109,7 +109,7 @@ describe('lies about what is over', () => {
     const network = linkedTrio();
     const b = network.at('b-1');
     for (const instance of ['b-1', 'c-1'])
-      network.at(instance).input(network.now, (it) => it.election.bar('unwilling', true));
+      network.at(instance).input(network.now, (it) => it.election.setIneligible('unwilling', true));
     network.at('a-1').input(network.now, (it) => it.leave());
     network.run(2000);
     for (let at = 0; at < 1100; at += 100) {

@@ -22,7 +22,7 @@ const group = fc.oneof(fc.constant(''), name);
 export const epoch = fc.oneof(fc.nat(3), fc.integer({ min: 0, max: MAX_EPOCH }));
 const version = fc.integer({ min: 0, max: MAX_CONFIG_VERSION });
 const voter = fc.record({ id: name, storageId: name });
-const stander = fc.record({ id: name, storageId: name, instance: name });
+const candidateId = fc.record({ id: name, storageId: name, instance: name });
 const config = fc.record({
   epoch,
   version,
@@ -50,12 +50,12 @@ const of = <T extends BallotMessage['type']>(type: T) => fc.constant(type);
 const byType: {
   [T in BallotMessage['type']]: fc.Arbitrary<Extract<BallotMessage, { type: T }>>;
 } = {
-  ask: fc.record({
-    type: of('ask'),
+  'request-vote': fc.record({
+    type: of('request-vote'),
     group,
-    isTrial: fc.boolean(),
+    isPreVote: fc.boolean(),
     epoch,
-    candidate: stander,
+    candidate: candidateId,
     config,
     evidence,
     permit: fc.option(fc.record({ epoch, instance: name })),
@@ -63,7 +63,7 @@ const byType: {
   vote: fc.record({
     type: of('vote'),
     group,
-    isTrial: fc.boolean(),
+    isPreVote: fc.boolean(),
     epoch,
     candidate: name,
     voter,
@@ -72,11 +72,11 @@ const byType: {
     evidence,
     config: fc.option(config),
   }),
-  beat: fc.record({
-    type: of('beat'),
+  heartbeat: fc.record({
+    type: of('heartbeat'),
     group,
     epoch,
-    leader: stander,
+    leader: candidateId,
     round: fc.maxSafeNat(),
     config: fc.option(config),
   }),
@@ -115,6 +115,6 @@ export const voterRecords: fc.Arbitrary<VoterRecord> = fc.record({
   group,
   storageId: name,
   epoch,
-  votedFor: fc.option(stander),
+  votedFor: fc.option(candidateId),
   config: fc.option(config),
 });

@@ -126,7 +126,7 @@ it('W4: nothing more happens once the page has gone', async () => {
 it('a strategy that calls into its node is told so, and nothing changes', () => {
   const { engine, input, script } = scriptedEngine();
   input(() => expect(() => engine.setCandidacy(false)).toThrow('must not call into its node'));
-  expect(script.inputs.map(([name]) => name)).not.toContain('bar');
+  expect(script.inputs.map(([name]) => name)).not.toContain('setIneligible');
 });
 
 it('E8: a term that an abort listener of the term before ends is over, and the next one begins', async () => {

@@ -469,7 +469,7 @@ describe('a term', () => {
     const term = await openTerm(scene);
     const confirmed = term.confirm();
     await null;
-    expect(scene.script.inputs).toEqual([['ask']]);
+    expect(scene.script.inputs).toEqual([['requestConfirmation']]);
     scene.input((script) => {
       script.isConfirmed = true;
     });
@@ -521,7 +521,7 @@ describe('a term', () => {
   it('Q7: work that waits to start leaves the page its turns while rounds are refused at once', async () => {
     const { host, input, leadership, script } = scriptedEngine();
     let rounds = 0;
-    script.reactions['ask'] = () => {
+    script.reactions['requestConfirmation'] = () => {
       rounds += 1;
       // Asked without end, it would keep this test from ever failing.
       script.election.isInTerm = rounds >= 1000;

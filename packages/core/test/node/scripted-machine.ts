@@ -23,9 +23,10 @@ export class ScriptedMachine {
       this.#input('transfer', id);
       return true;
     },
-    bar: (reason: string, isBarred: boolean) => this.#input('bar', reason, isBarred),
+    setIneligible: (reason: string, isIneligible: boolean) =>
+      this.#input('setIneligible', reason, isIneligible),
     isInTerm: false,
-    ask: () => this.#input('ask'),
+    requestConfirmation: () => this.#input('requestConfirmation'),
     isConfirmed: () => this.isConfirmed,
   };
   /** What to do at an input, by its name. */

@@ -5,7 +5,7 @@ import { PollingStation } from './polling-station.ts';
 function countRequests(options: { maxBackoffMs?: number }): number {
   const station = new PollingStation({}, { backoffFactor: 10, ...options });
   station.run(60_000);
-  return station.replies('ask').length;
+  return station.replies('request-vote').length;
 }
 
 it('Q5: maxBackoffMs caps the wait between failed campaigns', () => {

@@ -122,7 +122,7 @@ describe('hostile ballots', () => {
     const station = new PollingStation();
     station.hear({ type: 'transfer', epoch: 4 });
     expect(station.violations()).toEqual(['Q10']);
-    expect(station.replies('ask')).toEqual([]);
+    expect(station.replies('request-vote')).toEqual([]);
   });
 
   it('Q10: a permit in a question binds nobody but the followers of who gave it', () => {
@@ -147,10 +147,10 @@ describe('hostile ballots', () => {
 describe('votes', () => {
   it('Q8: a voter with a new storage refuses in the name of the group that asked', () => {
     const station = new PollingStation({ group: '', epoch: 0, config: null });
-    for (const isTrial of [true, false]) {
-      station.hear(ask(5, { isTrial, config: { ...CONFIG, voters: [SHE, YOU] } }));
+    for (const isPreVote of [true, false]) {
+      station.hear(ask(5, { isPreVote, config: { ...CONFIG, voters: [SHE, YOU] } }));
       expect(station.replies('vote')).toMatchObject([
-        { isTrial, group: 'g', denial: 'not-a-voter' },
+        { isPreVote, group: 'g', denial: 'not-a-voter' },
       ]);
     }
   });
@@ -210,7 +210,7 @@ describe('votes', () => {
   it('Q4: a trial moves nobody: nothing is written, and the vote is free afterwards', () => {
     const station = new PollingStation();
     const { writeCount } = station;
-    for (const epoch of [5, 6, 7]) station.hear(ask(epoch, { isTrial: true }));
+    for (const epoch of [5, 6, 7]) station.hear(ask(epoch, { isPreVote: true }));
     expect(station.replies('vote')).toMatchObject([
       { denial: null, reached: 4 },
       { denial: null, reached: 4 },
@@ -226,29 +226,29 @@ describe('votes', () => {
     const voters = five.map((id) => ({ id, storageId: `s-${id}` }));
     const config = { ...CONFIG, voters };
     const station = new PollingStation({ config }, { voters: five, preVote: false });
-    expect(station.until('ask').epoch).toBe(5);
+    expect(station.until('request-vote').epoch).toBe(5);
     // Three of five are needed: the candidate and you are two, however often you say so.
     for (const patch of [
       {},
       {},
       { voter: { id: 'you', storageId: 'another' } },
-      { isTrial: true, voter: YOU },
+      { isPreVote: true, voter: YOU },
     ]) {
       station.hear(vote(5, patch));
     }
     station.hear(vote(4, { voter: { id: 'she', storageId: 's-she' }, reached: 4 }), 'she');
     station.hear(vote(5, { voter: SHE, candidate: 'me-0' }), 'she');
     station.run(100);
-    expect(station.replies('beat')).toEqual([]);
+    expect(station.replies('heartbeat')).toEqual([]);
     station.hear(vote(5, { voter: SHE }), 'she');
     station.run(1);
-    expect(station.replies('beat').length).toBeGreaterThan(0);
+    expect(station.replies('heartbeat').length).toBeGreaterThan(0);
   });
 
   it('Q1, Q8: the own vote is stored before anybody is asked', () => {
     const station = new PollingStation({}, { preVote: false });
     const { writeCount } = station;
-    const { epoch } = station.until('ask');
+    const { epoch } = station.until('request-vote');
     expect(station.writeCount).toBe(writeCount + 1);
     station.hear(ask(epoch));
     expect(station.replies('vote')).toMatchObject([{ denial: 'voted' }]);
@@ -290,11 +290,11 @@ describe('higher epochs', () => {
 
   it('Q8: a beat of a higher epoch ends a candidacy too', () => {
     const station = new PollingStation({}, { preVote: false });
-    expect(station.until('ask').epoch).toBe(5);
+    expect(station.until('request-vote').epoch).toBe(5);
     station.hear(beat(6));
     station.hear(vote(5));
     station.run(100);
-    expect(station.replies('beat')).toEqual([]);
+    expect(station.replies('heartbeat')).toEqual([]);
     expect(leads(station.machine, station.now)).toBe(false);
   });
 

@@ -8,7 +8,7 @@ import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-sta
 function leader(): PollingStation {
   const station = new PollingStation();
   station.win();
-  station.replies('beat');
+  station.replies('heartbeat');
   return station;
 }
 
@@ -18,10 +18,10 @@ describe('one voter that stands', () => {
   it('Q4: whoever is asked by others all the time stands when its time has come', () => {
     const station = new PollingStation();
     for (let count = 0; count < 8; count += 1) {
-      station.hear(ask(5 + count, { isTrial: true }));
+      station.hear(ask(5 + count, { isPreVote: true }));
       station.run(50);
     }
-    expect(station.replies('ask')).not.toEqual([]);
+    expect(station.replies('request-vote')).not.toEqual([]);
   });
 
   it('Q5: it asks less and less often, until a leader is heard', () => {
@@ -29,7 +29,7 @@ describe('one voter that stands', () => {
     const asked = (ms: number) => {
       station.said.length = 0;
       station.run(ms);
-      return station.replies('ask').length;
+      return station.replies('request-vote').length;
     };
     const early = asked(30_000);
     station.run(600_000);
@@ -48,18 +48,18 @@ describe('one voter that stands', () => {
     const heardAt = station.now;
     station.silent = 'you';
     station.machine.input(heardAt, (machine) => machine.hint('you', 'away'));
-    station.until('ask');
+    station.until('request-vote');
     expect(station.now - heardAt).toBeGreaterThanOrEqual(3000);
     expect(station.now - heardAt).toBeLessThanOrEqual(3300);
   });
 
   it('Q5: a beat during its candidacy ends that, and it follows', () => {
     const station = new PollingStation();
-    const { epoch } = station.until('ask');
+    const { epoch } = station.until('request-vote');
     station.hear(beat(4));
-    station.hear(vote(epoch, { isTrial: true }));
+    station.hear(vote(epoch, { isPreVote: true }));
     station.run(1000);
-    expect(station.replies('ask')).toEqual([]);
+    expect(station.replies('request-vote')).toEqual([]);
   });
 });
 
@@ -71,7 +71,7 @@ describe('one voter that follows', () => {
     const candidate = { ...SHE, instance: 'she-1' };
     const denials = (epoch: number) => {
       station.hear(ask(epoch, { candidate }), 'she');
-      station.hear(ask(epoch, { isTrial: true }));
+      station.hear(ask(epoch, { isPreVote: true }));
       return station.replies('vote').map(({ denial }) => denial);
     };
     expect(denials(6)).toEqual(['sticky', null]);
@@ -86,7 +86,7 @@ describe('one voter that leads', () => {
   it('Q4: it elects nobody else as long as its lease may hold, not even who is a voter and asks', () => {
     const station = leader();
     const config = { ...CONFIG, epoch: 5 };
-    for (const isTrial of [true, false]) station.hear(ask(6, { config, isTrial }));
+    for (const isPreVote of [true, false]) station.hear(ask(6, { config, isPreVote }));
     expect(station.replies('vote').map(({ denial }) => denial)).toEqual(['sticky', 'sticky']);
     expect(leads(station)).toBe(true);
   });
@@ -105,7 +105,7 @@ describe('one voter that leads', () => {
   it('Q6: what was acknowledged of another round, epoch or config gives no lease', () => {
     const station = leader();
     station.run(1000);
-    const sent = station.replies('beat').at(-1);
+    const sent = station.replies('heartbeat').at(-1);
     if (!sent) throw new Error('no beat');
     station.hear(ack({ ...sent, round: sent.round + 1 }));
     station.hear(ack(sent, { epoch: 4 }));
@@ -126,7 +126,7 @@ describe('one voter that leads', () => {
     });
     station.run(1);
     expect(votingOf(station.machine).config?.voters.map(({ id }) => id)).toEqual(['me', 'you']);
-    const sent = station.until('beat');
+    const sent = station.until('heartbeat');
     expect(leads(station)).toBe(false);
     station.hear(ack(sent));
     expect(leads(station)).toBe(true);
@@ -142,7 +142,7 @@ describe('one voter that leads', () => {
     expect(leads(station)).toBe(false);
     for (let count = 0; count < 4; count += 1) {
       station.run(600);
-      for (const sent of station.replies('beat')) station.hear(ack(sent));
+      for (const sent of station.replies('heartbeat')) station.hear(ack(sent));
       expect(leads(station)).toBe(false);
     }
     // Only its target has its vote.
@@ -189,12 +189,12 @@ describe('candidates', () => {
 /** A voter that has asked for real votes, and the epoch. */
 function standing(): [PollingStation, number] {
   const station = new PollingStation();
-  station.hear({ ...vote(station.until('ask').epoch), isTrial: true });
-  return [station, station.until('ask').epoch];
+  station.hear({ ...vote(station.until('request-vote').epoch), isPreVote: true });
+  return [station, station.until('request-vote').epoch];
 }
 
 /** Grants the vote, and acknowledges the first beat if one comes. */
 function elect(station: PollingStation, epoch: number): void {
   station.hear(vote(epoch));
-  for (const beat of station.replies('beat')) station.hear(ack(beat));
+  for (const beat of station.replies('heartbeat')) station.hear(ack(beat));
 }

@@ -4,7 +4,7 @@ import { changeSelf } from '../members/roster.ts';
 import type { View } from '../members/view.ts';
 
 /** Why a node may not lead now. */
-export type Bar =
+export type IneligibilityReason =
   /** The application does not want this node to lead. */
   | 'unwilling'
   | 'frozen'
@@ -21,31 +21,41 @@ export type Bar =
   | 'voteless';
 
 /** Until when each reason holds. A node without any may lead, and its record tells the others (`candidate`). */
-export type Bars = Map<Bar, number>;
+export type Ineligibility = Map<IneligibilityReason, number>;
 
-export function bar(view: View, bars: Bars, reason: Bar, forMs = Infinity): void {
-  bars.set(reason, Math.max(view.now + forMs, bars.get(reason) ?? 0));
-  tell(view, bars);
+export function markIneligible(
+  view: View,
+  ineligibility: Ineligibility,
+  reason: IneligibilityReason,
+  forMs = Infinity,
+): void {
+  ineligibility.set(reason, Math.max(view.now + forMs, ineligibility.get(reason) ?? 0));
+  publishCandidacy(view, ineligibility);
 }
 
-export function lift(view: View, bars: Bars, reason: Bar): void {
-  bars.delete(reason);
-  tell(view, bars);
+export function clearIneligible(
+  view: View,
+  ineligibility: Ineligibility,
+  reason: IneligibilityReason,
+): void {
+  ineligibility.delete(reason);
+  publishCandidacy(view, ineligibility);
 }
 
-export function liftExpired(view: View, bars: Bars): void {
-  for (const [reason, until] of bars) if (isDue(view, until)) lift(view, bars, reason);
+export function clearExpired(view: View, ineligibility: Ineligibility): void {
+  for (const [reason, until] of ineligibility)
+    if (isDue(view, until)) clearIneligible(view, ineligibility, reason);
   // For a node that is alone, an unsteady leader is better than none.
-  if (view.living.size === 1) lift(view, bars, 'stalled');
+  if (view.alive.size === 1) clearIneligible(view, ineligibility, 'stalled');
 }
 
-function tell(view: View, bars: Bars): void {
-  const candidate = bars.size === 0;
+function publishCandidacy(view: View, ineligibility: Ineligibility): void {
+  const candidate = ineligibility.size === 0;
   if (candidate !== view.self.record.candidate) changeSelf(view, { candidate });
 }
 
 /** Whether a member may take the lead: a suspect may keep it, but not gain it (E1). */
-export const isAble = (entry: Entry): boolean => entry.record.candidate && !isSuspect(entry);
+export const isEligible = (entry: Entry): boolean => entry.record.candidate && !isSuspect(entry);
 
 /** How long a node that has resigned does not lead, unless another one has led since (E13). */
 export const RESIGNED_MS = 10_000;

@@ -9,7 +9,7 @@ export class Transfer {
   readonly #view: View;
   readonly #timeoutMs: number;
   #until = 0;
-  #tellAt = 0;
+  #sendAt = 0;
 
   constructor(view: View, timeoutMs: number) {
     this.#view = view;
@@ -18,8 +18,8 @@ export class Transfer {
 
   /** An offer that replaces an open one keeps the end of that one. */
   begin(instance: string): void {
-    this.#tellAt = this.#view.now;
-    if (!this.to) this.#until = this.#tellAt + this.#timeoutMs;
+    this.#sendAt = this.#view.now;
+    if (!this.to) this.#until = this.#sendAt + this.#timeoutMs;
     this.to = instance;
     wake(this.#view);
   }
@@ -34,13 +34,13 @@ export class Transfer {
     const view = this.#view;
     if (!this.to) return false;
     if (isDue(view, this.#until)) this.end(false);
-    else if (isDue(view, this.#tellAt)) {
-      this.#tellAt = view.now + AGAIN_MS;
+    else if (isDue(view, this.#sendAt)) {
+      this.#sendAt = view.now + RETRY_MS;
       post(view, this.to, { type: 'transfer', epoch: epochOf(view) });
-      wake(view, this.#tellAt);
+      wake(view, this.#sendAt);
     }
     return !this.to;
   }
 }
 
-const AGAIN_MS = 500;
+const RETRY_MS = 500;

@@ -84,7 +84,7 @@ export function bestLink(all: Links, instance: string): Link | undefined {
   return best;
 }
 
-export const isDetour = (link: Link): boolean => link.cost === Infinity;
+export const isIndirect = (link: Link): boolean => link.cost === Infinity;
 
 /** Whether the other end has introduced itself, and is not refused. */
 export const isAccepted = (link: Link): boolean => link.instance !== '' && !link.refused;

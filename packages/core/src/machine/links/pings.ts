@@ -39,7 +39,7 @@ export function isPingDue(pings: Pings, now: number): boolean {
     pings.pending = null;
     // After a miss this node pings sooner, to tell loss from silence in one second instead of three.
     const spacingMs = Math.max(MIN_BURST_SPACING_MS, timeoutOf(pings) / 2);
-    if (++pings.misses < MAX_MISSES) hurry(pings, now + spacingMs);
+    if (++pings.misses < MAX_MISSES) expedite(pings, now + spacingMs);
   }
   return now >= dueAtOf(pings);
 }
@@ -71,7 +71,7 @@ export function restartPings(pings: Pings, now: number): void {
 }
 
 /** Makes the next ping due at `at` at the latest, or as soon as the ping under way is answered or missed. */
-export function hurry(pings: Pings, at: number): void {
+export function expedite(pings: Pings, at: number): void {
   pings.pingAt = Math.min(pings.pingAt, at);
 }
 

@@ -6,7 +6,7 @@ import { asMessage, encode, type Message } from '../wire/message.ts';
 import type { Entry } from './entry.ts';
 import type { Redelivery } from './redelivery.ts';
 import { leaderRecord, others } from './roster.ts';
-import { carry, post, routeTo } from './router.ts';
+import { post, routeTo, sendVia } from './router.ts';
 import { epochOf, type View } from './view.ts';
 
 /** `to` is a member's id, or `null` for all other members. */
@@ -27,13 +27,18 @@ export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery
     entry.sent.set(channel, sequence);
     const bytes = encode({ type: 'channel', channel, base, sequence, epoch, data });
     redelivery?.keep(bytes, entry, route);
-    carry(view, bytes, entry.instance, route, 'data');
+    sendVia(view, bytes, entry.instance, route, 'data');
     isSent = true;
   }
   return isSent;
 }
 
-export function takeData(view: View, message: Message<'channel'>, sender: Entry, link: Link): void {
+export function handleData(
+  view: View,
+  message: Message<'channel'>,
+  sender: Entry,
+  link: Link,
+): void {
   const { member: from, received } = sender;
   const { channel, base, sequence, epoch, data } = message;
   const last = received.get(channel) ?? base;

@@ -6,7 +6,7 @@ import * as wire from '../wire/message.ts';
 import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
 import { merge } from './merge.ts';
 import { refuse, refuseDuplicate } from './refusals.ts';
-import { announce, changeSelf, digestOf, heard, leaderRecord, recordOf } from './roster.ts';
+import { announce, changeSelf, digestOf, leaderRecord, markAlive, recordOf } from './roster.ts';
 import { broadcast, send } from './router.ts';
 import type { View } from './view.ts';
 
@@ -22,7 +22,7 @@ export function pollHello(view: View, link: Link): void {
   wake(view, link.helloAt);
 }
 
-export function takeHello(view: View, hello: wire.Message<'hello'>, link: Link): void {
+export function handleHello(view: View, hello: wire.Message<'hello'>, link: Link): void {
   const { self, records, known, fingerprint } = hello;
   const { id, instance } = self;
   const isFirst = link.instance === '';
@@ -37,7 +37,7 @@ export function takeHello(view: View, hello: wire.Message<'hello'>, link: Link):
   link.known ||= known;
   merge(view, [...records, self], instance, link);
   if (view.self.record.birth === 0) setBirth(view, records);
-  heard(view, instance);
+  markAlive(view, instance);
   announce(view, instance);
   if (!known || isFirst) sendHello(view, link);
 }
@@ -48,9 +48,9 @@ export function hasMetAll(view: View): boolean {
 }
 
 /** Tells all members of a change of this node's own record. */
-export function pollNews(view: View): void {
-  if (!view.hasNews || view.self.record.birth === 0) return;
-  view.hasNews = false;
+export function pollSelfUpdate(view: View): void {
+  if (!view.isSelfDirty || view.self.record.birth === 0) return;
+  view.isSelfDirty = false;
   broadcast(view, wire.asMessage(view.self.record));
 }
 
@@ -59,13 +59,13 @@ export function reconcile(view: View, digest: number, link: Link): void {
   if (digest === digestOf(view)) link.mismatches = 0;
   else if (view.now >= link.recordsAt && view.reconciled.take(view.now, view.intervalMs)) {
     link.recordsAt = view.now + view.intervalMs;
-    const rest = news(view, NEWEST_FACTOR ** ++link.mismatches);
+    const rest = recentRecords(view, NEWEST_FACTOR ** ++link.mismatches);
     while (rest.length > 0) send(view, link, wire.asMessage(...rest.splice(0, wire.MAX_RECORDS)));
   }
 }
 
 /** So many records that changed last, that of the last leader, and this node's own, as a peer may hold it dead. */
-function news(view: View, count: number): MemberRecord[] {
+function recentRecords(view: View, count: number): MemberRecord[] {
   const own = view.self.record;
   const newest = [...view.known.values()].slice(-count).map(({ record }) => record);
   return [...new Set([...newest, leaderRecord(view) ?? own, own])].filter(({ birth }) => birth > 0);
@@ -74,7 +74,7 @@ function news(view: View, count: number): MemberRecord[] {
 function sendHello(view: View, link: Link): void {
   const { fingerprint } = view.options;
   const known = link.instance !== '';
-  const records = news(view, MAX_HELLO_RECORDS);
+  const records = recentRecords(view, MAX_HELLO_RECORDS);
   send(view, link, { type: 'hello', fingerprint, known, self: view.self.record, records });
 }
 

@@ -6,9 +6,9 @@ import { broadcast } from './router.ts';
 import type { View } from './view.ts';
 
 export function beginLeave(view: View): void {
-  view.leave = { until: view.now + LEAVE_MS, at: view.now, told: new Set() };
+  view.leave = { until: view.now + LEAVE_MS, at: view.now, ackedBy: new Set() };
   // The leave carries all news of this node.
-  view.hasNews = false;
+  view.isSelfDirty = false;
   pollLeave(view);
   wake(view);
 }
@@ -18,13 +18,15 @@ export function pollLeave(view: View): boolean {
   const { leave } = view;
   if (!leave) return false;
   if (view.now >= leave.at) {
-    leave.at = view.now + AGAIN_MS;
+    leave.at = view.now + RETRY_MS;
     broadcast(view, asMessage({ ...view.self.record, status: 'left' }));
   }
   wake(view, leave.at);
-  return isDue(view, leave.until) || others(view).every(({ instance }) => leave.told.has(instance));
+  return (
+    isDue(view, leave.until) || others(view).every(({ instance }) => leave.ackedBy.has(instance))
+  );
 }
 
 /** After so long this node has left, also when some members have not acknowledged it. */
 const LEAVE_MS = 1000;
-const AGAIN_MS = 250;
+const RETRY_MS = 250;

@@ -1,14 +1,14 @@
 // This node takes in the records that others send: any record, in any order, any number of times (M2).
 import { isPlausible, violation, wake } from '../context.ts';
-import { bestLink, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
+import { bestLink, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
 import { compareRecords, MAX_MEMBERS, type MemberRecord } from '../wire/record.ts';
 import { accuse } from './detector.ts';
 import { type Entry, isSuspect } from './entry.ts';
-import { refuseDuplicate, takeRival, vouch } from './refusals.ts';
+import { handleRival, refuseDuplicate, vouch } from './refusals.ts';
 import * as roster from './roster.ts';
 import { post, send } from './router.ts';
-import { epochOf, seeEpoch, type View } from './view.ts';
+import { epochOf, observeEpoch, type View } from './view.ts';
 
 /** Takes in records that the instance `from` has sent over `link`. */
 export function merge(view: View, records: readonly MemberRecord[], from: string, link: Link) {
@@ -16,10 +16,10 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
   for (const record of [...records].sort((a, b) => b.claimed - a.claimed)) {
     const { instance, birth, claimed } = record;
     // The subject of a record without a birth has met nobody yet.
-    if (birth === 0 || !believes(view, record, link)) continue;
-    if (instance === view.self.instance) takeOwn(view, record, from, link);
-    else if (instance === from && record.status === 'left') takeLeave(view, record, link);
-    else take(view, record, from, link);
+    if (birth === 0 || !checkPlausible(view, record, link)) continue;
+    if (instance === view.self.instance) refute(view, record, from, link);
+    else if (instance === from && record.status === 'left') handleLeave(view, record, link);
+    else mergeRecord(view, record, from, link);
     // This node may know nothing of the member, as another one uses that id, but it must not know better.
     const known = roster.recordOf(view, instance) ?? record;
     if (claimed > 0 && known.claimed === claimed) view.claims.push([known, link]);
@@ -27,24 +27,28 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
 }
 
 /** A node believes only numbers above which there is room, so that they can be outbid (E11, M3). */
-function believes(view: View, { id, claimed, incarnation }: MemberRecord, { peer }: Link): boolean {
+function checkPlausible(
+  view: View,
+  { id, claimed, incarnation }: MemberRecord,
+  { peer }: Link,
+): boolean {
   if (isPlausible(view, Math.max(1, claimed, incarnation))) return true;
   violation(view, peer, 'E11', `${id} claims epoch ${claimed}, incarnation ${incarnation}`);
   return false;
 }
 
 /** Outbids what others say of this node, if it is newer than what the node has said itself (M3). */
-function takeOwn(view: View, record: MemberRecord, from: string, link: Link): void {
+function refute(view: View, record: MemberRecord, from: string, link: Link): void {
   const { incarnation, claimed, status } = record;
   const own = view.self.record;
   const isLeader = view.claim?.instance === own.instance && own.yielded < epochOf(view);
   // Members may follow a claim that was forged in this node's name. A leader then makes a higher one; any other
   // node says that it has given that lead up (E3).
-  seeEpoch(view, claimed);
+  observeEpoch(view, claimed);
   if (status === 'replaced') {
-    if (!link.refused && !isDetour(link)) refuseDuplicate(view, link, own.id, true);
+    if (!link.refused && !isIndirect(link)) refuseDuplicate(view, link, own.id, true);
   } else if (status === 'left' && view.leave) {
-    view.leave.told.add(from);
+    view.leave.ackedBy.add(from);
     wake(view);
   } else if (claimed > own.claimed && !isLeader) {
     roster.changeSelf(view, { incarnation, claimed, yielded: claimed });
@@ -52,16 +56,16 @@ function takeOwn(view: View, record: MemberRecord, from: string, link: Link): vo
 }
 
 /** While another link to the member answers, this node waits for its end: the sender may be an impostor (M7). */
-function takeLeave(view: View, record: MemberRecord, link: Link): void {
+function handleLeave(view: View, record: MemberRecord, link: Link): void {
   const { instance } = record;
   const entry = roster.entryOf(view, instance);
   const isLinked = linksOf(view, instance).some((other) => other !== link && isUsable(other));
   post(view, instance, asMessage(record));
   if (entry && isLinked) entry.leftAt = view.now;
-  else take(view, record, instance, link);
+  else mergeRecord(view, record, instance, link);
 }
 
-function take(view: View, record: MemberRecord, from: string, link: Link): void {
+function mergeRecord(view: View, record: MemberRecord, from: string, link: Link): void {
   // Another node uses this node's id: the other members find out which of the two stays.
   if (record.id === view.options.id) return;
   const known = roster.recordOf(view, record.instance);
@@ -90,8 +94,8 @@ function update(view: View, entry: Entry, record: MemberRecord, from: string): v
   if (isDisputed && from === view.claim?.instance) awaitSuccessor(view, record);
   if (isDisputed) return accuse(view, entry, record, from);
   roster.store(view, record);
-  roster.heard(view, instance);
-  const isSeen = SEEN_BY_USERS.some((field) => before[field] !== record[field]);
+  roster.markAlive(view, instance);
+  const isSeen = PUBLIC_FIELDS.some((field) => before[field] !== record[field]);
   if (isSeen) roster.announce(view, instance, 'memberupdate');
   if (before.yielded !== record.yielded) view.change ??= 'update';
 }
@@ -104,14 +108,14 @@ function awaitSuccessor(view: View, { claimed }: MemberRecord): void {
 }
 
 function admit(view: View, record: MemberRecord, from: string, link: Link): void {
-  const namesake = view.living.get(record.id);
-  if (namesake) {
-    if (record.instance === from) takeRival(view, namesake, record);
+  const sameId = view.alive.get(record.id);
+  if (sameId) {
+    if (record.instance === from) handleRival(view, sameId, record);
     // The new instance may be dead as well; if it lives it outbids that, and then speaks for itself.
-    else if (isSuspect(namesake)) roster.store(view, { ...record, status: 'dead' });
-    else vouch(view, namesake, record);
-  } else if (view.living.size < MAX_MEMBERS) roster.addMember(view, record);
+    else if (isSuspect(sameId)) roster.store(view, { ...record, status: 'dead' });
+    else vouch(view, sameId, record);
+  } else if (view.alive.size < MAX_MEMBERS) roster.addMember(view, record);
   else violation(view, link.peer, 'M11', `more than ${MAX_MEMBERS} members`);
 }
 
-const SEEN_BY_USERS = ['startedAt', 'candidate', 'hidden', 'meta'] as const;
+const PUBLIC_FIELDS = ['startedAt', 'candidate', 'hidden', 'meta'] as const;

@@ -1,7 +1,7 @@
 // Pings the other members, over their links and over each other, and knows who has answered.
 import { wake } from '../context.ts';
 import { isAccepted, type Link, linksOf } from '../links/links.ts';
-import { dueAtOf, hurry, isPingDue, notePing, restartPings } from '../links/pings.ts';
+import { dueAtOf, expedite, isPingDue, notePing, restartPings } from '../links/pings.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { announce, digestOf, entryOf, others } from './roster.ts';
 import { send } from './router.ts';
@@ -22,25 +22,25 @@ export function pollPing(view: View, link: Link): void {
 }
 
 /** Pings a member over other members as soon as its direct links begin to miss. */
-export function pollDetour(view: View, { instance, detour }: Entry): void {
-  const isAnswered = linksOf(view, instance).some(({ misses }) => misses < DETOUR_AT_MISSES);
-  if (isAnswered) restartPings(detour, view.now);
-  else pollPing(view, detour);
+export function pollIndirectProbe(view: View, { instance, indirect }: Entry): void {
+  const isAnswered = linksOf(view, instance).some(({ misses }) => misses < INDIRECT_PROBE_MISSES);
+  if (isAnswered) restartPings(indirect, view.now);
+  else pollPing(view, indirect);
 }
 
 /** Makes a ping due at once: on every way to one member, or on all links. */
 export function pingNow(view: View, entry?: Entry): void {
-  for (const link of entry ? waysTo(view, entry) : view.links.values()) hurry(link, view.now);
+  for (const link of entry ? routesTo(view, entry) : view.links.values()) expedite(link, view.now);
   wake(view);
 }
 
 /** When this node sent the latest ping that a member has answered, over any way. */
 export function answeredAt(view: View, entry: Entry): number {
-  return Math.max(...waysTo(view, entry).map((link) => link.answeredAt));
+  return Math.max(...routesTo(view, entry).map((link) => link.answeredAt));
 }
 
-export function waysTo(view: View, { instance, detour }: Entry): Link[] {
-  return [...linksOf(view, instance), detour];
+export function routesTo(view: View, { instance, indirect }: Entry): Link[] {
+  return [...linksOf(view, instance), indirect];
 }
 
 /** Whether this node is one of a member's watchers, which tell all others when they suspect it (M13). */
@@ -58,7 +58,7 @@ function intervalOf(view: View, entry: Entry | undefined): number {
 }
 
 /** After so many direct misses this node pings over others, too: in time for an answer before it suspects. */
-const DETOUR_AT_MISSES = 2;
+const INDIRECT_PROBE_MISSES = 2;
 /** So many members watch each one. Up to one more than this, everybody watches everybody. */
 const MAX_WATCHERS = 8;
 /** Users wait while the leader is silent, so more members watch it; still more would only load the leader. */

@@ -1,10 +1,10 @@
 import { wake } from '../context.ts';
 import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
-import { hurry, MAX_MISSES, timeoutOf } from '../links/pings.ts';
+import { expedite, MAX_MISSES, timeoutOf } from '../links/pings.ts';
 import { encode, MAX_DATA_BYTES } from '../wire/message.ts';
 import type { Entry } from './entry.ts';
 import { digestOf, entryOf } from './roster.ts';
-import { carry, routeTo } from './router.ts';
+import { routeTo, sendVia } from './router.ts';
 import type { View } from './view.ts';
 
 /** Makes the {@link Redelivery} of one machine. */
@@ -18,7 +18,7 @@ interface Backlog {
   messages: { readonly number: number; readonly bytes: Uint8Array }[];
   sizeBytes: number;
   /** When to ask next whether they have arrived. */
-  askAt: number;
+  probeAt: number;
   /** Since when this node awaits the answer to that; `Infinity` when it awaits none. */
   awaitedSince: number;
 }
@@ -75,31 +75,31 @@ export class Redelivery {
     // After so long a pause the others have evicted this node (M5).
     if (view.stall.gapMs > view.options.detection.suspicionMs) this.#backlogs.clear();
     for (const [entry, backlog] of this.#backlogs) {
-      const isOver = backlog.messages.length === 0 || entryOf(view, entry.instance) !== entry;
-      if (isOver) this.#backlogs.delete(entry);
+      const isDone = backlog.messages.length === 0 || entryOf(view, entry.instance) !== entry;
+      if (isDone) this.#backlogs.delete(entry);
       else pollBacklog(view, entry.instance, backlog, this.#count);
     }
   }
 }
 
 function begin(view: View): Backlog {
-  const askAt = view.now + ASK_INTERVAL_MS;
-  wake(view, askAt);
-  return { route: '', messages: [], sizeBytes: 0, askAt, awaitedSince: Infinity };
+  const probeAt = view.now + PROBE_INTERVAL_MS;
+  wake(view, probeAt);
+  return { route: '', messages: [], sizeBytes: 0, probeAt, awaitedSince: Infinity };
 }
 
 function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number): void {
-  doubt(view, to, backlog);
+  abandonSlowLink(view, to, backlog);
   const links = routeTo(view, to);
   // The next link that comes up wakes the machine.
   if (links.length === 0) return;
   move(view, to, backlog, links);
-  if (view.now >= backlog.askAt) {
-    backlog.askAt = view.now + ASK_INTERVAL_MS;
+  if (view.now >= backlog.probeAt) {
+    backlog.probeAt = view.now + PROBE_INTERVAL_MS;
     backlog.awaitedSince = Math.min(backlog.awaitedSince, view.now);
-    carry(view, encode({ type: 'ping', sequence, digest: digestOf(view) }), to, links, 'data');
+    sendVia(view, encode({ type: 'ping', sequence, digest: digestOf(view) }), to, links, 'data');
   }
-  wake(view, backlog.askAt);
+  wake(view, backlog.probeAt);
 }
 
 /**
@@ -107,12 +107,13 @@ function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number)
  * heartbeat. Otherwise three heartbeats would have to be missed first. With many bytes under way the node
  * does wait for that, since the answer comes only after those bytes.
  */
-function doubt(view: View, to: string, { awaitedSince, sizeBytes }: Backlog): void {
+function abandonSlowLink(view: View, to: string, { awaitedSince, sizeBytes }: Backlog): void {
   const link = bestLink(view, to);
-  if (!link || view.now < awaitedSince + timeoutOf(link) || sizeBytes > MAX_DOUBTED_BYTES) return;
+  if (!link || view.now < awaitedSince + timeoutOf(link) || sizeBytes > MAX_FAST_FAILOVER_BYTES)
+    return;
   if (linksOf(view, to).filter(isUsable).length < 2) return;
   link.misses = MAX_MISSES;
-  hurry(link, view.now);
+  expedite(link, view.now);
   wake(view);
 }
 
@@ -122,16 +123,16 @@ function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
   if (backlog.route === route) return;
   backlog.route = route;
   backlog.awaitedSince = Infinity;
-  for (const { bytes } of backlog.messages) carry(view, bytes, to, links, 'data');
+  for (const { bytes } of backlog.messages) sendVia(view, bytes, to, links, 'data');
 }
 
 /** These pings have numbers from here on; heartbeats count from 1, and never get so far. */
 const MIN_SEQUENCE = 2 ** 40;
 /** Ten small messages a second, while the application sends any. */
-const ASK_INTERVAL_MS = 100;
+const PROBE_INTERVAL_MS = 100;
 /** For each member: room for the largest message and its header. As much fits into an idle link. */
 const MAX_KEPT_BYTES = MAX_DATA_BYTES + 1024;
 /** Bounds the memory when messages are tiny. */
 const MAX_KEPT = 65_536;
 /** If the link was only slow, this node sends so much twice for nothing: half a second at 1 Mbit/s. */
-const MAX_DOUBTED_BYTES = 64 * 1024;
+const MAX_FAST_FAILOVER_BYTES = 64 * 1024;

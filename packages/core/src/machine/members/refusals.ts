@@ -31,9 +31,9 @@ export function refuseDuplicate(view: View, link: Link, id: string, isAhead: boo
  * Another instance says that it has the id of a member, so this node asks the member whether it lives. The other one
  * goes on saying so if it lives itself; its first word may have waited in a queue.
  */
-export function takeRival(view: View, member: Entry, rival: MemberRecord): void {
+export function handleRival(view: View, member: Entry, rival: MemberRecord): void {
   // On a slow network the member gets more time.
-  const [link = member.detour] = linksOf(view, member.instance);
+  const [link = member.indirect] = linksOf(view, member.instance);
   const silentAt = member.heardAt + Math.max(REPLACE_AFTER_MS, 2 * timeoutOf(link));
   if (member.rival?.instance !== rival.instance) {
     member.rival = { instance: rival.instance, at: view.now };
@@ -85,8 +85,8 @@ function replace(view: View, member: MemberRecord, rival: MemberRecord): void {
 }
 
 /** How many nodes that this one still hears are behind such links. */
-function count(view: View, isSuch: (link: Link) => unknown): number {
-  const counts = (link: Link) => link.misses < SILENT_HELLOS && isSuch(link);
+function count(view: View, matches: (link: Link) => unknown): number {
+  const counts = (link: Link) => link.misses < SILENT_HELLOS && matches(link);
   return [...view.linksByInstance.values()].filter((links) => links.some(counts)).length;
 }
 

@@ -4,7 +4,7 @@ import type { Member } from '../../base/member.ts';
 import { emit, wake } from '../context.ts';
 import type { LeaveReason, MemberChange } from '../effect.ts';
 import { isUsable, linksOf } from '../links/links.ts';
-import { dueAtOf, hurry } from '../links/pings.ts';
+import { dueAtOf, expedite } from '../links/pings.ts';
 import { compareText, hashClaim, hashRecord, type MemberRecord } from '../wire/record.ts';
 import { createEntry, type Entry, isSuspect, memberOf } from './entry.ts';
 import type { View } from './view.ts';
@@ -30,17 +30,17 @@ export function leaderRecord(view: View): MemberRecord | null {
 }
 
 /** All members, this node included; sorted, frozen, the same array until something changes. */
-export function membersOf({ cache, living }: View): readonly Member[] {
+export function membersOf({ cache, alive }: View): readonly Member[] {
   cache.members ??= Object.freeze(
-    [...living.values()].map(({ member }) => member).sort((a, b) => compareText(a.id, b.id)),
+    [...alive.values()].map(({ member }) => member).sort((a, b) => compareText(a.id, b.id)),
   );
   return cache.members;
 }
 
 /** All members but this node, in the order in which they follow it on the ring of all instances. */
-export function others({ cache, living, self }: View): readonly Entry[] {
+export function others({ cache, alive, self }: View): readonly Entry[] {
   const isBefore = (entry: Entry) => Number(entry.instance < self.instance);
-  cache.others ??= [...living.values()]
+  cache.others ??= [...alive.values()]
     .sort((a, b) => isBefore(a) - isBefore(b) || compareText(a.instance, b.instance))
     .slice(1);
   return cache.others;
@@ -52,9 +52,9 @@ export function unsuspected(view: View): Entry[] {
 }
 
 /** Equal where two nodes know the same living members, and the same newest claim. */
-export function digestOf({ cache, living, claim }: View): number {
+export function digestOf({ cache, alive, claim }: View): number {
   const add = (bits: number, { record }: Entry) => bits ^ hashRecord(record);
-  cache.digest ||= [...living.values()].reduce(add, claim ? hashClaim(claim) : 0);
+  cache.digest ||= [...alive.values()].reduce(add, claim ? hashClaim(claim) : 0);
   return cache.digest;
 }
 
@@ -65,8 +65,14 @@ export function changeSelf(view: View, patch: Partial<MemberRecord>): void {
   const { record } = view.self;
   const seen = Math.max(record.incarnation, patch.incarnation ?? 0);
   store(view, { ...record, ...patch, incarnation: seen + 1 });
-  view.hasNews = true;
+  view.isSelfDirty = true;
   wake(view);
+}
+
+/** Records the newest leadership claim and invalidates the digest, which covers it. */
+export function setClaim(view: View, claim: MemberRecord): void {
+  view.claim = claim;
+  view.cache.digest = 0;
 }
 
 export function addMember(view: View, record: MemberRecord): void {
@@ -75,7 +81,7 @@ export function addMember(view: View, record: MemberRecord): void {
   view.change ??= 'update';
   for (const link of linksOf(view, record.instance)) {
     // This node held it dead, and so pinged it less often. The times differ, so that not all ping it together.
-    if (dueAtOf(link) > now + intervalMs) hurry(link, now + options.random() * intervalMs);
+    if (dueAtOf(link) > now + intervalMs) expedite(link, now + options.random() * intervalMs);
   }
 }
 
@@ -89,7 +95,7 @@ export function removeMember(view: View, last: MemberRecord, reason: LeaveReason
 
 /** Keeps the newest record of an instance, which is a member while its status is `alive`. */
 export function store(view: View, record: MemberRecord): Entry {
-  const { known, living } = view;
+  const { known, alive } = view;
   const { id, instance, status } = record;
   const entry =
     entryOf(view, instance) ??
@@ -99,14 +105,14 @@ export function store(view: View, record: MemberRecord): Entry {
   known.set(instance, entry);
   view.cache = {};
   if (status === 'alive') {
-    living.set(id, entry);
+    alive.set(id, entry);
     renewMember(view, entry);
-  } else if (living.get(id) === entry) {
-    living.delete(id);
+  } else if (alive.get(id) === entry) {
+    alive.delete(id);
     entry.alliedUntil = Math.min(entry.alliedUntil, view.now);
   }
   for (const oldest of known.values()) {
-    if (known.size - living.size <= MAX_TOMBSTONES) break;
+    if (known.size - alive.size <= MAX_TOMBSTONES) break;
     if (entryOf(view, oldest.instance)) continue;
     known.delete(oldest.instance);
     view.forgottenSequence = Math.max(view.forgottenSequence, ...oldest.sent.values());
@@ -115,7 +121,7 @@ export function store(view: View, record: MemberRecord): Entry {
 }
 
 /** This node has heard a member, directly or over others: any byte shows that the member lives (M12). */
-export function heard(view: View, instance: string): void {
+export function markAlive(view: View, instance: string): void {
   const entry = entryOf(view, instance);
   if (!entry) return;
   entry.heardAt = view.now;

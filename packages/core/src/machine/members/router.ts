@@ -1,31 +1,31 @@
 // Sends messages to members: over a direct link, else over the neighbour from which the last relayed message of the
 // member came. Without one the router sends copies over a few neighbours, and receivers drop all but the first.
 import { emit, wake } from '../context.ts';
-import { bestLink, isAccepted, isDetour, isUsable, type Link, linksOf } from '../links/links.ts';
-import { dueAtOf, hurry, MAX_TIMEOUT_MS } from '../links/pings.ts';
+import { bestLink, isAccepted, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
+import { dueAtOf, expedite, MAX_TIMEOUT_MS } from '../links/pings.ts';
 import { encode, type Lane, type Message } from '../wire/message.ts';
 import { entryOf, others } from './roster.ts';
 import type { View } from './view.ts';
 
 /** Sends a message to one instance, if this node knows a way to it. */
 export function post(view: View, instance: string, message: Message): void {
-  carry(view, encode(message), instance, routeTo(view, instance), 'control');
+  sendVia(view, encode(message), instance, routeTo(view, instance), 'control');
 }
 
 /** Sends a message over exactly this link or detour. */
 export function send(view: View, link: Link, message: Message): void {
-  const route = isDetour(link) ? nextHops(view, link.instance) : [link];
-  carry(view, encode(message), link.instance, route, 'control');
+  const route = isIndirect(link) ? nextHops(view, link.instance) : [link];
+  sendVia(view, encode(message), link.instance, route, 'control');
 }
 
 /** Sends a message over every accepted link, and over other members to those without a link that answers. */
 export function broadcast(view: View, message: Message): void {
   sendBytes(view, [...view.links.values()].filter(isAccepted), encode(message), 'control');
-  for (const { instance, detour } of others(view)) {
+  for (const { instance, indirect } of others(view)) {
     if (bestLink(view, instance)) continue;
     // A hostile peer can fill the roster with strangers, and then make this node speak to all of them with each
     // short message. Members that miss a record because of this limit learn it from the pings of others.
-    if (view.relayed.take(view.now, view.intervalMs)) send(view, detour, message);
+    if (view.relayed.take(view.now, view.intervalMs)) send(view, indirect, message);
   }
 }
 
@@ -42,7 +42,13 @@ export function routeTo(view: View, instance: string): Link[] {
 }
 
 /** Sends an encoded message over these links; a member that is not its target passes it on. */
-export function carry(view: View, payload: Uint8Array, target: string, route: Link[], lane: Lane) {
+export function sendVia(
+  view: View,
+  payload: Uint8Array,
+  target: string,
+  route: Link[],
+  lane: Lane,
+) {
   const origin = view.self.instance;
   const hops = lane === 'data' ? MAX_HOPS + DATA_LANE : MAX_HOPS;
   let relay: Uint8Array | undefined;
@@ -52,7 +58,7 @@ export function carry(view: View, payload: Uint8Array, target: string, route: Li
     }
     // A route begins with the links to the target itself, when `relay` is still undefined.
     sendBytes(view, [link], relay ?? payload, lane);
-    if (lane === 'data') rely(view, link);
+    if (lane === 'data') probeIfStale(view, link);
   }
 }
 
@@ -76,7 +82,7 @@ export function forward(view: View, message: Message<'relay'>, from: Link): bool
   // they would only multiply the message.
   const isLost = linksOf(view, target).length > 0 || entry?.hint === 'closed';
   if (direct) sendBytes(view, [direct], encode(message), lane);
-  else if (!entry || hops % DATA_LANE === 0 || (isLost && !learnt(view, target, from)))
+  else if (!entry || hops % DATA_LANE === 0 || (isLost && !learnedRoute(view, target, from)))
     return false;
   else sendBytes(view, nextHops(view, target, from), encode({ ...message, hops: hops - 1 }), lane);
   return true;
@@ -87,22 +93,22 @@ function sendBytes(view: View, links: readonly Link[], bytes: Uint8Array, lane: 
 }
 
 /** Pings a link that carries messages of the application once it has not answered for two intervals. */
-function rely(view: View, link: Link): void {
+function probeIfStale(view: View, link: Link): void {
   if (view.now < link.answeredAt + 2 * view.intervalMs || dueAtOf(link) <= view.now) return;
-  hurry(link, view.now);
+  expedite(link, view.now);
   wake(view);
 }
 
 function nextHops(view: View, target: string, from?: Link): Link[] {
-  const known = learnt(view, target, from);
+  const known = learnedRoute(view, target, from);
   if (known) return [known];
   const helpers = [...view.links.values()].filter((link) => canHelp(link, target, from));
   return helpers.length <= HELPERS_ALL ? helpers : helpers.slice(0, MAX_HELPERS);
 }
 
 /** The link over which the last relayed message of a member came, if its other end still answers. */
-function learnt(view: View, target: string, from?: Link): Link | undefined {
-  const link = view.links.get(entryOf(view, target)?.detour.peer ?? '');
+function learnedRoute(view: View, target: string, from?: Link): Link | undefined {
+  const link = view.links.get(entryOf(view, target)?.indirect.peer ?? '');
   return link && canHelp(link, target, from) ? link : undefined;
 }
 

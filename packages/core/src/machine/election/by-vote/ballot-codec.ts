@@ -17,7 +17,7 @@ import { MAX_BALLOT_BYTES, MAX_NAME_BYTES, name } from '../../wire/message.ts';
 import { compareText } from '../../wire/record.ts';
 import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
 import { MAX_VOTERS, type Voter, type VoterConfig } from './voter-config.ts';
-import type { Stander } from './voter-record.ts';
+import type { CandidateId } from './voter-record.ts';
 
 /** One message of voters as bytes: version, type, fields in the order of docs/internals/PROTOCOL.md. */
 export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESSAGE, message);
@@ -43,7 +43,7 @@ export const MAX_CONFIG_VERSION = 2 ** 32;
 export const epoch = /* @__PURE__ */ uint(MAX_EPOCH);
 export const configVersion = /* @__PURE__ */ uint(MAX_CONFIG_VERSION);
 export const voter = /* @__PURE__ */ fields<Voter>({ id: name, storageId: name });
-export const stander = /* @__PURE__ */ fields<Stander>({
+export const candidateId = /* @__PURE__ */ fields<CandidateId>({
   id: name,
   storageId: name,
   instance: name,
@@ -71,18 +71,18 @@ const denial = /* @__PURE__ */ oneOf<Denial>([
 
 /** A type's number is its place here: only ever append. */
 const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
-  ask: {
+  'request-vote': {
     group,
-    isTrial: flag,
+    isPreVote: flag,
     epoch,
-    candidate: stander,
+    candidate: candidateId,
     config,
     evidence,
     permit: optional(fields<Permit>({ epoch, instance: name })),
   },
   vote: {
     group,
-    isTrial: flag,
+    isPreVote: flag,
     epoch,
     candidate: name,
     voter,
@@ -91,10 +91,10 @@ const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
     evidence,
     config: optional(config),
   },
-  beat: {
+  heartbeat: {
     group,
     epoch,
-    leader: stander,
+    leader: candidateId,
     round: count,
     config: optional(config),
   },

@@ -1,22 +1,22 @@
 import type { Voter, VoterConfig } from './voter-config.ts';
-import type { Stander } from './voter-record.ts';
+import type { CandidateId } from './voter-record.ts';
 
 /** The messages of voters to each other. `group` tells the voters of one founding from all others. */
 export type BallotMessage =
-  | AskMessage
+  | RequestVoteMessage
   | VoteMessage
-  | BeatMessage
+  | HeartbeatMessage
   | AckMessage
   | IntroduceMessage
   | ConfigMessage;
 
 /** A candidate asks a voter for its vote or, in a trial, whether it would get the vote (Q4). */
-export interface AskMessage {
-  readonly type: 'ask';
+export interface RequestVoteMessage {
+  readonly type: 'request-vote';
   readonly group: string;
-  readonly isTrial: boolean;
+  readonly isPreVote: boolean;
   readonly epoch: number;
-  readonly candidate: Stander;
+  readonly candidate: CandidateId;
   readonly config: VoterConfig;
   /** JSON of the application's evidence; '' for none (Q3). */
   readonly evidence: string;
@@ -42,7 +42,7 @@ export type Denial =
 export interface VoteMessage {
   readonly type: 'vote';
   readonly group: string;
-  readonly isTrial: boolean;
+  readonly isPreVote: boolean;
   /** The epoch in the candidate's question. */
   readonly epoch: number;
   /** Instance of the candidate that asked. */
@@ -58,11 +58,11 @@ export interface VoteMessage {
 }
 
 /** The leader's proof of life to a voter. Once a majority has acknowledged it, the lease is renewed (Q6). */
-export interface BeatMessage {
-  readonly type: 'beat';
+export interface HeartbeatMessage {
+  readonly type: 'heartbeat';
   readonly group: string;
   readonly epoch: number;
-  readonly leader: Stander;
+  readonly leader: CandidateId;
   readonly round: number;
   /** `null` once the voter has said that it has stored this config. */
   readonly config: VoterConfig | null;

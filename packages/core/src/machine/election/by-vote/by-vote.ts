@@ -2,22 +2,35 @@ import { emit, violation, wake } from '../../context.ts';
 import type { LeaveReason, TermEndReason } from '../../effect.ts';
 import type { Link } from '../../links/links.ts';
 import { others } from '../../members/roster.ts';
-import { epochOf, seeEpoch, type View } from '../../members/view.ts';
+import { epochOf, observeEpoch, type View } from '../../members/view.ts';
 import type { MemberRecord } from '../../wire/record.ts';
 import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage } from '../election.ts';
-import { type Bar, bar, isAble, lift, liftExpired, STEADY_MS } from '../eligibility.ts';
-import { denialOf, receiveAck, receiveAsk, receiveBeat, voteOf } from './ballot.ts';
-import type { AskMessage, BallotMessage, BeatMessage } from './ballot-message.ts';
+import {
+  clearExpired,
+  clearIneligible,
+  type IneligibilityReason,
+  isEligible,
+  markIneligible,
+  STEADY_MS,
+} from '../eligibility.ts';
+import type { BallotMessage, HeartbeatMessage, RequestVoteMessage } from './ballot-message.ts';
+import { Bootstrap } from './bootstrap.ts';
 import { CandidateRole } from './candidate.ts';
-import { DurableBallot, type FollowingEffect } from './durable-ballot.ts';
+import { DurableVoter, type ElectionEffect } from './durable-voter.ts';
 import { Evidence } from './evidence.ts';
 import { FollowerRole } from './follower.ts';
-import { Founding } from './founding.ts';
 import { LeaderRole } from './leader.ts';
 import type { QuorumSettings } from './settings.ts';
 import type { VoterConfig } from './voter-config.ts';
 import { VoterMessages } from './voter-messages.ts';
+import {
+  denialOf,
+  receiveAck,
+  receiveHeartbeat,
+  receiveRequestVote,
+  voteOf,
+} from './voter-state.ts';
 import type { ChangeDone, StorageProblem, VoterRole, VotersChange, Voting } from './voting.ts';
 
 /**
@@ -29,13 +42,13 @@ export class QuorumElection extends Election implements Voting {
   readonly #settings: QuorumSettings;
   readonly #messages: VoterMessages;
   readonly #evidence: Evidence;
-  readonly #durable: DurableBallot;
-  readonly #founding: Founding;
+  readonly #durable: DurableVoter;
+  readonly #bootstrap: Bootstrap;
   readonly #asFollower: FollowerRole;
   readonly #asCandidate: CandidateRole;
   readonly #asLeader: LeaderRole;
   /** The voters, and this node's role among them, as the application was told last. */
-  #told: { readonly config: VoterConfig | null; readonly role: VoterRole };
+  #emitted: { readonly config: VoterConfig | null; readonly role: VoterRole };
   /** When this node's last long stall ended. */
   #resumedAt = -Infinity;
 
@@ -44,29 +57,29 @@ export class QuorumElection extends Election implements Voting {
     this.#settings = settings;
     this.#messages = new VoterMessages(view);
     this.#evidence = new Evidence(view, settings);
-    this.#durable = new DurableBallot(view, settings, (effect) => this.#carryOut(effect));
+    this.#durable = new DurableVoter(view, settings, (effect) => this.#execute(effect));
     this.#asFollower = new FollowerRole(view, settings);
     const parts = {
       view,
       settings,
       messages: this.#messages,
       current: this.current,
-      bars: this.bars,
+      ineligibility: this.ineligibility,
       evidence: this.#evidence,
       durable: this.#durable,
       asFollower: this.#asFollower,
     };
-    this.#founding = new Founding(parts);
+    this.#bootstrap = new Bootstrap(parts);
     this.#asCandidate = new CandidateRole(parts);
     this.#asLeader = new LeaderRole({
       ...parts,
-      founding: this.#founding,
+      bootstrap: this.#bootstrap,
       offer: this.offer,
       transfer: (id) => this.transfer(id),
       endTerm: (reason) => this.#endTerm(reason),
     });
-    this.#told = { config: null, role: this.role };
-    bar(this.view, this.bars, 'voteless');
+    this.#emitted = { config: null, role: this.role };
+    markIneligible(this.view, this.ineligibility, 'voteless');
   }
 
   get config(): VoterConfig | null {
@@ -89,16 +102,16 @@ export class QuorumElection extends Election implements Voting {
   // Requests of the application.
 
   fenced(highestEpoch: number): void {
-    seeEpoch(this.view, highestEpoch);
-    this.giveUp('fenced');
+    observeEpoch(this.view, highestEpoch);
+    this.relinquish('fenced');
   }
 
   changeVoters(change: VotersChange, done: ChangeDone): void {
     this.#asLeader.changeVoters(change, done);
   }
 
-  ask(): void {
-    this.#asLeader.hurry();
+  requestConfirmation(): void {
+    this.#asLeader.expedite();
   }
 
   isConfirmed(since: number): boolean {
@@ -110,8 +123,8 @@ export class QuorumElection extends Election implements Voting {
   restore(bytes: Uint8Array | null, freshId: string): void {
     this.#durable.restore(bytes, freshId);
     // A voter that has had a record before may have promised something.
-    if (bytes) this.#asFollower.heard(null);
-    this.#founding.hurry();
+    if (bytes) this.#asFollower.renewLease(null);
+    this.#bootstrap.expedite();
   }
 
   storageFailed(problem: StorageProblem, message: string): void {
@@ -122,20 +135,21 @@ export class QuorumElection extends Election implements Voting {
 
   stored(ticket: number): void {
     this.#durable.stored(ticket);
-    this.#founding.hurry();
+    this.#bootstrap.expedite();
   }
 
   stalled(gapMs: number): void {
     // The clock may have jumped, and this voter would vote against a leader sooner than it has promised (Q6).
-    this.#asFollower.heard(this.#asFollower.leader);
-    const { view, bars } = this;
+    this.#asFollower.renewLease(this.#asFollower.leader);
+    const { view, ineligibility } = this;
     if (gapMs <= view.options.detection.minLeaderSuspicionMs) return;
     const isRepeated = view.now - gapMs < this.#resumedAt + STEADY_MS;
     this.#resumedAt = view.now;
     // A leader that keeps resuming just before the election timeout would never be replaced (Q13).
-    const isUnsteady = bars.has('stalled') || (isRepeated && this.#asLeader.isPublic);
-    if (isUnsteady && others(view).some(isAble)) bar(view, bars, 'stalled', STEADY_MS);
-    this.#asLeader.doubt();
+    const isUnsteady = ineligibility.has('stalled') || (isRepeated && this.#asLeader.isAnnounced);
+    if (isUnsteady && others(view).some(isEligible))
+      markIneligible(view, ineligibility, 'stalled', STEADY_MS);
+    this.#asLeader.invalidateLease();
   }
 
   override rosterChanged(change: LeaveReason | 'update'): void {
@@ -144,15 +158,15 @@ export class QuorumElection extends Election implements Voting {
     // A leader that leaves gives up its lease. One that is only thought dead may still hold it.
     const isReleased = isYielded(this.view) || change === 'leave';
     if (claim && isReleased) this.#asFollower.released(claim.instance);
-    this.#founding.hurry();
+    this.#bootstrap.expedite();
   }
 
   poll(now: number): void {
-    this.#founding.poll(now);
-    this.#tellRole();
-    liftExpired(this.view, this.bars);
+    this.#bootstrap.poll(now);
+    this.#emitRoleChange();
+    clearExpired(this.view, this.ineligibility);
     const isAway = this.current.leader?.hint === 'away';
-    if (this.current.poll() && isAway) this.#asFollower.hurry();
+    if (this.current.poll() && isAway) this.#asFollower.expedite();
     this.#asLeader.poll(now);
     this.#asCandidate.poll(now);
   }
@@ -162,62 +176,68 @@ export class QuorumElection extends Election implements Voting {
   receive(own: ElectionMessage, sender: MemberRecord, link: Link): void {
     const from = sender.instance;
     if (own.type === 'transfer') {
-      return this.#durable.whenStored(() => this.#takeTransfer(own.epoch, from, link));
+      return this.#durable.whenStored(() => this.#handleTransfer(own.epoch, from, link));
     }
     if (own.type === 'fenced') {
       return violation(this.view, link.peer, 'E12', '"fenced", where voters decide');
     }
-    const group = this.#durable.ballot?.record.group ?? '';
+    const group = this.#durable.voterState?.record.group ?? '';
     const message = this.#messages.read(own.payload, sender, group, link.peer);
     if (!message) return;
-    this.#durable.whenStored(() => this.#take(message, from));
+    this.#durable.whenStored(() => this.#dispatch(message, from));
     wake(this.view);
   }
 
-  #take(message: BallotMessage, from: string): void {
+  #dispatch(message: BallotMessage, from: string): void {
     switch (message.type) {
-      case 'ask':
-        return this.#takeAsk(message);
+      case 'request-vote':
+        return this.#handleRequestVote(message);
       case 'vote':
         return this.#asCandidate.vote(message);
-      case 'beat':
-        return this.#takeBeat(message);
+      case 'heartbeat':
+        return this.#handleHeartbeat(message);
       case 'ack':
-        this.#durable.step((ballot) => receiveAck(ballot, message));
+        this.#durable.step((voterState) => receiveAck(voterState, message));
         return this.#asLeader.acknowledged(message);
       case 'config':
-        this.#durable.takeConfig(message.group, message.config);
+        this.#durable.adoptConfig(message.group, message.config);
     }
-    this.#founding.heard(message, from);
+    this.#bootstrap.receive(message, from);
   }
 
-  #takeAsk(ask: AskMessage): void {
-    const { ballot } = this.#durable;
-    if (!ballot) return;
+  #handleRequestVote(request: RequestVoteMessage): void {
+    const { voterState } = this.#durable;
+    if (!voterState) return;
     // A voter stands only when it knows that all founders have stored the first config.
-    if (ask.group === ballot.record.group) this.#durable.founded();
+    if (request.group === voterState.record.group) this.#durable.markBootstrapped();
     const own = this.#evidence.read();
-    const role = this.#asLeader.isOn ? this.#asLeader : this.#asFollower;
-    const reluctance = role.reluctance(ask, ballot.record.epoch);
-    const isRecent = this.#evidence.compare(ask.evidence, own) >= 0;
-    const context = { reluctance, isRecent, evidence: own };
-    if (!ask.isTrial) return this.#durable.step((voter) => receiveAsk(voter, ask, context));
-    const denial = denialOf(ballot, ask, context);
-    if (denial === 'evidence') this.#asFollower.knowsMore = true;
-    this.#messages.send(ask.candidate.instance, voteOf(ballot, ask, denial, ballot.record, own));
+    const role = this.#asLeader.isActive ? this.#asLeader : this.#asFollower;
+    const leaseDenial = role.leaseDenial(request, voterState.record.epoch);
+    const isRecent = this.#evidence.compare(request.evidence, own) >= 0;
+    const context = { leaseDenial, isRecent, evidence: own };
+    if (!request.isPreVote)
+      return this.#durable.step((voter) => receiveRequestVote(voter, request, context));
+    const denial = denialOf(voterState, request, context);
+    if (denial === 'evidence') this.#asFollower.hasNewerEvidence = true;
+    this.#messages.send(
+      request.candidate.instance,
+      voteOf(voterState, request, denial, voterState.record, own),
+    );
   }
 
-  #takeBeat(beat: BeatMessage): void {
-    const { instance } = beat.leader;
-    this.#durable.step((ballot) => receiveBeat(ballot, beat, this.#evidence.read()));
-    if (beat.epoch !== this.#durable.reached || this.#asLeader.isOn) return;
-    this.#durable.founded();
-    this.#asFollower.heard(instance);
+  #handleHeartbeat(heartbeat: HeartbeatMessage): void {
+    const { instance } = heartbeat.leader;
+    this.#durable.step((voterState) =>
+      receiveHeartbeat(voterState, heartbeat, this.#evidence.read()),
+    );
+    if (heartbeat.epoch !== this.#durable.reached || this.#asLeader.isActive) return;
+    this.#durable.markBootstrapped();
+    this.#asFollower.renewLease(instance);
     this.#asCandidate.end();
   }
 
   /** The leader permits this node to stand at once (Q10). */
-  #takeTransfer(epoch: number, from: string, link: Link): void {
+  #handleTransfer(epoch: number, from: string, link: Link): void {
     const { reached } = this.#durable;
     // The leader repeats its offer; once this node has stood, the offer is of an earlier epoch.
     if (epoch < reached) return;
@@ -228,7 +248,7 @@ export class QuorumElection extends Election implements Voting {
 
   // Steps that the methods above share.
 
-  #carryOut(effect: FollowingEffect): void {
+  #execute(effect: ElectionEffect): void {
     switch (effect.type) {
       case 'reply':
         return this.#messages.send(effect.to, effect.message);
@@ -243,18 +263,18 @@ export class QuorumElection extends Election implements Voting {
 
   /** This node's term, its candidacy, or its way from one to the other is over. */
   #endTerm(reason: TermEndReason): void {
-    const { isPublic, acknowledgedAt } = this.#asLeader;
+    const { isAnnounced, acknowledgedAt } = this.#asLeader;
     // A leader that stood still, and has heard of no majority since, does not stand at once: another
     // voter should lead next (E8).
-    if (isPublic && !Number.isFinite(acknowledgedAt)) {
-      bar(this.view, this.bars, 'stalled', STEADY_MS);
+    if (isAnnounced && !Number.isFinite(acknowledgedAt)) {
+      markIneligible(this.view, this.ineligibility, 'stalled', STEADY_MS);
     }
     this.#asLeader.end(reason === 'transferred');
     this.#asCandidate.end();
-    this.#durable.standDown();
-    if (isPublic) {
+    this.#durable.stepDown();
+    if (isAnnounced) {
       emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
-      this.current.giveUp(reason);
+      this.current.relinquish(reason);
     }
     // The other voters have time to stand first.
     this.#asFollower.open(this.#settings.electionTimeoutMs[0]);
@@ -262,14 +282,15 @@ export class QuorumElection extends Election implements Voting {
 
   protected override adopt(claim: MemberRecord): void {
     // A node that has won a later epoch goes on.
-    if (claim.claimed > this.#durable.reached) this.giveUp('higher-epoch');
+    if (claim.claimed > this.#durable.reached) this.relinquish('higher-epoch');
     super.adopt(claim);
     this.offer.end(this.offer.to === claim.instance);
   }
 
-  protected giveUp(reason: TermEndReason): void {
+  protected relinquish(reason: TermEndReason): void {
     // A node that may not lead any more also ends its candidacy.
-    if (this.#asLeader.isOn || this.bars.has(reason as Bar)) this.#endTerm(reason);
+    if (this.#asLeader.isActive || this.ineligibility.has(reason as IneligibilityReason))
+      this.#endTerm(reason);
   }
 
   protected rival({ claimed }: MemberRecord, link: Link): void {
@@ -277,13 +298,13 @@ export class QuorumElection extends Election implements Voting {
   }
 
   /** Tells the application, once, when the voters or this node's role among them have changed. */
-  #tellRole(): void {
+  #emitRoleChange(): void {
     const { config, role } = this;
-    const before = this.#told;
+    const before = this.#emitted;
     if (config === before.config && role === before.role) return;
-    this.#told = { config, role };
-    if (role === 'voter') lift(this.view, this.bars, 'voteless');
-    else bar(this.view, this.bars, 'voteless');
+    this.#emitted = { config, role };
+    if (role === 'voter') clearIneligible(this.view, this.ineligibility, 'voteless');
+    else markIneligible(this.view, this.ineligibility, 'voteless');
     // All founders have stored the first config: there may be votes.
     if (before.role === 'founding' && this.#asFollower.leader === null) this.#asFollower.open();
     emit(this.view, { type: 'voterschange' });

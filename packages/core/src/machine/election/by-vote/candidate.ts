@@ -1,27 +1,27 @@
 import { isDue, wake } from '../../context.ts';
-import { isAmnesty } from '../../members/detector.ts';
+import { isInGracePeriod } from '../../members/detector.ts';
 import type { Entry } from '../../members/entry.ts';
 import { others } from '../../members/roster.ts';
 import type { View } from '../../members/view.ts';
-import { type Bars, isAble } from '../eligibility.ts';
+import { type Ineligibility, isEligible } from '../eligibility.ts';
 import { compareInQueue } from '../strategy.ts';
-import { type Ballot, receiveVote, stand } from './ballot.ts';
 import type { Permit, VoteMessage } from './ballot-message.ts';
 import { Campaign } from './campaign.ts';
-import type { DurableBallot } from './durable-ballot.ts';
+import type { DurableVoter } from './durable-voter.ts';
 import type { Evidence } from './evidence.ts';
 import type { FollowerRole } from './follower.ts';
 import type { QuorumSettings } from './settings.ts';
 import { TimerProbe } from './timer-probe.ts';
 import type { VoterMessages } from './voter-messages.ts';
+import { receiveVote, startCampaign, type VoterState } from './voter-state.ts';
 
 interface CandidateParts {
   readonly view: View;
   readonly settings: QuorumSettings;
   readonly messages: VoterMessages;
-  readonly bars: Bars;
+  readonly ineligibility: Ineligibility;
   readonly evidence: Evidence;
-  readonly durable: DurableBallot;
+  readonly durable: DurableVoter;
   readonly asFollower: FollowerRole;
 }
 
@@ -44,79 +44,83 @@ export class CandidateRole {
 
   vote(vote: VoteMessage): void {
     this.#campaign?.count(vote);
-    this.#parts.durable.step((ballot) => receiveVote(ballot, vote));
+    this.#parts.durable.step((voterState) => receiveVote(voterState, vote));
   }
 
   /** Stands at once, with the leader's permit (Q10). */
   permitted(permit: Permit): void {
-    if (this.#mayStand) this.#ask(false, permit);
+    if (this.#mayCampaign) this.#requestVotes(false, permit);
   }
 
   poll(now: number): void {
-    const { ballot, role } = this.#parts.durable;
+    const { voterState, role } = this.#parts.durable;
     if (role === 'voter') this.#probe.poll(this.#parts.view);
-    if (!ballot || ballot.isStoring || ballot.role === 'leader') return;
+    if (!voterState || voterState.isStoring || voterState.role === 'leader') return;
     if (this.#campaign) this.#pollCampaign(this.#campaign, now);
-    else this.#pollStand(ballot);
+    else this.#pollElectionTimeout(voterState);
   }
 
-  #pollStand(ballot: Ballot): void {
-    if (ballot.role !== 'follower' || !this.#mayStand) return;
+  #pollElectionTimeout(voterState: VoterState): void {
+    if (voterState.role !== 'follower' || !this.#mayCampaign) return;
     const { settings, asFollower, view } = this.#parts;
     // A voter that has missed its time has coarse timers. One that ranks before it may just have woken it.
-    const isLate = view.now > asFollower.standsAt(this.#rank, false) + LATE_MS;
+    const isLate = view.now > asFollower.campaignsAt(this.#rank, false) + LATE_MS;
     const isThrottled =
       isLate || this.#probe.isThrottled || view.self.record.hidden || view.stall.gridMs > 0;
-    const at = asFollower.standsAt(this.#rank, isThrottled);
-    if (isDue(view, at)) this.#ask(settings.preVote);
+    const at = asFollower.campaignsAt(this.#rank, isThrottled);
+    if (isDue(view, at)) this.#requestVotes(settings.preVote);
   }
 
   #pollCampaign(campaign: Campaign, now: number): void {
     const { view, messages, durable, asFollower } = this.#parts;
-    const { question, tally } = campaign;
-    if (question.isTrial && tally === 'won') return this.#ask(false);
+    const { request, tally } = campaign;
+    if (request.isPreVote && tally === 'won') return this.#requestVotes(false);
     if (tally === 'lost' || now >= campaign.until) {
       this.#campaign = null;
-      durable.standDown();
+      durable.stepDown();
       asFollower.failed();
       return wake(view);
     }
-    for (const { id } of campaign.due(now)) messages.sendTo(id, question);
+    for (const { id } of campaign.due(now)) messages.sendTo(id, request);
     wake(view, campaign.poll());
   }
 
   /** Asks for votes or, in a trial, whether there would be some. */
-  #ask(isTrial: boolean, permit: Permit | null = null): void {
+  #requestVotes(isPreVote: boolean, permit: Permit | null = null): void {
     const { durable, evidence, view } = this.#parts;
     const { epochSeen } = view;
-    if (!isTrial) durable.step((ballot) => stand(ballot, epochSeen));
-    const { ballot } = durable;
-    if (!ballot?.record.config) return;
-    const { group, config, epoch: reached } = ballot.record;
-    const epoch = isTrial ? Math.max(reached, epochSeen) + 1 : reached;
-    const about = { group, isTrial, epoch, candidate: ballot.self, config, permit };
-    this.#campaign = new Campaign({ type: 'ask', ...about, evidence: evidence.read() }, view.now);
+    if (!isPreVote) durable.step((voterState) => startCampaign(voterState, epochSeen));
+    const { voterState } = durable;
+    if (!voterState?.record.config) return;
+    const { group, config, epoch: reached } = voterState.record;
+    const epoch = isPreVote ? Math.max(reached, epochSeen) + 1 : reached;
+    const about = { group, isPreVote, epoch, candidate: voterState.self, config, permit };
+    this.#campaign = new Campaign(
+      { type: 'request-vote', ...about, evidence: evidence.read() },
+      view.now,
+    );
     wake(view);
   }
 
-  get #mayStand(): boolean {
-    const { view, bars, durable, asFollower } = this.#parts;
+  get #mayCampaign(): boolean {
+    const { view, ineligibility, durable, asFollower } = this.#parts;
     if (durable.role !== 'voter' || durable.isStoring) return false;
-    if (isAmnesty(view) || !view.isSettled) return false;
+    if (isInGracePeriod(view) || !view.isSettled) return false;
     // A voter that does not want to lead, or keeps stalling, stands as a last resort, if the others know less (Q3).
-    return [...bars.keys()].every(
-      (bar) => asFollower.knowsMore && (bar === 'unwilling' || bar === 'stalled'),
+    return [...ineligibility.keys()].every(
+      (reason) => asFollower.hasNewerEvidence && (reason === 'unwilling' || reason === 'stalled'),
     );
   }
 
   /** How many living voters that want to lead come before this one (Q5): all, if it does not want to itself. */
   get #rank(): number {
-    const { view, settings, bars } = this.#parts;
+    const { view, settings, ineligibility } = this.#parts;
     const { self } = view;
     const isBefore = (entry: Entry) =>
-      isAble(entry) &&
+      isEligible(entry) &&
       entry.instance !== view.claim?.instance &&
-      (bars.has('unwilling') || compareInQueue(entry.record, self.record, settings.rankBy) < 0);
+      (ineligibility.has('unwilling') ||
+        compareInQueue(entry.record, self.record, settings.rankBy) < 0);
     return others(view).filter(isBefore).length;
   }
 }

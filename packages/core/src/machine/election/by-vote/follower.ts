@@ -1,5 +1,5 @@
 import type { Context } from '../../context.ts';
-import type { AskMessage } from './ballot-message.ts';
+import type { RequestVoteMessage } from './ballot-message.ts';
 import type { QuorumSettings } from './settings.ts';
 
 /**
@@ -10,19 +10,19 @@ export class FollowerRole {
   readonly #context: Context;
   readonly #settings: QuorumSettings;
   /** Since it has heard a leader, this voter has refused a candidate that knows less than it does (Q3). */
-  knowsMore = false;
+  hasNewerEvidence = false;
   #leader: string | null = null;
   #stickyUntil = -Infinity;
   /** From when on the voter that ranks first may stand. */
   #openAt = -Infinity;
   /** Which part of the random delay this voter waits. */
-  #draw: number;
+  #jitter: number;
   #failures = 0;
 
   constructor(context: Context, settings: QuorumSettings) {
     this.#context = context;
     this.#settings = settings;
-    this.#draw = context.options.random();
+    this.#jitter = context.options.random();
   }
 
   /** Instance of the leader that was heard last; `null` once that leader has given its lease up. */
@@ -31,13 +31,13 @@ export class FollowerRole {
   }
 
   /** `null`: after a restart this voter may have forgotten that it has just heard a leader (Q6). */
-  heard(leader: string | null): void {
+  renewLease(leader: string | null): void {
     const { stickyMs, electionTimeoutMs } = this.#settings;
     this.#leader = leader;
     this.#stickyUntil = this.#context.now + stickyMs;
     this.open(electionTimeoutMs[0]);
     this.#failures = 0;
-    this.knowsMore = false;
+    this.hasNewerEvidence = false;
   }
 
   /** A leader has given its lease up itself: nobody needs to wait for its end. */
@@ -49,7 +49,7 @@ export class FollowerRole {
   }
 
   /** The leader has very probably crashed: this voter waits only for as long as it has promised (M17). */
-  hurry(): void {
+  expedite(): void {
     this.#openAt = Math.min(this.#openAt, Math.max(this.#context.now, this.#stickyUntil));
   }
 
@@ -61,21 +61,24 @@ export class FollowerRole {
   /** A candidacy of this voter came to nothing. */
   failed(): void {
     this.#failures += 1;
-    this.#draw = this.#context.options.random();
+    this.#jitter = this.#context.options.random();
     this.open();
   }
 
   /** When this voter stands if `rank` others come before it. */
-  standsAt(rank: number, isThrottled: boolean): number {
+  campaignsAt(rank: number, isThrottled: boolean): number {
     const { electionTimeoutMs, rankStepMs, backoffFactor, maxBackoffMs } = this.#settings;
     const [shortest, longest] = electionTimeoutMs;
     const stepMs = isThrottled ? Math.max(rankStepMs, RANK_STEP_THROTTLED_MS) : rankStepMs;
     const randomMs = Math.min((longest - shortest) * backoffFactor ** this.#failures, maxBackoffMs);
-    return this.#openAt + rank * stepMs + this.#draw * randomMs;
+    return this.#openAt + rank * stepMs + this.#jitter * randomMs;
   }
 
   /** Why this voter, which has reached the epoch `reached`, votes for no such candidate now. */
-  reluctance({ candidate, permit }: AskMessage, reached: number): 'sticky' | 'silent' | null {
+  leaseDenial(
+    { candidate, permit }: RequestVoteMessage,
+    reached: number,
+  ): 'sticky' | 'silent' | null {
     const { now } = this.#context;
     const isPermitted = permit?.epoch === reached && permit.instance === this.#leader;
     if (isPermitted || candidate.instance === this.#leader || now >= this.#stickyUntil) return null;

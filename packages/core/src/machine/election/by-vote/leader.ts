@@ -3,28 +3,28 @@ import type { TermEndReason } from '../../effect.ts';
 import { changeSelf, others } from '../../members/roster.ts';
 import type { View } from '../../members/view.ts';
 import type { CurrentClaim } from '../current-claim.ts';
-import type { Bars } from '../eligibility.ts';
+import type { Ineligibility } from '../eligibility.ts';
 import type { Transfer } from '../transfer.ts';
-import { type Acknowledgement, Answers } from './answers.ts';
-import { type Ballot, reconfigure } from './ballot.ts';
-import type { AckMessage, AskMessage } from './ballot-message.ts';
-import type { DurableBallot } from './durable-ballot.ts';
+import { type AckFields, AckTracker } from './ack-tracker.ts';
+import type { AckMessage, RequestVoteMessage } from './ballot-message.ts';
+import type { Bootstrap } from './bootstrap.ts';
+import type { DurableVoter } from './durable-voter.ts';
 import type { Evidence } from './evidence.ts';
 import type { FollowerRole } from './follower.ts';
-import type { Founding } from './founding.ts';
 import type { QuorumSettings } from './settings.ts';
 import { VoterChanges } from './voter-changes.ts';
 import type { Voter, VoterConfig } from './voter-config.ts';
 import type { VoterMessages } from './voter-messages.ts';
+import { reconfigure, type VoterState } from './voter-state.ts';
 import type { ChangeDone, VotersChange } from './voting.ts';
 
 /** One term of this node: from winning to the end. */
 interface Term {
-  readonly answers: Answers;
+  readonly acks: AckTracker;
   readonly changes: VoterChanges;
   /** A majority has acknowledged a beat, and this node has told its claim to all. */
-  isPublic: boolean;
-  beatAt: number;
+  isAnnounced: boolean;
+  heartbeatAt: number;
   /** The term ends then, unless a majority answers (Q4). */
   endsAt: number;
 }
@@ -34,10 +34,10 @@ interface LeaderParts {
   readonly settings: QuorumSettings;
   readonly messages: VoterMessages;
   readonly current: CurrentClaim;
-  readonly bars: Bars;
+  readonly ineligibility: Ineligibility;
   readonly evidence: Evidence;
-  readonly durable: DurableBallot;
-  readonly founding: Founding;
+  readonly durable: DurableVoter;
+  readonly bootstrap: Bootstrap;
   readonly offer: Transfer;
   /** Offers the lead to a member; false if that may not lead, or this node does not. */
   transfer(id: string): boolean;
@@ -56,17 +56,17 @@ export class LeaderRole {
   }
 
   /** Whether this node has won its epoch, and has not lost it since. */
-  get isOn(): boolean {
+  get isActive(): boolean {
     return this.#term !== null;
   }
 
-  get isPublic(): boolean {
-    return this.#term?.isPublic ?? false;
+  get isAnnounced(): boolean {
+    return this.#term?.isAnnounced ?? false;
   }
 
   /** Until when the term is valid; 0 when it is not. A leader that gives a permit gives up its lease (Q10). */
   get validUntil(): number {
-    return this.isPublic && this.#parts.offer.to === null ? Math.max(0, this.#leaseUntil) : 0;
+    return this.isAnnounced && this.#parts.offer.to === null ? Math.max(0, this.#leaseUntil) : 0;
   }
 
   /** Until when no other voter can be elected: counted from when the acknowledged beat was sent (Q6). */
@@ -80,34 +80,34 @@ export class LeaderRole {
    */
   get acknowledgedAt(): number {
     const { config } = this.#parts.durable;
-    const sentAt = config && this.#term?.answers.majoritySentAt(config);
+    const sentAt = config && this.#term?.acks.majoritySentAt(config);
     return sentAt ?? -Infinity;
   }
 
   /** A leader votes for nobody but the member that it hands over to (Q4). */
-  reluctance({ candidate }: AskMessage): 'sticky' | null {
+  leaseDenial({ candidate }: RequestVoteMessage): 'sticky' | null {
     return candidate.instance === this.#parts.offer.to ? null : 'sticky';
   }
 
   begin(): void {
     const { view, settings } = this.#parts;
     const { now } = view;
-    const answers = new Answers(settings.leaseMs);
+    const acks = new AckTracker(settings.leaseMs);
     const changes = new VoterChanges({
       ...this.#parts,
-      answers,
+      acks,
       reconfigure: (voters) => this.#reconfigure(voters),
     });
     const endsAt = now + settings.stickyMs;
-    this.#term = { answers, changes, isPublic: false, beatAt: now, endsAt };
+    this.#term = { acks, changes, isAnnounced: false, heartbeatAt: now, endsAt };
     // The voter to which this node has handed over an earlier term has not won.
     this.#parts.offer.end(false);
   }
 
   /** Sends the next beat at once. */
-  hurry(): void {
+  expedite(): void {
     const { view } = this.#parts;
-    if (this.#term) this.#term.beatAt = view.now;
+    if (this.#term) this.#term.heartbeatAt = view.now;
     wake(view);
   }
 
@@ -115,12 +115,12 @@ export class LeaderRole {
    * This node stood still: only new answers show that the voters have elected no other leader. The term goes on
    * for the length of a lease, to wait for them (E8, Q6).
    */
-  doubt(): void {
-    if (!this.#term?.isPublic) return;
+  invalidateLease(): void {
+    if (!this.#term?.isAnnounced) return;
     const { view, settings } = this.#parts;
-    this.#term.answers.countFrom(view.now);
+    this.#term.acks.countFrom(view.now);
     this.#term.endsAt = view.now + settings.leaseMs;
-    this.hurry();
+    this.expedite();
   }
 
   end(isHandedOver: boolean): void {
@@ -131,7 +131,7 @@ export class LeaderRole {
   }
 
   changeVoters(change: VotersChange, done: ChangeDone): void {
-    if (this.#term?.isPublic) this.#term.changes.ask(change, done);
+    if (this.#term?.isAnnounced) this.#term.changes.enqueue(change, done);
     else done('not-leader');
   }
 
@@ -139,8 +139,8 @@ export class LeaderRole {
     const { durable } = this.#parts;
     const term = this.#term;
     if (!term || ack.epoch !== durable.reached) return;
-    if (!this.#audience(term).includes(ack.voter.id)) return;
-    this.#take(ack, term);
+    if (!this.#recipients(term).includes(ack.voter.id)) return;
+    this.#recordAck(ack, term);
   }
 
   poll(now: number): void {
@@ -150,75 +150,76 @@ export class LeaderRole {
       this.#parts.endTerm('lease-expired');
       this.#parts.asFollower.open();
     }
-    const { ballot, config } = durable;
+    const { voterState, config } = durable;
     const term = this.#term;
-    if (!term || !ballot || !config) return;
+    if (!term || !voterState || !config) return;
     // Had this node not paused, its beats might have been acknowledged in time.
     const hasPaused = view.stall.gapMs > settings.leaseMs / 2;
     const isEnding = now + settings.heartbeatMs >= term.endsAt;
-    if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.doubt();
-    if (now >= term.beatAt && !ballot.isStoring) this.#beat(ballot, config, term);
-    if (!term.isPublic && this.#leaseUntil > now) this.#proclaim(ballot, term);
+    if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.invalidateLease();
+    if (now >= term.heartbeatAt && !voterState.isStoring)
+      this.#sendHeartbeat(voterState, config, term);
+    if (!term.isAnnounced && this.#leaseUntil > now) this.#announce(voterState, term);
     if (now >= term.endsAt) return this.#parts.endTerm('quorum-lost');
-    if (term.isPublic) term.changes.poll(ballot, config, offer.to !== null);
-    this.#passOn(term);
-    if (!ballot.isStoring) wake(view, term.beatAt);
+    if (term.isAnnounced) term.changes.poll(voterState, config, offer.to !== null);
+    this.#handOverIfUnfit(term);
+    if (!voterState.isStoring) wake(view, term.heartbeatAt);
     wake(view, term.endsAt);
   }
 
   /** Ids of all that get beats: the voters, and the node that is to become one. */
-  #audience({ changes }: Term): readonly string[] {
+  #recipients({ changes }: Term): readonly string[] {
     const ids = (this.#parts.durable.config?.voters ?? []).map(({ id }) => id);
     return changes.learner === null ? ids : [...ids, changes.learner];
   }
 
-  #beat({ self, record }: Ballot, config: VoterConfig, term: Term): void {
+  #sendHeartbeat({ self, record }: VoterState, config: VoterConfig, term: Term): void {
     const { view, messages, settings } = this.#parts;
     const { now } = view;
     const { epoch, group } = record;
-    term.beatAt = now + settings.heartbeatMs;
-    const round = term.answers.send(now);
+    term.heartbeatAt = now + settings.heartbeatMs;
+    const round = term.acks.send(now);
     const written = { configEpoch: config.epoch, configVersion: config.version };
-    this.#take({ voter: self, round, ...written, evidence: '' }, term);
-    for (const id of this.#audience(term)) {
-      const news = term.answers.holds(id, config) ? null : config;
-      messages.sendTo(id, { type: 'beat', group, epoch, leader: self, round, config: news });
+    this.#recordAck({ voter: self, round, ...written, evidence: '' }, term);
+    for (const id of this.#recipients(term)) {
+      const news = term.acks.holds(id, config) ? null : config;
+      messages.sendTo(id, { type: 'heartbeat', group, epoch, leader: self, round, config: news });
     }
   }
 
-  #take(ack: Acknowledgement, term: Term): void {
-    term.answers.take(ack, this.#parts.view.now);
+  #recordAck(ack: AckFields, term: Term): void {
+    term.acks.record(ack, this.#parts.view.now);
     term.endsAt = Math.max(term.endsAt, this.#leaseUntil);
   }
 
   /** A majority has acknowledged this leader: from here on it leads. */
-  #proclaim(ballot: Ballot, term: Term): void {
-    term.isPublic = true;
+  #announce(voterState: VoterState, term: Term): void {
+    term.isAnnounced = true;
     term.endsAt = this.#leaseUntil;
     const { current, view } = this.#parts;
-    const { epoch } = ballot.record;
+    const { epoch } = voterState.record;
     // This node may have answered a claim that was forged in its name by giving that very epoch up (E3).
     if (view.self.record.yielded >= epoch) changeSelf(view, { yielded: epoch - 1 });
     current.claim(epoch, 'elected');
-    this.#parts.founding.tellAll();
+    this.#parts.bootstrap.broadcast();
   }
 
   /** An unwilling or stalling leader hands over to a responsive candidate that has caught up (Q3, Q13). */
-  #passOn({ answers, isPublic }: Term): void {
-    const { bars, view, evidence, offer, transfer } = this.#parts;
-    const shouldHandOver = bars.has('unwilling') || bars.has('stalled');
-    if (!shouldHandOver || !isPublic || offer.to !== null) return;
+  #handOverIfUnfit({ acks, isAnnounced }: Term): void {
+    const { ineligibility, view, evidence, offer, transfer } = this.#parts;
+    const shouldHandOver = ineligibility.has('unwilling') || ineligibility.has('stalled');
+    if (!shouldHandOver || !isAnnounced || offer.to !== null) return;
     const own = evidence.read();
     for (const { record } of others(view)) {
-      const answer = answers.of(record.id);
-      if (!answer || !answers.isRecent(answer, view.now)) continue;
+      const answer = acks.of(record.id);
+      if (!answer || !acks.isRecent(answer, view.now)) continue;
       if (evidence.compare(answer.evidence, own) >= 0 && transfer(record.id)) return;
     }
   }
 
   #reconfigure(voters: readonly Voter[]): void {
-    this.#parts.durable.step((ballot) => reconfigure(ballot, voters));
-    this.hurry();
-    this.#parts.founding.tellAll();
+    this.#parts.durable.step((voterState) => reconfigure(voterState, voters));
+    this.expedite();
+    this.#parts.bootstrap.broadcast();
   }
 }

@@ -1,6 +1,6 @@
 import { byte, CodecError, fields, fromBytes, text, toBytes } from '../../wire/fields.ts';
 import { MAX_NAME_BYTES, name } from '../../wire/message.ts';
-import { config, epoch, optional, stander } from './ballot-codec.ts';
+import { candidateId, config, epoch, optional } from './ballot-codec.ts';
 import type { VoterRecord } from './voter-record.ts';
 
 /** Whose record it is: the node `id` of a cluster. */
@@ -40,7 +40,7 @@ const LAYOUT = /* @__PURE__ */ fields<RecordOwner & { version: number; record: V
     group: text(MAX_NAME_BYTES),
     storageId: name,
     epoch,
-    votedFor: optional(stander),
+    votedFor: optional(candidateId),
     config: optional(config),
   }),
 });

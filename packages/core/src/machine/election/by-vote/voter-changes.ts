@@ -1,16 +1,16 @@
 import { wake } from '../../context.ts';
 import type { View } from '../../members/view.ts';
-import type { Answers } from './answers.ts';
-import { type Ballot, isHeld, refusalOf } from './ballot.ts';
+import type { AckTracker } from './ack-tracker.ts';
 import type { Evidence } from './evidence.ts';
 import type { QuorumSettings } from './settings.ts';
 import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
+import { isConfigCommitted, refusalOf, type VoterState } from './voter-state.ts';
 import type { ChangeDone, ChangeRefusal, VotersChange } from './voting.ts';
 
 interface ChangesParts {
   readonly view: View;
   readonly settings: QuorumSettings;
-  readonly answers: Answers;
+  readonly acks: AckTracker;
   readonly evidence: Evidence;
   reconfigure(voters: readonly Voter[]): void;
 }
@@ -47,7 +47,7 @@ export class VoterChanges {
     for (const { done } of this.#requests.splice(0)) done?.('lost');
   }
 
-  ask(change: VotersChange, done: ChangeDone | null): void {
+  enqueue(change: VotersChange, done: ChangeDone | null): void {
     const { view } = this.#parts;
     if (this.#requests.length >= MAX_REQUESTS) return done?.('too-many');
     const until = view.now + CHANGE_MS;
@@ -61,45 +61,46 @@ export class VoterChanges {
     return request?.kind === 'add' && !request.isWritten ? request.id : null;
   }
 
-  poll(ballot: Ballot, config: VoterConfig, isHandingOver: boolean): void {
-    const { answers, view } = this.#parts;
+  poll(voterState: VoterState, config: VoterConfig, isHandingOver: boolean): void {
+    const { acks, view } = this.#parts;
     const request = this.#requests[0];
     if (!request) {
       if (!isHandingOver) this.#pollPolicy(config, view.now);
       return;
     }
-    const refusal = this.#advance(request, ballot, config, isHandingOver);
+    const refusal = this.#advance(request, voterState, config, isHandingOver);
     const isAutomatic = request.done === null;
     // Catching up can take arbitrarily long, so an automatic change makes way for the application's.
     const isPreempted = isAutomatic && this.#requests.length > 1 && BEHIND.includes(refusal);
-    const isOpen = PASSING.includes(refusal) || (BEHIND.includes(refusal) && !isPreempted);
+    const isOpen = TRANSIENT.includes(refusal) || (BEHIND.includes(refusal) && !isPreempted);
     if (isOpen && view.now < request.until) {
       return wake(view, Math.min(request.until, view.now + POLL_MS));
     }
     if (isAutomatic) this.#refusedCount = refusal ? this.#refusedCount + 1 : 0;
     request.done?.(refusal);
     this.#requests.shift();
-    if (!config.voters.some(({ id }) => id === request.id)) answers.forget(request.id);
+    if (!config.voters.some(({ id }) => id === request.id)) acks.forget(request.id);
     wake(view);
   }
 
   /** Does the next step; gives what keeps the change from being done, `null` once it is. */
   #advance(
     request: Request,
-    ballot: Ballot,
+    voterState: VoterState,
     config: VoterConfig,
     isHandingOver: boolean,
   ): ChangeRefusal | null {
-    if (request.isWritten) return !ballot.isStoring && isHeld(ballot) ? null : 'config-quorum';
+    if (request.isWritten)
+      return !voterState.isStoring && isConfigCommitted(voterState) ? null : 'config-quorum';
     if (isHandingOver) return 'transfer-pending';
     const { kind, id, done } = request;
     const voters = kind === 'add' ? this.#with(id, config) : without(id, config);
     if (voters === null || typeof voters === 'string') return voters;
-    const refusal = refusalOf(ballot, voters);
+    const refusal = refusalOf(voterState, voters);
     if (refusal) return refusal;
     // The leader waits for most of the new voters to answer: without them it could not undo the change.
-    if (this.#isServed(voters)) {
-      const lag = this.#checkEvidence(request, ballot.self, config, voters);
+    if (this.#hasActiveQuorum(voters)) {
+      const lag = this.#checkEvidence(request, voterState.self, config, voters);
       if (lag) return lag;
       this.#parts.reconfigure(voters);
       this.#changedAt = this.#parts.view.now;
@@ -122,10 +123,9 @@ export class VoterChanges {
     config: VoterConfig,
     voters: readonly Voter[],
   ): ChangeRefusal | null {
-    const { answers, evidence } = this.#parts;
+    const { acks, evidence } = this.#parts;
     const own = evidence.read();
-    const evidenceOf = (voter: Voter) =>
-      isSameVoter(voter, self) ? own : answers.evidenceOf(voter);
+    const evidenceOf = (voter: Voter) => (isSameVoter(voter, self) ? own : acks.evidenceOf(voter));
     request.target ??= evidence.newestOf([own]) || evidence.newestOf(config.voters.map(evidenceOf));
     const { target } = request;
     const behind = voters.filter((voter) => evidence.compare(evidenceOf(voter), target) < 0);
@@ -135,14 +135,14 @@ export class VoterChanges {
 
   /** The voters and a new one, `null` if it is one already, or why it cannot be one yet. */
   #with(id: string, config: VoterConfig): readonly Voter[] | ChangeRefusal | null {
-    const { answers } = this.#parts;
-    if (!this.#isHere(id)) return 'not-a-member';
+    const { acks } = this.#parts;
+    if (!this.#isReachable(id)) return 'not-a-member';
     const known = config.voters.find((voter) => voter.id === id);
     // With another storage it is another voter: the old one has to be removed first (Q2).
     if (known) return this.#isReplaced(known) ? 'one-at-a-time' : null;
-    const answer = answers.of(id);
+    const answer = acks.of(id);
     if (!answer) return 'no-storage';
-    const isReady = answers.holds(id, config) && answer.count >= LEARNER_ROUNDS;
+    const isReady = acks.holds(id, config) && answer.count >= LEARNER_ROUNDS;
     return isReady ? [...config.voters, answer.voter] : 'not-following';
   }
 
@@ -153,7 +153,7 @@ export class VoterChanges {
       const wanted = [...this.#wanted(config, now)];
       // Rotate, so that a change that keeps failing does not block the others.
       const change = wanted[this.#refusedCount % wanted.length];
-      if (change) this.ask(change, null);
+      if (change) this.enqueue(change, null);
     }
     wake(this.#parts.view, this.#changedAt + SETTLE_MS);
   }
@@ -170,35 +170,35 @@ export class VoterChanges {
       if (id === replaced?.id) continue;
       if (voters.some((voter) => voter.id === id)) this.#returning.delete(id);
       // The leader adds a newcomer that has gone again when it is back; until then it makes other changes.
-      else if (this.#isHere(id)) yield { kind: 'add', id };
+      else if (this.#isReachable(id)) yield { kind: 'add', id };
     }
     const { removeAfterMs, minVoters } = this.#parts.settings;
     if (removeAfterMs === null || voters.length <= minVoters) return;
     const gone = voters.find((voter) => this.#isGone(voter, now - removeAfterMs));
-    if (gone && this.#isServed(voters)) yield { kind: 'remove', id: gone.id };
+    if (gone && this.#hasActiveQuorum(voters)) yield { kind: 'remove', id: gone.id };
   }
 
   /** Whether a node answers under this voter's id with another storage: the old one is gone for good. */
   #isReplaced(voter: Voter): boolean {
-    const answer = this.#parts.answers.of(voter.id);
+    const answer = this.#parts.acks.of(voter.id);
     return answer !== undefined && !isSameVoter(answer.voter, voter);
   }
 
-  #isHere(id: string): boolean {
-    return this.#parts.view.living.get(id)?.suspectedAt === Infinity;
+  #isReachable(id: string): boolean {
+    return this.#parts.view.alive.get(id)?.suspectedAt === Infinity;
   }
 
   #isGone(voter: Voter, since: number): boolean {
-    const { answers, view } = this.#parts;
-    const heardAt = Math.max(answers.heardAt(voter), this.#begunAt);
-    return !view.living.get(voter.id) && heardAt <= since;
+    const { acks, view } = this.#parts;
+    const heardAt = Math.max(acks.heardAt(voter), this.#begunAt);
+    return !view.alive.get(voter.id) && heardAt <= since;
   }
 
   /** Whether a majority of these voters has answered of late. */
-  #isServed(voters: readonly Voter[]): boolean {
-    const { answers, view } = this.#parts;
-    const living = voters.filter((voter) => view.now < answers.heardAt(voter) + LIVING_MS);
-    return living.length >= majorityOf(voters.length);
+  #hasActiveQuorum(voters: readonly Voter[]): boolean {
+    const { acks, view } = this.#parts;
+    const alive = voters.filter((voter) => view.now < acks.heardAt(voter) + ACTIVE_MS);
+    return alive.length >= majorityOf(voters.length);
   }
 }
 
@@ -209,7 +209,11 @@ function without(id: string, { voters }: VoterConfig): readonly Voter[] | null {
 }
 
 /** These pass once the nodes that a change needs have answered. */
-const PASSING: readonly (ChangeRefusal | null)[] = ['no-storage', 'not-following', 'config-quorum'];
+const TRANSIENT: readonly (ChangeRefusal | null)[] = [
+  'no-storage',
+  'not-following',
+  'config-quorum',
+];
 /** These pass once the application has replicated its state. */
 const BEHIND: readonly (ChangeRefusal | null)[] = ['learner-behind', 'voters-behind'];
 /** The leader refuses a change when they have not after so long. */
@@ -224,4 +228,4 @@ const MAX_REQUESTS = 8;
  */
 const LEARNER_ROUNDS = 3;
 /** A voter that has acknowledged a beat within this time counts as living. */
-const LIVING_MS = 3000;
+const ACTIVE_MS = 3000;

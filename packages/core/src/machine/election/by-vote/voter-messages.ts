@@ -6,7 +6,7 @@ import type { MemberRecord } from '../../wire/record.ts';
 import { decodeBallot, encodeBallot } from './ballot-codec.ts';
 import type { BallotMessage } from './ballot-message.ts';
 import type { Voter, VoterConfig } from './voter-config.ts';
-import type { Stander } from './voter-record.ts';
+import type { CandidateId } from './voter-record.ts';
 
 /** Carries the messages of voters to each other, and refuses what nobody can honestly have sent (Q8). */
 export class VoterMessages {
@@ -22,11 +22,11 @@ export class VoterMessages {
 
   /** Does nothing when no member has this id, or it is this node's own. */
   sendTo(id: string, message: BallotMessage): void {
-    const entry = this.#view.living.get(id);
+    const entry = this.#view.alive.get(id);
     if (entry && entry !== this.#view.self) this.send(entry.instance, message);
   }
 
-  tellAll(message: BallotMessage): void {
+  broadcast(message: BallotMessage): void {
     broadcast(this.#view, { type: 'ballot', payload: encodeBallot(message) });
   }
 
@@ -63,8 +63,8 @@ export class VoterMessages {
 /** A message claims these things of its sender. A vote names its voter, and the candidate by its instance. */
 interface Claims {
   readonly voter?: Voter;
-  readonly leader?: Stander;
-  readonly candidate?: Stander;
+  readonly leader?: CandidateId;
+  readonly candidate?: CandidateId;
   readonly epoch?: number;
   readonly reached?: number;
   readonly config?: VoterConfig | null;

@@ -1,7 +1,7 @@
 import type { Voter, VoterConfig } from './voter-config.ts';
 
 /** A candidate: one start of a voter. */
-export interface Stander extends Voter {
+export interface CandidateId extends Voter {
   readonly instance: string;
 }
 
@@ -13,7 +13,7 @@ export interface VoterRecord {
   /** The highest epoch that this voter has taken part in. */
   readonly epoch: number;
   /** For whom it has voted in that epoch. */
-  readonly votedFor: Stander | null;
+  readonly votedFor: CandidateId | null;
   readonly config: VoterConfig | null;
 }
 

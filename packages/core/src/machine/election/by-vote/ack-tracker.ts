@@ -2,12 +2,12 @@ import type { AckMessage } from './ballot-message.ts';
 import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
 
 /** The part of an acknowledgement that the leader keeps. */
-export type Acknowledgement = Pick<
+export type AckFields = Pick<
   AckMessage,
   'voter' | 'round' | 'configEpoch' | 'configVersion' | 'evidence'
 >;
 
-interface Answer extends Acknowledgement {
+interface Ack extends AckFields {
   readonly at: number;
   /** When the leader has sent the beat. */
   readonly sentAt: number;
@@ -16,9 +16,9 @@ interface Answer extends Acknowledgement {
 }
 
 /** The last answer of each node to the beats of this leader: its lease, and all that it knows of the voters. */
-export class Answers {
+export class AckTracker {
   readonly #leaseMs: number;
-  readonly #last = new Map<string, Answer>();
+  readonly #last = new Map<string, Ack>();
   /** When each round was sent, oldest first. A round that is older than the lease is long cannot renew it. */
   readonly #sentAt = new Map<number, number>();
   #round = 0;
@@ -29,7 +29,7 @@ export class Answers {
   }
 
   /** The last answer of the node with this id, whatever its storage is. */
-  of(id: string): Answer | undefined {
+  of(id: string): Ack | undefined {
     return this.#last.get(id);
   }
 
@@ -54,23 +54,24 @@ export class Answers {
     return this.#round;
   }
 
-  take(ack: Acknowledgement, now: number): void {
+  record(ack: AckFields, now: number): void {
     const { voter, round, configEpoch: epoch, configVersion: version } = ack;
     const sentAt = this.#sentAt.get(round);
     const before = this.#last.get(voter.id);
     if (sentAt === undefined || (before && before.round >= round)) return;
-    const isSame = before && isSameVoter(before.voter, voter) && isHeld(before, { epoch, version });
+    const isSame =
+      before && isSameVoter(before.voter, voter) && hasStored(before, { epoch, version });
     this.#last.set(voter.id, { ...ack, at: now, sentAt, count: isSame ? before.count + 1 : 1 });
   }
 
   /** Whether the node with this id has stored a config. */
   holds(id: string, config: VoterConfig): boolean {
     const answer = this.of(id);
-    return answer !== undefined && isHeld(answer, config);
+    return answer !== undefined && hasStored(answer, config);
   }
 
   /** Whether an answer acknowledges a heartbeat sent within one lease, and since the last stall. */
-  isRecent({ sentAt }: Answer, now: number): boolean {
+  isRecent({ sentAt }: Ack, now: number): boolean {
     return sentAt >= this.#since && now < sentAt + this.#leaseMs;
   }
 
@@ -81,7 +82,7 @@ export class Answers {
 
   /** When a voter has answered last; `-Infinity` for never. */
   heardAt(voter: Voter): number {
-    return this.#ofVoter(voter)?.at ?? NEVER_YET;
+    return this.#ofVoter(voter)?.at ?? NEVER;
   }
 
   /**
@@ -91,24 +92,24 @@ export class Answers {
   majoritySentAt(config: VoterConfig): number {
     const sentAt = config.voters.map((voter) => {
       const answer = this.#ofVoter(voter);
-      const counts = answer && isHeld(answer, config) && answer.sentAt >= this.#since;
-      return counts ? answer.sentAt : NEVER_YET;
+      const counts = answer && hasStored(answer, config) && answer.sentAt >= this.#since;
+      return counts ? answer.sentAt : NEVER;
     });
-    return sentAt.sort((a, b) => b - a)[majorityOf(sentAt.length) - 1] ?? NEVER_YET;
+    return sentAt.sort((a, b) => b - a)[majorityOf(sentAt.length) - 1] ?? NEVER;
   }
 
   /** A node with another storage is another voter (Q2). */
-  #ofVoter(voter: Voter): Answer | undefined {
+  #ofVoter(voter: Voter): Ack | undefined {
     const answer = this.of(voter.id);
     return answer && isSameVoter(answer.voter, voter) ? answer : undefined;
   }
 }
 
-function isHeld(
-  { configEpoch, configVersion }: Acknowledgement,
+function hasStored(
+  { configEpoch, configVersion }: AckFields,
   { epoch, version }: Pick<VoterConfig, 'epoch' | 'version'>,
 ): boolean {
   return configEpoch === epoch && configVersion === version;
 }
 
-const NEVER_YET = -Infinity;
+const NEVER = -Infinity;

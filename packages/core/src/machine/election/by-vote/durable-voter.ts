@@ -1,35 +1,35 @@
 import { type Context, emit, isPlausible } from '../../context.ts';
 import { CodecError } from '../../wire/fields.ts';
-import {
-  type Ballot,
-  type BallotEffect,
-  type BallotStep,
-  receiveConfig,
-  standDown,
-  startBallot,
-  stored,
-} from './ballot.ts';
 import { decodeRecord, encodeRecord } from './record-codec.ts';
 import type { QuorumSettings } from './settings.ts';
 import { compareConfigs, hasVoter, type VoterConfig } from './voter-config.ts';
 import { blankRecord, type VoterRecord } from './voter-record.ts';
+import {
+  createVoterState,
+  receiveConfig,
+  stepDown,
+  stored,
+  type VoterEffect,
+  type VoterState,
+  type VoterStep,
+} from './voter-state.ts';
 import type { StorageProblem, VoterRole } from './voting.ts';
 
 /** Effects of the ballot that the rest of the election carries out. */
-export type FollowingEffect = Exclude<BallotEffect, { readonly type: 'store' }>;
+export type ElectionEffect = Exclude<VoterEffect, { readonly type: 'store' }>;
 
 /**
  * Keeps this node's ballot in the store. While the host writes the record, new messages wait, and so do the
  * answers that rest on it. A node without a store has no ballot, and only observes (Q2).
  */
-export class DurableBallot {
+export class DurableVoter {
   readonly #context: Context;
   readonly #settings: QuorumSettings;
-  readonly #carryOut: (effect: FollowingEffect) => void;
-  #ballot: Ballot | null = null;
+  readonly #execute: (effect: ElectionEffect) => void;
+  #voterState: VoterState | null = null;
   /** Whether this voter still waits for the host to give it the stored record. */
   #isPending: boolean;
-  #isFounded = false;
+  #isBootstrapped = false;
   #ticket = 0;
   /** Inputs that wait until the host has written the record. */
   #deferred: (() => void)[] = [];
@@ -39,48 +39,48 @@ export class DurableBallot {
   constructor(
     context: Context,
     settings: QuorumSettings,
-    carryOut: (effect: FollowingEffect) => void,
+    execute: (effect: ElectionEffect) => void,
   ) {
     this.#context = context;
     this.#settings = settings;
-    this.#carryOut = carryOut;
+    this.#execute = execute;
     this.#isPending = context.options.hasStore ?? false;
   }
 
-  get ballot(): Ballot | null {
-    return this.#ballot;
+  get voterState(): VoterState | null {
+    return this.#voterState;
   }
 
   get isStoring(): boolean {
-    return this.#ballot?.isStoring ?? false;
+    return this.#voterState?.isStoring ?? false;
   }
 
   /** The epoch that this voter has reached. */
   get reached(): number {
-    return this.#ballot?.record.epoch ?? 0;
+    return this.#voterState?.record.epoch ?? 0;
   }
 
   get config(): VoterConfig | null {
-    return this.#ballot?.record.config ?? this.#knownConfig;
+    return this.#voterState?.record.config ?? this.#knownConfig;
   }
 
   /** Whether every founder is known to have stored the first config (Q0). */
-  get isFounded(): boolean {
-    return this.#isFounded || this.reached > 0;
+  get isBootstrapped(): boolean {
+    return this.#isBootstrapped || this.reached > 0;
   }
 
   get role(): VoterRole {
     if (this.#isPending) return 'starting';
-    if (!this.#ballot) return 'observer';
-    const { record, self } = this.#ballot;
-    if (hasVoter(record.config, self)) return this.isFounded ? 'voter' : 'founding';
+    if (!this.#voterState) return 'observer';
+    const { record, self } = this.#voterState;
+    if (hasVoter(record.config, self)) return this.isBootstrapped ? 'voter' : 'founding';
     return record.config === null && this.#settings.voters.includes(self.id)
       ? 'founding'
       : 'observer';
   }
 
-  founded(): void {
-    this.#isFounded = true;
+  markBootstrapped(): void {
+    this.#isBootstrapped = true;
   }
 
   /** Takes what the store held (Q1). */
@@ -90,7 +90,7 @@ export class DurableBallot {
     try {
       const record = bytes ? this.#read(bytes) : blankRecord(freshId);
       this.#isPending = false;
-      this.#ballot = { ...startBallot(id, instance, record), isStoring: bytes === null };
+      this.#voterState = { ...createVoterState(id, instance, record), isStoring: bytes === null };
       if (!bytes) this.#store(record);
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
@@ -107,10 +107,10 @@ export class DurableBallot {
 
   /** The store does not work, so this node only observes from now on (Q2). */
   fail(problem: StorageProblem, message: string): void {
-    if (!this.#isPending && !this.#ballot) return;
+    if (!this.#isPending && !this.#voterState) return;
     this.#isPending = false;
     this.#knownConfig = this.config;
-    this.#ballot = null;
+    this.#voterState = null;
     this.#deferred = [];
     const detail = `this node only observes from now on: ${message}`;
     emit(this.#context, { type: 'fault', code: problem, message: detail });
@@ -118,7 +118,7 @@ export class DurableBallot {
 
   stored(ticket: number): void {
     if (!this.isStoring || ticket !== this.#ticket) return;
-    this.step((ballot) => stored(ballot));
+    this.step((voterState) => stored(voterState));
     for (const input of this.#deferred.splice(0)) this.whenStored(input);
   }
 
@@ -129,23 +129,23 @@ export class DurableBallot {
   }
 
   /** Takes a step of the ballot, and carries out its effects. A node without a ballot does nothing. */
-  step(step: (ballot: Ballot) => BallotStep): void {
-    if (!this.#ballot) return;
-    const { ballot, effects } = step(this.#ballot);
-    this.#ballot = ballot;
+  step(step: (voterState: VoterState) => VoterStep): void {
+    if (!this.#voterState) return;
+    const { voterState, effects } = step(this.#voterState);
+    this.#voterState = voterState;
     for (const effect of effects) {
       if (effect.type === 'store') this.#store(effect.record);
-      else this.#carryOut(effect);
+      else this.#execute(effect);
     }
   }
 
-  standDown(): void {
-    if (this.#ballot) this.#ballot = standDown(this.#ballot);
+  stepDown(): void {
+    if (this.#voterState) this.#voterState = stepDown(this.#voterState);
   }
 
   /** Takes a config that is newer; an observer without a storage only keeps it in mind. */
-  takeConfig(group: string, config: VoterConfig): void {
-    this.step((ballot) => receiveConfig(ballot, group, config));
+  adoptConfig(group: string, config: VoterConfig): void {
+    this.step((voterState) => receiveConfig(voterState, group, config));
     const known = this.#knownConfig;
     if (!known || compareConfigs(config, known) > 0) this.#knownConfig = config;
   }
