@@ -3,12 +3,9 @@ import {
   oldestNode,
   type Strategy,
 } from '../../packages/core/src/machine/election/strategy.ts';
+import type { SimClockFault, SimNodeOptions } from '../../packages/core/src/testing/index.ts';
 import type { CounterFailure } from '../../packages/core/src/testing/simulator/sim-counter.ts';
 import type { SimNet } from '../../packages/core/src/testing/simulator/sim-net.ts';
-import type {
-  SimClockFault,
-  SimNodeOptions,
-} from '../../packages/core/src/testing/simulator/sim-node.ts';
 import type { StoreFailure } from '../../packages/core/src/testing/simulator/sim-store.ts';
 import type { Simulation } from '../../packages/core/src/testing/simulator/simulate.ts';
 import type { Hint } from '../../packages/core/src/transport/transport.ts';

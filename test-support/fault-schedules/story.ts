@@ -4,7 +4,7 @@ import type {
   SimNode,
   SimNodeOptions,
 } from '../../packages/core/src/testing/simulator/sim-node.ts';
-import type { SimulateOptions } from '../../packages/core/src/testing/simulator/sim-options.ts';
+import type { SimulateOptions } from '../../packages/core/src/testing/simulator/simulate.ts';
 import {
   type Simulation,
   SimulationError,

@@ -19,10 +19,11 @@ export {
   transportContract,
 } from './contracts/transport-contract.ts';
 export { type FaultyTransport, faults } from './faults.ts';
+export type { SimClockFault } from './simulator/sim-clock.ts';
 export type { FenceEntry, FenceVerdict, SimFence } from './simulator/sim-fence.ts';
 export type { SimNet } from './simulator/sim-net.ts';
 export type { SimStats } from './simulator/sim-network.ts';
-export type { SimClockFault, SimEvent, SimNode, SimNodeOptions } from './simulator/sim-node.ts';
-export type { SimulateOptions } from './simulator/sim-options.ts';
+export type { SimEvent, SimNode, SimNodeOptions } from './simulator/sim-node.ts';
 export type { SimStore, StoreFailure } from './simulator/sim-store.ts';
+export type { SimulateOptions } from './simulator/simulate.ts';
 export { type Simulation, SimulationError, simulate } from './simulator/simulate.ts';

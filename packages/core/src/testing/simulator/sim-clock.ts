@@ -1,5 +1,13 @@
 import type { Scheduler } from './scheduler.ts';
 
+/** How the clocks of a node are wrong. */
+export interface SimClockFault {
+  /** How far the wall clock jumps, in milliseconds; negative is back. @defaultValue 0 */
+  readonly jumpMs?: number;
+  /** How fast its monotonic clock and its timers run from now on; 1 is right. */
+  readonly rate?: number;
+}
+
 /**
  * The two clocks of one simulated node: a monotonic one, which does not begin at zero, and a wall
  * clock, which can jump. Both run at `rate`. Before `startAt` both stand still.

@@ -1,10 +1,9 @@
 import type { Lifecycle } from '../../base/link.ts';
 import type { Host } from '../../platform/host.ts';
 import { sleepAwareClock } from '../../platform/system-host.ts';
+import { checkNumber } from './check-range.ts';
 import type { Scheduler, Task } from './scheduler.ts';
-import type { SimClock } from './sim-clock.ts';
-import type { SimClockFault } from './sim-node.ts';
-import { checkNumber } from './sim-options.ts';
+import type { SimClock, SimClockFault } from './sim-clock.ts';
 
 /** What a simulated host is made of. */
 export interface SimHostParts {

@@ -1,6 +1,6 @@
 import { BOOLEAN, checkOptions, integer } from '../../base/validation.ts';
+import { checkNumber, checkRange } from './check-range.ts';
 import type { SimNetwork } from './sim-network.ts';
-import { checkNumber, checkRange } from './sim-options.ts';
 
 /** The faults of a simulated network. Nodes are not notified, except by `reconnect()`. */
 export class SimNet {

@@ -5,6 +5,7 @@ import { MeshNode } from '../../mesh/mesh-node.ts';
 import type { JoinOptions } from '../../mesh/options.ts';
 import type { Quorum } from '../../mesh/quorum.ts';
 import type { Observation } from './checkers.ts';
+import type { SimClockFault } from './sim-clock.ts';
 import type { SimHost } from './sim-host.ts';
 
 /** One public event of a node, with ids in place of members. */
@@ -42,14 +43,6 @@ export interface SimNodeOptions
   readonly voter?: boolean;
   /** How its clocks are wrong from the beginning on, as in `sim.clock()`. */
   readonly clock?: SimClockFault;
-}
-
-/** How the clocks of a node are wrong. */
-export interface SimClockFault {
-  /** How far the wall clock jumps, in milliseconds; negative is back. @defaultValue 0 */
-  readonly jumpMs?: number;
-  /** How fast its monotonic clock and its timers run from now on; 1 is right. */
-  readonly rate?: number;
 }
 
 /** Who is told what happens to a node. */

@@ -10,11 +10,11 @@ import {
 } from '../../base/validation.ts';
 import type { Strategy } from '../../machine/election/strategy.ts';
 import type { Quorum } from '../../mesh/quorum.ts';
-import type { SimNode, SimNodeOptions } from './sim-node.ts';
-import type { Simulation } from './simulate.ts';
+import { checkNumber, checkRange } from './check-range.ts';
+import type { SimNodeOptions } from './sim-node.ts';
 
 /** Options of {@link simulate}; what is not named here goes to every node as in `join()`. */
-export interface SimulateOptions extends SimNodeOptions {
+export interface SimSettings extends SimNodeOptions {
   /** A whole number from 0: equal seeds and equal calls give equal runs, to the byte. */
   readonly seed: number;
   /** How many nodes (`n1`, `n2`, …), or which. @defaultValue 3 */
@@ -41,14 +41,14 @@ export interface SimulateOptions extends SimNodeOptions {
   readonly jitter?: boolean;
   /** `messages`: the trace also has a line for each message that arrives. @defaultValue `'events'` */
   readonly trace?: 'events' | 'messages';
-  /** Called with each node that starts, restarts included: where an application sets its node up. */
-  readonly started?: (node: SimNode, sim: Simulation) => void;
   /** Command that repeats the run, for error messages. @defaultValue says what the seed is */
   readonly replay?: string;
 }
 
 /** The options that go to every node. */
-export function nodeOptionsOf(options: SimulateOptions): SimNodeOptions {
+export function nodeOptionsOf(
+  options: SimSettings & { readonly started?: unknown },
+): SimNodeOptions {
   const {
     seed: _seed,
     engine: _engine,
@@ -67,7 +67,7 @@ export function nodeOptionsOf(options: SimulateOptions): SimNodeOptions {
 }
 
 /** Leaves out the options of nodes, which are checked when nodes start. @throws TypeError or RangeError. */
-export function checkSimulateOptions(options: SimulateOptions): void {
+export function checkSimulateOptions(options: SimSettings): void {
   if (typeof options !== 'object' || options === null)
     throw new TypeError(`options must be an object, got ${formatValue(options)}`);
   for (const [name, rule] of Object.entries<Rule>(RULES)) {
@@ -85,22 +85,6 @@ export function checkSimulateOptions(options: SimulateOptions): void {
   checkNumber('startSpreadMs', startSpreadMs, 0, Number.MAX_SAFE_INTEGER);
 }
 
-/** @throws TypeError or RangeError that names the argument. */
-export function checkNumber(name: string, value: number, low: number, high: number): void {
-  if (typeof value !== 'number')
-    throw new TypeError(`${name} must be a number, got ${formatValue(value)}`);
-  if (value >= low && value <= high) return;
-  throw new RangeError(`${name} must be from ${low} to ${high}, got ${value}`);
-}
-
-/** @throws TypeError or RangeError that names the argument. */
-export function checkRange(name: string, range: readonly [number, number]): void {
-  checkValue(name, range, RANGE);
-  const [low, high] = range;
-  checkNumber(`${name}[0]`, low, 0, Number.MAX_SAFE_INTEGER);
-  checkNumber(`${name}[1]`, high, low, Number.MAX_SAFE_INTEGER);
-}
-
 function checkIds(ids: readonly string[]): void {
   const twice = ids.find((id, index) => ids.indexOf(id) !== index);
   if (twice !== undefined)
@@ -109,9 +93,9 @@ function checkIds(ids: readonly string[]): void {
 
 const RULES: Rules<
   Pick<
-    SimulateOptions,
-    'browser' | 'cluster' | 'election' | 'engine' | 'jitter' | 'replay' | 'started' | 'trace'
-  >
+    SimSettings,
+    'browser' | 'cluster' | 'election' | 'engine' | 'jitter' | 'replay' | 'trace'
+  > & { started?: unknown }
 > = {
   browser: oneOf('chromium', 'webkit'),
   cluster: TEXT,
@@ -131,12 +115,6 @@ const NODES: Rule = [
   'array',
   'a number, or an array of ids and of { id }',
   (value) => Array.isArray(value) && value.every((node) => typeof (node?.id ?? node) === 'string'),
-];
-
-const RANGE: Rule = [
-  'array',
-  'an array of two numbers',
-  (value) => Array.isArray(value) && value.length === 2,
 ];
 
 /** More nodes than any cluster that the protocol is meant for. */

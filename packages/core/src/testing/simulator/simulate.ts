@@ -2,36 +2,30 @@ import { BOOLEAN, checkOptions, checkValue, DURATION, FUNCTION } from '../../bas
 import { DEFAULTS } from '../../mesh/options.ts';
 import { DEFAULT_HANG_TIMEOUT_MS } from '../../tabs/engine.ts';
 import type { Hint } from '../../transport/transport.ts';
+import { checkNumber } from './check-range.ts';
 import { allCheckers, type Checker, type Observation } from './checkers.ts';
 import { Scheduler } from './scheduler.ts';
 import { Settling } from './settling.ts';
 import type { SimBrowser } from './sim-browser.ts';
-import { SimClock } from './sim-clock.ts';
+import { SimClock, type SimClockFault } from './sim-clock.ts';
 import type { SimEnvironmentWatcher } from './sim-environment.ts';
 import { SimFence } from './sim-fence.ts';
 import { SimMesh } from './sim-mesh.ts';
 import type { SimNet } from './sim-net.ts';
 import type { SimStats } from './sim-network.ts';
-import {
-  electionMode,
-  readOf,
-  type SimClockFault,
-  type SimNode,
-  type SimNodeOptions,
-} from './sim-node.ts';
-import {
-  checkNumber,
-  checkSimulateOptions,
-  nodeOptionsOf,
-  type SimulateOptions,
-} from './sim-options.ts';
+import { electionMode, readOf, type SimNode, type SimNodeOptions } from './sim-node.ts';
+import { checkSimulateOptions, nodeOptionsOf, type SimSettings } from './sim-options.ts';
 import { SimProcess } from './sim-process.ts';
 import { between, type Random, seededRandom } from './sim-random.ts';
 import type { SimStore } from './sim-store.ts';
 import { SimTabs } from './sim-tabs.ts';
 import { describeEvent, Trace } from './trace.ts';
 
-export type { SimulateOptions };
+/** Options for {@link simulate}. Node options apply to every node, as in `join()`. */
+export interface SimulateOptions extends SimSettings {
+  /** Called with each node that starts, restarts included: where an application sets its node up. */
+  readonly started?: (node: SimNode, sim: Simulation) => void;
+}
 
 /**
  * Starts a cluster in virtual time. It runs the shipped runtime, machine and codec on simulated

@@ -1,0 +1,23 @@
+import { checkValue, formatValue, type Rule } from '../../base/validation.ts';
+
+/** @throws TypeError or RangeError that names the argument. */
+export function checkNumber(name: string, value: number, low: number, high: number): void {
+  if (typeof value !== 'number')
+    throw new TypeError(`${name} must be a number, got ${formatValue(value)}`);
+  if (value >= low && value <= high) return;
+  throw new RangeError(`${name} must be from ${low} to ${high}, got ${value}`);
+}
+
+/** @throws TypeError or RangeError that names the argument. */
+export function checkRange(name: string, range: readonly [number, number]): void {
+  checkValue(name, range, RANGE);
+  const [low, high] = range;
+  checkNumber(`${name}[0]`, low, 0, Number.MAX_SAFE_INTEGER);
+  checkNumber(`${name}[1]`, high, low, Number.MAX_SAFE_INTEGER);
+}
+
+const RANGE: Rule = [
+  'array',
+  'an array of two numbers',
+  (value) => Array.isArray(value) && value.length === 2,
+];
