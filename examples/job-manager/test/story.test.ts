@@ -5,7 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { command } from '../../../scripts/command.mjs';
 
-const start = fileURLToPath(new URL('../start.mjs', import.meta.url));
+const start = fileURLToPath(
+  new URL('../../../test-support/job-manager/start.mjs', import.meta.url),
+);
 
 // The stories mostly wait for the failure detector, so they are told side by side.
 describe.concurrent.each([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../test-support/job-manager/verdict.mjs';
 import { resultOf, STEPS } from '../job.mjs';
-import { problemsOf } from '../story/verdict.mjs';
 
 const before = { by: 'ada', type: 'step', epoch: 1, step: 8 };
 const after = { by: 'bob', type: 'manages', epoch: 2, step: 8 };

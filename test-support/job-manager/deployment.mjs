@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startRedis } from '../../../test-support/brokers/redis.mjs';
-import { redisJournal } from '../checkpoints.mjs';
-import { STEPS } from '../job.mjs';
-import { Cast } from './cast.mjs';
-import { Road } from './road.mjs';
+import { redisJournal } from '../../examples/job-manager/checkpoints.mjs';
+import { STEPS } from '../../examples/job-manager/job.mjs';
+import { startRedis } from '../brokers/redis.mjs';
+import { Road } from './delay-proxy.mjs';
+import { Cast } from './processes.mjs';
 
 const NAMES = ['ada', 'bob', 'eve', 'kim', 'lea', 'max', 'zoe'];
 
@@ -25,7 +25,7 @@ export class Stage {
   #folder = mkdtempSync(path.join(tmpdir(), 'doyen-job-manager-'));
   #remove = () => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
 
-  /** @param {{ workerCount: number, listener: (report: import('./cast.mjs').Report) => void }} options */
+  /** @param {{ workerCount: number, listener: (report: import('./processes.mjs').Report) => void }} options */
   constructor({ workerCount, listener }) {
     this.workers = NAMES.slice(0, workerCount);
     this.cast = new Cast(listener);
@@ -35,7 +35,7 @@ export class Stage {
   /** @param {{ isRedis: boolean, isFenced: boolean }} options what keeps the checkpoints, and whether it checks */
   async set(options) {
     this.#store = await (options.isRedis ? this.#startRedis() : this.#startStore(options));
-    this.cast.start('signaling', script('../signaling.mjs'));
+    this.cast.start('signaling', script('../../examples/job-manager/signaling.mjs'));
     const { url: signaling } = await this.#untilListening('signaling');
     for (const id of this.workers) await this.#startWorker(id, signaling);
   }
@@ -64,7 +64,7 @@ export class Stage {
 
   async #startStore({ isFenced }) {
     const args = isFenced ? [this.#folder] : [this.#folder, '--unfenced'];
-    this.cast.start('store', script('../store.mjs'), args);
+    this.cast.start('store', script('../../examples/job-manager/store.mjs'), args);
     const { port } = await this.#untilListening('store');
     return {
       target: { host: '127.0.0.1', port },

@@ -6,7 +6,7 @@ const STEPS_BEFORE_LATE = 3;
 /**
  * What happens, scene by scene. Each waits for what is reported, none for a time.
  *
- * @param {import('./stage.mjs').Stage} stage
+ * @param {import('./deployment.mjs').Stage} stage
  * @returns the last step of one manager, and how the next one began
  */
 export async function play({ cast, workers, roads }) {

@@ -1,6 +1,6 @@
+import { Stage } from './deployment.mjs';
 import { lineOf } from './line.mjs';
 import { play } from './plot.mjs';
-import { Stage } from './stage.mjs';
 import { problemsOf, summaryOf } from './verdict.mjs';
 
 /** It takes less than half of it; a busy machine may need long. */

@@ -1,16 +1,14 @@
 // One worker as a process of the story: with faults to order, and without any of them in its code.
-import { faults } from '@doyen/core/testing';
-import { webrtc } from '@doyen/webrtc';
-import wrtc from '@roamhq/wrtc';
-import { WebSocket } from 'ws';
-import { openCheckpoints } from '../checkpoints.mjs';
-import { startWorker } from '../worker.mjs';
+
+import { openCheckpoints } from '../../examples/job-manager/checkpoints.mjs';
+import { createTransport } from '../../examples/job-manager/transport.mjs';
+import { startWorker } from '../../examples/job-manager/worker.mjs';
+import { faults } from '../../packages/core/dist/testing/index.js';
 
 const { id, voters, voteFile, signaling, store } = JSON.parse(process.argv[2]);
 const tell = (report) => process.connected && process.send(report);
 
-// Node has no WebRTC of its own, and Node 20 no WebSocket.
-const transport = faults(webrtc({ signaling, rtc: wrtc, WebSocket }));
+const transport = faults(createTransport(signaling));
 const checkpoints = await openCheckpoints(store);
 const { node, finished } = await startWorker({
   id,

@@ -1,11 +1,11 @@
-import { lastResult, STEPS } from '../job.mjs';
+import { lastResult, STEPS } from '../../examples/job-manager/job.mjs';
 
 /**
  * @typedef {object} Facts
- * @property {import('./cast.mjs').Report} before a step of the manager that was cut off
- * @property {import('./cast.mjs').Report} after how the next one began
- * @property {import('../job.mjs').Checkpoint[]} journal all that the store has let in, oldest first
- * @property {import('./cast.mjs').Report[]} reports
+ * @property {import('./processes.mjs').Report} before a step of the manager that was cut off
+ * @property {import('./processes.mjs').Report} after how the next one began
+ * @property {import('../../examples/job-manager/job.mjs').Checkpoint[]} journal all that the store has let in, oldest first
+ * @property {import('./processes.mjs').Report[]} reports
  */
 
 /** What is not as it should be. @param {Facts} facts */

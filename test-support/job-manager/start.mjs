@@ -22,7 +22,7 @@ async function main() {
   stopForwarding();
   endOnSignals();
   // Known only now: what it imports may not have been installed before.
-  const { tellStory } = await import('./story/story.mjs');
+  const { tellStory } = await import('./story.mjs');
   if (!(await tellStory(options))) process.exitCode = 1;
 }
 

@@ -1,0 +1,13 @@
+import { webrtc } from '@doyen/webrtc';
+import wrtc from '@roamhq/wrtc';
+import { WebSocket } from 'ws';
+
+/**
+ * Creates a WebRTC transport for a Node process. Node has no built-in WebRTC, and Node 20 has no
+ * global `WebSocket`, so both are passed in.
+ *
+ * @param {string} signaling - The signaling server's URL.
+ */
+export function createTransport(signaling) {
+  return webrtc({ signaling, rtc: wrtc, WebSocket });
+}
