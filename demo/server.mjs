@@ -1,5 +1,5 @@
-// The demo on one address: the pages, the signaling server at /v1 with /healthz, the y-websocket
-// server of the editor at /sync/, and at /network the addresses that other devices can open.
+// Serves the whole demo on one port: the pages, signaling (/v1 and /healthz), the editor's
+// y-websocket server (/sync/), and this machine's LAN URLs (/network).
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSignalingServer } from '@doyen/signaling/node';
@@ -8,7 +8,7 @@ import { SyncServer } from './sync/sync-server.mjs';
 
 const root = path.dirname(fileURLToPath(import.meta.url));
 
-/** Many tabs of one machine are the usual case here, and they count as one address. */
+/** Raised because the demo's tabs usually share one IP address. */
 const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
 
 /**
@@ -17,14 +17,15 @@ const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
  * @property {readonly string[]} local URLs for this machine
  * @property {readonly string[]} network URLs for other machines
  * @property {() => void} startSignaling
- * @property {() => Promise<void>} stopSignaling the page is served on
- * @property {() => number} countMembers of all rooms of the signaling server
+ * @property {() => Promise<void>} stopSignaling keeps serving the pages
+ * @property {() => number} countMembers across all signaling rooms
  * @property {SyncServer} sync
  * @property {() => Promise<void>} close ends every connection
  */
 
 /**
- * Serves the built pages, or with `dev` their sources, on `port` or the next free one; 0 = any.
+ * Serves the built pages, or their sources with `dev`. Uses the first free port starting at `port`;
+ * 0 picks any port.
  *
  * @param {{ port?: number, dev?: boolean }} [options]
  * @returns {Promise<DemoServer>}
@@ -32,18 +33,18 @@ const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
 export async function startDemo({ port = 5173, dev = false } = {}) {
   const signaling = new SwitchableSignaling();
   const site = dev ? await developmentSite(port) : await builtSite(port);
-  if (!site.httpServer) throw new Error('The site has no http server of its own.');
+  if (!site.httpServer) throw new Error('Cannot start the demo: Vite created no HTTP server.');
   const sync = new SyncServer();
   const server = /** @type {import('node:http').Server} */ (site.httpServer);
   signaling.attach(server);
   sync.attach(server);
   /** @type {import('vite').Connect.NextHandleFunction} */
   const handle = (request, response, next) => {
-    // For a page on localhost that makes a link for other devices.
+    // Lets a page on localhost build a link for other devices.
     if (request.url === '/network') response.end(JSON.stringify(site.resolvedUrls?.network ?? []));
     else if (!signaling.handle(request, response) && !sync.handle(request, response)) next();
   };
-  // In front of all others, which would answer with a page.
+  // Run before Vite's middleware, which would respond with a page.
   site.middlewares.stack.unshift({ route: '', handle });
   const address = site.httpServer.address();
   return {
@@ -68,10 +69,10 @@ async function builtSite(port) {
     root,
     logLevel: 'warn',
     appType: 'mpa',
-    // Other machines may know this one by any name, and only files that anybody may read are served.
+    // Other devices may use any host name for this machine, and all served files are public.
     preview: { host: true, port, allowedHosts: true },
   });
-  // No server takes what is for neither of them, and it would stay open.
+  // An upgrade request that neither server handles would otherwise stay open.
   site.httpServer.on('upgrade', ({ url = '' }, socket) => {
     if (!/^\/(v1|sync)\//.test(url)) socket.destroy();
   });
@@ -89,7 +90,7 @@ async function developmentSite(port) {
   return site.listen();
 }
 
-/** A signaling server that can be stopped and started again while the page is served on. */
+/** A signaling server that can be restarted while the HTTP server keeps running. */
 class SwitchableSignaling {
   /** @type {import('node:http').Server | null} */
   #server = null;
@@ -114,7 +115,7 @@ class SwitchableSignaling {
     if (this.#server) this.#signaling.attach(this.#server);
   }
 
-  /** All clients may come back at once: a demo has too few of them to overload the server. */
+  /** Clients may all reconnect immediately: the demo has too few to overload the server. */
   stop() {
     return this.#signaling.close({ spreadMs: 0 });
   }

@@ -4,14 +4,14 @@ import { defineConfig } from 'vite';
 const here = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 export default defineConfig(({ command }) => ({
-  // The dev server shows the packages' sources; the built page uses them as they are published.
+  // The dev server uses the packages' sources. The build uses their published output.
   resolve:
     command === 'serve'
       ? { conditions: ['doyen-source', 'module', 'browser', 'development|production'] }
       : {},
-  // It looks for its wasm file beside itself, where a prepared copy would have none.
+  // It loads its Wasm file by a relative URL, which pre-bundling would break.
   optimizeDeps: { exclude: ['@sqlite.org/sqlite-wasm'] },
-  // Workers load some of Doyen only when they need it.
+  // Doyen uses dynamic imports, which require module workers.
   worker: { format: 'es' },
   build: {
     target: 'es2022',

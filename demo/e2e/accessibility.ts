@@ -4,7 +4,7 @@ import type axe from 'axe-core';
 
 const axeFile = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 
-/** axe finds nothing on the page as it is now, in both colour schemes. */
+/** Asserts that axe finds no violations in either color scheme. */
 export async function expectAccessible(page: Page): Promise<void> {
   await page.addScriptTag({ path: axeFile });
   for (const colorScheme of ['light', 'dark'] as const) {

@@ -4,10 +4,10 @@ import { agree, test as base, expect, split } from './tabs.ts';
 
 const TABS_EACH = 3;
 
-/** A term may end while its socket is still being opened; Chromium has a word for that. */
+/** Chromium logs this when a term ends while its socket is still connecting. */
 const ENDED_EARLY = /WebSocket is closed before the connection is established/;
 
-/** Browsers of one test, each a process of its own, with the editor's tabs in them. */
+/** Manages one test's browser processes and their editor tabs. */
 export class Browsers {
   readonly url: string;
   readonly errors: string[] = [];
@@ -37,7 +37,7 @@ export class Browsers {
     return new EditorTab(page).opened();
   }
 
-  /** Three tabs in each of two browsers, the oldest in the first one: that one leads. */
+  /** Opens three tabs in each of two browsers. The leader is in the first browser. */
   async openPair(): Promise<Pair> {
     const [near, far] = await Promise.all([this.launch(), this.launch()]);
     const oldest = await this.open(near);
@@ -53,7 +53,7 @@ export class Browsers {
     return { tabs, first, second };
   }
 
-  /** What tabs say while they are torn down, one leader after the other, is of no interest. */
+  /** Closes the browsers, ignoring errors from the failovers that teardown causes. */
   async close(): Promise<void> {
     this.expectedErrors = /.*/s;
     for (const browser of this.#open) await browser.close();
@@ -71,7 +71,7 @@ export interface Pair {
   readonly second: EditorTab[];
 }
 
-/** The tab that leads, and the others. */
+/** Separates the leader from the followers. */
 export async function splitEditors(
   tabs: readonly EditorTab[],
 ): Promise<{ leader: EditorTab; others: EditorTab[] }> {

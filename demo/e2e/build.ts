@@ -5,7 +5,7 @@ import { tool } from '../../scripts/workspace.mjs';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 
-/** Builds what the tests drive: the same as `npm start` does. */
+/** Builds the demo the same way as `npm start`. */
 export default function build(): void {
   const run = (script: string, ...args: string[]) =>
     execFileSync(process.execPath, [script, ...args], { cwd: root, stdio: 'inherit' });

@@ -2,12 +2,12 @@ import type { Progress } from '../src/coordinator/checkpoint.ts';
 import type { Tab } from './tab.ts';
 import { agree, expect, split, type Tabs, test } from './tabs.ts';
 
-/** Some seconds of work for one tab: enough to interrupt it. */
+/** Takes one tab several seconds, which leaves time to interrupt it. */
 const LONG_WORK = '?picture=small&iterations=10000';
-/** Two for each of three tabs: what a leader hands out at a time. */
+/** The leader assigns two tiles at a time to each of three tabs. */
 const MAX_IN_FLIGHT = 6;
 
-test('the picture is finished by all tabs together, and each shows all of it', async ({ tabs }) => {
+test('all tabs share the work and show the complete picture', async ({ tabs }) => {
   const { all } = await openAtWork(tabs);
   const [progress] = await Promise.all(all.map((tab) => tab.hasCompleted()));
   expect(new Set(progress?.tiles.map(({ by }) => by)).size).toBeGreaterThan(1);
@@ -28,7 +28,7 @@ test('E4, M5: the picture survives the crash of its leader', async ({ tabs }) =>
   await showTheSame([...others, await tabOfItsOwn(tabs)]);
 });
 
-test('E4, M7: the picture survives that its leader’s tab is closed', async ({ tabs }) => {
+test('E4, M7: the picture survives closing the leader’s tab', async ({ tabs }) => {
   const { leader, others } = await openAtWork(tabs);
   const before = await checkpointOf(others);
   await leader.page.close();
@@ -36,14 +36,14 @@ test('E4, M7: the picture survives that its leader’s tab is closed', async ({ 
   await showTheSame(others);
 });
 
-test('E4, E8: late results of a frozen leader are refused, and counted in every tab', async ({
+test('E4, E8: a frozen leader’s late results are rejected and counted in every tab', async ({
   tabs,
 }) => {
   const { all, leader, others } = await openAtWork(tabs);
   const before = await leader.leadership();
   await leader.click('Freeze');
-  // The others' own late results are refused as well: once each has done a tile of the new epoch,
-  // these are counted.
+  // The followers' late results are rejected too. They have all been counted once each follower has
+  // finished a tile in the new epoch.
   for (const tab of others) {
     const id = await tab.id();
     const hasNewTile = async () =>
@@ -64,9 +64,7 @@ test('E4, E8: late results of a frozen leader are refused, and counted in every 
   await showTheSame(all);
 });
 
-test('a tab that comes late gets what is done, and another picture can be begun', async ({
-  tabs,
-}) => {
+test('a late joiner receives the finished tiles and can start a new picture', async ({ tabs }) => {
   const first = await tabs.open({ query: '?picture=small&iterations=500' });
   await first.hasCompleted();
   const late = await tabs.open({ query: '?picture=large' });
@@ -80,8 +78,8 @@ test('a tab that comes late gets what is done, and another picture can be begun'
 });
 
 /**
- * Three tabs that have just begun a picture together. The first one had much of an earlier one done
- * before the last was there.
+ * Opens three tabs and starts a new picture, because the first tab renders much of the initial one
+ * before the last tab joins.
  */
 async function openAtWork(tabs: Tabs): Promise<{ all: Tab[]; leader: Tab; others: Tab[] }> {
   const all = await tabs.openMany(3, LONG_WORK);
@@ -92,7 +90,7 @@ async function openAtWork(tabs: Tabs): Promise<{ all: Tab[]; leader: Tab; others
   return { all, leader, others };
 }
 
-/** What all of them hold: tiles that each knows to be accepted. */
+/** Returns the progress, limited to tiles that every tab has accepted. */
 async function checkpointOf(all: readonly Tab[]): Promise<Progress> {
   const [first, ...rest] = await Promise.all(all.map((tab) => tab.progress()));
   if (!first) throw new Error('no tab');
@@ -102,7 +100,7 @@ async function checkpointOf(all: readonly Tab[]): Promise<Progress> {
   return { ...first, tiles };
 }
 
-/** What was accepted stays as it was; the rest is computed once more at most where it was in flight. */
+/** Asserts that accepted tiles are unchanged and only in-flight tiles were recomputed. */
 function expectNothingLost(before: Progress, after: Progress): void {
   const identity = ({ id, epoch, by }: Progress['tiles'][number]) => `${id} in ${epoch} by ${by}`;
   expect(after.tiles.map(identity)).toEqual(expect.arrayContaining(before.tiles.map(identity)));
@@ -115,7 +113,7 @@ async function showTheSame(all: readonly Tab[]): Promise<void> {
   for (const picture of rest) expect(picture === first).toBe(true);
 }
 
-/** The same picture, computed by a tab in a cluster of its own. */
+/** Renders a reference picture in a separate single-tab cluster. */
 async function tabOfItsOwn(tabs: Tabs): Promise<Tab> {
   const alone = await tabs.open({ cluster: 'alone', query: LONG_WORK });
   await alone.hasCompleted();

@@ -5,7 +5,7 @@ import type { BrowserContext, Locator } from '@playwright/test';
 import { Tab } from './tab.ts';
 import { test as base, type Tabs } from './tabs.ts';
 
-/** One tab of the database page, with the questions that tests ask it. */
+/** Page object for the database demo. */
 export class DatabaseTab extends Tab {
   /** The button that inserts 200 rows. */
   get insert(): Locator {
@@ -16,18 +16,18 @@ export class DatabaseTab extends Tab {
     return this.page.locator('#tally');
   }
 
-  /** Id of the tab whose worker leads; `null` while nobody does. */
+  /** Returns the ID of the tab whose worker is the leader, or `null`. */
   leadingTab(): Promise<string | null> {
     return this.page.evaluate(() => globalThis.doyenTable?.leader ?? null);
   }
 
-  /** What the fields of the table hold, row by row. */
+  /** Returns the table's input values, row by row. */
   items(): Promise<string[]> {
     const fields = this.page.locator('#items input');
     return fields.evaluateAll((inputs) => inputs.map((input) => (input as HTMLInputElement).value));
   }
 
-  /** Inserts the rows. Resolves when half are answered: there the page would kill the leader itself. */
+  /** Starts the inserts and resolves halfway, where the page would normally kill the leader. */
   async insertHalf(): Promise<void> {
     const half = this.page.evaluate(
       () =>
@@ -40,9 +40,9 @@ export class DatabaseTab extends Tab {
     await half;
   }
 
-  /** Its worker does nothing else from now on, until somebody ends it. */
+  /** Blocks the tab's worker in an infinite loop. */
   async hangWorker(): Promise<void> {
-    // In a task of the worker's own: Chromium ends no worker that runs one of the test's.
+    // Use a new task: Chromium will not terminate a worker during a DevTools evaluation.
     await this.page.workers()[0]?.evaluate(() => {
       setTimeout(() => {
         while (true);
@@ -51,7 +51,7 @@ export class DatabaseTab extends Tab {
   }
 }
 
-/** Tabs of one browser, which share its files. */
+/** Opens tabs that share one browser's file system. */
 export class DatabaseTabs {
   readonly #tabs: Tabs;
   readonly #context: BrowserContext;
@@ -71,7 +71,7 @@ export class DatabaseTabs {
   }
 }
 
-/** The tab whose worker leads, and the others. */
+/** Separates the tab whose worker is the leader from the others. */
 export async function splitTabs(
   tabs: readonly DatabaseTab[],
 ): Promise<{ leader: DatabaseTab; others: DatabaseTab[] }> {
@@ -82,7 +82,7 @@ export async function splitTabs(
 }
 
 export const test = base.extend<{ databases: DatabaseTabs }>({
-  // With a folder, as people have one: without it each write goes through another process.
+  // Use an on-disk profile, as users do. Otherwise every write goes through another process.
   context: async ({ playwright, launchOptions }, use) => {
     const folder = await mkdtemp(path.join(tmpdir(), 'doyen-database-'));
     const context = await playwright.chromium.launchPersistentContext(folder, launchOptions);

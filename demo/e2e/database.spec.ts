@@ -2,15 +2,15 @@ import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { type DatabaseTab, expect, splitTabs, test } from './database-tab.ts';
 
-/** The leaders end in these ways, one after the other: ten in CI, which sets the variable, else four. */
+/** How successive leaders fail. CI sets the variable to run all ten; the default is four. */
 const ENDS = 'close crash hang close crash close hang crash close crash'
   .split(' ')
   .slice(0, process.env['DOYEN_SCHEDULES'] ? 10 : 4);
 
-/** Ten take about 40 s, and some time more where others work, too. */
+/** Ten failovers take about 40 s, or longer on a loaded machine. */
 const ENDS_MS = 180_000;
 
-test('leaders are closed, crash or hang amid 200 inserts, and each row is there once', async ({
+test('each of 200 rows is inserted exactly once while leaders close, crash or hang', async ({
   databases,
 }) => {
   test.setTimeout(ENDS_MS);
@@ -23,16 +23,16 @@ test('leaders are closed, crash or hang amid 200 inserts, and each row is there 
     else if (end === 'crash') await leader.crashRenderer();
     else await leader.hangWorker();
     await expect(caller.insert).toBeEnabled();
-    await expect(caller.tally, `after a ${end}`).toHaveText('200 rows, each once');
+    await expect(caller.tally, `after a ${end}`).toHaveText('200 rows, no duplicates');
     if (end !== 'hang') tabs = [...others, await databases.open()];
   }
 });
 
-test('tabs edit one table, which outlives them all', async ({ databases }) => {
+test('tabs edit one table, which persists after they all close', async ({ databases }) => {
   const [first, second] = [await databases.open(), await databases.open()];
   await first.page.getByRole('button', { name: 'Add a row' }).click();
-  await second.page.getByRole('textbox', { name: 'What' }).fill('apples');
-  await second.page.getByRole('spinbutton', { name: 'How many' }).fill('7');
+  await second.page.getByRole('textbox', { name: 'Item' }).fill('apples');
+  await second.page.getByRole('spinbutton', { name: 'Quantity' }).fill('7');
   await second.page.getByRole('heading', { name: 'Faults' }).click();
   await expect.poll(() => first.items()).toEqual(['apples', '7']);
   await first.page.close();
@@ -43,13 +43,13 @@ test('tabs edit one table, which outlives them all', async ({ databases }) => {
   await expect.poll(() => third.items()).toEqual([]);
 });
 
-test('the button kills the leading tab, also when it is the only one, and no row is lost', async ({
+test('the button kills the leader without losing rows, even with a single tab', async ({
   databases,
 }) => {
   const alone = await databases.open();
   await alone.insert.click();
   await expect(alone.insert).toBeEnabled();
-  await expect(alone.tally).toHaveText('200 rows, each once');
+  await expect(alone.tally).toHaveText('200 rows, no duplicates');
   await expect(alone.page.locator('#legend li')).toHaveCount(2);
 
   const second = await databases.open();
@@ -57,20 +57,20 @@ test('the button kills the leading tab, also when it is the only one, and no row
   await second.insert.click();
   await reloaded;
   await expect(second.insert).toBeEnabled();
-  await expect(second.tally).toHaveText('200 rows, each once');
+  await expect(second.tally).toHaveText('200 rows, no duplicates');
   await expect(second.page.getByRole('status')).toContainText('This tab leads');
 });
 
 test('the database page is accessible and fits a phone', async ({ databases }) => {
   const { page } = await databases.open();
   await page.getByRole('button', { name: 'Add a row' }).click();
-  await expect(page.getByRole('textbox', { name: 'What' })).toBeVisible();
+  await expect(page.getByRole('textbox', { name: 'Item' })).toBeVisible();
   await expectAccessible(page);
   await page.setViewportSize({ width: 390, height: 844 });
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 });
 
-test('the dev server shows the same database', async ({ databases }) => {
+test('the database page works on the dev server', async ({ databases }) => {
   const demo = await startDemo({ port: 0, dev: true });
   const tab = await databases.open(`http://localhost:${demo.port}/database.html`);
   await tab.page.getByRole('button', { name: 'Add a row' }).click();

@@ -3,7 +3,7 @@ import { expectAccessible } from './accessibility.ts';
 import { expect, splitEditors, test } from './browsers.ts';
 import { agree } from './tabs.ts';
 
-test('the editor tells who leads, is accessible, fits a phone, and leads to the other page', async ({
+test('the editor shows the leader, is accessible, fits a phone, and links to the picture page', async ({
   browsers,
   room,
 }) => {
@@ -12,7 +12,7 @@ test('the editor tells who leads, is accessible, fits a phone, and leads to the 
   const { epoch } = await agree(tabs);
   const { leader, others } = await splitEditors(tabs);
   const [follower] = others as [(typeof tabs)[number]];
-  await expect(leader.page.getByRole('status')).toHaveText('This tab leads, and holds the socket.');
+  await expect(leader.page.getByRole('status')).toHaveText('This tab leads and holds the socket.');
   await expect(leader.page.locator('#role')).toHaveText('holds the socket');
   await expect(leader.page).toHaveTitle(new RegExp(`^♛ .* epoch ${epoch} `));
   const name = await leader.name();
@@ -27,13 +27,13 @@ test('the editor tells who leads, is accessible, fits a phone, and leads to the 
   expect(await follower.page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 
   const { page } = follower;
-  await page.getByRole('link', { name: 'The picture' }).click();
+  await page.getByRole('link', { name: 'Picture' }).click();
   await expect(page).toHaveURL(new RegExp(`/#${room}$`));
-  await page.getByRole('link', { name: 'The editor' }).click();
+  await page.getByRole('link', { name: 'Editor' }).click();
   await expect(page).toHaveURL(browsers.url);
 });
 
-test('the dev server shows the same editor', async ({ browsers, room }) => {
+test('the editor works on the dev server', async ({ browsers, room }) => {
   const demo = await startDemo({ port: 0, dev: true });
   const url = `http://localhost:${demo.port}/editor.html#${room}`;
   const context = await browsers.launch();

@@ -1,13 +1,12 @@
 import type { Locator } from '@playwright/test';
 import { Tab } from './tab.ts';
 
-/** One tab of the editor, with the questions that tests ask it. */
+/** Page object for the editor demo. */
 export class EditorTab extends Tab {
   get area(): Locator {
-    return this.page.getByRole('textbox', { name: 'The text' });
+    return this.page.getByRole('textbox', { name: 'Document' });
   }
 
-  /** Resolves when the page has taken all keys. */
   async type(text: string): Promise<void> {
     await this.area.focus();
     await this.page.keyboard.type(text);
@@ -17,7 +16,7 @@ export class EditorTab extends Tab {
     return this.page.evaluate(() => globalThis.doyenText?.text.toString() ?? '');
   }
 
-  /** What a reader sees, without the cursors of others. */
+  /** Returns the rendered lines, without remote cursors. */
   lines(): Promise<string[]> {
     return this.area.locator('.cm-line').evaluateAll((lines) =>
       lines.map((line) => {
@@ -28,7 +27,7 @@ export class EditorTab extends Tab {
     );
   }
 
-  /** The server has confirmed all that was written here, and this copy has all of the server's. */
+  /** Whether this replica is synced and the server has acknowledged all of its edits. */
   isSaved(): Promise<boolean> {
     return this.page.evaluate(() => {
       const { provider } = globalThis.doyenText ?? {};
@@ -36,20 +35,20 @@ export class EditorTab extends Tab {
     });
   }
 
-  /** As the others see it at this tab's cursor. */
+  /** Returns the label that other tabs show on this tab's cursor. */
   name(): Promise<string> {
     return this.page.evaluate(
       () => globalThis.doyenText?.provider.awareness.getLocalState()?.['user'].name ?? '',
     );
   }
 
-  /** Sockets at the server, as the page shows them. */
+  /** Returns the server's socket counts as displayed on the page. */
   async sockets(): Promise<string> {
     const count = await this.page.locator('#sockets').textContent();
     return `${count}: ${await this.page.locator('#socket-kinds').textContent()}`;
   }
 
-  /** Whose cursors the page shows. */
+  /** Returns the labels of the remote cursors. */
   cursors(): Promise<string[]> {
     return this.page.locator('.cm-ySelectionInfo').allTextContents();
   }

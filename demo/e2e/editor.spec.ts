@@ -3,10 +3,10 @@ import { expect, splitEditors, test } from './browsers.ts';
 import type { EditorTab } from './editor-tab.ts';
 import { agree } from './tabs.ts';
 
-/** Each of six tabs writes letters that no other writes: an edit that is there twice is seen. */
+/** Each tab types distinct letters, so a duplicated edit is detectable. */
 const LETTERS = ['abcdefgh', 'ijklmnop', 'qrstuvwx', 'ABCDEFGH', 'IJKLMNOP', 'QRSTUVWX'];
 
-test('Y1, Y2: six tabs in two browsers write one text over one socket', async ({
+test('Y1, Y2: six tabs in two browsers edit one document over one socket', async ({
   browsers,
   demo,
   room,
@@ -22,7 +22,7 @@ test('Y1, Y2: six tabs in two browsers write one text over one socket', async ({
   await expectOneSocket(tabs, () => demo.sync.counts(room));
 });
 
-test('Y1, Y2, Y3, M7: when the leader’s tab is closed its cursor goes, the socket moves, and no edit is lost', async ({
+test('Y1, Y2, Y3, M7: closing the leader’s tab removes its cursor, moves the socket, and loses no edits', async ({
   browsers,
   demo,
   room,
@@ -48,7 +48,7 @@ test('Y1, Y2, Y3, M7: when the leader’s tab is closed its cursor goes, the soc
   }
 });
 
-test('Y1, Y2, M5: when the leader’s browser is closed the socket moves, and no edit is lost', async ({
+test('Y1, Y2, M5: closing the leader’s browser moves the socket and loses no edits', async ({
   browsers,
   demo,
   room,
@@ -71,7 +71,7 @@ test('Y1, Y2, M5: when the leader’s browser is closed the socket moves, and no
   await expectLetters(second, `XYZ${LETTERS.slice(0, second.length).join('')}`);
 });
 
-test('Y2, Y4: without the server the tabs sync on and say so, and it gets all when it is back', async ({
+test('Y2, Y4: tabs report a server outage, keep syncing, and upload their edits afterward', async ({
   browsers,
   demo,
   room,
@@ -86,9 +86,9 @@ test('Y2, Y4: without the server the tabs sync on and say so, and it gets all wh
   await first.type('abc');
   await expectSameText(tabs, (text) => text === 'abc');
   for (const { page } of tabs) {
-    await expect(page.locator('#hint')).toContainText('The server does not answer');
+    await expect(page.locator('#hint')).toContainText('The server is not responding');
     await expect(page.locator('#sockets')).toHaveText('?');
-    await expect(page.locator('#role')).toHaveText('no way to the server');
+    await expect(page.locator('#role')).toHaveText('offline');
   }
   await expect(first.page.locator('#unsynced')).toHaveText('3');
   expect(await second.isSaved()).toBe(false);
@@ -101,7 +101,7 @@ test('Y2, Y4: without the server the tabs sync on and say so, and it gets all wh
   await expectLetters([await browsers.open(context)], 'abc');
 });
 
-test('Y7: browsers that reach the server and not each other write one text, and two sockets are shown', async ({
+test('Y7: browsers that cannot reach each other sync through the server and show two sockets', async ({
   browsers,
   demo,
   room,
@@ -123,7 +123,7 @@ test('Y7: browsers that reach the server and not each other write one text, and 
   await expectAccessible(guest.page);
 });
 
-/** At the server, and on every page. */
+/** Checks both the server's count and the count on every page. */
 async function expectOneSocket(
   tabs: readonly EditorTab[],
   counts: () => { readonly sockets: number },
@@ -132,14 +132,14 @@ async function expectOneSocket(
   for (const tab of tabs) await expect.poll(() => tab.sockets()).toBe('1: 1 leader, 0 guests');
 }
 
-/** All copies are equal, every letter is there once, and the server has it. */
+/** Asserts that all replicas contain each letter exactly once and are saved on the server. */
 async function expectLetters(tabs: readonly EditorTab[], letters: string): Promise<void> {
   const sorted = [...letters].sort().join('');
   await expectSameText(tabs, (text) => [...text].sort().join('') === sorted);
   for (const tab of tabs) await expect.poll(() => tab.isSaved()).toBe(true);
 }
 
-/** The same in all copies, and on all pages. */
+/** Checks both the replicas and the rendered text. */
 async function expectSameText(
   tabs: readonly EditorTab[],
   isExpected: (text: string) => boolean,

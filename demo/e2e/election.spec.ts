@@ -8,7 +8,7 @@ test('E3: three tabs agree on one leader', async ({ tabs }) => {
   expect(leader).toBe(await (await split(all)).leader.id());
 });
 
-test('E9: a lone tab leads at once', async ({ tabs }) => {
+test('E9: a lone tab becomes leader immediately', async ({ tabs }) => {
   const tab = await tabs.open();
   await expect.poll(() => tab.isLeader()).toBe(true);
   expect((await tab.leadership()).epoch).toBe(1);
@@ -26,9 +26,7 @@ test('M7, E4: when the leader’s tab is closed, the others follow a new one at 
   expect(after.leader).not.toBe(before.leader);
 });
 
-test('M7: a tab that leaves by its button is gone at once, and can join again', async ({
-  tabs,
-}) => {
+test('M7: the Leave button removes a tab immediately, and it can rejoin', async ({ tabs }) => {
   const all = await tabs.openMany(3);
   const { leader, others } = await split(all);
   const former = await leader.id();
@@ -41,7 +39,7 @@ test('M7: a tab that leaves by its button is gone at once, and can join again', 
   await agree(all);
 });
 
-test('M1: a tab that is reloaded is replaced, not doubled', async ({ tabs }) => {
+test('M1: a reloaded tab replaces its old member', async ({ tabs }) => {
   const all = await tabs.openMany(3);
   const { others } = await split(all);
   const [reloaded] = others;
@@ -52,7 +50,7 @@ test('M1: a tab that is reloaded is replaced, not doubled', async ({ tabs }) => 
   expect(await reloaded?.id()).not.toBe(former);
 });
 
-test('E8: a frozen leader loses the lead, and follows when it is thawed', async ({ tabs }) => {
+test('E8: a frozen leader loses leadership and resumes as a follower', async ({ tabs }) => {
   const all = await tabs.openMany(3);
   const before = await agree(all);
   const { leader, others } = await split(all);
@@ -65,9 +63,7 @@ test('E8: a frozen leader loses the lead, and follows when it is thawed', async 
   expect(after.leader).not.toBe(before.leader);
 });
 
-test('M5: a leader that crashes by its button is replaced, and the tab can join again', async ({
-  tabs,
-}) => {
+test('M5: the Crash button causes a failover, and the tab can rejoin', async ({ tabs }) => {
   const all = await tabs.openMany(3);
   const before = await agree(all);
   const { leader, others } = await split(all);

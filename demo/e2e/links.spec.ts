@@ -3,7 +3,7 @@ import { agree, expect, test } from './tabs.ts';
 declare global {
   /** Every connection that the page made. */
   var connections: RTCPeerConnection[];
-  /** Changes of leadership that the page was told of. */
+  /** The number of leadership `change` events. */
   var changes: number;
 }
 
@@ -31,7 +31,7 @@ test('W2: two tabs that join at the same instant get exactly one link', async ({
   }
 });
 
-test('W5, E10: leadership does not move while the signaling server is away, and tabs join after', async ({
+test('W5, E10: leadership is stable during a signaling outage, and tabs can join afterward', async ({
   tabs,
   demo,
 }) => {
@@ -47,14 +47,14 @@ test('W5, E10: leadership does not move while the signaling server is away, and 
   await demo.stopSignaling();
   await all[1]?.hasCompleted();
   demo.startSignaling();
-  // A tab that came before the others are back would find an empty room, and lead until it meets them.
+  // Wait for the tabs to reconnect. A new tab would otherwise find an empty room and elect itself.
   await expect.poll(() => demo.countMembers()).toBe(3);
   const late = await tabs.open();
   expect(await agree([...all, late])).toEqual(before);
   expect(await all[0]?.page.evaluate(() => globalThis.changes)).toBe(0);
 });
 
-test('M4: a link that is cut is bridged by another tab, and everybody stays', async ({ tabs }) => {
+test('M4: another tab relays for a cut link, and no member is evicted', async ({ tabs }) => {
   const [a, b, c] = await tabs.openMany(3);
   if (!a || !b || !c) throw new Error('three tabs');
   const before = await agree([a, b, c]);
@@ -66,7 +66,7 @@ test('M4: a link that is cut is bridged by another tab, and everybody stays', as
   await expect.poll(() => a.linkTo(id)).toBe('direct');
 });
 
-test('a tab cut off by the only other one shows no answer, not a way by another', async ({
+test('a cut link between the only two tabs shows as unresponsive, not relayed', async ({
   tabs,
 }) => {
   const [a, b] = await tabs.openMany(2);
@@ -74,10 +74,10 @@ test('a tab cut off by the only other one shows no answer, not a way by another'
   await agree([a, b]);
   await a.page.locator(`li[data-key="${await b.id()}"] button`).click();
   const row = b.page.locator(`li[data-key="${await a.id()}"] .how`);
-  await expect(row).toContainText('no answer');
+  await expect(row).toContainText('not responding');
 });
 
-test('E3: eight tabs agree on one leader, and again when it is gone', async ({ tabs }) => {
+test('E3: eight tabs agree on a leader before and after a failover', async ({ tabs }) => {
   const all = await Promise.all(Array.from({ length: 8 }, () => tabs.open()));
   const before = await agree(all);
   const ids = await Promise.all(all.map((tab) => tab.id()));
@@ -87,7 +87,7 @@ test('E3: eight tabs agree on one leader, and again when it is gone', async ({ t
   expect(after.epoch).toBeGreaterThan(before.epoch);
 });
 
-test('E3: tabs of one browser window agree, too', async ({ tabs, browser }) => {
+test('E3: tabs in the same browser context agree on a leader', async ({ tabs, browser }) => {
   const context = await browser.newContext();
   const all = [await tabs.open({ context }), await tabs.open({ context })];
   await agree(all);

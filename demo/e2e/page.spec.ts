@@ -5,17 +5,17 @@ import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { agree, expect, test } from './tabs.ts';
 
-test('the page is accessible, and fits a phone, in dark and in light', async ({ tabs }) => {
+test('the page is accessible in both color schemes and fits a phone', async ({ tabs }) => {
   const [first, second] = await tabs.openMany(2);
   if (!first || !second) throw new Error('two tabs');
   await expectAccessible(first.page);
   await second.click('Crash');
   await first.page.setViewportSize({ width: 390, height: 844 });
-  // The longest row that there is.
+  // A suspect member has the widest row.
   await expect(first.page.getByText('suspect', { exact: true })).toBeVisible();
   const width = await first.page.evaluate(() => document.documentElement.scrollWidth);
   expect(width).toBe(390);
-  // Wider than any name, whatever this tab's and the other's happen to be.
+  // Names are random, so substitute one that is wider than any of them.
   const overflow = await first.page.locator('.members').evaluate((list) => {
     for (const name of list.querySelectorAll('b')) name.textContent = 'Mellow Wombat Wren';
     const edge = list.getBoundingClientRect().right;
@@ -26,7 +26,7 @@ test('the page is accessible, and fits a phone, in dark and in light', async ({ 
   await expectAccessible(second.page);
 });
 
-test('B6: tabs elect on the address of the local network, an insecure context', async ({
+test('B6: tabs elect a leader on a LAN address, which is an insecure context', async ({
   tabs,
   demo,
 }) => {
@@ -41,7 +41,7 @@ test('B6: tabs elect on the address of the local network, an insecure context', 
   for (const tab of both) await tab.hasCompleted();
 });
 
-test('a browser without a route for WebRTC says so', async ({ tabs }) => {
+test('the page reports that WebRTC has no network route', async ({ tabs }) => {
   const policy = '--webrtc-ip-handling-policy=disable_non_proxied_udp';
   const browser = await chromium.launch(chromiumOptions(policy));
   const context = await browser.newContext();
@@ -51,15 +51,15 @@ test('a browser without a route for WebRTC says so', async ({ tabs }) => {
   await browser.close();
 });
 
-test('a browser without WebRTC says so, and can try again', async ({ page, demo }) => {
+test('the page reports missing WebRTC support and offers a retry', async ({ page, demo }) => {
   await page.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
   await page.goto(`http://localhost:${demo.port}/#nobody`);
-  await expect(page.getByRole('status')).toHaveText('This tab cannot take part.');
+  await expect(page.getByRole('status')).toHaveText('This tab could not join.');
   await expect(page.locator('#hint')).toContainText('no RTCPeerConnection');
   await expect(page.getByRole('button', { name: 'Join again' })).toBeVisible();
 });
 
-test('a tab whose signaling server is away says so, leads alone, and meets the others later', async ({
+test('a tab reports a signaling outage, leads alone, and merges with the others later', async ({
   tabs,
   demo,
 }) => {
@@ -73,7 +73,7 @@ test('a tab whose signaling server is away says so, leads alone, and meets the o
   await expect(first.page.locator('#hint')).not.toContainText('No way to');
 });
 
-test('the title, the roster and the history tell who leads', async ({ tabs }) => {
+test('the title, roster and history show the leader', async ({ tabs }) => {
   const [first, second] = await tabs.openMany(2);
   if (!first || !second) throw new Error('two tabs');
   await expect(first.page).toHaveTitle(/^♛ .* epoch 1/);
@@ -84,7 +84,7 @@ test('the title, the roster and the history tell who leads', async ({ tabs }) =>
   await expect(second.page.locator('#history li').first()).toContainText('leads epoch 2');
 });
 
-test('the dev server shows the same', async ({ tabs }) => {
+test('the picture page works on the dev server', async ({ tabs }) => {
   const demo = await startDemo({ port: 0, dev: true });
   const origin = `http://localhost:${demo.port}/`;
   const both = [await tabs.open({ origin }), await tabs.open({ origin })];

@@ -15,9 +15,7 @@ async function makeRoom({ page }: Tab): Promise<string> {
   return link.inputValue();
 }
 
-test('who opens the link of a private room joins it, and a browser without its secret does not', async ({
-  tabs,
-}) => {
+test('a private room admits only browsers that have its link', async ({ tabs }) => {
   const [host, former] = await tabs.openMany(2);
   if (!host || !former) throw new Error('two tabs');
   const link = await makeRoom(host);
@@ -26,7 +24,7 @@ test('who opens the link of a private room joins it, and a browser without its s
 
   const withoutSecret = await tabs.open({ link: link.replace(/#.*/, '') });
   await agree([withoutSecret]);
-  // Another secret leads to another room, where tabs find each other meanwhile.
+  // The time these tabs take to connect in another room gives an intruder time to appear.
   const otherLink = await makeRoom(former);
   await agree([former, await tabs.open({ link: otherLink })]);
   await agree([withoutSecret]);
@@ -37,30 +35,28 @@ test('who opens the link of a private room joins it, and a browser without its s
   await agree([host, guest]);
 });
 
-test('the secret of a private room is in no request, no message to the server and no log', async ({
+test('a private room’s secret never appears in requests, signaling messages or logs', async ({
   tabs,
 }) => {
   const host = await tabs.open();
-  const told: string[] = [];
-  host.page.on('console', (message) => told.push(message.text()));
+  const captured: string[] = [];
+  host.page.on('console', (message) => captured.push(message.text()));
   host.page.on('request', (request) => {
-    // Playwright adds what is behind #, which browsers do not send.
-    told.push(request.url().replace(/#.*/, ''), JSON.stringify(request.headers()));
+    // Playwright includes the URL fragment, which browsers do not send.
+    captured.push(request.url().replace(/#.*/, ''), JSON.stringify(request.headers()));
   });
   host.page.on('websocket', (socket) => {
-    told.push(socket.url());
-    socket.on('framesent', ({ payload }) => told.push(String(payload)));
+    captured.push(socket.url());
+    socket.on('framesent', ({ payload }) => captured.push(String(payload)));
   });
   const link = await makeRoom(host);
   const secret = LINK.exec(link)?.[1] ?? '';
   await agree([host, await tabs.open({ link })]);
-  expect(told.some((text) => text.includes('/v1/'))).toBe(true);
-  expect(told.filter((text) => text.includes(secret))).toEqual([]);
+  expect(captured.some((text) => text.includes('/v1/'))).toBe(true);
+  expect(captured.filter((text) => text.includes(secret))).toEqual([]);
 });
 
-test('a private room is accessible, fits a phone, and has a code that can be read', async ({
-  tabs,
-}) => {
+test('a private room is accessible, fits a phone, and has a readable QR code', async ({ tabs }) => {
   const host = await tabs.open();
   const { page } = host;
   const link = await makeRoom(host);
@@ -75,9 +71,7 @@ test('a private room is accessible, fits a phone, and has a code that can be rea
   }
 });
 
-test('the link of a private room can be copied by keyboard, also on plain http', async ({
-  tabs,
-}) => {
+test('a private room’s link can be copied by keyboard, even on plain HTTP', async ({ tabs }) => {
   const host = await tabs.open();
   const link = await makeRoom(host);
   const { page } = await tabs.open({ link });
@@ -89,10 +83,10 @@ test('the link of a private room can be copied by keyboard, also on plain http',
   expect(await host.page.evaluate(() => navigator.clipboard.readText())).toBe(link);
 });
 
-test('the way back from a private room leads to the open one', async ({ tabs }) => {
+test('a private room links back to the public room', async ({ tabs }) => {
   const host = await tabs.open();
   await makeRoom(host);
-  await host.page.getByRole('link', { name: 'Back to the open room' }).click();
+  await host.page.getByRole('link', { name: 'Back to the public room' }).click();
   await expect(host.page.getByRole('button', { name: 'Private room' })).toBeVisible();
   await expect(host.page).toHaveURL(/\/$/);
 });
@@ -101,20 +95,20 @@ async function expectRefusal(page: Page, url: string, why: string): Promise<void
   const sockets: string[] = [];
   page.on('websocket', (socket) => sockets.push(socket.url()));
   await page.goto(url);
-  await expect(page.getByRole('status')).toHaveText('This tab cannot take part.');
+  await expect(page.getByRole('status')).toHaveText('This tab could not join.');
   await expect(page.locator('#hint')).toContainText(why);
   await expectAccessible(page);
   expect(sockets).toEqual([]);
 }
 
-test('a damaged link to a private room joins no room, and says why', async ({ page, demo }) => {
+test('a malformed private link shows an error and joins no room', async ({ page, demo }) => {
   const url = `http://localhost:${demo.port}/#private=abc`;
   await expectRefusal(page, url, 'damaged or incomplete');
 });
 
 for (const name of ['editor', 'database']) {
-  test(`the ${name} joins no room by the link of a private one`, async ({ page, demo }) => {
+  test(`the ${name} page rejects a private link`, async ({ page, demo }) => {
     const url = `http://localhost:${demo.port}/${name}.html#private=${createSecret()}`;
-    await expectRefusal(page, url, 'Only the picture has private rooms.');
+    await expectRefusal(page, url, 'Only the picture demo supports private rooms.');
   });
 }

@@ -4,7 +4,7 @@ import type jsqr from 'jsqr';
 
 const decoderFile = createRequire(import.meta.url).resolve('jsqr');
 
-/** What a camera reads in this part of the page as it is drawn now; null when it finds no code. */
+/** Decodes the QR code in a screenshot of the element. Returns `null` if there is none. */
 export async function readCode(part: Locator): Promise<string | null> {
   const picture = (await part.screenshot()).toString('base64');
   const page = part.page();
@@ -18,7 +18,7 @@ export async function readCode(part: Locator): Promise<string | null> {
     context.drawImage(image, 0, 0);
     const { data, width, height } = context.getImageData(0, 0, image.width, image.height);
     const { jsQR } = globalThis as unknown as { jsQR: typeof jsqr };
-    // As it is: dark on light.
+    // Require dark on light, as many scanners do.
     return jsQR(data, width, height, { inversionAttempts: 'dontInvert' })?.data ?? null;
   }, picture);
 }

@@ -6,7 +6,7 @@ export interface Leadership {
   readonly epoch: number;
 }
 
-/** One tab of the demo, with the questions that tests ask it. */
+/** Page object for one demo tab. */
 export class Tab {
   readonly page: Page;
 
@@ -35,7 +35,7 @@ export class Tab {
     return this.page.evaluate(() => globalThis.doyen?.leadership.isSelf ?? false);
   }
 
-  /** Ids of all members, this tab's included. */
+  /** Returns the IDs of all members, including this tab. */
   members(): Promise<string[]> {
     return this.page.evaluate(() => globalThis.doyen?.members.map(({ id }) => id) ?? []);
   }
@@ -56,14 +56,14 @@ export class Tab {
     return this.page.getByRole('button', { name, exact: true }).click();
   }
 
-  /** What is on the canvas, as text that can be compared. */
+  /** Returns the canvas as a data URL. */
   picture(): Promise<string> {
     return this.page.evaluate(() =>
       document.querySelector<HTMLCanvasElement>('#canvas')?.toDataURL(),
     ) as Promise<string>;
   }
 
-  /** Waits for some tiles of a picture. Looks often: on a fast machine the rest is soon done too. */
+  /** Waits for `tiles` finished tiles. Polls often, so that the picture is still incomplete. */
   async hasDone(tiles: number, revision: number): Promise<void> {
     const doneOf = async () => {
       const progress = await this.progress();
@@ -85,11 +85,11 @@ export class Tab {
     return this.progress();
   }
 
-  /** Ends the tab's process, and proves that it did. */
+  /** Crashes the tab's renderer process and waits for the crash event. */
   async crashRenderer(): Promise<void> {
     const crashed = this.page.waitForEvent('crash');
     const devtools = await this.page.context().newCDPSession(this.page);
-    // Answered by the end of the connection only; the event proves that it worked.
+    // This command never gets a reply. It rejects when the connection closes.
     devtools.send('Page.crash').catch((error: Error) => error);
     await crashed;
   }

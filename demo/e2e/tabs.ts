@@ -2,10 +2,10 @@ import { type BrowserContext, test as base, expect } from '@playwright/test';
 import { type DemoServer, startDemo } from '../server.mjs';
 import { type Leadership, Tab } from './tab.ts';
 
-/** A picture that is done at once: most tests are about other things. */
+/** A trivial picture, because most tests do not care about the computation. */
 const QUERY = '?picture=small&iterations=20';
 
-/** The tabs of one test: a cluster of their own, and a context each, so that only WebRTC links them. */
+/** One test's cluster. Each tab has its own browser context, so only WebRTC connects them. */
 export class Tabs {
   /** Errors that the test itself provokes. */
   expectedErrors: RegExp | null = null;
@@ -24,7 +24,7 @@ export class Tabs {
     return `${origin}${query}#${cluster}`;
   }
 
-  /** Opens one tab; in a context of its own unless one is given. */
+  /** Opens a tab, in a new browser context by default. */
   async open(
     options: {
       context?: BrowserContext;
@@ -32,7 +32,7 @@ export class Tabs {
       query?: string;
       cluster?: string;
       script?: () => void;
-      /** Opened as it is, instead of one made of the others. */
+      /** A full URL that overrides `origin`, `query` and `cluster`. */
       link?: string;
     } = {},
   ): Promise<Tab> {
@@ -47,7 +47,7 @@ export class Tabs {
     return new Tab(page).opened();
   }
 
-  /** Opens several, one after the other, so that the first is the oldest. */
+  /** Opens tabs sequentially, so the first is the oldest. */
   async openMany(count: number, query = QUERY): Promise<Tab[]> {
     const tabs: Tab[] = [];
     for (let index = 0; index < count; index += 1) tabs.push(await this.open({ query }));
@@ -60,7 +60,7 @@ export class Tabs {
   }
 }
 
-/** Waits until all see each other, and name the same leader and epoch. */
+/** Waits until all tabs agree on the members, leader and epoch. */
 export async function agree(tabs: readonly Tab[]): Promise<Leadership> {
   const ids = await Promise.all(tabs.map((tab) => tab.id()));
   const view = async (tab: Tab) => ({
@@ -80,7 +80,7 @@ export async function agree(tabs: readonly Tab[]): Promise<Leadership> {
   return { leader, epoch };
 }
 
-/** The tab that leads, and the others. */
+/** Separates the leader from the followers. */
 export async function split(tabs: readonly Tab[]): Promise<{ leader: Tab; others: Tab[] }> {
   const leads = await Promise.all(tabs.map((tab) => tab.isLeader()));
   const leader = tabs[leads.indexOf(true)];

@@ -1,23 +1,23 @@
 import { LARGE_PICTURE, type Picture, parsePicture } from './coordinator/picture.ts';
 
-/** What the page's own address says. */
+/** Settings read from the page URL. */
 export interface Address {
-  /** Name of the cluster: the part after `#`, else `demo`. All private rooms have one name. */
+  /** The URL fragment, or `demo` by default. All private rooms use the same cluster name. */
   readonly cluster: string;
-  /** The secret that the link to a private room holds, not checked yet; null in an open room. */
+  /** The unvalidated secret from a private link, or `null` in a public room. */
   readonly secret: string | null;
-  /** The same server, so that one printed URL is all that a second device needs. */
+  /** On the page's own host, so a second device needs only one URL. */
   readonly signaling: string;
-  /** The picture that this tab begins when nobody has one. */
+  /** The picture to start if the cluster has none yet. */
   readonly picture: Picture;
 }
 
-/** Enough for a failover in a test, done in a few seconds by one tab. */
+/** Takes one tab a few seconds, which is long enough to test a failover. */
 const SMALL_PICTURE: Picture = { ...LARGE_PICTURE, width: 256, height: 192, tileSize: 32 };
 
 /**
- * `?picture=small` begins a small picture; `width`, `height`, `tile` and `iterations` change single
- * numbers of it. A picture that is out of bounds is replaced by the default one.
+ * Parses the page URL. `?picture=small` selects the small preset, and `width`, `height`, `tile` and
+ * `iterations` override its fields. If any value is out of range, the preset is used as is.
  */
 export function readAddress(url: URL): Address {
   const secret = secretIn(url);
@@ -30,21 +30,21 @@ export function readAddress(url: URL): Address {
 }
 
 /**
- * The part after `#`, else `demo`. Throws for a link to a private room: a name reaches the server, and the
- * secret must not.
+ * Returns the sanitized URL fragment, or `demo`. Throws for a private link, because names are sent
+ * to the server and secrets must not be.
  */
 export function nameIn(url: URL): string {
-  if (secretIn(url) !== null) throw new Error('Only the picture has private rooms.');
+  if (secretIn(url) !== null) throw new Error('Only the picture demo supports private rooms.');
   const name = url.hash.replace(/^#/, '').replace(/[^\w.-]/g, '');
   return name.slice(0, 64) || 'demo';
 }
 
-/** A link that was cut off or rewritten on its way is still one to a private room, and no name. */
+/** Also matches truncated or mangled private links, so they are never treated as names. */
 function secretIn({ hash }: URL): string | null {
   return /^#private(?![\w.-])=?(.*)/i.exec(hash)?.[1] ?? null;
 }
 
-/** Where the page's own server takes WebSockets. */
+/** Returns a WebSocket URL on the page's host. */
 export function socketUrl({ protocol, host }: URL, path: string): string {
   return `${protocol === 'https:' ? 'wss' : 'ws'}://${host}/${path}`;
 }

@@ -22,8 +22,8 @@ const CHANNEL = 'mandelbrot';
 const TICK_MS = 100;
 
 /**
- * One node's share in the computation: always as a contributor, and as the coordinator while the
- * node leads. Ties the two, which know no network, to the node's channel and leadership.
+ * Connects the computation to a node's channel and leadership. Every node runs a `Contributor`, and
+ * the leader also runs a `Coordinator`. Neither depends on the network.
  */
 export class Computation {
   readonly checkpoint: Checkpoint;
@@ -47,7 +47,7 @@ export class Computation {
     this.#listen();
   }
 
-  /** Tiles in work, as far as known here: all of them on the leader, else this node's own. */
+  /** Maps in-flight tiles to members. The leader knows all of them, a follower only its own. */
   get inFlight(): ReadonlyMap<number, string> {
     if (this.#coordinator) {
       const entries = [...this.#coordinator.inFlight];
@@ -57,12 +57,12 @@ export class Computation {
     return current === null ? new Map() : new Map([[current, this.#node.id]]);
   }
 
-  /** Begins the picture anew; a member asks the leader for it. False when nobody leads. */
+  /** Asks the leader to restart the picture. Returns `false` if there is no leader. */
   restart(): boolean {
     return this.#toLeader(null, { type: 'restart' });
   }
 
-  /** Stops all work of this node. */
+  /** Stops this node's work. */
   end(): void {
     this.#end.abort();
     this.#contributor.end();
@@ -83,7 +83,7 @@ export class Computation {
     node.addEventListener('membersuspect', lose, { signal });
     node.addEventListener('memberleave', lose, { signal });
     node.leadership.addEventListener('change', () => this.#leaderChanged(), { signal });
-    // Ends by the signal, or with the node; both are this class's own doing.
+    // A rejection is expected once `end()` has aborted the signal.
     node.leadership
       .lead((term) => this.#lead(term), { signal })
       .catch((error: unknown) => {

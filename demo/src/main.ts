@@ -7,7 +7,7 @@ import { Tab } from './tab.ts';
 import { offerPrivateRoom, showRoomLink } from './view/private-room.ts';
 
 declare global {
-  /** This tab's node; another one after "Join again". */
+  /** This tab's node. "Join again" replaces it. */
   var doyen: DoyenNode | undefined;
   var doyenDemo: { progress(): Progress };
 }
@@ -37,4 +37,4 @@ async function join(): Promise<void> {
 
 addEventListener('hashchange', () => location.reload());
 void join();
-void networkProblem().then((problem) => page.complain(problem));
+void networkProblem().then((problem) => page.showProblem(problem));

@@ -7,7 +7,7 @@ const ANIMALS =
     ' ',
   );
 
-/** A name that people can tell apart and say aloud: the same in every tab, as it is made of the id. */
+/** Derives a memorable name from an ID, so every tab shows the same name. */
 export function nameOf(id: string): string {
   const hash = hashOf(id);
   const quality = QUALITIES[hash % QUALITIES.length] ?? '';
@@ -22,18 +22,17 @@ export function initialsOf(id: string): string {
     .join('');
 }
 
-/** Enough of an id to recognise it beside the name. */
 export function shortId(id: string): string {
   return id.slice(0, 6);
 }
 
-/** The colour of a member, in both themes bright enough to be seen and never used for text. */
-export function colourOf(id: string): string {
+/** Returns a member's color. It is visible in both themes but lacks the contrast for text. */
+export function colorOf(id: string): string {
   return `hsl(${hashOf(`${id} hue`) % 360} 65% 55%)`;
 }
 
-/** Colours of epochs: neighbours are far apart. */
-export function colourOfEpoch(epoch: number): string {
+/** Returns an epoch's color. Consecutive epochs get distant hues. */
+export function colorOfEpoch(epoch: number): string {
   const goldenAngle = 137.5;
   return `hsl(${Math.round(epoch * goldenAngle) % 360} 70% 58%)`;
 }

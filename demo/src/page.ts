@@ -1,7 +1,7 @@
 import type { LeaderChangeEvent, Member } from '@doyen/core';
 import type { CheckpointListener, Progress, TileRecord } from './coordinator/checkpoint.ts';
 import type { Picture } from './coordinator/picture.ts';
-import { colourOf, colourOfEpoch, nameOf, shortId } from './name.ts';
+import { colorOf, colorOfEpoch, nameOf, shortId } from './name.ts';
 import type { Tab } from './tab.ts';
 import type { ClusterView, MemberView } from './view/cluster-view.ts';
 import { Drawing } from './view/drawing.ts';
@@ -12,17 +12,16 @@ import { nameLinks } from './view/masthead.ts';
 import { MemberList } from './view/member-list.ts';
 import { RosterPicture } from './view/roster-picture.ts';
 import { tabIcon } from './view/tab-icon.ts';
-import { hintOf, type Situation, verdictOf } from './view/verdict.ts';
+import { headlineOf, hintOf, type Situation } from './view/verdict.ts';
 
-/** What the page asks of the program. */
 export interface PageActions {
   joinAgain(): void;
 }
 
-/** Round trips and the strip change without an event. */
+/** Round-trip times and the timeline change without an event. */
 const REFRESH_MS = 1_000;
 
-/** The page: draws a tab, and passes on what its buttons ask for. */
+/** Renders the picture page and handles its buttons. */
 export class Page implements CheckpointListener {
   readonly #canvas = new MandelbrotCanvas(byId('canvas'), byId('outlines'));
   readonly #roster = new RosterPicture(byId('roster'));
@@ -52,15 +51,15 @@ export class Page implements CheckpointListener {
     this.#drawing.now();
   }
 
-  /** Something around the tab that does not work, or null. */
-  complain(problem: string | null): void {
+  /** Shows a network problem. Pass `null` to clear the message. */
+  showProblem(problem: string | null): void {
     this.#problem = problem;
     this.#drawing.now();
   }
 
-  /** There is no node to show: it could not be made. */
+  /** Shows why this tab could not join. */
   showFailure(why: string): void {
-    setText(byId('verdict'), 'This tab cannot take part.');
+    setText(byId('verdict'), 'This tab could not join.');
     setText(byId('hint'), why);
     setAttributes(byId('join-again'), { hidden: false });
   }
@@ -90,8 +89,8 @@ export class Page implements CheckpointListener {
     const progress = tab.computation.checkpoint.progress();
     const cluster = clusterOf(tab, progress);
     const isActive = tab.condition === 'running';
-    const complaint = this.#problem ?? (cluster.members.length === 1 ? tab.complaint : null);
-    drawState({ condition: tab.condition, state: tab.node.state, cluster, complaint });
+    const problem = this.#problem ?? (cluster.members.length === 1 ? tab.problem : null);
+    drawState({ condition: tab.condition, state: tab.node.state, cluster, problem });
     this.#roster.show(cluster);
     this.#members.show(cluster, isActive);
     this.#drawPicture(tab, progress);
@@ -107,7 +106,7 @@ export class Page implements CheckpointListener {
   }
 
   #toggleLink(id: string): void {
-    if (this.#tab?.isCut(id)) this.#tab.mend(id);
+    if (this.#tab?.isCut(id)) this.#tab.restore(id);
     else this.#tab?.cut(id);
   }
 
@@ -120,32 +119,28 @@ export class Page implements CheckpointListener {
 function clusterOf(tab: Tab, progress: Progress): ClusterView {
   const { node } = tab;
   const leader = node.leadership.current?.id ?? null;
-  const hasNeighbour = node.members.some(({ id, link }) => link === 'direct' && !tab.isCut(id));
+  const hasNeighbor = node.members.some(({ id, link }) => link === 'direct' && !tab.isCut(id));
   const members = node.members.map(({ id, status, link }) => ({
     id,
     isSelf: id === node.id,
     isLeader: id === leader,
     isSuspect: status === 'suspect',
-    link: shownLink(link, tab.isCut(id), hasNeighbour),
+    link: shownLink(link, tab.isCut(id), hasNeighbor),
     rttMs: node.rtt(id),
     tiles: progress.tiles.filter(({ by }) => by === id).length,
   }));
   return { self: node.id, leader, epoch: node.leadership.epoch, members };
 }
 
-function shownLink(
-  link: Member['link'],
-  isCut: boolean,
-  hasNeighbour: boolean,
-): MemberView['link'] {
+function shownLink(link: Member['link'], isCut: boolean, hasNeighbor: boolean): MemberView['link'] {
   if (isCut) return 'cut';
-  return link === 'relayed' && !hasNeighbour ? 'silent' : link;
+  return link === 'relayed' && !hasNeighbor ? 'silent' : link;
 }
 
 function drawState(situation: Situation): void {
   const { cluster, state, condition } = situation;
   const leads = cluster.leader === cluster.self && condition === 'running';
-  setText(byId('verdict'), verdictOf(situation));
+  setText(byId('verdict'), headlineOf(situation));
   setText(byId('hint'), hintOf(situation));
   setText(byId('epoch'), String(cluster.epoch));
   setText(byId('self'), `${nameOf(cluster.self)} ${shortId(cluster.self)}`);
@@ -179,18 +174,18 @@ function drawLegend(tiles: readonly TileRecord[], tint: Tint): void {
   );
   items.forEach((item, index) => {
     const key = keys[index]?.slice(tint.length + 1) ?? '';
-    const colour = tint === 'epoch' ? colourOfEpoch(Number(key)) : colourOf(key);
+    const color = tint === 'epoch' ? colorOfEpoch(Number(key)) : colorOf(key);
     const label = tint === 'epoch' ? `epoch ${key}` : nameOf(key);
     const [dot, text] = item.children;
-    if (dot) setAttributes(dot, { style: `--colour: ${colour}` });
+    if (dot) setAttributes(dot, { style: `--color: ${color}` });
     if (text) setText(text, `${label}: ${counts.get(key) ?? 0}`);
   });
 }
 
 function drawControls({ condition }: Tab): void {
-  const isOver = condition !== 'running' && condition !== 'frozen';
-  for (const id of ['leave', 'crash', 'freeze']) setAttributes(byId(id), { disabled: isOver });
+  const hasEnded = condition !== 'running' && condition !== 'frozen';
+  for (const id of ['leave', 'crash', 'freeze']) setAttributes(byId(id), { disabled: hasEnded });
   setAttributes(byId('restart'), { disabled: condition !== 'running' });
-  setAttributes(byId('join-again'), { hidden: !isOver });
+  setAttributes(byId('join-again'), { hidden: !hasEnded });
   setText(byId('freeze'), condition === 'frozen' ? 'Thaw' : 'Freeze');
 }

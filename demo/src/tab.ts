@@ -6,12 +6,12 @@ import { Computation } from './computation.ts';
 import type { CheckpointListener } from './coordinator/checkpoint.ts';
 import { WorkerRenderer } from './worker-renderer.ts';
 
-/** How this tab's node fares. All but `running` and `frozen` are final. */
+/** Every condition except `running` and `frozen` is final. */
 export type Condition = 'running' | 'frozen' | 'crashed' | 'left' | 'failed';
 
 /**
- * This tab as a member of the cluster: its node, its share in the computation, and the ways to make
- * it fail. Fires `change` whenever something that the page shows may have changed.
+ * This tab's node, its share of the computation, and its fault injection controls. Dispatches
+ * `change` when the page needs to render.
  */
 export class Tab extends EventTarget {
   readonly node: DoyenNode;
@@ -19,8 +19,8 @@ export class Tab extends EventTarget {
   readonly #faults: FaultyTransport;
   readonly #renderer = new WorkerRenderer();
   readonly #cuts = new Set<string>();
-  /** What the node complained of, and when; null once it has met somebody since. */
-  complaint: string | null = null;
+  /** The node's latest fault or error. Cleared when a member joins. */
+  problem: string | null = null;
 
   static async join(address: Address, listener: CheckpointListener): Promise<Tab> {
     const transport = faults(transportTo(address));
@@ -55,36 +55,36 @@ export class Tab extends EventTarget {
     return this.#cuts.has(member);
   }
 
-  /** Says goodbye; the others know at once. */
+  /** Leaves gracefully, which notifies the other members immediately. */
   async leave(): Promise<void> {
     this.#stop();
     await this.node.leave();
     this.#changed();
   }
 
-  /** Stops to answer and tells nobody, as a process that is killed. */
+  /** Simulates a killed process by going silent. */
   crash(): void {
     this.#faults.crash();
     this.#stop();
-    // The others do not hear this. A dead process does no work, so this node must not go on to lead.
+    // The node is still running locally, so keep it from electing itself. Peers do not see this.
     this.node.leadership.setCandidacy(false);
     this.#changed();
   }
 
-  /** Drops everything on the direct link to a member, both ways. */
+  /** Drops all traffic on the direct link to a member, in both directions. */
   cut(member: string): void {
     this.#faults.cut(member);
     this.#cuts.add(member);
     this.#changed();
   }
 
-  mend(member: string): void {
+  restore(member: string): void {
     this.#faults.join(member);
     this.#cuts.delete(member);
     this.#changed();
   }
 
-  /** Does what the browser does to a tab in the background: nothing runs, nothing is lost. */
+  /** Simulates a frozen background tab: work pauses and messages queue up. */
   freeze(): void {
     this.#faults.freeze();
     this.#renderer.pause();
@@ -115,15 +115,15 @@ export class Tab extends EventTarget {
     for (const type of events) this.node.addEventListener(type, changed);
     this.node.leadership.addEventListener('change', changed);
     this.node.addEventListener('statechange', ({ state, error }) => {
-      if (error) this.complaint = error.message;
+      if (error) this.problem = error.message;
       if (state === 'left' || state === 'failed') this.#stop();
       changed();
     });
     this.node.addEventListener('memberjoin', () => {
-      this.complaint = null;
+      this.problem = null;
     });
     this.node.addEventListener('fault', ({ message }) => {
-      this.complaint = `${new Date().toLocaleTimeString([], { hour12: false })}: ${message}`;
+      this.problem = `${new Date().toLocaleTimeString([], { hour12: false })}: ${message}`;
       changed();
     });
   }
@@ -138,10 +138,10 @@ function transportTo({ signaling, secret }: Address): Transport {
   try {
     return webrtc({ signaling, secret });
   } catch (cause) {
-    // The page makes the other option itself, so it is the secret that was refused.
+    // The page builds the signaling URL itself, so only the secret can be invalid.
     throw new Error(BROKEN_LINK, { cause });
   }
 }
 
 const BROKEN_LINK =
-  'This link to a private room is damaged or incomplete. Copy all of it, or ask for it again.';
+  'This private room link is damaged or incomplete. Copy the whole link, or ask for a new one.';

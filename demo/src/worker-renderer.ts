@@ -1,7 +1,7 @@
 import type { WorkerAnswer, WorkerRequest } from './coordinator/mandelbrot-worker.ts';
 import type { Picture } from './coordinator/picture.ts';
 
-/** Computes tiles beside the page's main thread, one at a time. */
+/** Computes tiles in a worker, one at a time. */
 export class WorkerRenderer {
   readonly #worker = new Worker(new URL('./coordinator/mandelbrot-worker.ts', import.meta.url), {
     type: 'module',
@@ -18,7 +18,7 @@ export class WorkerRenderer {
 
   /** Rejects when the worker fails or is closed, or is still busy with another tile. */
   render(picture: Picture, tile: number): Promise<Uint8Array> {
-    if (this.#waiting) return Promise.reject(new Error('The worker computes another tile.'));
+    if (this.#waiting) return Promise.reject(new Error('Cannot render: the worker is busy.'));
     return new Promise((resolve, reject) => {
       this.#waiting = { resolve, reject };
       this.#ask({ type: 'render', picture, tile });
@@ -43,7 +43,7 @@ export class WorkerRenderer {
   }
 
   #fail(why: string): void {
-    this.#waiting?.reject(new Error(`The tile was not computed: ${why}.`));
+    this.#waiting?.reject(new Error(`Rendering the tile failed: ${why}.`));
     this.#waiting = null;
   }
 }

@@ -2,24 +2,24 @@ import { gate } from '@doyen/yjs/server';
 import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
 import { encodeStateAsUpdate } from 'yjs';
 
-/** Years of typing; a demo's memory has an end. */
+/** Bounds memory use while allowing years of typing. */
 export const MAX_DOCUMENT_BYTES = 4 * 1024 * 1024;
 
-/** A close code that y-websocket takes as final: it does not come back at once. */
+/** y-websocket treats this close code as final and does not reconnect immediately. */
 const TOO_LARGE = 4413;
 
 /**
  * @typedef {object} SocketCounts
- * @property {number} sockets that are open, and those that are only closing
- * @property {number} leaders that the gate has let in
- * @property {number} guests that the gate has let in
- * @property {number} fenced refused or closed for a newer leader, since the document is here
+ * @property {number} sockets - Open or closing sockets.
+ * @property {number} leaders - Leaders admitted by the gate.
+ * @property {number} guests - Guests admitted by the gate.
+ * @property {number} fenced - Total sockets rejected or closed in favor of a newer leader.
  */
 
-/** One document at the server, in memory only, with a gate and all sockets of its own. */
+/** An in-memory document with its gate and sockets. */
 export class SharedDocument {
   #name;
-  // One for each document, so that what it counts is of this one.
+  // A separate gate gives each document its own counts.
   #guard = gate();
   /** @type {Set<import('ws').WebSocket>} */
   #sockets = new Set();
@@ -53,7 +53,7 @@ export class SharedDocument {
     return { sockets: this.#sockets.size, leaders, guests, fenced };
   }
 
-  /** Ends every connection and forgets the text. */
+  /** Closes every connection and discards the document. */
   close() {
     for (const socket of this.#sockets) socket.terminate();
     docs.get(this.#name)?.destroy();
@@ -64,7 +64,7 @@ export class SharedDocument {
   #grow(bytes) {
     this.#bytes += bytes;
     if (this.#bytes <= MAX_DOCUMENT_BYTES) return;
-    // What was deleted or overwritten takes no room.
+    // Measure the actual size, which excludes deleted content.
     this.#bytes = encodeStateAsUpdate(getYDoc(this.#name)).length;
     if (this.#bytes <= MAX_DOCUMENT_BYTES) return;
     for (const socket of this.#sockets) socket.close(TOO_LARGE, 'document too large');

@@ -1,22 +1,22 @@
-// A y-websocket server behind a gate: `/sync/NAME` is a document for WebSockets, and for others what
-// is connected to it.
+// A y-websocket server behind a gate. `/sync/NAME` serves the document over WebSocket and its
+// socket counts over HTTP.
 import { setPersistence } from '@y/websocket-server/utils';
 import { WebSocketServer } from 'ws';
 import { MAX_DOCUMENT_BYTES, SharedDocument } from './shared-document.mjs';
 
-/** The page's own rule for names. */
+/** Accepts the same names as `nameIn()` in src/address.ts. */
 const PATH = /^\/sync\/([\w.-]{1,64})(?:\?|$)/;
 /** One message can hold a whole document. */
 const MAX_MESSAGE_BYTES = MAX_DOCUMENT_BYTES + 1024;
-/** Of all documents together: one is enough for many tabs. */
+/** The total across all documents. */
 const MAX_SOCKETS = 256;
-/** The oldest that nobody is connected to goes first. */
+/** At the limit, the oldest idle document is evicted. */
 const MAX_DOCUMENTS = 32;
 
-// Whatever the environment says.
+// Disable persistence even if an environment variable enables it.
 setPersistence(null);
 
-/** Serves documents while it is started; what it holds is gone when it stops. */
+/** Serves documents from memory. Stopping the server discards them. */
 export class SyncServer {
   #isStarted = true;
   /** @type {Map<string, SharedDocument>} */
@@ -33,10 +33,10 @@ export class SyncServer {
   }
 
   /**
-   * Answers with the counts of a document.
+   * Responds with a document's socket counts.
    * @param {import('node:http').IncomingMessage} request
    * @param {import('node:http').ServerResponse} response
-   * @returns {boolean} whether the request was its own
+   * @returns {boolean} whether the request was handled
    */
   handle(request, response) {
     const name = nameIn(request);
@@ -59,7 +59,7 @@ export class SyncServer {
     this.#isStarted = true;
   }
 
-  /** At once, as if its process had died. */
+  /** Stops abruptly, as if the process had died. */
   stop() {
     this.#isStarted = false;
     for (const document of this.#documents.values()) document.close();
@@ -74,13 +74,13 @@ export class SyncServer {
   #upgrade(request, socket, head) {
     const name = nameIn(request);
     if (name === undefined) return;
-    // Node ends the process on an error of a socket that nobody listens to.
+    // An unhandled socket error would crash the process.
     socket.on('error', () => socket.destroy());
     if (!isOfThisSite(request)) return refuse(socket, '403 Forbidden');
     const document = this.#document(name);
     if (!document) return refuse(socket, '503 Service Unavailable');
     this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
-      // It closes itself; what a peer sends wrong must not end the process.
+      // The socket closes itself. A malformed frame must not crash the process.
       webSocket.on('error', () => undefined);
       document.take(webSocket, request);
     });
@@ -88,7 +88,7 @@ export class SyncServer {
 
   /**
    * @param {string} name
-   * @returns {SharedDocument | null} null when there is no room
+   * @returns {SharedDocument | null} null if the server is stopped or full
    */
   #document(name) {
     if (!this.#isStarted || this.#sockets.clients.size >= MAX_SOCKETS) return null;
@@ -116,7 +116,7 @@ function nameIn({ url = '' }) {
 }
 
 /**
- * A page of another site has no business with this one's documents; what is no page names no origin.
+ * Checks for a same-origin request. Clients other than browsers send no `Origin` and are allowed.
  * @param {import('node:http').IncomingMessage} request
  */
 function isOfThisSite({ headers: { origin, host } }) {

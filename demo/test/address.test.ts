@@ -9,14 +9,14 @@ test('the signaling server is the one that served the page', () => {
   expect(read('https://demo.example/').signaling).toBe('wss://demo.example/v1');
 });
 
-test('the part after # names the cluster, as far as it may be a name', () => {
+test('the sanitized URL fragment is the cluster name', () => {
   expect(read('http://a/').cluster).toBe('demo');
   expect(read('http://a/#orders-2').cluster).toBe('orders-2');
   expect(read('http://a/#a!b/c').cluster).toBe('abc');
   expect(read(`http://a/#${'x'.repeat(500)}`).cluster).toHaveLength(64);
 });
 
-test('a link to a private room has its secret behind #private=, and no name with the secret in it', () => {
+test('a private link’s secret never becomes part of a name', () => {
   expect(read('http://a/#private=Se-cr_et')).toMatchObject({
     secret: 'Se-cr_et',
     cluster: 'private',
@@ -29,13 +29,13 @@ test('a link to a private room has its secret behind #private=, and no name with
 });
 
 test.each(['private', 'private=', 'Private=abc', 'private%3Dabc'])(
-  'a link to a private room that was damaged names no open room: #%s',
+  'a malformed private link is not treated as a public room: #%s',
   (hash) => {
     expect(read(`http://a/#${hash}`).secret).not.toBeNull();
   },
 );
 
-test('single numbers of the picture can be given', () => {
+test('query parameters override individual picture settings', () => {
   expect(read('http://a/').picture).toEqual(LARGE_PICTURE);
   const { picture } = read('http://a/?picture=small&iterations=7&tile=16');
   expect(picture).toEqual({
@@ -48,7 +48,7 @@ test('single numbers of the picture can be given', () => {
 });
 
 test.each(['width=1', 'width=1e9', 'tile=0', 'iterations=-1', 'iterations=x', 'height='])(
-  'a picture that is out of bounds is not begun: %s',
+  'out-of-range settings fall back to the default picture: %s',
   (query) => {
     expect(read(`http://a/?${query}`).picture).toEqual(LARGE_PICTURE);
   },

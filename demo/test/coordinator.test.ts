@@ -45,13 +45,13 @@ test('the picture survives its leader: only tiles in flight are computed again',
   expect(before.done).toBe(4);
   expect(after.done).toBe(TOTAL);
   expect(after.tiles.filter(({ epoch }) => epoch === 1)).toEqual(before.tiles);
-  // What b and c had in work came in under the old epoch.
+  // The tiles that b and c were computing arrived with the old epoch.
   expect(after.refusedStale).toBe(2);
   expect(computedTwice(crew, 'c')).toHaveLength(2);
   for (const tile of computedTwice(crew, 'c')) expect(inFlight).toContain(tile);
 });
 
-test('a new leader takes what it lacks from the others, and computes none of it again', async () => {
+test('a new leader fetches missing tiles instead of recomputing them', async () => {
   const crew = new Crew('a', 'b', 'c');
   crew.lead('a', 1);
   await crew.work('a');
@@ -73,7 +73,7 @@ test('a new leader takes what it lacks from the others, and computes none of it 
   ).toHaveLength(2);
 });
 
-test('results of an older epoch are refused and counted, for all to see', async () => {
+test('results from an older epoch are rejected and counted on every member', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   const [tile] = crew.get('b').begun;
@@ -85,7 +85,7 @@ test('results of an older epoch are refused and counted, for all to see', async 
   expect(crew.get('b').checkpoint.refusedStale).toBe(1);
 });
 
-test('what an older leader handed out and was not begun is not begun at all', async () => {
+test('queued assignments from a former leader are dropped', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   const begun = crew.get('b').begun.length;
@@ -95,7 +95,7 @@ test('what an older leader handed out and was not begun is not begun at all', as
   expect(crew.get('b').begun).toHaveLength(begun);
 });
 
-test('a result that was done while nobody led is offered to the next leader', async () => {
+test('a result finished during an election is sent to the next leader', async () => {
   const crew = new Crew('a', 'b', 'c');
   crew.lead('a', 1);
   crew.lose('a');
@@ -105,7 +105,7 @@ test('a result that was done while nobody led is offered to the next leader', as
   expect(crew.get('c').checkpoint.refusedStale).toBe(1);
 });
 
-test('tiles of a member that is lost are handed to others in the same epoch', async () => {
+test('a lost member’s tiles are reassigned in the same epoch', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   const lost = [...crew.get('b').begun];
@@ -116,7 +116,7 @@ test('tiles of a member that is lost are handed to others in the same epoch', as
   expect(tiles[lost[0] ?? -1]).toEqual({ id: lost[0], epoch: 1, by: 'a', computed: 1 });
 });
 
-test('a tile whose assignment got lost is asked for again', async () => {
+test('a lost assignment is resent', async () => {
   const crew = new Crew('a');
   crew.lead('a', 1);
   crew.silent.add('b');
@@ -129,7 +129,7 @@ test('a tile whose assignment got lost is asked for again', async () => {
   expect(crew.get('b').checkpoint.done).toBe(TOTAL);
 });
 
-test('a tile whose result got lost is asked for again', async () => {
+test('a lost result is requested again', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   const [tile] = crew.get('b').begun;
@@ -142,7 +142,7 @@ test('a tile whose result got lost is asked for again', async () => {
   expect(crew.get('b').begun.filter((begun) => begun === tile)).toHaveLength(2);
 });
 
-test('a tile that takes long is computed once, however often it is asked for', async () => {
+test('a slow tile is computed once despite repeated assignments', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   crew.pass(10_000);
@@ -151,7 +151,7 @@ test('a tile that takes long is computed once, however often it is asked for', a
   expect(crew.get('b').begun).toHaveLength(new Set(crew.get('b').begun).size);
 });
 
-test('tiles of a member that answers but computes nothing are handed to others in time', async () => {
+test('a live but stuck member’s tiles are reassigned after a timeout', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   for (let turn = 0; turn < TOTAL; turn += 1) await crew.work('a');
@@ -163,7 +163,7 @@ test('tiles of a member that answers but computes nothing are handed to others i
   expect(crew.get('a').checkpoint.done).toBe(TOTAL - 1);
 });
 
-test('the late result of a suspect counts, if it is the first', async () => {
+test('a suspect member’s late result is accepted if it arrives first', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   const [tile = -1] = crew.get('b').begun;
@@ -177,7 +177,7 @@ test('the late result of a suspect counts, if it is the first', async () => {
   });
 });
 
-test('a result of the wrong size is not taken, and the tile is handed out again', async () => {
+test('a result of the wrong size is rejected and its tile reassigned', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   const [tile = -1] = crew.get('b').begun;
@@ -189,7 +189,7 @@ test('a result of the wrong size is not taken, and the tile is handed out again'
   expect(crew.get('a').checkpoint.get(tile)?.pixels).toEqual(pixelsOf(PICTURE, tile));
 });
 
-test('a late joiner gets the whole picture in pieces, and work', async () => {
+test('a late joiner receives the finished tiles and gets work', async () => {
   const crew = new Crew('a');
   crew.lead('a', 1);
   for (let turn = 0; turn < 8; turn += 1) await crew.work('a');
@@ -211,7 +211,7 @@ test('a member that missed tiles is brought up to date', async () => {
   expect(crew.get('b').checkpoint.done).toBe(5);
 });
 
-test('the leader’s record replaces what a deposed leader took in alone', async () => {
+test('the leader’s tile overwrites one that only a deposed leader accepted', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   crew.silent.add('a');
@@ -227,7 +227,7 @@ test('the leader’s record replaces what a deposed leader took in alone', async
   expect(crew.get('a').checkpoint.get(tile)?.record).toMatchObject({ epoch: 2, by: 'b' });
 });
 
-test('a new picture begins with no tile done, whoever asks for it', async () => {
+test('a follower can restart the picture', async () => {
   const crew = new Crew('a', 'b');
   crew.lead('a', 1);
   await crew.workOff();
@@ -241,7 +241,7 @@ test('a new picture begins with no tile done, whoever asks for it', async () => 
   expect(crew.get('b').checkpoint.isComplete).toBe(true);
 });
 
-test('a new leader that missed a new picture goes on with the newest', async () => {
+test('a new leader that missed a restart continues the newest picture', async () => {
   const crew = new Crew('a', 'b', 'c');
   crew.lead('a', 1);
   crew.silent.add('c');

@@ -10,7 +10,7 @@ import {
 } from '../src/coordinator/message.ts';
 import type { Picture } from '../src/coordinator/picture.ts';
 
-/** Twelve tiles, of which those at the right and lower edge are smaller. */
+/** Twelve tiles, with smaller ones on the right and bottom edges. */
 export const PICTURE: Picture = {
   revision: 1,
   width: 60,
@@ -21,15 +21,15 @@ export const PICTURE: Picture = {
 export const TOTAL = 12;
 
 /**
- * Members that exchange encoded messages over one queue, without clock, network or worker. Work is
- * done when the test says so: `work(id)` finishes the tile that a member computes.
+ * A deterministic cluster whose members exchange encoded messages through one queue. Tests drive it
+ * by hand: `work(id)` finishes a member's current tile.
  */
 export class Crew {
   now = 0;
   readonly #members = new Map<string, Member>();
   #wire: (() => void)[] = [];
   #leader: { id: string; epoch: number; coordinator: Coordinator } | null = null;
-  /** Members whose messages are lost, both ways. */
+  /** Members whose messages are dropped in both directions. */
   readonly silent = new Set<string>();
 
   constructor(...ids: string[]) {
@@ -50,11 +50,11 @@ export class Crew {
   }
 
   get coordinator(): Coordinator {
-    if (!this.#leader) throw new Error('nobody leads');
+    if (!this.#leader) throw new Error('there is no leader');
     return this.#leader.coordinator;
   }
 
-  /** Gives the lead to a member; the former leader's coordinator hears nothing more. */
+  /** Makes a member the leader and disconnects the previous coordinator. */
   lead(id: string, epoch: number, firstPicture: Picture = PICTURE): void {
     const { checkpoint } = this.get(id);
     const coordinator = new Coordinator({
@@ -71,7 +71,7 @@ export class Crew {
     this.deliver();
   }
 
-  /** The member is gone without a word; its leader is told so. */
+  /** Crashes a member and notifies the coordinator. */
   lose(id: string): void {
     this.silent.add(id);
     this.#members.delete(id);
@@ -80,7 +80,7 @@ export class Crew {
     this.deliver();
   }
 
-  /** Time passes; the coordinator is called as the page would. */
+  /** Advances time, ticking the coordinator as the page does. */
   pass(ms: number): void {
     for (let passed = 0; passed < ms; passed += 100) {
       this.now += 100;
@@ -93,14 +93,14 @@ export class Crew {
     for (let send = this.#wire.shift(); send; send = this.#wire.shift()) send();
   }
 
-  /** A member finishes the tile in work; false when it has none. */
+  /** Finishes a member's current tile. Returns `false` if it is idle. */
   async work(id: string): Promise<boolean> {
     const finished = await this.get(id).finishTile();
     this.deliver();
     return finished;
   }
 
-  /** Everybody works until nothing is left to do. */
+  /** Runs all members until no work is left. */
   async workOff(): Promise<void> {
     for (let busy = true; busy; ) {
       busy = false;
@@ -137,10 +137,10 @@ export class Crew {
     const bytes = encodeMessage(message);
     const deliver = () => {
       const arrived = decodeMessage(bytes);
-      if (!arrived) throw new Error(`${message.type} does not survive the wire`);
+      if (!arrived) throw new Error(`${message.type} failed to round-trip`);
       if (from === to || !(this.silent.has(from) || this.silent.has(to))) arrive(arrived);
     };
-    // What a leader tells itself takes no way at all: it comes while the sender is still busy.
+    // The leader's messages to itself are delivered synchronously, as in the page.
     if (from === to) deliver();
     else this.#wire.push(deliver);
   }
@@ -153,7 +153,7 @@ export class Member {
     tileAccepted: () => undefined,
   });
   readonly contributor: Contributor;
-  /** Tiles that it began to compute, in order. */
+  /** The tiles this member started, in order. */
   readonly begun: number[] = [];
   #finish: (() => void) | null = null;
 
@@ -175,13 +175,13 @@ export class Member {
     if (!finish) return false;
     this.#finish = null;
     finish();
-    // The contributor goes on in microtasks: a few of them, and never more.
+    // The contributor continues within a bounded number of microtasks.
     for (let turn = 0; turn < 10; turn += 1) await Promise.resolve();
     return true;
   }
 }
 
-/** Stands for the real computation: cheap, and different for each tile. */
+/** A cheap fake renderer with distinct output for each tile. */
 export function pixelsOf(picture: Picture, tile: number): Uint8Array {
   const columns = Math.ceil(picture.width / picture.tileSize);
   const width = Math.min(picture.tileSize, picture.width - (tile % columns) * picture.tileSize);

@@ -4,7 +4,7 @@ import { Database } from '../src/database/database.ts';
 
 const { oo1 } = await sqlite3InitModule();
 
-test('a call that is repeated takes effect once, and another one again', () => {
+test('calls are deduplicated by ID', () => {
   const database = new Database(new oo1.DB());
   const insert = (id: string) => database.once({ id }, 'insert into numbered values (1, 1)');
   insert('a');
@@ -14,7 +14,7 @@ test('a call that is repeated takes effect once, and another one again', () => {
   expect(database.read().rows).toHaveLength(2);
 });
 
-test('a call that fails leaves nothing, and can be repeated', () => {
+test('a failed call rolls back and can be retried', () => {
   const database = new Database(new oo1.DB());
   const call = { id: 'a' };
   expect(() => database.once(call, 'insert into numbered values (null, 1)')).toThrow(/NOT NULL/);

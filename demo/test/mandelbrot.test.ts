@@ -25,14 +25,14 @@ test('tiles cover the picture without gap or overlap', () => {
   expect(covered.every((count) => count === 1)).toBe(true);
 });
 
-test('a tile is the same each time, and shows something', () => {
+test('a tile is deterministic and not blank', () => {
   const { pixels } = render(5);
   expect(render(5).pixels).toEqual(pixels);
   expect(pixels).toHaveLength(32 * 32);
   expect(new Set(pixels).size).toBeGreaterThan(10);
 });
 
-test('points of the set are zero, and only they', () => {
+test('only points in the set have shade zero', () => {
   const last = tileCount(PICTURE) - 1;
   expect(render(3).pixels.includes(0)).toBe(true);
   expect(render(last - 3).pixels.every((shade) => shade > 0)).toBe(true);

@@ -16,11 +16,11 @@ const messages: Message[] = [
   { type: 'tile', key: 'k', id: 4, epoch: 2, by: 'ä', computed: 1, refusedStale: 0, pixels },
 ];
 
-test.each(messages)('a message survives the wire: %j', (message) => {
+test.each(messages)('a message round-trips: %j', (message) => {
   expect(decodeMessage(encodeMessage(message))).toEqual(message);
 });
 
-test('no bytes make the decoder throw', () => {
+test('the decoder never throws on arbitrary bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       decodeMessage(bytes);
@@ -28,7 +28,7 @@ test('no bytes make the decoder throw', () => {
   );
 });
 
-test('no JSON makes the decoder throw, and what it lets through is a message', () => {
+test('the decoder returns a known message or null for arbitrary JSON', () => {
   const known = new Set<string>(messages.map(({ type }) => type));
   const header = fc.record({
     type: fc.constantFrom(...known, 'other'),
@@ -50,8 +50,8 @@ test('no JSON makes the decoder throw, and what it lets through is a message', (
 test.each([
   ['a picture that is too large', { ...PICTURE, width: 100_000 }],
   ['a picture with too many tiles', { ...PICTURE, width: 4096, height: 4096, tileSize: 8 }],
-  ['a picture that takes for ever', { ...PICTURE, iterations: 1e9 }],
-])('%s is no picture', (_what, picture) => {
+  ['a picture that takes forever', { ...PICTURE, iterations: 1e9 }],
+])('rejects %s', (_what, picture) => {
   const survey = { type: 'survey', picture, done: 0, refusedStale: 0, everybody: true } as const;
   expect(decodeMessage(encodeMessage(survey))).toBeNull();
 });

@@ -5,7 +5,7 @@ import { type ClientOptions, WebSocket } from 'ws';
 import * as Y from 'yjs';
 import { SyncServer } from '../sync/sync-server.mjs';
 
-/** As many documents as the server keeps. */
+/** The server's document limit. */
 const DOCUMENTS = 32;
 
 let http: Server;
@@ -28,7 +28,7 @@ afterEach(async () => {
 
 const host = (): string => `127.0.0.1:${(http.address() as AddressInfo).port}`;
 
-test('Y6: of two leaders the newer stays, and the counts are those of one document', async () => {
+test('Y6: a newer leader fences the older one, and counts are per document', async () => {
   const query = (epoch: number): string =>
     `?doyen-cluster=c&doyen-epoch=${epoch}&doyen-holder=h${epoch}`;
   const older = await open(`a${query(1)}`);
@@ -43,16 +43,16 @@ test('Y6: of two leaders the newer stays, and the counts are those of one docume
   expect(await answer.json()).toEqual({ sockets: 1, leaders: 0, guests: 0, fenced: 0 });
 });
 
-test('a page of another site gets no document, and no other path is served', async () => {
+test('rejects cross-origin sockets and unknown paths', async () => {
   await expect(open('a', { origin: 'http://elsewhere.example' })).rejects.toThrow('403');
   expect((await fetch(`http://${host()}/sync/${'n'.repeat(65)}`)).status).toBe(404);
 });
 
-test('a document that is too large is closed, and stays so', async () => {
+test('an oversized document is closed permanently', async () => {
   const doc = new Y.Doc();
   const socket = await open('a');
   const closed = closeCode(socket);
-  // A second one takes it over the bound; one message may not be that large.
+  // Exceed the document limit in two updates, because one would exceed the message limit.
   for (const half of ['x', 'y']) {
     const before = Y.encodeStateVector(doc);
     doc.getText('text').insert(0, half.repeat(2_100_000));
@@ -63,7 +63,7 @@ test('a document that is too large is closed, and stays so', async () => {
   expect(sync.counts('b').sockets).toBe(0);
 });
 
-test('the oldest document that nobody uses makes room for another one', async () => {
+test('the oldest idle document is evicted to make room', async () => {
   for (let at = 0; at < DOCUMENTS; at += 1) await open(`d${at}`);
   await expect(open('more')).rejects.toThrow('503');
   const idle = await open('d3');
@@ -74,7 +74,7 @@ test('the oldest document that nobody uses makes room for another one', async ()
   expect(sync.counts('more').sockets).toBe(1);
 });
 
-test('when it is stopped nothing is connected, and it says so', async () => {
+test('a stopped server closes its sockets and responds with 503', async () => {
   const closed = closeCode(await open('a'));
   sync.stop();
   await closed;
@@ -85,7 +85,7 @@ test('when it is stopped nothing is connected, and it says so', async () => {
   expect(sync.counts('a').sockets).toBe(1);
 });
 
-/** By document. */
+/** Sockets by document name. */
 const opened = new Map<string, WebSocket[]>();
 
 async function open(document: string, options: ClientOptions = {}): Promise<WebSocket> {
@@ -102,7 +102,7 @@ function closeCode(socket: WebSocket): Promise<number> {
   return new Promise((resolve) => socket.once('close', resolve));
 }
 
-/** A message of the y-websocket protocol: sync, an update, its length and its bytes. */
+/** Encodes a y-websocket sync update message. */
 function updateMessage(update: Uint8Array): Uint8Array {
   const head = [0, 2];
   let rest = update.length;

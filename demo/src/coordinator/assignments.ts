@@ -4,15 +4,15 @@ interface Assignment {
   readonly since: number;
 }
 
-/** One in work and one waiting, so that a member need not wait for the leader between two. */
-const TILES_A_MEMBER = 2;
+/** One running and one queued, so a member never idles while waiting for the leader. */
+const TILES_PER_MEMBER = 2;
 /**
- * A tile takes a fraction of a second on a laptop. A member that needs longer than this, though it
- * answers, has most likely lost its worker.
+ * A tile takes under a second on a laptop. A live member that takes this long has probably lost its
+ * worker.
  */
 const TIMEOUT_MS = 20_000;
 
-/** Who computes what at the moment. */
+/** Tracks which member is computing each tile. */
 export class Assignments {
   #byTile = new Map<number, Assignment>();
 
@@ -29,7 +29,7 @@ export class Assignments {
   }
 
   hasRoom(member: string): boolean {
-    return this.#count(member) < TILES_A_MEMBER;
+    return this.#count(member) < TILES_PER_MEMBER;
   }
 
   add(tile: number, member: string, now: number): void {
@@ -40,12 +40,11 @@ export class Assignments {
     this.#byTile.delete(tile);
   }
 
-  /** The member is gone or silent: its tiles are free again. */
+  /** Frees a departed or suspect member's tiles for reassignment. */
   release(member: string): void {
     for (const { tile } of this.#of(member)) this.#byTile.delete(tile);
   }
 
-  /** Those that have been out for some time. */
   olderThan(ms: number, now: number): Assignment[] {
     return [...this.#byTile.values()].filter(({ since }) => now - since >= ms);
   }

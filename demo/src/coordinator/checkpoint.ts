@@ -7,12 +7,12 @@ export interface TileRecord {
   readonly epoch: number;
   /** Id of the member that computed it. */
   readonly by: string;
-  /** How many times the tile was computed, as far as known here. */
+  /** How many times this node knows the tile was computed. */
   readonly computed: number;
 }
 
 export interface Progress {
-  /** Of the picture; 0 = there is none. */
+  /** The picture's revision, or 0 if there is no picture. */
   readonly revision: number;
   readonly total: number;
   readonly done: number;
@@ -20,7 +20,7 @@ export interface Progress {
   readonly refusedStale: number;
 }
 
-/** What a `Checkpoint` tells the page. */
+/** Receives changes to a `Checkpoint`. */
 export interface CheckpointListener {
   pictureChanged(picture: Picture): void;
   tileAccepted(record: TileRecord, pixels: Uint8Array): void;
@@ -32,15 +32,15 @@ interface AcceptedTile {
 }
 
 /**
- * A member's copy of the picture as far as it is done. Every member keeps one, so that any of them
- * can take over. The leader's copy is the truth: what it sends replaces what a member holds.
+ * A replica of the finished tiles. Every member keeps one so that any member can take over. The
+ * leader's replica is authoritative: its tiles overwrite a follower's.
  */
 export class Checkpoint {
   #picture: Picture | null = null;
   #key = '';
   #order: readonly number[] = [];
   #tiles = new Map<number, AcceptedTile>();
-  /** How often tiles were computed that have no accepted result yet. */
+  /** Attempt counts for tiles with no accepted result yet. */
   #attempts = new Map<number, number>();
   #refusedStale = 0;
   readonly #listener: CheckpointListener;
@@ -53,7 +53,7 @@ export class Checkpoint {
     return this.#picture;
   }
 
-  /** Empty as long as there is no picture. */
+  /** Empty until there is a picture. */
   get key(): string {
     return this.#key;
   }
@@ -70,12 +70,12 @@ export class Checkpoint {
     return this.#picture !== null && this.done === this.total;
   }
 
-  /** Results that were refused because a newer leader had taken over, in the whole cluster. */
+  /** The cluster-wide count of results rejected for a stale epoch. */
   get refusedStale(): number {
     return this.#refusedStale;
   }
 
-  /** Begins another picture with no tile done. The same picture again changes nothing. */
+  /** Switches to `picture` and discards all tiles, unless it is already the current picture. */
   show(picture: Picture): void {
     const key = pictureKey(picture);
     if (key === this.#key) return;
@@ -95,7 +95,7 @@ export class Checkpoint {
     return this.#tiles.get(tile);
   }
 
-  /** Stores a result, in place of an older one. False when its size does not fit the picture. */
+  /** Stores a result, replacing any earlier one. Returns `false` if its size is wrong. */
   accept(record: TileRecord, pixels: Uint8Array): boolean {
     if (!this.#picture) return false;
     const area = tileArea(this.#picture, record.id);
@@ -124,17 +124,17 @@ export class Checkpoint {
     this.#refusedStale += 1;
   }
 
-  /** Takes over the leader's count; a member never knows of more. */
+  /** Merges a count received from another node. */
   learnRefused(count: number): void {
     this.#refusedStale = Math.max(this.#refusedStale, count);
   }
 
-  /** Tiles without an accepted result, in the order in which they are to be computed. */
+  /** Returns the unfinished tiles in rendering order. */
   missing(): number[] {
     return this.#order.filter((tile) => !this.has(tile));
   }
 
-  /** For every tile the epoch of its accepted result, 0 = none. */
+  /** Returns each tile's accepted epoch, or 0 if it is unfinished. */
   inventory(): number[] {
     return Array.from({ length: this.total }, (_, tile) => this.get(tile)?.record.epoch ?? 0);
   }

@@ -4,9 +4,9 @@ import { isTile, type Picture } from './picture.ts';
 
 export interface ContributorOptions {
   readonly checkpoint: Checkpoint;
-  /** Computes a tile; rejects when it will never be done. */
+  /** Computes a tile. Rejects if the tile cannot be finished. */
   readonly render: (picture: Picture, tile: number) => Promise<Uint8Array>;
-  /** Sends to a member, or with `null` to whoever leads, this node included. False: it cannot. */
+  /** Sends to a member, or to the current leader if `to` is `null`. Returns `false` on failure. */
   readonly send: (to: string | null, message: MemberMessage) => boolean;
 }
 
@@ -17,14 +17,14 @@ interface Job {
   readonly epoch: number;
 }
 
-/** More than a leader ever hands out. */
+/** More than a leader ever assigns. */
 const MAX_JOBS = 16;
-/** Results that wait for a leader: one is usual, while an election runs. */
+/** Caps the results buffered during an election. There is usually just one. */
 const MAX_UNSENT = 16;
 
 /**
- * A member's part, the leader's own included: computes what it is told to, one tile after the
- * other, keeps a copy of everything that was accepted, and hands it over when a leader asks.
+ * Runs on every member, including the leader. Computes assigned tiles one at a time, stores all
+ * accepted tiles, and sends them to a new leader on request.
  */
 export class Contributor {
   readonly #options: ContributorOptions;
@@ -38,12 +38,12 @@ export class Contributor {
     this.#options = options;
   }
 
-  /** The tile in work. */
+  /** The tile being computed. */
   get current(): number | null {
     return this.#current?.tile ?? null;
   }
 
-  /** Takes no more work. */
+  /** Stops accepting work. */
   end(): void {
     this.#ended = true;
     this.#jobs = [];
@@ -59,8 +59,8 @@ export class Contributor {
   }
 
   /**
-   * What an earlier leader handed out and is not begun is not worth beginning: its result would be
-   * refused. What is done, or being done, is offered all the same; the leader decides.
+   * Drops queued jobs from earlier epochs, whose results would be rejected. Finished and running
+   * jobs are still submitted for the leader to judge.
    */
   leaderChanged(oldestWantedEpoch: number, isKnown: boolean): void {
     this.#jobs = this.#jobs.filter((job) => job.epoch >= oldestWantedEpoch);
@@ -87,8 +87,8 @@ export class Contributor {
   }
 
   /**
-   * Works until no job is left. A leader that submits to itself gets its next job within `#submit`,
-   * which must not begin a second round of work.
+   * Drains the job queue. On the leader, `#submit` synchronously assigns the next job, so
+   * `#isWorking` guards against reentry.
    */
   async #work(): Promise<void> {
     this.#isWorking = true;

@@ -6,36 +6,36 @@ import { isTile, type Picture, pictureKey } from './picture.ts';
 export interface CoordinatorOptions {
   /** Id of this node. */
   readonly self: string;
-  /** Of the term that this coordinator serves; it ends with it. */
+  /** The epoch of the term that this coordinator serves. */
   readonly epoch: number;
   readonly checkpoint: Checkpoint;
-  /** Begun when nobody knows of a picture. */
+  /** The picture to start if no member has one. */
   readonly firstPicture: Picture;
-  /** Sends a stamped message to a member, itself included, or to all others. False: no room. */
+  /** Sends to a member, or broadcasts if `to` is `null`. Returns `false` if it was dropped. */
   readonly send: (to: string | null, message: LeaderMessage) => boolean;
   readonly now: number;
 }
 
-/** How long the answers to the first survey may take. A member that is slower loses nothing but work. */
+/** How long to wait for replies to the first survey. A late reply only causes recomputation. */
 const COLLECT_MS = 1_000;
-/** Repairs what got lost on the way. */
+/** Periodic surveys recover from lost messages. */
 const SURVEY_INTERVAL_MS = 1_000;
-/** A late joiner gets the picture in pieces, so that its link keeps room for everything else. */
-const TILES_A_TICK = 24;
+/** Paces a late joiner's catch-up so that it does not saturate the link. */
+const TILES_PER_TICK = 24;
 
 /**
- * The leader's part, for one term: collects what the members hold, hands out what is missing, takes
- * results of its own epoch only, and passes each accepted tile on to everybody.
+ * Runs on the leader for one term. Collects finished tiles from the members, assigns the rest,
+ * rejects results from other epochs, and broadcasts each accepted tile.
  */
 export class Coordinator {
   readonly #options: CoordinatorOptions;
   readonly #checkpoint: Checkpoint;
   readonly #assignments = new Assignments();
-  /** Members that may be given work: alive, this node included. */
+  /** Live members that can take work, including this node. */
   #crew = new Set<string>();
-  /** Members whose inventory, or whose wanted tiles, are still awaited. */
+  /** Members that still owe an inventory (`null`) or requested tiles. */
   #awaited = new Map<string, Set<number> | null>();
-  /** Tiles that a member lacks and is still to be sent. */
+  /** Tiles still to be sent to each member. */
   #backlog = new Map<string, number[]>();
   #collecting = true;
   #collectUntil: number;
@@ -48,12 +48,11 @@ export class Coordinator {
     this.#nextSurvey = options.now + SURVEY_INTERVAL_MS;
   }
 
-  /** Which tile is being computed by whom. */
   get inFlight(): ReadonlyMap<number, { readonly member: string }> {
     return this.#assignments.tiles;
   }
 
-  /** Asks everybody what they hold. */
+  /** Requests every member's inventory. */
   start(others: readonly string[], now: number): void {
     this.#crew = new Set([this.#options.self, ...others]);
     for (const member of others) this.#awaited.set(member, null);
@@ -61,7 +60,7 @@ export class Coordinator {
     this.#advance(now);
   }
 
-  /** A member joined, or was heard again. */
+  /** Handles a member that joined or is no longer suspect. */
   welcome(member: string, now: number): void {
     this.#crew.add(member);
     if (this.#collecting) this.#awaited.set(member, null);
@@ -69,7 +68,7 @@ export class Coordinator {
     this.#advance(now);
   }
 
-  /** A member left, or fell silent: its tiles are handed out again, in the same epoch. */
+  /** Reassigns a departed or suspect member's tiles within the same epoch. */
   lose(member: string, now: number): void {
     this.#crew.delete(member);
     this.#awaited.delete(member);
@@ -78,7 +77,7 @@ export class Coordinator {
     this.#advance(now);
   }
 
-  /** A stamped message of a former leader was dropped before it came here. */
+  /** Counts a former leader's message that the channel dropped as stale. */
   staleDropped(): void {
     this.#checkpoint.countRefused();
   }
@@ -99,7 +98,7 @@ export class Coordinator {
     this.#advance(now);
   }
 
-  /** Call every 100 ms or so; more seldom makes repairs slower, nothing else. */
+  /** Call about every 100 ms. A lower rate only slows recovery. */
   tick(now: number): void {
     this.#assignments.expire(now);
     if (now >= this.#nextSurvey) {
@@ -144,7 +143,7 @@ export class Coordinator {
     return this.#send(member, { type: 'assign', key: this.#checkpoint.key, tile });
   }
 
-  /** Messages may be lost. Who is at it does not begin anew. */
+  /** Resends assignments in case they were lost. Members ignore duplicates. */
   #assignAgain(now: number): void {
     for (const { tile, member } of this.#assignments.olderThan(SURVEY_INTERVAL_MS, now)) {
       this.#assign(tile, member);
@@ -180,7 +179,7 @@ export class Coordinator {
     if (lacking.length > 0) this.#backlog.set(from, lacking);
   }
 
-  /** Only before work begins: later, what a deposed leader took in comes too late. */
+  /** Requests missing tiles. Only runs before work starts; later, old-epoch tiles are stale. */
   #want(from: string, held: readonly number[]): void {
     const asked = new Set([...this.#awaited.values()].flatMap((tiles) => [...(tiles ?? [])]));
     const tiles = this.#checkpoint.missing().filter((tile) => held[tile] && !asked.has(tile));
@@ -226,7 +225,7 @@ export class Coordinator {
 
   #sendBacklogs(): void {
     for (const [member, tiles] of this.#backlog) {
-      for (let sent = 0; sent < TILES_A_TICK && tiles[0] !== undefined; sent += 1) {
+      for (let sent = 0; sent < TILES_PER_TICK && tiles[0] !== undefined; sent += 1) {
         if (!this.#sendTile(member, tiles[0])) break;
         tiles.shift();
       }

@@ -1,10 +1,10 @@
 import { renderTile } from './mandelbrot.ts';
 import type { Picture } from './picture.ts';
 
-/** What the page asks of its worker. */
+/** A message from the page to its worker. */
 export type WorkerRequest =
   | { readonly type: 'render'; readonly picture: Picture; readonly tile: number }
-  /** A frozen page's worker stands still, too. */
+  /** Simulates a frozen page, whose workers are paused too. */
   | { readonly type: 'pause' }
   | { readonly type: 'resume' };
 
@@ -13,7 +13,7 @@ export interface WorkerAnswer {
   readonly pixels: Uint8Array;
 }
 
-/** Well below 50 ms, so that `pause` and the browser get their turn in time. */
+/** Well below the 50 ms long-task threshold, so `pause` is handled promptly. */
 const SLICE_MS = 25;
 
 const turn = new MessageChannel();
@@ -43,7 +43,7 @@ async function answer(picture: Picture, tile: number): Promise<void> {
   }
 }
 
-/** Lets waiting messages in. A timer would be slowed down in a hidden tab. */
+/** Yields to the event loop. A timer would be throttled in a hidden tab. */
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     turn.port1.onmessage = () => resolve();

@@ -1,17 +1,17 @@
 import { type Picture, tileArea } from './picture.ts';
 
 /** The part of the plane that the picture shows. */
-const VIEW = { centreX: -0.7495, centreY: 0.1125, width: 0.03 };
+const VIEW = { centerX: -0.7495, centerY: 0.1125, width: 0.03 };
 /** Each pixel is the mean of 2 × 2 points: smoother edges for four times the work. */
 const SAMPLES_PER_SIDE = 2;
-/** A far escape radius makes the fractional step count accurate. */
+/** A large escape radius makes the fractional iteration count accurate. */
 const ESCAPE_RADIUS_SQUARED = 256;
-/** A few milliseconds of work on a laptop: how often the caller may look at the clock. */
+/** Iterations between yields: a few milliseconds on a laptop. */
 const STEPS_PER_SLICE = 1_000_000;
 
 /**
- * Computes one tile in slices: yields every few milliseconds and returns one byte a pixel, 0 for
- * points of the set, else 1 to 255, the higher the later the point escapes.
+ * Computes one tile, yielding every few milliseconds. Returns one byte per pixel: 0 inside the set,
+ * otherwise 1 to 255, increasing with escape time.
  */
 export function* renderTile(picture: Picture, tile: number): Generator<void, Uint8Array, void> {
   const area = tileArea(picture, tile);
@@ -37,15 +37,15 @@ function addPixel(picture: Picture, x: number, y: number, sum: { shade: number; 
   for (let sample = 0; sample < SAMPLES_PER_SIDE ** 2; sample += 1) {
     const offsetX = ((sample % SAMPLES_PER_SIDE) + 0.5) / SAMPLES_PER_SIDE;
     const offsetY = (Math.floor(sample / SAMPLES_PER_SIDE) + 0.5) / SAMPLES_PER_SIDE;
-    const re = VIEW.centreX + (x + offsetX - picture.width / 2) * pixelWidth;
-    const im = VIEW.centreY - (y + offsetY - picture.height / 2) * pixelWidth;
+    const re = VIEW.centerX + (x + offsetX - picture.width / 2) * pixelWidth;
+    const im = VIEW.centerY - (y + offsetY - picture.height / 2) * pixelWidth;
     const steps = escapeSteps(re, im, picture.iterations);
     sum.shade += shade(steps, picture.iterations);
     sum.steps += steps;
   }
 }
 
-/** Steps until the point escapes, with a fraction; `iterations` when it does not. */
+/** Returns the fractional escape time, or `iterations` if the point does not escape. */
 function escapeSteps(re: number, im: number, iterations: number): number {
   let x = 0;
   let y = 0;

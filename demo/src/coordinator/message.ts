@@ -1,8 +1,10 @@
 import { isTile, type Picture, parsePicture } from './picture.ts';
 
-/** From the leader, over `term.channel`: stamped with its epoch. */
+/** Sent by the leader over `term.channel`, which stamps it with the epoch. */
 export type LeaderMessage =
-  /** Where the picture stands. Members that differ answer with their inventory; all, if asked. */
+  /**
+   * The leader's progress. Members reply with an inventory if they differ or `everybody` is set.
+   */
   | {
       readonly type: 'survey';
       readonly picture: Picture | null;
@@ -10,20 +12,20 @@ export type LeaderMessage =
       readonly refusedStale: number;
       readonly everybody: boolean;
     }
-  /** Please send these tiles: the leader lacks them. */
+  /** Requests tiles that the leader is missing. */
   | { readonly type: 'want'; readonly key: string; readonly tiles: readonly number[] }
   | { readonly type: 'assign'; readonly key: string; readonly tile: number }
   | TileMessage;
 
 /** From a member to the leader. */
 export type MemberMessage =
-  /** Per tile the epoch of its accepted result, 0 = none. */
+  /** Each tile's accepted epoch, or 0 if it is unfinished. */
   | {
       readonly type: 'inventory';
       readonly picture: Picture | null;
       readonly epochs: readonly number[];
     }
-  /** `epoch` of the assignment, not of the moment it is sent. */
+  /** `epoch` is the assignment's epoch, which may no longer be current. */
   | {
       readonly type: 'result';
       readonly key: string;
@@ -34,7 +36,7 @@ export type MemberMessage =
   | { readonly type: 'restart' }
   | TileMessage;
 
-/** An accepted result, with what is known of it. */
+/** An accepted result and its metadata. */
 export interface TileMessage {
   readonly type: 'tile';
   readonly key: string;
@@ -51,7 +53,7 @@ export type Message = LeaderMessage | MemberMessage;
 const LENGTH_BYTES = 4;
 const NO_PIXELS = new Uint8Array();
 
-/** A length, that many bytes of JSON, and the pixels as they are. */
+/** Encodes a message as a length-prefixed JSON header followed by raw pixels. */
 export function encodeMessage(message: Message): Uint8Array {
   const { pixels, ...header } = { pixels: NO_PIXELS, ...message };
   const json = new TextEncoder().encode(JSON.stringify(header));
@@ -62,7 +64,7 @@ export function encodeMessage(message: Message): Uint8Array {
   return bytes;
 }
 
-/** Null for everything that is not a message: what others send is never trusted, never thrown. */
+/** Decodes untrusted bytes. Returns `null` for invalid input and never throws. */
 export function decodeMessage(bytes: Uint8Array): Message | null {
   if (bytes.length < LENGTH_BYTES) return null;
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);

@@ -1,15 +1,15 @@
 /**
- * What is rendered. The same numbers give the same bytes, whoever computes them, so two nodes that
- * hold the same picture may join their tiles.
+ * Rendering parameters. Rendering is deterministic, so nodes with the same parameters can merge
+ * their tiles.
  */
 export interface Picture {
-  /** Counts the pictures of a cluster: a restart is the next one. */
+  /** Incremented on every restart. */
   readonly revision: number;
   readonly width: number;
   readonly height: number;
-  /** Edge of a square tile in pixels; tiles at the right and lower edge may be smaller. */
+  /** A tile's side in pixels. Tiles on the right and bottom edges may be smaller. */
   readonly tileSize: number;
-  /** A point that has not escaped after so many steps belongs to the set. */
+  /** A point that has not escaped after this many iterations is considered in the set. */
   readonly iterations: number;
 }
 
@@ -20,7 +20,7 @@ export interface TileArea {
   readonly height: number;
 }
 
-/** Large enough that three tabs are busy for many seconds, and a failover can be watched. */
+/** Keeps three tabs busy long enough to watch a failover. */
 export const LARGE_PICTURE: Picture = {
   revision: 1,
   width: 1024,
@@ -32,7 +32,7 @@ export const LARGE_PICTURE: Picture = {
 const SIDE = { min: 16, max: 4096 };
 const TILE_SIZE = { min: 8, max: 256 };
 const ITERATIONS = { min: 1, max: 1_000_000 };
-/** Bounds the messages that list tiles, and what a member must remember. */
+/** Bounds memory use and the size of messages that list tiles. */
 const MAX_TILES = 4096;
 
 export function tileCount(picture: Picture): number {
@@ -51,8 +51,8 @@ export function tileArea(picture: Picture, tile: number): TileArea {
 }
 
 /**
- * All tiles in an order that scatters over the picture: heavy regions are spread over the whole
- * computation, and one sees early what it will be.
+ * Returns all tiles in a scattered order, which spreads expensive regions over time and gives an
+ * early preview of the whole picture.
  */
 export function scatteredTiles(picture: Picture): number[] {
   const tiles = Array.from({ length: tileCount(picture) }, (_, tile) => tile);
@@ -60,16 +60,16 @@ export function scatteredTiles(picture: Picture): number[] {
   return tiles.sort((a, b) => rank(a) - rank(b));
 }
 
-/** 2^32 / φ: its multiples are spread as evenly as can be. */
+/** 2^32 / φ, the multiplier for Fibonacci hashing. */
 const GOLDEN_RATIO_32 = 0x9e3779b9;
 
-/** Equal for the same picture only. */
+/** Returns a string that uniquely identifies the picture. */
 export function pictureKey(picture: Picture): string {
   const { revision, width, height, tileSize, iterations } = picture;
   return `${revision}:${width}x${height}/${tileSize}@${iterations}`;
 }
 
-/** The picture that a remote message or a URL names, or null when it is none or too large. */
+/** Validates untrusted parameters. Returns `null` if they are malformed or out of range. */
 export function parsePicture(value: unknown): Picture | null {
   if (typeof value !== 'object' || value === null) return null;
   const { revision, width, height, tileSize, iterations } = value as Record<keyof Picture, unknown>;

@@ -1,4 +1,4 @@
-import { ComplaintList } from '../editor/complaint-list.ts';
+import { FaultList } from '../editor/fault-list.ts';
 import { WriterList } from '../editor/writer-list.ts';
 import { nameOf, shortId } from '../name.ts';
 import { Drawing } from '../view/drawing.ts';
@@ -10,10 +10,10 @@ import { ItemTable } from './item-table.ts';
 import { RowGrid } from './row-grid.ts';
 import { type TableTab, tabOf } from './table-tab.ts';
 
-/** The page of the database: draws what a tab knows, and calls the leader for its buttons. */
+/** Renders the database page and turns button clicks into calls to the leader. */
 export class DatabasePage {
   readonly #tabs = new WriterList(byId('tabs'));
-  readonly #complaints = new ComplaintList(byId('complaints'));
+  readonly #faults = new FaultList(byId('complaints'));
   readonly #grid = new RowGrid(byId('rows'), byId('legend'));
   readonly #items = new ItemTable(byId('items'), {
     change: (item) => this.#call(({ table }) => table.change(item)),
@@ -40,15 +40,15 @@ export class DatabasePage {
     this.#drawing.now();
   }
 
-  /** There is nothing to show: this tab could not join. */
+  /** Shows why this tab could not join. */
   showFailure(why: string): void {
-    setText(byId('verdict'), 'This tab cannot take part.');
+    setText(byId('verdict'), 'This tab could not join.');
     setText(byId('hint'), why);
   }
 
   async #call(act: (tab: TableTab) => Promise<void>): Promise<void> {
     const tab = this.#tab;
-    if (tab) await act(tab).catch((error: unknown) => tab.complain(error));
+    if (tab) await act(tab).catch((error: unknown) => tab.logFault(error));
   }
 
   #draw(): void {
@@ -63,8 +63,8 @@ export class DatabasePage {
     this.#items.show(items);
     this.#grid.show(rows);
     setText(byId('tally'), tallyOf(rows));
-    this.#complaints.show(tab.complaints.all);
-    setAttributes(byId('no-complaints'), { hidden: tab.complaints.all.length > 0 });
+    this.#faults.show(tab.faults.all);
+    setAttributes(byId('no-complaints'), { hidden: tab.faults.all.length > 0 });
     setAttributes(byId('icon'), { href: tabIcon(self, tab.leader === self) });
   }
 }
@@ -73,23 +73,23 @@ function drawState({ node, leader }: TableTab): void {
   const { id: self, leadership, members } = node;
   const { epoch } = leadership;
   const leads = leader === self;
-  setText(byId('verdict'), verdictOf(self, leader));
+  setText(byId('verdict'), headlineOf(self, leader));
   const isAlone = members.every(({ id }) => tabOf(id) === self);
   setText(
     byId('hint'),
     isAlone
-      ? 'Open another tab: both edit one database.'
-      : 'Close the leading tab, in the middle of something: another one goes on.',
+      ? 'Open another tab to edit the same database.'
+      : 'Close the leader’s tab at any time, and another tab takes over.',
   );
   setText(byId('self'), `${nameOf(self)} ${shortId(self)}`);
-  setText(byId('leader'), leader === null ? 'nobody' : `${nameOf(leader)} ${shortId(leader)}`);
+  setText(byId('leader'), leader === null ? 'none' : `${nameOf(leader)} ${shortId(leader)}`);
   setText(byId('epoch'), String(epoch));
   setAttributes(document.body, { class: leads ? 'database leads' : 'database' });
   document.title = `${leads ? '♛ ' : ''}${nameOf(self)} · epoch ${epoch} · Doyen database`;
 }
 
-function verdictOf(self: string, leader: string | null): string {
-  if (leader === null) return 'Nobody leads. Calls wait.';
-  if (leader === self) return 'This tab leads, and holds the database.';
+function headlineOf(self: string, leader: string | null): string {
+  if (leader === null) return 'No leader. Calls are queued.';
+  if (leader === self) return 'This tab leads and holds the database.';
   return `${nameOf(leader)} leads. This tab calls it.`;
 }

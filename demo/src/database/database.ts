@@ -8,35 +8,35 @@ const SCHEMA = `
   create table if not exists answered (call text not null unique);
 `;
 
-/** Calls that may still be repeated are among the latest. */
+/** How many call IDs to keep. Only recent calls can be retried. */
 const MAX_ANSWERED = 10_000;
 
-/** The database, its journal, and what SQLite needs for a moment. */
+/** Room for the database, its journal, and temporary files. */
 const FILES = 6;
 
 const POOL = {
   name: 'doyen',
   initialCapacity: FILES,
-  // Otherwise a leader that comes too early deletes the database.
+  // Otherwise SQLite deletes the database if the previous leader still has it locked.
   preserveOnInitFailure: true,
-  // To come too early is no error here: the next try is on its way.
+  // Lock contention is expected, so allow retries and do not log it.
   forceReinitIfPreviouslyFailed: true,
   verbosity: 0,
 };
 
-/** How often a leader asks for files that another worker still holds. */
+/** The retry interval while another worker has the files locked. */
 const RETRY_MS = 50;
 
 /**
- * The database in the files of this origin. One worker at a time can have it open, and keeps it until
- * its own end.
+ * A SQLite database in the origin private file system. The worker that opens it holds an exclusive
+ * lock until it terminates.
  */
 export class Database {
   readonly #sqlite: Sqlite;
 
   /**
-   * Waits for the files: the worker that led before may not be gone yet.
-   * @throws the reason of `signal` when that aborts.
+   * Opens the database, waiting for the previous leader's worker to release it.
+   * @throws `signal.reason` if the signal aborts.
    */
   static async open(directory: string, signal: AbortSignal): Promise<Database> {
     const sqlite3 = await sqlite3InitModule();
@@ -44,7 +44,7 @@ export class Database {
       signal.throwIfAborted();
       try {
         const pool = await sqlite3.installOpfsSAHPoolVfs({ ...POOL, directory });
-        // A leader that died while it made the pool has left a part of it.
+        // The pool is incomplete if a leader died while creating it.
         await pool.reserveMinimumCapacity(FILES);
         return new Database(new pool.OpfsSAHPoolDb('/table.db'));
       } catch (error) {
@@ -56,14 +56,14 @@ export class Database {
 
   constructor(sqlite: Sqlite) {
     this.#sqlite = sqlite;
-    // One worker has the files alone, so the faster journal needs no memory that is shared.
+    // Exclusive locking lets WAL mode work without shared memory.
     sqlite.exec('pragma locking_mode = exclusive; pragma journal_mode = wal');
     sqlite.exec(SCHEMA);
   }
 
   /**
-   * Does what a call asks for, once. The call's id is stored in the same transaction as its effect, so a
-   * call that is repeated, as its leader was lost before it could answer, changes nothing.
+   * Executes a statement idempotently. The call ID is stored in the same transaction, so a call
+   * that is retried after a failover has no further effect.
    */
   once(
     { id }: Pick<CallContext, 'id'>,

@@ -2,12 +2,12 @@ import type { NumberedRow } from './table-service.ts';
 import type { TableTab } from './table-tab.ts';
 
 export const ROW_COUNT = 200;
-/** So many calls are on their way at a time. */
+/** The number of concurrent calls. */
 const CALLERS = 10;
-/** Slow enough to be watched. */
+/** Slow enough to watch. */
 const PAUSE_MS = 40;
 
-/** Inserts the numbered rows, and kills the leading tab when half of them are answered. */
+/** Inserts the numbered rows and kills the leader halfway through. */
 export async function insertRows(tab: TableTab): Promise<void> {
   await tab.table.clear();
   let next = 1;
@@ -23,11 +23,10 @@ export async function insertRows(tab: TableTab): Promise<void> {
   await Promise.all(Array.from({ length: CALLERS }, call));
 }
 
-/** The page shows this below the rows: how many there are, and whether any was inserted twice. */
+/** Summarizes the row count and any duplicates. */
 export function tallyOf(rows: readonly NumberedRow[]): string {
   const different = new Set(rows.map(({ number }) => number)).size;
   if (rows.length === 0) return 'No rows yet';
-  if (rows.length > different)
-    return `${rows.length} rows, ${rows.length - different} of them twice`;
-  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}, each once`;
+  if (rows.length > different) return `${rows.length} rows, ${rows.length - different} duplicated`;
+  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}, no duplicates`;
 }

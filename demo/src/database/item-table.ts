@@ -1,13 +1,13 @@
 import { html, keyed } from '../view/element.ts';
 import type { Item } from './table-service.ts';
 
-/** The table calls these when somebody edits or removes a row. */
+/** Callbacks for when the user edits or removes a row. */
 export interface ItemActions {
   change(item: Item): void;
   remove(item: Item): void;
 }
 
-/** The rows that people edit, in every tab. */
+/** Renders the editable table. */
 export class ItemTable {
   readonly #body: HTMLElement;
   readonly #actions: ItemActions;
@@ -31,8 +31,8 @@ export class ItemTable {
   }
 
   #makeRow(id: number): HTMLTableRowElement {
-    const name = html('input', { 'aria-label': 'What', maxlength: 60, autocomplete: 'off' });
-    const amount = html('input', { 'aria-label': 'How many', type: 'number', min: 0, max: 999 });
+    const name = html('input', { 'aria-label': 'Item', maxlength: 60, autocomplete: 'off' });
+    const amount = html('input', { 'aria-label': 'Quantity', type: 'number', min: 0, max: 999 });
     const remove = html('button', { class: 'button small', type: 'button' }, 'Remove');
     const item = (): Item => ({ id, name: name.value, amount: Number(amount.value) });
     for (const field of [name, amount]) {
@@ -43,7 +43,7 @@ export class ItemTable {
   }
 }
 
-/** Leaves a field alone while somebody writes in it, so that no letter is lost. */
+/** Skips a focused field so that typing is not overwritten. */
 function fill(field: HTMLInputElement, value: string): void {
   if (field !== document.activeElement && field.value !== value) field.value = value;
 }

@@ -3,7 +3,7 @@ import { DatabasePage } from './database-page.ts';
 import { TableTab } from './table-tab.ts';
 
 declare global {
-  /** This tab, with the table that it calls. */
+  /** Exposed for the console and for tests. */
   var doyenTable: TableTab | undefined;
 }
 
@@ -11,7 +11,7 @@ const page = new DatabasePage();
 
 async function open(): Promise<void> {
   if (!isSecureContext) {
-    return page.showFailure('Browsers give files only to pages on https or localhost.');
+    return page.showFailure('The database requires HTTPS or localhost.');
   }
   try {
     const tab = await TableTab.open(`table of ${nameIn(new URL(location.href))}`);

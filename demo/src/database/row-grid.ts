@@ -1,9 +1,9 @@
-import { colourOfEpoch } from '../name.ts';
+import { colorOfEpoch } from '../name.ts';
 import { html, keyed, setAttributes, setText } from '../view/element.ts';
 import { ROW_COUNT, tallyOf } from './insert-run.ts';
 import type { NumberedRow } from './table-service.ts';
 
-/** The numbered rows as small squares, each in the colour of the leader's epoch that inserted it. */
+/** Renders the numbered rows as squares, colored by the epoch that inserted them. */
 export class RowGrid {
   readonly #grid: HTMLElement;
   readonly #legend: HTMLElement;
@@ -18,7 +18,7 @@ export class RowGrid {
     const epochs = new Map(rows.map(({ number, epoch }) => [number, epoch]));
     [...this.#grid.children].forEach((cell, index) => {
       const epoch = epochs.get(index + 1);
-      const style = epoch === undefined ? undefined : `--colour: ${colourOfEpoch(epoch)}`;
+      const style = epoch === undefined ? undefined : `--color: ${colorOfEpoch(epoch)}`;
       setAttributes(cell, { style });
     });
     setAttributes(this.#grid, { 'aria-label': tallyOf(rows) });
@@ -28,13 +28,13 @@ export class RowGrid {
   #showLegend(rows: readonly NumberedRow[]): void {
     const epochs = [...new Set(rows.map(({ epoch }) => epoch))].sort((a, b) => a - b);
     const entries = keyed(this.#legend, epochs.map(String), (epoch) => {
-      const style = `--colour: ${colourOfEpoch(Number(epoch))}`;
+      const style = `--color: ${colorOfEpoch(Number(epoch))}`;
       return html('li', {}, html('span', { class: 'dot', style }), html('span'));
     });
     epochs.forEach((epoch, index) => {
       const text = entries[index]?.lastElementChild;
       const count = rows.filter((row) => row.epoch === epoch).length;
-      if (text) setText(text, `${count} by the leader of epoch ${epoch}`);
+      if (text) setText(text, `${count} inserted in epoch ${epoch}`);
     });
   }
 }

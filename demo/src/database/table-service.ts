@@ -8,26 +8,26 @@ import {
   state,
 } from '@doyen/core/service';
 
-/** A line of the table that people edit. */
+/** A row in the editable table. */
 export interface Item {
   readonly id: number;
   readonly name: string;
   readonly amount: number;
 }
 
-/** One of the numbered rows, and the epoch of the leader that has inserted it. */
+/** A numbered row and the epoch in which it was inserted. */
 export interface NumberedRow {
   readonly number: number;
   readonly epoch: number;
 }
 
-/** All that is in the database. */
+/** A snapshot of the database. */
 export interface Content {
   readonly items: readonly Item[];
   readonly rows: readonly NumberedRow[];
 }
 
-/** Methods that every tab calls, and that the leader runs on the database, as it alone has the files. */
+/** Methods that any tab can call and the leader executes. */
 export interface TableMethods {
   add(input: undefined, call: CallContext): Promise<void>;
   change(item: Item, call: CallContext): Promise<void>;
@@ -40,14 +40,14 @@ export interface TableMethods {
 export type Table = Service<TableMethods>;
 
 /**
- * The same for the worker, which may lead, and for its page, which never does and gives `null`. All
- * methods are repeated when the leader is lost: the database recognises the call.
+ * Defines the service. Workers pass a factory; pages never lead, so they pass `null`. Every method
+ * is safe to retry after a failover because the database deduplicates calls.
  */
 export function tableService(node: DoyenNode, open: ServiceFactory<TableMethods> | null): Table {
   return service(node, 'table', open, { retry: ['add', 'change', 'remove', 'clear', 'insert'] });
 }
 
-/** The leader sets this after each change, so that every tab shows the same rows, later ones too. */
+/** The snapshot that the leader publishes to all tabs after each change. */
 export function sharedContent(node: DoyenNode): SharedState<Content> {
   return state<Content>(node, 'content', { items: [], rows: [] });
 }

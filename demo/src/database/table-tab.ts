@@ -1,22 +1,22 @@
 import type { DoyenNode } from '@doyen/core';
 import type { SharedState } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
-import { Complaints } from '../editor/complaints.ts';
+import { FaultLog } from '../editor/fault-log.ts';
 import { type Content, sharedContent, type Table, tableService } from './table-service.ts';
 import type { WorkerStart } from './table-worker.ts';
 
-/** A tab that gets this message ends at once. */
+/** A message on this channel makes a tab terminate its worker and reload. */
 const KILL = 'kill';
 
 /**
- * This tab: a page that calls the leader, and a worker that may lead. Fires `change` whenever something
- * that the page shows may have changed.
+ * Pairs the page's node, which only calls the leader, with a worker that is a candidate. Dispatches
+ * `change` when the page needs to render.
  */
 export class TableTab extends EventTarget {
   readonly node: DoyenNode;
   readonly table: Table;
   readonly content: SharedState<Content>;
-  readonly complaints = new Complaints();
+  readonly faults = new FaultLog();
   readonly #cluster: string;
   #worker: Worker | null = null;
   #workerCount = 0;
@@ -41,17 +41,17 @@ export class TableTab extends EventTarget {
     return current && tabOf(current.id);
   }
 
-  /** The leading tab dies in the middle of whatever it does. Of this one, only the worker does. */
+  /** Kills the leader's tab without warning. If that is this tab, only its worker restarts. */
   killLeader(): void {
     const { leader } = this;
     if (leader === this.node.id) this.#startWorker();
     else if (leader !== null) this.node.channel(KILL).send(leader, new Uint8Array());
   }
 
-  /** Something that the page asked for did not work. */
-  complain(error: unknown): void {
+  /** Adds an error to the fault log. */
+  logFault(error: unknown): void {
     const { name, message } = error as Error;
-    this.complaints.add((error as { code?: string }).code ?? name, message);
+    this.faults.add((error as { code?: string }).code ?? name, message);
     this.#changed();
   }
 
@@ -62,12 +62,12 @@ export class TableTab extends EventTarget {
     for (const type of events) node.addEventListener(type, changed);
     node.addEventListener('statechange', changed);
     node.addEventListener('fault', ({ code, message }) => {
-      this.complaints.add(code, message);
+      this.faults.add(code, message);
       changed();
     });
     node.leadership.addEventListener('change', ({ previous }) => {
-      // This worker has lost the lead, perhaps as it hangs: the page ends it, which frees the files for
-      // the next leader.
+      // The worker lost leadership and may be hung. Terminating it unlocks the files for the next
+      // leader.
       if (previous?.id === this.#workerId) this.#startWorker();
       changed();
     });
@@ -82,12 +82,12 @@ export class TableTab extends EventTarget {
     return `${this.node.id}/${this.#workerCount}`;
   }
 
-  /** In place of the one that there is. */
+  /** Starts a worker, terminating the previous one. */
   #startWorker(): void {
     this.#worker?.terminate();
     this.#workerCount += 1;
     this.#worker = new Worker(new URL('./table-worker.ts', import.meta.url), { type: 'module' });
-    this.#worker.addEventListener('error', ({ message }) => this.complain(new Error(message)));
+    this.#worker.addEventListener('error', ({ message }) => this.logFault(new Error(message)));
     const start: WorkerStart = { cluster: this.#cluster, id: this.#workerId };
     this.#worker.postMessage(start);
   }
@@ -97,7 +97,7 @@ export class TableTab extends EventTarget {
   }
 }
 
-/** Members are pages and their workers, whose ids begin with that of their page. */
+/** Returns the tab ID for a member. A worker's ID is prefixed with its page's ID. */
 export function tabOf(id: string): string {
   return id.split('/')[0] ?? id;
 }

@@ -4,20 +4,20 @@ import { join } from '@doyen/core/tabs';
 import { Database } from './database.ts';
 import { type Content, sharedContent, type TableMethods, tableService } from './table-service.ts';
 
-/** The page sends this to its worker once, at the start, as a worker cannot read the page's address. */
+/** The page's startup message. A worker cannot read the page URL itself. */
 export interface WorkerStart {
   readonly cluster: string;
   readonly id: string;
 }
 
-/** The leader waits so long after a change, so that changes in quick succession are sent once. */
-const TELL_MS = 30;
+/** Changes within this window are published as one snapshot. */
+const PUBLISH_DELAY_MS = 30;
 
 addEventListener('message', ({ data }: MessageEvent<WorkerStart>) => void begin(data), {
   once: true,
 });
 
-/** The node is here, beside the files: a page that hangs stops nobody. */
+/** The node runs in the worker that owns the files, so a hung page blocks no other tab. */
 async function begin({ cluster, id }: WorkerStart): Promise<void> {
   const node = await join({ cluster, id });
   const content = sharedContent(node);
@@ -29,21 +29,22 @@ async function begin({ cluster, id }: WorkerStart): Promise<void> {
 
 function methodsOf(database: Database, term: Term, content: SharedState<Content>): TableMethods {
   let isDue = false;
-  const tell = (): void => {
+  const publish = (): void => {
     isDue = false;
     if (!term.signal.aborted) content.set(term, database.read());
   };
   const changed = (): void => {
-    if (!isDue) setTimeout(tell, TELL_MS);
+    if (!isDue) setTimeout(publish, PUBLISH_DELAY_MS);
     isDue = true;
   };
   const once = async (...[call, sql, bind]: Parameters<Database['once']>): Promise<void> => {
-    // In a turn of its own: while calls are waiting, Chromium gives a worker no other one, not even to end.
+    // Yield first: while calls are queued, Chromium runs no other worker task, not even
+    // termination.
     await new Promise((resolve) => setTimeout(resolve));
     database.once(call, sql, bind);
     changed();
   };
-  tell();
+  publish();
   return {
     add: (_, call) => once(call, "insert into item (name, amount) values ('', 1)"),
     change: ({ id, name, amount }, call) =>

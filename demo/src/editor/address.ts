@@ -1,15 +1,15 @@
 import { nameIn, socketUrl } from '../address.ts';
 
-/** What the editor's own address says. All of it is on the page's own server. */
+/** Settings read from the editor's URL. All endpoints are on the page's host. */
 export interface EditorAddress {
-  /** Another one than that of the picture: a leader that has not opened the text syncs nobody. */
+  /** Separate from the picture's cluster, whose leader would not have the document open. */
   readonly cluster: string;
-  /** Name of the text: the part after `#`, else `demo`. */
+  /** The document name: the URL fragment, or `demo` by default. */
   readonly room: string;
   readonly signaling: string;
   /** The y-websocket server. */
   readonly sync: string;
-  /** Where the server tells what is connected to the text. */
+  /** The endpoint that reports the document's socket counts. */
   readonly counts: string;
 }
 

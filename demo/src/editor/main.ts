@@ -1,21 +1,21 @@
 import { networkProblem } from '../network-probe.ts';
 import { readEditorAddress } from './address.ts';
-import { Copy } from './copy.ts';
 import { EditorPage } from './editor-page.ts';
+import { Replica } from './replica.ts';
 
 declare global {
-  /** This tab's copy of the text. */
-  var doyenText: Copy | undefined;
+  /** Exposed for the console and for tests. */
+  var doyenText: Replica | undefined;
 }
 
 const page = new EditorPage();
 
 async function open(): Promise<void> {
   try {
-    const copy = await Copy.open(readEditorAddress(new URL(location.href)));
-    globalThis.doyen = copy.node;
-    globalThis.doyenText = copy;
-    page.show(copy);
+    const replica = await Replica.open(readEditorAddress(new URL(location.href)));
+    globalThis.doyen = replica.node;
+    globalThis.doyenText = replica;
+    page.show(replica);
   } catch (error) {
     page.showFailure(error instanceof Error ? error.message : String(error));
   }
@@ -23,4 +23,4 @@ async function open(): Promise<void> {
 
 addEventListener('hashchange', () => location.reload());
 void open();
-void networkProblem().then((problem) => page.complain(problem));
+void networkProblem().then((problem) => page.showProblem(problem));

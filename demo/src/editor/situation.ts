@@ -1,31 +1,31 @@
 import { nameOf } from '../name.ts';
-import type { Copy } from './copy.ts';
+import type { Replica } from './replica.ts';
 import type { SocketCounts } from './socket-counter.ts';
 
-/** What the page says, as this tab knows it at one moment. */
+/** A snapshot of the state that the page displays. */
 export interface Situation {
-  /** The node's own word for its state. */
+  /** The value of `node.state`. */
   readonly state: string;
   readonly self: string;
   readonly leader: string | null;
-  /** It has not answered for a while. */
+  /** Whether the leader is suspect. */
   readonly isLeaderQuiet: boolean;
   readonly epoch: number;
   readonly tabs: number;
-  /** Null when a tab does not say which browser it is in. */
+  /** `null` if any tab has no browser key. */
   readonly browsers: number | null;
-  /** Of the connection to the server, whoever holds it. */
+  /** The status of the leader's connection to the server. */
   readonly status: 'connecting' | 'connected' | 'disconnected';
-  /** This copy has had everything of the server. */
+  /** Whether this replica has caught up with the server. */
   readonly isSynced: boolean;
   readonly unsynced: number;
   readonly sockets: SocketCounts | null;
-  /** The server was asked for its counts and did not answer. */
+  /** Whether the last request for socket counts failed. */
   readonly isUnanswered: boolean;
 }
 
-export function situationOf(copy: Copy): Situation {
-  const { node, provider, sockets } = copy;
+export function situationOf(replica: Replica): Situation {
+  const { node, provider, sockets } = replica;
   const leader = node.leadership.current?.id ?? null;
   return {
     state: node.state,
@@ -34,7 +34,7 @@ export function situationOf(copy: Copy): Situation {
     isLeaderQuiet: node.members.some(({ id, status }) => id === leader && status === 'suspect'),
     epoch: node.leadership.epoch,
     tabs: node.members.length,
-    browsers: copy.browsers,
+    browsers: replica.browsers,
     status: provider.status,
     isSynced: provider.synced,
     unsynced: provider.unsynced,
@@ -43,49 +43,48 @@ export function situationOf(copy: Copy): Situation {
   };
 }
 
-export function isOver({ state }: Situation): boolean {
+export function hasEnded({ state }: Situation): boolean {
   return state === 'left' || state === 'failed';
 }
 
-/** One sentence that says what this tab is. */
-export function verdictOf(situation: Situation): string {
+/** Returns the status headline. */
+export function headlineOf(situation: Situation): string {
   const { state, self, leader, isLeaderQuiet, status } = situation;
-  if (isOver(situation)) return 'This tab has left.';
-  if (leader === null)
-    return state === 'joining' ? 'Looking for others…' : 'Nobody leads. Electing…';
+  if (hasEnded(situation)) return 'This tab has left.';
+  if (leader === null) return state === 'joining' ? 'Looking for others…' : 'Electing a leader…';
   const isConnected = status === 'connected';
   if (leader === self) {
     return isConnected
-      ? 'This tab leads, and holds the socket.'
-      : 'This tab leads, without a socket.';
+      ? 'This tab leads and holds the socket.'
+      : 'This tab leads but is not connected.';
   }
   const name = nameOf(leader);
-  if (isLeaderQuiet) return `${name} leads, but does not answer.`;
+  if (isLeaderQuiet) return `${name} leads but is not responding.`;
   return isConnected ? `${name} leads. This tab syncs through it.` : `${name} leads.`;
 }
 
 export function roleOf(situation: Situation): string {
   const { self, leader, isLeaderQuiet, status } = situation;
-  if (isOver(situation)) return 'none';
-  if (leader === null || isLeaderQuiet || status !== 'connected') return 'no way to the server';
+  if (hasEnded(situation)) return 'none';
+  if (leader === null || isLeaderQuiet || status !== 'connected') return 'offline';
   return leader === self ? 'holds the socket' : `syncs through ${nameOf(leader)}`;
 }
 
 /** What to try next, or what is wrong. */
 export function hintOf(situation: Situation): string {
-  if (isOver(situation)) return 'What is written here would reach nobody. Load the page again.';
+  if (hasEnded(situation)) return 'Edits can no longer sync. Reload the page.';
   const { status, isUnanswered, isLeaderQuiet, tabs, self, leader, sockets } = situation;
   if (status !== 'connected' && isUnanswered) {
-    return 'The server does not answer. The tabs sync among each other, and hold what it has not confirmed.';
+    return 'The server is not responding. Tabs keep syncing with each other and will upload their edits later.';
   }
   if (isLeaderQuiet) {
-    return 'If it stays silent another tab takes over, about 20 s after its last word at the latest.';
+    return 'If it stays silent, another tab takes over within about 20 s.';
   }
   if (status === 'disconnected')
-    return 'The server has closed the connection; it is asked again later.';
+    return 'The server closed the connection. The leader will retry later.';
   if (status === 'connecting') return 'Connecting to the server…';
   if (sockets && sockets.guests > 0) {
-    return 'There are tabs that reach the server and not these here: they have a socket of their own, as guests.';
+    return 'Some tabs cannot reach each other, so they connect to the server separately as guests.';
   }
   if (tabs === 1)
     return 'Open more tabs, here and in another browser. The server will still have one socket.';

@@ -1,19 +1,17 @@
-/** What is connected to a text, as its server counts it. */
+/** The server's connection counts for one document. */
 export interface SocketCounts {
-  /** Open ones, and those that are only closing. */
+  /** Includes sockets that are closing. */
   readonly sockets: number;
   readonly leaders: number;
   readonly guests: number;
 }
 
-/** A request a tab and second is little, and no tab keeps a connection for it. */
-const ASK_MS = 1_000;
-/** A server that takes longer is one that does not answer. */
-const ANSWER_MS = 3_000;
+const POLL_INTERVAL_MS = 1_000;
+const TIMEOUT_MS = 3_000;
 
 /**
- * Asks the server again and again. Not an event stream: a browser opens six connections to a server,
- * and the seventh tab would get none.
+ * Polls the server for socket counts. An event stream per tab would hit the browser's limit of six
+ * connections per host.
  */
 export class SocketCounter {
   readonly #url: string;
@@ -26,10 +24,10 @@ export class SocketCounter {
   constructor(url: string, changed: () => void) {
     this.#url = url;
     this.#changed = changed;
-    void this.ask();
+    void this.refresh();
   }
 
-  /** Null as long as the server does not answer. */
+  /** `null` while the server is not responding. */
   get counts(): SocketCounts | null {
     return this.#counts;
   }
@@ -38,15 +36,15 @@ export class SocketCounter {
     return this.#hasAsked && this.#counts === null;
   }
 
-  /** At once, for there is reason to think that it has changed. */
-  async ask(): Promise<void> {
+  /** Fetches the counts now and restarts the polling interval. */
+  async refresh(): Promise<void> {
     clearTimeout(this.#timer);
     this.#round += 1;
     const round = this.#round;
     const counts = await fetchCounts(this.#url);
     // An older answer must not replace a newer one.
     if (round !== this.#round) return;
-    this.#timer = setTimeout(() => void this.ask(), ASK_MS);
+    this.#timer = setTimeout(() => void this.refresh(), POLL_INTERVAL_MS);
     this.#counts = counts;
     this.#hasAsked = true;
     this.#changed();
@@ -55,7 +53,7 @@ export class SocketCounter {
 
 async function fetchCounts(url: string): Promise<SocketCounts | null> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS) });
+    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (!response.ok) return null;
     const { sockets, leaders, guests } = (await response.json()) as Partial<SocketCounts>;
     const isCount = [sockets, leaders, guests].every((value) => Number.isInteger(value));

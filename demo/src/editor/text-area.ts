@@ -3,14 +3,14 @@ import { Compartment, EditorState } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
 import { UndoManager } from 'yjs';
-import type { Copy } from './copy.ts';
+import type { Replica } from './replica.ts';
 
-/** Where the text is written: CodeMirror, bound to this tab's copy. */
+/** A CodeMirror editor bound to this tab's replica. */
 export class TextArea {
   readonly #view: EditorView;
   readonly #access = new Compartment();
 
-  constructor(parent: Element, { text, provider }: Copy) {
+  constructor(parent: Element, { text, provider }: Replica) {
     const undoManager = new UndoManager(text);
     this.#view = new EditorView({
       parent,
@@ -18,19 +18,19 @@ export class TextArea {
         doc: text.toString(),
         extensions: [
           yCollab(text, provider.awareness, { undoManager }),
-          // Tab is not among them: it leaves the editor, as everywhere on a page.
+          // Tab is left unbound so that keyboard users can leave the editor.
           keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
           lineNumbers(),
           EditorView.lineWrapping,
-          placeholder('Write here, and in another tab.'),
-          EditorView.contentAttributes.of({ 'aria-label': 'The text', spellcheck: 'true' }),
+          placeholder('Type here and in another tab.'),
+          EditorView.contentAttributes.of({ 'aria-label': 'Document', spellcheck: 'true' }),
           this.#access.of([]),
         ],
       }),
     });
   }
 
-  /** What is written from now on would reach nobody. */
+  /** Makes the editor read-only, because edits would no longer sync. */
   close(): void {
     if (this.#view.state.readOnly) return;
     const closed = [EditorState.readOnly.of(true), EditorView.editable.of(false)];

@@ -1,8 +1,8 @@
 import type { Member } from '@doyen/core';
-import { colourOf, nameOf, shortId } from '../name.ts';
+import { colorOf, nameOf, shortId } from '../name.ts';
 import { html, keyed, setAttributes, setText } from '../view/element.ts';
 
-/** The tabs of the cluster, in the colours of their cursors. */
+/** Lists the cluster's tabs in their cursor colors. */
 export class WriterList {
   readonly #root: HTMLElement;
 
@@ -37,7 +37,7 @@ function makeRow(id: string): HTMLLIElement {
   return html(
     'li',
     {},
-    html('span', { class: 'dot', style: `--colour: ${colourOf(id)}` }),
+    html('span', { class: 'dot', style: `--color: ${colorOf(id)}` }),
     html('b', {}, nameOf(id)),
     html('code', {}, shortId(id)),
     html('span', { class: 'badge' }),

@@ -1,4 +1,4 @@
-/** What the page shows of the cluster, at one moment, as this tab sees it. */
+/** A snapshot of the cluster as this tab sees it. */
 export interface ClusterView {
   readonly self: string;
   readonly leader: string | null;
@@ -11,18 +11,18 @@ export interface MemberView {
   readonly isSelf: boolean;
   readonly isLeader: boolean;
   readonly isSuspect: boolean;
-  /** `silent`: no direct link, and nobody who could pass anything on. */
+  /** `silent` means there is no direct link and no member to relay through. */
   readonly link: 'self' | 'direct' | 'relayed' | 'silent' | 'cut';
   readonly rttMs: number | undefined;
-  /** Tiles of the picture that it computed. */
+  /** The number of tiles this member computed. */
   readonly tiles: number;
 }
 
 export function describeLink({ link, rttMs }: MemberView): string {
   if (link === 'self') return 'this tab';
-  if (link === 'cut') return 'link cut here';
-  if (link === 'silent') return 'no answer';
-  if (link === 'relayed') return 'by way of another';
+  if (link === 'cut') return 'link cut';
+  if (link === 'silent') return 'not responding';
+  if (link === 'relayed') return 'relayed';
   return rttMs === undefined ? 'direct' : `direct, ${formatMs(rttMs)}`;
 }
 

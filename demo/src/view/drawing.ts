@@ -1,4 +1,4 @@
-/** When a page is drawn: events come in bursts, and one drawing serves them all. */
+/** Coalesces a burst of events into one render. */
 export class Drawing {
   readonly #draw: () => void;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -8,7 +8,7 @@ export class Drawing {
   }
 
   soon(): void {
-    // A timer and not an animation frame: the title tells who leads in hidden tabs, too.
+    // Animation frames do not fire in hidden tabs, whose titles must still update.
     this.#timer ??= setTimeout(() => this.now(), DELAY_MS);
   }
 

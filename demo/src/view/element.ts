@@ -1,4 +1,4 @@
-/** The element of the page with that id. Throws when there is none: the page and the code differ. */
+/** Returns the element with this ID, or throws if there is none. */
 export function byId<E extends Element = HTMLElement>(id: string): E {
   const element = document.getElementById(id);
   if (!element) throw new Error(`The page has no element #${id}.`);
@@ -37,14 +37,14 @@ export function setAttributes(element: Element, attributes: Attributes): void {
   }
 }
 
-/** Writes only what changed, so that screen readers and selections are left in peace. */
+/** Skips unchanged text to preserve selections and avoid repeated screen reader announcements. */
 export function setText(element: Element, text: string): void {
   if (element.textContent !== text) element.textContent = text;
 }
 
 /**
- * Makes the children of `parent` match `keys`, in order: keeps those that stay, so that they can
- * move smoothly and keep the focus.
+ * Reconciles the children of `parent` with `keys`. Existing elements are reused, so they keep their
+ * focus and transitions.
  */
 export function keyed<E extends Element>(
   parent: Element,

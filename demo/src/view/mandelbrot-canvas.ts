@@ -1,11 +1,11 @@
 import type { TileRecord } from '../coordinator/checkpoint.ts';
 import { type Picture, tileArea } from '../coordinator/picture.ts';
-import { colourOf, colourOfEpoch } from '../name.ts';
-import { colourise } from '../palette.ts';
+import { colorOf, colorOfEpoch } from '../name.ts';
+import { colorize } from '../palette.ts';
 
 export type Tint = 'member' | 'epoch' | 'none';
 
-/** The picture as far as it is done, and over it the outlines of who computed which tile. */
+/** Renders the finished tiles, with an overlay that shows who computed each one. */
 export class MandelbrotCanvas {
   readonly #canvas: HTMLCanvasElement;
   readonly #outlines: HTMLCanvasElement;
@@ -27,7 +27,7 @@ export class MandelbrotCanvas {
   paint(record: TileRecord, pixels: Uint8Array): void {
     if (!this.#picture) return;
     const area = tileArea(this.#picture, record.id);
-    const image = new ImageData(colourise(pixels), area.width, area.height);
+    const image = new ImageData(colorize(pixels), area.width, area.height);
     this.#canvas.getContext('2d')?.putImageData(image, area.x, area.y);
   }
 
@@ -37,28 +37,28 @@ export class MandelbrotCanvas {
     context.clearRect(0, 0, this.#outlines.width, this.#outlines.height);
     if (tint !== 'none') {
       for (const { id, by, epoch } of tiles) {
-        this.#stroke(context, id, tint === 'member' ? colourOf(by) : colourOfEpoch(epoch));
+        this.#stroke(context, id, tint === 'member' ? colorOf(by) : colorOfEpoch(epoch));
       }
     }
-    for (const [tile, member] of inFlight) this.#fill(context, tile, colourOf(member));
+    for (const [tile, member] of inFlight) this.#fill(context, tile, colorOf(member));
   }
 
-  #stroke(context: CanvasRenderingContext2D, tile: number, colour: string): void {
+  #stroke(context: CanvasRenderingContext2D, tile: number, color: string): void {
     if (!this.#picture) return;
     const { x, y, width, height } = tileArea(this.#picture, tile);
-    context.strokeStyle = colour;
+    context.strokeStyle = color;
     context.lineWidth = Math.max(1, this.#picture.tileSize / 40);
     const inset = context.lineWidth / 2 + 0.5;
     context.strokeRect(x + inset, y + inset, width - 2 * inset, height - 2 * inset);
   }
 
-  #fill(context: CanvasRenderingContext2D, tile: number, colour: string): void {
+  #fill(context: CanvasRenderingContext2D, tile: number, color: string): void {
     if (!this.#picture) return;
     const { x, y, width, height } = tileArea(this.#picture, tile);
     context.globalAlpha = 0.4;
-    context.fillStyle = colour;
+    context.fillStyle = color;
     context.fillRect(x, y, width, height);
     context.globalAlpha = 1;
-    this.#stroke(context, tile, colour);
+    this.#stroke(context, tile, color);
   }
 }

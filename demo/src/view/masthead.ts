@@ -1,6 +1,6 @@
 import { byId } from './element.ts';
 
-/** The links at the top keep the name in the address: so they lead to the same tabs. */
+/** Copies the URL fragment to the header links so that they keep the room name. */
 export function nameLinks(): void {
   byId<HTMLAnchorElement>('another-tab').href = location.href;
   for (const link of document.querySelectorAll<HTMLAnchorElement>('.other-page')) {

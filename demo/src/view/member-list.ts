@@ -1,8 +1,8 @@
-import { colourOf, nameOf, shortId } from '../name.ts';
+import { colorOf, nameOf, shortId } from '../name.ts';
 import { type ClusterView, describeLink, type MemberView } from './cluster-view.ts';
 import { html, keyed, setAttributes, setText } from './element.ts';
 
-/** The members in words, each with a button that cuts or mends the link to it. */
+/** Lists the members, each with a button that cuts or restores its link. */
 export class MemberList {
   readonly #root: HTMLElement;
   readonly #toggleLink: (member: string) => void;
@@ -27,7 +27,7 @@ export class MemberList {
     return html(
       'li',
       {},
-      html('span', { class: 'dot', style: `--colour: ${colourOf(id)}` }),
+      html('span', { class: 'dot', style: `--color: ${colorOf(id)}` }),
       html('span', { class: 'who' }, html('b', {}, nameOf(id)), ' ', html('code', {}, shortId(id))),
       html('span', { class: 'how quiet' }),
       html('span', { class: 'badge' }),
@@ -47,7 +47,7 @@ function showRow(row: HTMLLIElement, member: MemberView, isActive: boolean): voi
     setAttributes(badge, { class: `badge ${mark}`, hidden: mark === '' });
   }
   if (!button) return;
-  const verb = member.link === 'cut' ? 'Mend link' : 'Cut link';
+  const verb = member.link === 'cut' ? 'Restore link' : 'Cut link';
   setText(button, verb);
   setAttributes(button, {
     'aria-label': `${verb} to ${nameOf(member.id)}`,

@@ -1,7 +1,7 @@
 import { createSecret } from '@doyen/webrtc';
 import { byId, setAttributes, setText } from './element.ts';
 
-/** Lets the button move this tab into a new room: the page loads again whenever its `#` changes. */
+/** Wires up the private room buttons. Changing the URL fragment reloads the page. */
 export function offerPrivateRoom(): void {
   byId('private-room').addEventListener('click', () => {
     location.hash = `private=${createSecret()}`;
@@ -17,7 +17,7 @@ export async function showRoomLink(): Promise<void> {
   setAttributes(byId('room-entry'), { hidden: false });
   // The other pages have no private rooms.
   for (const other of document.querySelectorAll('.other-page')) other.remove();
-  // Tabs in an open room never load the code for it.
+  // Loaded on demand, because public rooms have no QR code.
   const [{ generate }, { toSvg }] = await Promise.all([
     import('lean-qr'),
     import('lean-qr/extras/svg'),
@@ -25,7 +25,7 @@ export async function showRoomLink(): Promise<void> {
   toSvg(generate(link), byId<SVGElement>('room-code'), { off: 'white' });
 }
 
-/** This page's address. Where that is localhost, the server knows one that other devices can open. */
+/** Returns the page URL, replacing localhost with an address that other devices can reach. */
 async function linkForOthers(): Promise<string> {
   const link = new URL(location.href);
   if (['localhost', '127.0.0.1', '[::1]'].includes(link.hostname)) {
@@ -38,7 +38,7 @@ async function linkForOthers(): Promise<string> {
 
 function copyLink(): void {
   byId<HTMLInputElement>('room-link').select();
-  // Browsers have no `navigator.clipboard` on plain http, where other devices open the demo.
+  // `navigator.clipboard` is unavailable on plain HTTP, which other devices use.
   if (document.execCommand('copy')) setText(byId('copy-link'), 'Copied');
   // Selecting the text took the focus from the button.
   byId('copy-link').focus();

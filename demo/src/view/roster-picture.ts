@@ -1,11 +1,11 @@
-import { colourOf, initialsOf, nameOf } from '../name.ts';
+import { colorOf, initialsOf, nameOf } from '../name.ts';
 import { type ClusterView, formatMs, type MemberView } from './cluster-view.ts';
 import { keyed, setAttributes, setText, svg } from './element.ts';
 
-const CENTRE = { x: 220, y: 165 };
+const CENTER = { x: 220, y: 165 };
 const RADIUS = { x: 150, y: 112 };
 const CROWN = 'M-11 0-13-13l7 5 6-9 6 9 7-5-2 13z';
-/** More names than this would run into each other. */
+/** Any more labels would overlap. */
 const MAX_NAMES = 10;
 
 interface Place {
@@ -13,7 +13,7 @@ interface Place {
   readonly y: number;
 }
 
-/** Members on a ring, this tab at the bottom, and its links to them. */
+/** Draws the members on a ring, with this tab at the bottom and lines for its links. */
 export class RosterPicture {
   readonly #root: SVGSVGElement;
   readonly #links = svg('g');
@@ -22,7 +22,7 @@ export class RosterPicture {
   constructor(root: SVGSVGElement) {
     this.#root = root;
     root.append(
-      svg('ellipse', { class: 'ring', cx: CENTRE.x, cy: CENTRE.y, rx: RADIUS.x, ry: RADIUS.y }),
+      svg('ellipse', { class: 'ring', cx: CENTER.x, cy: CENTER.y, rx: RADIUS.x, ry: RADIUS.y }),
     );
     root.append(this.#links, this.#members);
   }
@@ -49,8 +49,8 @@ function placesOf({ members, self }: ClusterView): ReadonlyMap<string, Place> {
     members.map(({ id }, index) => {
       const turn = ((index - start) / members.length) * 2 * Math.PI;
       const alone = members.length === 1;
-      const x = CENTRE.x - (alone ? 0 : Math.sin(turn) * RADIUS.x);
-      const y = CENTRE.y + (alone ? 0 : Math.cos(turn) * RADIUS.y);
+      const x = CENTER.x - (alone ? 0 : Math.sin(turn) * RADIUS.x);
+      const y = CENTER.y + (alone ? 0 : Math.cos(turn) * RADIUS.y);
       return [id, { x, y }];
     }),
   );
@@ -71,7 +71,7 @@ function drawLink(
   setAttributes(link, { class: `link ${member.link}${member.isSuspect ? ' suspect' : ''}` });
   if (line) setAttributes(line, { x1: from.x, y1: from.y, x2: to.x, y2: to.y });
   if (!label) return;
-  // In the middle of what can be seen of the line, on it.
+  // Center the label on the line.
   setAttributes(label, { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 + 4 });
   const shown = member.link === 'direct' && member.rttMs !== undefined;
   setText(label, shown ? formatMs(member.rttMs) : member.link === 'direct' ? '' : member.link);
@@ -82,7 +82,7 @@ function makeFigure(id: string): SVGGElement {
     'g',
     { class: 'figure' },
     svg('circle', { class: 'halo', r: 29 }),
-    svg('circle', { class: 'body', r: 22, style: `--colour: ${colourOf(id)}` }),
+    svg('circle', { class: 'body', r: 22, style: `--color: ${colorOf(id)}` }),
     svg('text', { class: 'initials', 'text-anchor': 'middle', dy: '0.36em' }, initialsOf(id)),
     svg('path', { class: 'crown', d: CROWN, transform: 'translate(0 -25)' }),
     svg('text', { class: 'name', 'text-anchor': 'middle', y: 42 }, nameOf(id)),

@@ -4,38 +4,38 @@ import type { ClusterView } from './cluster-view.ts';
 
 export interface Situation {
   readonly condition: Condition;
-  /** The node's own word for its state. */
+  /** The value of `node.state`. */
   readonly state: string;
   readonly cluster: ClusterView;
-  /** What does not work, when something does not. */
-  readonly complaint: string | null;
+  /** The current problem, if any. */
+  readonly problem: string | null;
 }
 
-/** One sentence that says what this tab is. */
-export function verdictOf({ condition, state, cluster }: Situation): string {
-  if (condition === 'crashed') return 'This tab has crashed: its node answers nobody.';
+/** Returns the status headline. */
+export function headlineOf({ condition, state, cluster }: Situation): string {
+  if (condition === 'crashed') return 'This tab has crashed and is not responding.';
   if (condition === 'left') return 'This tab has left.';
-  if (condition === 'failed') return 'This tab could not take part.';
-  if (condition === 'frozen') return 'This tab is frozen: nothing runs here.';
+  if (condition === 'failed') return 'This tab’s node has failed.';
+  if (condition === 'frozen') return 'This tab is frozen.';
   const { leader, self, members } = cluster;
-  if (!leader) return state === 'joining' ? 'Looking for others…' : 'Nobody leads. Electing…';
+  if (!leader) return state === 'joining' ? 'Looking for others…' : 'Electing a leader…';
   if (leader !== self) return `${nameOf(leader)} leads. This tab follows.`;
-  return members.length > 1 ? 'This tab leads.' : 'This tab leads, alone.';
+  return members.length > 1 ? 'This tab leads.' : 'This tab leads and is the only member.';
 }
 
 /** What to try next, or what is wrong. */
 export function hintOf(situation: Situation): string {
-  const { condition, cluster, complaint } = situation;
-  if (condition === 'crashed') return 'The others notice within seconds, and go on without it.';
-  if (condition === 'left') return 'The others were told, and go on without it.';
+  const { condition, cluster, problem } = situation;
+  if (condition === 'crashed') return 'The other tabs detect this within seconds and continue.';
+  if (condition === 'left') return 'The other tabs were notified and continue without it.';
   if (condition === 'frozen')
-    return 'The others elect another leader if it led. Thaw it to see it follow.';
-  if (complaint) return complaint;
-  if (condition === 'failed') return 'Join again to try once more.';
+    return 'If it was the leader, the other tabs elect a new one. Thaw it to resume as a follower.';
+  if (problem) return problem;
+  if (condition === 'failed') return 'Click “Join again” to retry.';
   const count = cluster.members.length;
-  if (count === 1) return 'Open two more tabs, here or on another device of the network.';
-  if (count === 2) return 'One more tab, and the picture survives its leader in company.';
+  if (count === 1) return 'Open two more tabs, here or on another device on your network.';
+  if (count === 2) return 'Open one more tab, then try closing the leader.';
   return cluster.leader === cluster.self
-    ? 'Close this tab, or take it away below, and watch another one finish the picture.'
+    ? 'Close or crash this tab, and watch another one finish the picture.'
     : 'Close the leader’s tab, and watch another one finish the picture.';
 }

@@ -3,32 +3,31 @@ import { browserKey, tabs } from '@doyen/core/tabs';
 import { webrtc } from '@doyen/webrtc';
 import { type DoyenProvider, doyenProvider } from '@doyen/yjs';
 import * as Y from 'yjs';
-import { colourOf, nameOf } from '../name.ts';
+import { colorOf, nameOf } from '../name.ts';
 import type { EditorAddress } from './address.ts';
-import { Complaints } from './complaints.ts';
+import { FaultLog } from './fault-log.ts';
 import { SocketCounter } from './socket-counter.ts';
 
 /**
- * This tab's copy of the text, and all that keeps it equal to the others. Fires `change` whenever
- * something that the page shows may have changed.
+ * This tab's replica of the document, with its node and provider. Dispatches `change` when the page
+ * needs to render.
  */
-export class Copy extends EventTarget {
+export class Replica extends EventTarget {
   readonly node: DoyenNode;
   readonly provider: DoyenProvider;
   readonly text: Y.Text;
-  readonly complaints = new Complaints();
+  readonly faults = new FaultLog();
   readonly sockets: SocketCounter;
 
-  static async open(address: EditorAddress): Promise<Copy> {
-    // A browser that refuses storage has no key: this page then joins without one, and nobody can
-    // count its browser.
+  static async open(address: EditorAddress): Promise<Replica> {
+    // There is no key if storage is blocked. The tab still joins, but browsers cannot be counted.
     const browser = await browserKey().catch(() => null);
     const node = await join({
       cluster: address.cluster,
       transport: transportTo(address),
       ...(browser !== null && { meta: { browser } }),
     });
-    return new Copy(node, address);
+    return new Replica(node, address);
   }
 
   private constructor(node: DoyenNode, address: EditorAddress) {
@@ -40,7 +39,7 @@ export class Copy extends EventTarget {
       node,
       room: address.room,
       url: address.sync,
-      // Browsers that reach the server and not each other still write one text.
+      // Browsers that cannot reach each other still sync through the server.
       fallback: true,
     });
     this.provider.awareness.setLocalStateField('user', userOf(node.id));
@@ -48,7 +47,7 @@ export class Copy extends EventTarget {
     this.#listen();
   }
 
-  /** Of the members that say so; null when one does not. */
+  /** The number of distinct browsers, or `null` if any member has no browser key. */
   get browsers(): number | null {
     const keys = this.node.members.map(
       ({ meta }) => (meta as { browser?: unknown } | null)?.browser,
@@ -60,26 +59,26 @@ export class Copy extends EventTarget {
     const { node, provider } = this;
     const changed = () => this.#changed();
     const moved = () => {
-      void this.sockets.ask();
+      void this.sockets.refresh();
       changed();
     };
     const events = ['memberjoin', 'membersuspect', 'memberalive', 'memberupdate'] as const;
     for (const type of events) node.addEventListener(type, changed);
     node.addEventListener('memberleave', changed);
     node.addEventListener('statechange', ({ error }) => {
-      if (error) this.complaints.add(error.code, error.message);
+      if (error) this.faults.add(error.code, error.message);
       changed();
     });
-    node.addEventListener('fault', ({ code, message }) => this.#complain(code, message));
+    node.addEventListener('fault', ({ code, message }) => this.#logFault(code, message));
     node.leadership.addEventListener('change', moved);
     provider.on('status', moved);
     provider.on('synced', changed);
     provider.on('unsynced', changed);
-    provider.on('fault', ({ code, message }) => this.#complain(code, message));
+    provider.on('fault', ({ code, message }) => this.#logFault(code, message));
   }
 
-  #complain(code: string, message: string): void {
-    this.complaints.add(code, message);
+  #logFault(code: string, message: string): void {
+    this.faults.add(code, message);
     this.#changed();
   }
 
@@ -88,14 +87,14 @@ export class Copy extends EventTarget {
   }
 }
 
-/** Tabs of this browser without a server, other browsers by WebRTC. */
+/** Connects to this browser's tabs directly and to other browsers over WebRTC. */
 function transportTo({ signaling }: EditorAddress): Transport {
   if (typeof RTCPeerConnection === 'undefined') return tabs();
   return combine(tabs(), webrtc({ signaling }));
 }
 
-/** As y-codemirror.next wants it. */
+/** Returns the awareness `user` field that y-codemirror.next expects. */
 function userOf(id: string): Readonly<Record<'name' | 'color' | 'colorLight', string>> {
-  const color = colourOf(id);
+  const color = colorOf(id);
   return { name: nameOf(id), color, colorLight: color.replace(')', ' / 28%)') };
 }
