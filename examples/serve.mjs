@@ -1,4 +1,4 @@
-// Serves an example for browsers, from a fresh clone on, with nothing but Node and npm.
+// Serves a browser example, installing dependencies first if necessary.
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { install, nodeProblem } from '../scripts/workspace.mjs';
@@ -6,7 +6,8 @@ import { install, nodeProblem } from '../scripts/workspace.mjs';
 const root = path.dirname(fileURLToPath(import.meta.url));
 
 /**
- * Serves the folder `name` on `port` or the next free one; 0 = any. `handle` answers below `/api`.
+ * Serves the example `name` on the first free port starting at `port`; 0 picks any port.
+ * Requests under `/api` go to `handle`.
  *
  * @param {string} name
  * @param {{ port?: number, handle?: import('node:http').RequestListener }} [options]
@@ -15,14 +16,14 @@ export async function serve(name, { port = 5180, handle } = {}) {
   const problem = nodeProblem();
   if (problem) throw new Error(problem);
   if (!(await install())) throw new Error('The dependencies could not be installed.');
-  // Known only now: it may not have been installed before.
+  // Imported late because it may only just have been installed.
   const { createServer } = await import('vite');
   const server = await createServer({
     root,
     configFile: false,
     logLevel: 'warn',
     server: { host: true, port, hmr: false },
-    // The packages need not be built, and nothing is prepared that would load a page again.
+    // Use the packages' sources, and skip dependency discovery because it reloads the page.
     resolve: { conditions: ['doyen-source', 'module', 'browser', 'development|production'] },
     optimizeDeps: { noDiscovery: true },
     plugins: [
@@ -36,7 +37,7 @@ export async function serve(name, { port = 5180, handle } = {}) {
 }
 
 /**
- * Serves an example for people.
+ * Serves an example and prints its URLs.
  *
  * @param {string} name
  * @param {import('node:http').RequestListener} [handle]

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { headlessOptions } from '../scripts/chromium-options.mjs';
 
-/** The tabs of one browser, as tests of the examples open them. */
+/** Opens tabs in one browser for the examples' tests. */
 export class Tabs {
   readonly #context: BrowserContext;
   readonly #folder: string;
@@ -22,7 +22,7 @@ export class Tabs {
     this.#url = url;
   }
 
-  /** Opens tabs one after the other, so that the first is the oldest, and waits until each knows a leader. */
+  /** Opens tabs sequentially, so the first is the oldest, and waits for each to see a leader. */
   async open(count: number): Promise<Page[]> {
     const pages: Page[] = [];
     for (let index = 0; index < count; index += 1) {

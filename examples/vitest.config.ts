@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-// Apart from the unit tests: these run whole stories of many processes, with the built packages.
+// Separate from the unit tests, because these start many processes and use the built packages.
 export default defineConfig({
   test: {
     root: new URL('.', import.meta.url).pathname,

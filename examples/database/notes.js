@@ -1,7 +1,7 @@
 import { service, state } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 
-/** The notes in every tab: `notes.value`, `notes.subscribe()`, and `database.add({ text })`. */
+/** Opens the shared notes. Read `notes.value` or subscribe, and write with `database.add()`. */
 export async function openNotes() {
   const node = await join({ cluster: 'notes', candidate: false });
   let worker;
@@ -13,7 +13,7 @@ export async function openNotes() {
   };
   startWorker();
   node.leadership.addEventListener('change', ({ previous }) => {
-    // This tab's worker leads no more, perhaps as it hangs: its end frees the files for the next one.
+    // The worker lost leadership and may be hung. Terminating it unlocks the files.
     if (previous?.id === name) startWorker();
   });
   const database = service(node, 'notes', null, { retry: ['add'] });

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { startWorkerd } from '../../scripts/workerd.mjs';
 
 /**
- * Serves the worker of this folder, as `wrangler.jsonc` describes it to Cloudflare.
+ * Runs the worker locally in workerd, with the bindings from `wrangler.jsonc`.
  *
  * @param {{ folder: string, port?: number }} options
  */

@@ -3,18 +3,18 @@ import { join, quorum } from '@doyen/core';
 import { durableObjectStore } from '@doyen/core/store';
 import { websocket } from '@doyen/core/websocket';
 
-/** A member in the cloud, to which browsers and devices connect that cannot reach each other. */
+/** A cloud-hosted member that relays between devices that cannot reach each other. */
 export class Member extends DurableObject {
   transport = websocket();
   joining = null;
 
-  /** The node joins with these. */
+  /** The options for `join()`. */
   get options() {
     return { cluster: 'devices', id: 'edge', transport: this.transport };
   }
 
   async fetch(request) {
-    // The node joins with the first request: outside of one a worker has neither clock nor random numbers.
+    // Join on the first request: Workers have no clock or randomness outside a request.
     this.joining ??= join(this.options);
     const { leadership, members } = await this.joining;
     if (request.headers.get('upgrade') !== 'websocket') {
@@ -22,14 +22,14 @@ export class Member extends DurableObject {
       return Response.json({ leader, members: members.map(({ id }) => id) });
     }
     const { 0: client, 1: socket } = new WebSocketPair();
-    // Members talk every second, so the object cannot sleep, as it could with `ctx.acceptWebSocket()`.
+    // Heartbeats arrive every second, so `ctx.acceptWebSocket()` would never get to hibernate.
     socket.accept();
     this.transport.accept(socket);
     return new Response(null, { status: 101, webSocket: client });
   }
 }
 
-/** The third vote for two devices: with it one of them can lead while the other is away. */
+/** A third voter, so that either of two devices has a quorum while the other is offline. */
 export class Voter extends Member {
   get options() {
     return {
@@ -43,7 +43,7 @@ export class Voter extends Member {
 }
 
 export default {
-  /** Check here who may be a member: by its `Origin`, a cookie, or a token in the address. */
+  /** Authenticate members here, for example by `Origin`, a cookie, or a token in the URL. */
   fetch(request, env) {
     const objects = new URL(request.url).pathname === '/voter' ? env.VOTER : env.MEMBER;
     return objects.get(objects.idFromName('one')).fetch(request);

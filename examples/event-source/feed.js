@@ -4,8 +4,8 @@ import { join } from '@doyen/core/tabs';
 const MAX_MESSAGES = 100;
 
 /**
- * What the server sends, in every tab: `feed.value` is `{ status, messages }`, and `feed.subscribe()` tells
- * of changes. The leader alone has an EventSource.
+ * Shares the leader's `EventSource` with every tab. `feed.value` is `{ status, messages }`, and
+ * `feed.subscribe()` reports changes.
  */
 export async function openFeed(url) {
   const node = await join({ cluster: `feed of ${url}` });

@@ -1,12 +1,12 @@
 const SECOND_MS = 1000;
 
-/** Sends numbered events, and counts who is connected. */
+/** Sends numbered events and counts connections. */
 export class EventServer {
   #last = 0;
   #clients = new Set();
   #timer;
-  /** The most connections that there were at a time. */
-  most = 0;
+  /** The peak number of concurrent connections. */
+  peakConnections = 0;
 
   constructor({ everyMs = SECOND_MS } = {}) {
     this.#timer = setInterval(() => this.#send(), everyMs);
@@ -17,11 +17,11 @@ export class EventServer {
     const url = new URL(request.url ?? '', 'http://localhost');
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     response.flushHeaders();
-    // A browser that connects again by itself says where it was in a header.
+    // Browsers send `Last-Event-ID` when they reconnect automatically.
     const after = request.headers['last-event-id'] ?? url.searchParams.get('after');
     for (let id = Number(after || this.#last) + 1; id <= this.#last; id += 1) write(response, id);
     this.#clients.add(response);
-    this.most = Math.max(this.most, this.#clients.size);
+    this.peakConnections = Math.max(this.peakConnections, this.#clients.size);
     response.on('close', () => this.#clients.delete(response));
   };
 

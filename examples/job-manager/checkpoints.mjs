@@ -1,4 +1,4 @@
-// Where checkpoints are kept, as a worker sees it: anybody reads, only the newest leader writes.
+// Clients for the checkpoint store. Any worker can read, but only the newest leader can write.
 import { httpFence, redisFence } from '@doyen/core/fence';
 import { createClient } from 'redis';
 import { CLUSTER } from './job.mjs';
@@ -6,12 +6,12 @@ import { CLUSTER } from './job.mjs';
 /**
  * @typedef {object} Checkpoints
  * @property {{ open(token: import('@doyen/core').FencingToken): Promise<void> }} fence
- * @property {() => Promise<import('./job.mjs').Checkpoint | null>} read null before the first
+ * @property {() => Promise<import('./job.mjs').Checkpoint | null>} read resolves with null if empty
  * @property {(token: import('@doyen/core').FencingToken, checkpoint: import('./job.mjs').Checkpoint) => Promise<void>} write
- *   rejects with a `FencedError`, and nothing changed, when the token is not the newest
+ *   rejects with a `FencedError` and writes nothing if the token is stale
  */
 
-/** @returns {Promise<Checkpoints>} behind an `http:` or in a `redis:` address */
+/** @returns {Promise<Checkpoints>} A client for an `http:` or `redis:` URL. */
 export function openCheckpoints(url) {
   return url.startsWith('redis:') ? redisCheckpoints(url) : httpCheckpoints(url);
 }
@@ -34,7 +34,7 @@ async function httpCheckpoints(url) {
   };
 }
 
-/** All keys are in one hash slot, so that one script may use them on a Redis Cluster too. */
+/** The keys share a hash slot, so one script can use them all on Redis Cluster. */
 const KEYS = {
   fence: `{${CLUSTER}}:fence`,
   checkpoint: `{${CLUSTER}}:checkpoint`,
@@ -51,7 +51,7 @@ async function redisCheckpoints(url) {
     },
     async write(token, checkpoint) {
       const text = JSON.stringify(checkpoint);
-      // In one step, together with the check of the token.
+      // The token check and both commands run atomically.
       await fence.admit(token, [
         ['SET', KEYS.checkpoint, text],
         ['RPUSH', KEYS.journal, text],
@@ -72,7 +72,7 @@ export async function redisJournal(socket) {
 }
 
 function connect(options) {
-  // Commands fail while the connection is lost; the client comes back by itself.
+  // Commands fail while disconnected. The client reconnects automatically.
   const client = createClient(options).on('error', (error) => console.error(String(error)));
   return client.connect();
 }

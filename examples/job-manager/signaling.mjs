@@ -1,4 +1,4 @@
-// Where the workers find each other. Not needed once they are linked.
+// The signaling server. Workers only need it to establish their connections.
 import { createSignalingServer } from '@doyen/signaling/node';
 
 const { url } = await createSignalingServer().listen();

@@ -1,5 +1,5 @@
-// The checkpoint store: one resource behind HTTP, in a file, and a fence before it. Its folder is the
-// first argument. With `--unfenced` it believes everybody, to show what the fence is good for.
+// The checkpoint store: an HTTP server that guards one file with a fence. The first argument is its
+// directory. With `--unfenced` it accepts every write, to show what the fence prevents.
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { nodeGuard, storeFence } from '@doyen/core/fence';
@@ -17,11 +17,11 @@ const fence =
       }
     : storeFence({ store: fileStore(path.join(folder, 'mark')), cluster: CLUSTER });
 
-/** What is read and replaced whole: a file that survives crashes. */
+/** A crash-safe file that is replaced atomically. */
 const file = fileStore(path.join(folder, 'checkpoint'));
 const KEY = 'checkpoint';
 
-// The guard lets one write in at a time, after its token was checked and the mark made durable.
+// The guard serializes writes. It checks each token and persists the high-water mark first.
 const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, async (request, response, write) => {
   const stored = await file.read(KEY);
   if (request.method === 'GET') return response.end(stored ?? 'null');
@@ -29,7 +29,7 @@ const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, async (request, re
   const checkpoint = parsed(write.body);
   if (!checkpoint) return response.writeHead(400).end();
   await file.write(KEY, write.body, stored);
-  tell({ type: 'stored', ...checkpoint });
+  emit({ type: 'stored', ...checkpoint });
   response.writeHead(204).end();
 });
 
@@ -41,7 +41,7 @@ function parsed(body) {
   }
 }
 
-// A write may be on its way for long; until it is here its connection looks idle.
+// A connection with a delayed write looks idle, so use a long keep-alive timeout.
 const server = createServer({ keepAliveTimeout: 60_000 }, async (request, response) => {
   try {
     await guarded(request, response);
@@ -50,14 +50,14 @@ const server = createServer({ keepAliveTimeout: 60_000 }, async (request, respon
   }
   const { statusCode: status } = response;
   if (status === 412)
-    tell({ type: 'denied', status, highestEpoch: Number(response.getHeader('doyen-fence-high')) });
+    emit({ type: 'denied', status, highestEpoch: Number(response.getHeader('doyen-fence-high')) });
 });
 
-function tell(report) {
+function emit(report) {
   process.send?.(report);
 }
 
 server.listen(0, '127.0.0.1', () => {
-  tell({ type: 'listening', port: server.address().port });
+  emit({ type: 'listening', port: server.address().port });
 });
 process.once('disconnect', () => process.exit());

@@ -1,21 +1,21 @@
-// A worker: a node of the cluster, and its job manager for as long as it is elected.
+// A worker is a cluster member that acts as the job manager while it is the leader.
 import { join, quorum } from '@doyen/core';
 import { FencedError } from '@doyen/core/fence';
 import { fileStore } from '@doyen/core/store';
 import { BEGINNING, CLUSTER, nextStep, STEPS } from './job.mjs';
 
 /**
- * Joins the cluster, and does the job whenever this node is elected.
+ * Joins the cluster and runs the job whenever this node is the leader.
  *
  * @param {object} options
  * @param {string} options.id
- * @param {string[]} options.voters ids of all that vote, the same for each of them
- * @param {string} options.voteFile where this voter keeps its word across restarts
+ * @param {string[]} options.voters - All voter IDs. Must be the same on every worker.
+ * @param {string} options.voteFile - Where this voter persists its votes.
  * @param {import('@doyen/core').Transport} options.transport
  * @param {import('./checkpoints.mjs').Checkpoints} options.checkpoints
- * @param {(report: object) => void} options.tell hears of all that happens
+ * @param {(report: object) => void} options.emit - Receives progress events.
  */
-export async function startWorker({ id, voters, voteFile, transport, checkpoints, tell }) {
+export async function startWorker({ id, voters, voteFile, transport, checkpoints, emit }) {
   const node = await join({
     cluster: CLUSTER,
     id,
@@ -24,35 +24,35 @@ export async function startWorker({ id, voters, voteFile, transport, checkpoints
     store: fileStore(voteFile),
   });
   node.leadership.addEventListener('change', ({ leader, epoch }) => {
-    tell({ type: 'leader', leader: leader?.id ?? null, epoch });
+    emit({ type: 'leader', leader: leader?.id ?? null, epoch });
   });
-  // Each term begins with the fence: once it is open, nothing of an older term gets through.
-  const finished = node.leadership.lead((term) => manage(term, { id, checkpoints, tell }), {
+  // `lead()` opens the fence before each term's work, which blocks writes from older terms.
+  const finished = node.leadership.lead((term) => manage(term, { id, checkpoints, emit }), {
     fences: [checkpoints.fence],
   });
   return { node, finished };
 }
 
 /** The work of one term. */
-async function manage(term, { id, checkpoints, tell }) {
+async function manage(term, { id, checkpoints, emit }) {
   const { epoch, signal, token } = term;
-  const lost = () => tell({ type: 'lost', epoch, reason: signal.reason.code });
+  const lost = () => emit({ type: 'lost', epoch, reason: signal.reason.code });
   signal.addEventListener('abort', lost, { once: true });
-  // Read behind the open fence: whatever an older term still has on its way, it changes nothing.
+  // The fence is open, so in-flight writes from older terms cannot invalidate this read.
   let checkpoint = (await checkpoints.read()) ?? BEGINNING;
-  tell({ type: 'manages', epoch, step: checkpoint.step });
+  emit({ type: 'manages', epoch, step: checkpoint.step });
   while (checkpoint.step < STEPS) {
     const done = await nextStep(checkpoint, signal);
     checkpoint = { ...done, by: id, epoch };
-    // Not given the signal: what is on its way cannot be taken back, and only the answer tells
-    // whether it has happened.
+    // No abort signal here: an in-flight write cannot be recalled, and only the response shows
+    // whether it took effect.
     await checkpoints.write(token, checkpoint).catch((error) => {
-      if (error instanceof FencedError) tell({ type: 'refused', epoch, ...refusalOf(error, done) });
+      if (error instanceof FencedError) emit({ type: 'refused', epoch, ...refusalOf(error, done) });
       throw error;
     });
-    tell({ type: 'step', epoch, step: checkpoint.step });
+    emit({ type: 'step', epoch, step: checkpoint.step });
   }
-  tell({ type: 'finished', epoch });
+  emit({ type: 'finished', epoch });
 }
 
 function refusalOf({ verdict, highestEpoch }, { step }) {

@@ -2,8 +2,8 @@ import { service, state } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 
 /**
- * A `fetch` for pages that need a token. When the server refuses it, the leader gets a new one, once for all
- * tabs: servers take the second use of a refresh token for a theft, and log the user out.
+ * Provides an authenticated `fetch`. When the access token is rejected, the leader refreshes it
+ * once for all tabs, because servers treat a reused refresh token as stolen and end the session.
  */
 export async function openLogin() {
   const node = await join({ cluster: 'login' });
@@ -14,7 +14,7 @@ export async function openLogin() {
     (term) => {
       let refreshing = null;
       const refresh = async () => {
-        // Goes on when this tab is closed: the browser then still gets the next cookie.
+        // With `keepalive`, the browser stores the new cookie even if this tab closes.
         const response = await fetch('/api/refresh', { method: 'POST', keepalive: true });
         if (!response.ok) throw new Error('The user has to log in again.');
         const { access } = await response.json();
@@ -22,7 +22,7 @@ export async function openLogin() {
         return access;
       };
       return {
-        /** A token other than `refused`. */
+        /** Returns a token to replace `refused`, refreshing only if necessary. */
         renew: ({ refused }) => {
           if (token.value !== refused) return token.value;
           refreshing ??= refresh().finally(() => {

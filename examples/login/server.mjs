@@ -2,21 +2,21 @@ import { randomUUID } from 'node:crypto';
 
 const TEN_SECONDS_MS = 10_000;
 
-/** A login as many servers have it: each refresh token is good for one use. */
+/** An authentication server with refresh token rotation: each token is single-use. */
 export class LoginServer {
   #lifeMs;
   #access = '';
   #goodUntil = 0;
   #refresh = '';
   refreshes = 0;
-  /** The server counts old refresh tokens here: a real one would log the user out at the first. */
+  /** Counts reused refresh tokens. A real server would end the session on the first reuse. */
   thefts = 0;
 
   constructor({ lifeMs = TEN_SECONDS_MS } = {}) {
     this.#lifeMs = lifeMs;
   }
 
-  /** The access token is good no more. */
+  /** Expires the access token. */
   expire() {
     this.#goodUntil = 0;
   }
@@ -26,12 +26,12 @@ export class LoginServer {
     if (request.url === '/refresh') return this.#renew(request, response);
     const isGood = request.headers.authorization === `Bearer ${this.#access}`;
     if (!isGood || Date.now() > this.#goodUntil) return response.writeHead(401).end();
-    response.end(`Hello. The login was refreshed ${this.refreshes} times, for all tabs.`);
+    response.end(`Hello. The token was refreshed ${this.refreshes} times, for all tabs.`);
   };
 
   #renew(request, response) {
     const used = /refresh=([\w-]+)/.exec(request.headers.cookie ?? '')?.[1];
-    // A tab without a token counts as one that has just logged in, as this example has no login form.
+    // This example has no login form, so a request without a token counts as a new login.
     if (used && this.#refresh && used !== this.#refresh) {
       this.thefts += 1;
       return response.writeHead(401).end();

@@ -5,22 +5,22 @@ import { fileURLToPath } from 'node:url';
 import { redisJournal } from '../../examples/job-manager/checkpoints.mjs';
 import { STEPS } from '../../examples/job-manager/job.mjs';
 import { startRedis } from '../brokers/redis.mjs';
-import { Road } from './delay-proxy.mjs';
-import { Cast } from './processes.mjs';
+import { DelayProxy } from './delay-proxy.mjs';
+import { Processes } from './processes.mjs';
 
 const NAMES = ['ada', 'bob', 'eve', 'kim', 'lea', 'max', 'zoe'];
 
 /**
- * Everything that the story needs, as processes: a signaling server, a store of checkpoints and the
- * workers, with a road from each of them to the store.
+ * Runs the signaling server, the checkpoint store and the workers as separate processes, with a
+ * proxy between each worker and the store.
  */
-export class Stage {
-  /** @type {Cast} */
-  cast;
+export class Deployment {
+  /** @type {Processes} */
+  processes;
   /** @type {string[]} */
   workers;
-  /** @type {Map<string, Road>} by worker */
-  roads = new Map();
+  /** @type {Map<string, DelayProxy>} by worker */
+  proxies = new Map();
   #store;
   #folder = mkdtempSync(path.join(tmpdir(), 'doyen-job-manager-'));
   #remove = () => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
@@ -28,47 +28,47 @@ export class Stage {
   /** @param {{ workerCount: number, listener: (report: import('./processes.mjs').Report) => void }} options */
   constructor({ workerCount, listener }) {
     this.workers = NAMES.slice(0, workerCount);
-    this.cast = new Cast(listener);
+    this.processes = new Processes(listener);
     process.once('exit', this.#remove);
   }
 
-  /** @param {{ isRedis: boolean, isFenced: boolean }} options what keeps the checkpoints, and whether it checks */
-  async set(options) {
+  /** @param {{ isRedis: boolean, isFenced: boolean }} options */
+  async start(options) {
     this.#store = await (options.isRedis ? this.#startRedis() : this.#startStore(options));
-    this.cast.start('signaling', script('../../examples/job-manager/signaling.mjs'));
+    this.processes.start('signaling', script('../../examples/job-manager/signaling.mjs'));
     const { url: signaling } = await this.#untilListening('signaling');
     for (const id of this.workers) await this.#startWorker(id, signaling);
   }
 
-  /** Every checkpoint that the store has let in, oldest first. */
+  /** Returns every checkpoint that the store accepted, oldest first. */
   journal() {
     return this.#store.journal();
   }
 
-  async clear() {
-    await this.cast.close(this.workers);
-    for (const road of this.roads.values()) road.close();
+  async close() {
+    await this.processes.close(this.workers);
+    for (const proxy of this.proxies.values()) proxy.close();
     await this.#store?.close();
     this.#remove();
     process.off('exit', this.#remove);
   }
 
   async #startWorker(id, signaling) {
-    const road = await Road.to(this.#store.target);
-    this.roads.set(id, road);
+    const proxy = await DelayProxy.to(this.#store.target);
+    this.proxies.set(id, proxy);
     const voteFile = path.join(this.#folder, `${id}.vote`);
-    const store = this.#store.url(road.port);
+    const store = this.#store.url(proxy.port);
     const options = { id, voters: this.workers, voteFile, signaling, store };
-    this.cast.start(id, script('worker-process.mjs'), [JSON.stringify(options)]);
+    this.processes.start(id, script('worker-process.mjs'), [JSON.stringify(options)]);
   }
 
   async #startStore({ isFenced }) {
     const args = isFenced ? [this.#folder] : [this.#folder, '--unfenced'];
-    this.cast.start('store', script('../../examples/job-manager/store.mjs'), args);
+    this.processes.start('store', script('../../examples/job-manager/store.mjs'), args);
     const { port } = await this.#untilListening('store');
     return {
       target: { host: '127.0.0.1', port },
-      url: (roadPort) => `http://127.0.0.1:${roadPort}/`,
+      url: (proxyPort) => `http://127.0.0.1:${proxyPort}/`,
       journal: () => this.#storeJournal(),
       close: async () => undefined,
     };
@@ -77,10 +77,10 @@ export class Stage {
   async #startRedis() {
     const redis = await startRedis({ folder: this.#folder, isDurable: true });
     const target = { path: redis.socket };
-    this.cast.note({ by: 'redis', type: 'listening' });
+    this.processes.note({ by: 'redis', type: 'listening' });
     return {
       target,
-      url: (roadPort) => `redis://127.0.0.1:${roadPort}`,
+      url: (proxyPort) => `redis://127.0.0.1:${proxyPort}`,
       journal: () => redisJournal(target),
       close: () => redis.kill(),
     };
@@ -88,14 +88,14 @@ export class Stage {
 
   async #storeJournal() {
     const isLast = ({ type, step }) => type === 'stored' && step === STEPS;
-    // Whoever has written it may have said so before the store did.
-    await this.cast.until('the last checkpoint', isLast);
-    return this.cast.reports.filter(({ type }) => type === 'stored');
+    // The worker's report may arrive before the store's.
+    await this.processes.until('the last checkpoint', isLast);
+    return this.processes.reports.filter(({ type }) => type === 'stored');
   }
 
   #untilListening(name) {
     const what = `the ${name}'s start`;
-    return this.cast.until(what, ({ by, type }) => by === name && type === 'listening');
+    return this.processes.until(what, ({ by, type }) => by === name && type === 'listening');
   }
 }
 

@@ -1,68 +1,67 @@
-/** In mid-shift. */
 const STEPS_BEFORE_CUT = 8;
-/** How far the next manager has come when the late write arrives. */
+/** How many steps the new manager completes before the late write arrives. */
 const STEPS_BEFORE_LATE = 3;
 
 /**
- * What happens, scene by scene. Each waits for what is reported, none for a time.
+ * Runs the story's phases. Each waits for a report, never for a fixed time.
  *
- * @param {import('./deployment.mjs').Stage} stage
- * @returns the last step of one manager, and how the next one began
+ * @param {import('./deployment.mjs').Deployment} deployment
+ * @returns the old manager's last step report and the new manager's first report
  */
-export async function play({ cast, workers, roads }) {
+export async function play({ processes, workers, proxies }) {
   const isMiddle = ({ type, step }) => type === 'step' && step === STEPS_BEFORE_CUT;
-  const before = await cast.until('the middle of the job', isMiddle);
+  const before = await processes.until('the middle of the job', isMiddle);
   const manager = before.by;
   const scene = {
-    cast,
+    processes,
     manager,
     epoch: before.epoch,
     others: workers.filter((id) => id !== manager),
-    road: roads.get(manager),
+    proxy: proxies.get(manager),
   };
   await cutOff(scene);
   const after = await takeOver(scene);
   await arriveLate(scene, before.step + 1);
   await heal(scene);
-  await cast.until('the end of the job', ({ type }) => type === 'finished');
+  await processes.until('the end of the job', ({ type }) => type === 'finished');
   return { before, after };
 }
 
-/** The manager's next write is on its way when its links die. */
-async function cutOff({ cast, manager, others, road }) {
-  road.holdUp(() => cast.note({ by: 'network', type: 'held', from: manager }));
-  await cast.until(`a write of ${manager}`, ({ type }) => type === 'held');
-  cast.order(manager, 'cut', others);
-  cast.note({ by: 'network', type: 'cut', one: manager, others });
+/** Partitions the manager while its next write is in flight. */
+async function cutOff({ processes, manager, others, proxy }) {
+  proxy.holdUp(() => processes.note({ by: 'network', type: 'held', from: manager }));
+  await processes.until(`a write from ${manager}`, ({ type }) => type === 'held');
+  processes.order(manager, 'cut', others);
+  processes.note({ by: 'network', type: 'cut', one: manager, others });
   const isLost = ({ by, type }) => by === manager && type === 'lost';
-  await cast.until(`the end of ${manager}'s term`, isLost);
+  await processes.until(`the end of ${manager}'s term`, isLost);
 }
 
-/** The others elect one of them, who goes on with the job. */
-async function takeOver({ cast, epoch }) {
+/** Waits for the majority to elect a new manager and resume the job. */
+async function takeOver({ processes, epoch }) {
   const isNext = (report) => report.type === 'manages' && report.epoch > epoch;
-  const after = await cast.until('the next manager', isNext);
+  const after = await processes.until('the next manager', isNext);
   const goal = after.step + STEPS_BEFORE_LATE;
   const isThere = (report) =>
     report.type === 'step' && report.epoch > epoch && report.step === goal;
-  await cast.until(`step ${goal} of the next manager`, isThere);
+  await processes.until(`step ${goal} of the next manager`, isThere);
   return after;
 }
 
-/** The write of the first manager gets through; without a fence it is taken for a step. */
-async function arriveLate({ cast, manager, road }, lateStep) {
-  cast.note({ by: 'network', type: 'freed', from: manager });
-  road.free();
+/** Delivers the old manager's write. An unfenced store accepts it. */
+async function arriveLate({ processes, manager, proxy }, lateStep) {
+  processes.note({ by: 'network', type: 'freed', from: manager });
+  proxy.free();
   const isAnswer = ({ by, type, step }) =>
     by === manager && step === lateStep && (type === 'refused' || type === 'step');
-  await cast.until('the answer to the late write', isAnswer);
+  await processes.until('the answer to the late write', isAnswer);
 }
 
-/** The first manager finds the others again, and follows whom they have elected. */
-async function heal({ cast, manager, others, epoch }) {
-  cast.order(manager, 'heal', others);
-  cast.note({ by: 'network', type: 'healed', one: manager, others });
+/** Heals the partition and waits for the old manager to follow the new one. */
+async function heal({ processes, manager, others, epoch }) {
+  processes.order(manager, 'heal', others);
+  processes.note({ by: 'network', type: 'healed', one: manager, others });
   const isFollower = (report) =>
     report.by === manager && others.includes(report.leader) && report.epoch > epoch;
-  await cast.until(`${manager} as a follower`, isFollower);
+  await processes.until(`${manager} as a follower`, isFollower);
 }

@@ -2,21 +2,21 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Saying goodbye takes a worker a second at most; what takes longer hangs. */
+/** A graceful leave takes at most a second, so a worker that takes this long is hung. */
 const LEAVE_LIMIT_MS = 5_000;
 
-/** The processes of a story, by name, and all that they report. */
-export class Cast {
+/** Manages named child processes and collects their reports. */
+export class Processes {
   /** @type {Report[]} everything that was reported, oldest first */
   reports = [];
   #children = new Map();
   #failure = new AbortController();
-  #looks = new Set();
+  #waiters = new Set();
   #listener;
 
   /**
    * @typedef {{ by: string, type: string } & Record<string, any>} Report
-   * @param {(report: Report) => void} listener hears every report
+   * @param {(report: Report) => void} listener called for every report
    */
   constructor(listener) {
     this.#listener = listener;
@@ -30,46 +30,46 @@ export class Cast {
     child.on('message', (report) => this.note({ by: name, ...report }));
     child.once('exit', (code, signal) => {
       this.#children.delete(name);
-      this.fail(`${name} has ended: ${signal ?? `exit code ${code}`}`);
+      this.fail(`${name} exited: ${signal ?? `exit code ${code}`}`);
     });
   }
 
-  /** Tells a worker what to do, or what to suffer. */
+  /** Sends a command to a worker. */
   order(name, order, members = []) {
-    // One that is gone hears nothing, and its exit says so.
+    // Ignore send errors: the exit handler already reports a dead worker.
     this.#children.get(name)?.send({ order, members }, () => undefined);
   }
 
-  /** Takes a report, also of what is no process. */
+  /** Records a report from a child process or from the harness. */
   note(report) {
     this.reports.push(report);
     this.#listener(report);
-    for (const look of this.#looks) look();
+    for (const check of this.#waiters) check();
   }
 
-  /** The first report for which `isMet`, one of the past or one to come. */
+  /** Resolves with the first past or future report that satisfies `isMet`. */
   until(what, isMet) {
     return new Promise((resolve, reject) => {
       const { signal } = this.#failure;
-      const look = () => {
+      const check = () => {
         const report = this.reports.find(isMet);
         if (!report && !signal.aborted) return;
-        this.#looks.delete(look);
+        this.#waiters.delete(check);
         if (report) resolve(report);
-        else reject(new Error(`While ${what} was awaited: ${signal.reason}`));
+        else reject(new Error(`Failed while waiting for ${what}: ${signal.reason}`));
       };
-      this.#looks.add(look);
-      look();
+      this.#waiters.add(check);
+      check();
     });
   }
 
-  /** Nobody is to wait for anything more. */
+  /** Rejects all pending and future waits. */
   fail(reason) {
     this.#failure.abort(reason);
-    for (const look of this.#looks) look();
+    for (const check of this.#waiters) check();
   }
 
-  /** Lets those leave who know how, and ends the others. */
+  /** Asks the `leaving` workers to leave gracefully, then kills all remaining processes. */
   async close(leaving) {
     const exits = [...this.#children.values()].map((child) => once(child, 'exit'));
     const left = leaving.map((name) => this.#children.get(name)).filter((child) => child);

@@ -1,13 +1,13 @@
-// `npm run example`: from a fresh clone to the story, with nothing but Node and npm.
+// `npm run example`: installs, builds, and runs examples/job-manager through a network partition.
 import { parseArgs } from 'node:util';
 import { command, forwardSignals } from '../../scripts/command.mjs';
 import { install, nodeProblem, root, tool } from '../../scripts/workspace.mjs';
 
 const USAGE = `Usage: npm run example [-- OPTIONS]
 
-  --nodes N    so many workers, 3 to 7 (3)
-  --redis      keeps the checkpoints in Redis, which must be installed, instead of a file
-  --unfenced   lets the store believe everybody: then the story ends badly`;
+  --nodes N    number of workers, 3 to 7 (default: 3)
+  --redis      store checkpoints in Redis (must be installed) instead of a file
+  --unfenced   disable fencing, so the late write is accepted and the run fails`;
 
 const BUILD_LIMIT_MS = 180_000;
 
@@ -21,12 +21,12 @@ async function main() {
   if (!(await build())) return fail('The packages do not compile.');
   stopForwarding();
   endOnSignals();
-  // Known only now: what it imports may not have been installed before.
-  const { tellStory } = await import('./story.mjs');
-  if (!(await tellStory(options))) process.exitCode = 1;
+  // Imported late because its dependencies may only just have been installed.
+  const { runStory } = await import('./story.mjs');
+  if (!(await runStory(options))) process.exitCode = 1;
 }
 
-/** What was asked for; a text when that makes no sense. */
+/** Returns the parsed options, or an error message. */
 function optionsOf(args) {
   try {
     const { values } = parseArgs({
@@ -39,7 +39,7 @@ function optionsOf(args) {
     });
     if (!/^[3-7]$/.test(values.nodes)) return `--nodes must be 3 to 7\n\n${USAGE}`;
     if (values.redis && values.unfenced)
-      return `--unfenced is for the store of its own\n\n${USAGE}`;
+      return `--unfenced cannot be combined with --redis\n\n${USAGE}`;
     return { workerCount: Number(values.nodes), isRedis: values.redis, isFenced: !values.unfenced };
   } catch (error) {
     return `${error.message}\n\n${USAGE}`;
@@ -52,7 +52,7 @@ async function build() {
   return code === 0;
 }
 
-/** What was begun is cleared away by listeners of `exit`. */
+/** Exits explicitly on signals so that the `exit` listeners clean up. */
 function endOnSignals() {
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 })) {
     process.once(signal, () => process.exit(code));

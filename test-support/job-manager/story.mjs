@@ -1,52 +1,59 @@
-import { Stage } from './deployment.mjs';
+import { Deployment } from './deployment.mjs';
 import { lineOf } from './line.mjs';
 import { play } from './plot.mjs';
 import { problemsOf, summaryOf } from './verdict.mjs';
 
-/** It takes less than half of it; a busy machine may need long. */
+/** More than twice the usual duration, to allow for a loaded machine. */
 const LIMIT_MS = 60_000;
 
 /**
- * Plays the story, and prints it; gives whether it went as it should.
+ * Runs the story, prints its events, and returns whether all checks passed.
  *
  * @param {object} options
  * @param {number} options.workerCount
- * @param {boolean} options.isRedis what keeps the checkpoints
- * @param {boolean} options.isFenced whether that checks who writes
+ * @param {boolean} options.isRedis - Whether to store checkpoints in Redis.
+ * @param {boolean} options.isFenced - Whether the store checks fencing tokens.
  */
-export async function tellStory({ workerCount, isRedis, isFenced }) {
-  const teller = new Teller();
-  const stage = new Stage({ workerCount, listener: (report) => teller.hear(report) });
-  const limit = setTimeout(() => stage.cast.fail(`${LIMIT_MS / 1000} s are over`), LIMIT_MS);
+export async function runStory({ workerCount, isRedis, isFenced }) {
+  const printer = new Printer();
+  const deployment = new Deployment({ workerCount, listener: (report) => printer.print(report) });
+  const limit = setTimeout(
+    () => deployment.processes.fail(`timed out after ${LIMIT_MS / 1000} s`),
+    LIMIT_MS,
+  );
   try {
-    await stage.set({ isRedis, isFenced });
-    const managers = await play(stage);
-    teller.isDone = true;
-    return conclude({ ...managers, journal: await stage.journal(), reports: stage.cast.reports });
+    await deployment.start({ isRedis, isFenced });
+    const managers = await play(deployment);
+    printer.isDone = true;
+    return conclude({
+      ...managers,
+      journal: await deployment.journal(),
+      reports: deployment.processes.reports,
+    });
   } catch (error) {
     console.error(`\n${error.message}`);
     return false;
   } finally {
     clearTimeout(limit);
-    teller.isDone = true;
-    await stage.clear();
+    printer.isDone = true;
+    await deployment.close();
   }
 }
 
 function conclude(facts) {
   const problems = problemsOf(facts);
   console.log(`\n${summaryOf(facts).join('\n')}\n`);
-  if (problems.length === 0) console.log('All went as it should.');
-  else for (const problem of problems) console.log(`This should not be: ${problem}.`);
+  if (problems.length === 0) console.log('All checks passed.');
+  else for (const problem of problems) console.log(`Check failed: ${problem}.`);
   return problems.length === 0;
 }
 
-/** Prints what is reported, until the story is done. */
-class Teller {
+/** Prints reports until the story ends. */
+class Printer {
   isDone = false;
   #startedAt = performance.now();
 
-  hear(report) {
+  print(report) {
     const line = lineOf(report);
     if (this.isDone || line === undefined) return;
     const seconds = ((performance.now() - this.#startedAt) / 1000).toFixed(1);

@@ -2,13 +2,13 @@ import { lastResult, STEPS } from '../../examples/job-manager/job.mjs';
 
 /**
  * @typedef {object} Facts
- * @property {import('./processes.mjs').Report} before a step of the manager that was cut off
- * @property {import('./processes.mjs').Report} after how the next one began
- * @property {import('../../examples/job-manager/job.mjs').Checkpoint[]} journal all that the store has let in, oldest first
+ * @property {import('./processes.mjs').Report} before the old manager's last step
+ * @property {import('./processes.mjs').Report} after the new manager's first report
+ * @property {import('../../examples/job-manager/job.mjs').Checkpoint[]} journal accepted checkpoints, oldest first
  * @property {import('./processes.mjs').Report[]} reports
  */
 
-/** What is not as it should be. @param {Facts} facts */
+/** Lists the failed checks. @param {Facts} facts */
 export function problemsOf({ before, after, journal, reports }) {
   const problems = [];
   for (let step = 1; step <= STEPS; step += 1) {
@@ -24,14 +24,15 @@ export function problemsOf({ before, after, journal, reports }) {
     problems.push(`${termOf(entry)} wrote after ${termOf(earlier)}`);
   }
   if (after.step !== before.step) {
-    problems.push(`${termOf(after)} went on after step ${after.step} instead of ${before.step}`);
+    problems.push(`${termOf(after)} resumed after step ${after.step} instead of ${before.step}`);
   }
   const isLate = ({ epoch, highestEpoch }) => epoch === before.epoch && highestEpoch >= after.epoch;
-  if (!refusalsOf(reports).some(isLate)) problems.push(`no write of ${termOf(before)} was refused`);
+  if (!refusalsOf(reports).some(isLate))
+    problems.push(`no write from ${termOf(before)} was refused`);
   return problems;
 }
 
-/** What was done, and by whom. @param {Facts} facts */
+/** Summarizes the run. @param {Facts} facts */
 export function summaryOf({ before, journal, reports }) {
   const refusals = refusalsOf(reports).map(
     ({ by, epoch, step, highestEpoch }) =>
@@ -51,7 +52,7 @@ function refusalsOf(reports) {
   return reports.filter(({ type }) => type === 'refused');
 }
 
-/** Who wrote what without a break. */
+/** Groups consecutive steps by writer. */
 function shiftsOf(journal) {
   const shifts = [];
   for (const entry of journal) {

@@ -1,4 +1,4 @@
-// One worker as a process of the story: with faults to order, and without any of them in its code.
+// Runs the example's worker in a child process, with fault injection around its transport.
 
 import { openCheckpoints } from '../../examples/job-manager/checkpoints.mjs';
 import { createTransport } from '../../examples/job-manager/transport.mjs';
@@ -6,7 +6,7 @@ import { startWorker } from '../../examples/job-manager/worker.mjs';
 import { faults } from '../../packages/core/dist/testing/index.js';
 
 const { id, voters, voteFile, signaling, store } = JSON.parse(process.argv[2]);
-const tell = (report) => process.connected && process.send(report);
+const emit = (report) => process.connected && process.send(report);
 
 const transport = faults(createTransport(signaling));
 const checkpoints = await openCheckpoints(store);
@@ -16,10 +16,10 @@ const { node, finished } = await startWorker({
   voteFile,
   transport,
   checkpoints,
-  tell,
+  emit,
 });
 
-/** What the story can ask for. */
+/** Commands that the parent process can send. */
 const orders = {
   cut: (members) => members.map((member) => transport.cut(member)),
   heal: (members) => members.map((member) => transport.join(member)),
@@ -29,8 +29,8 @@ process.on('message', ({ order, members }) => orders[order](members));
 process.once('disconnect', () => process.exit());
 
 await node.ready();
-tell({ type: 'joined' });
-// Settled once the node has left. Or the work has failed: then it says goodbye, so that another one
-// takes over at once, and its process ends with that error.
+emit({ type: 'joined' });
+// Settles when the node leaves or the job fails. On failure, leave gracefully so that another
+// worker takes over immediately, then exit with the error.
 await finished.finally(() => node.leave());
 process.exit();

@@ -9,7 +9,7 @@ afterAll(async () => {
   await site.close();
 });
 
-it('every note is kept once, though the leading tab is closed amid the calls of another', async () => {
+it('each note is stored exactly once when the leader’s tab closes during calls', async () => {
   const [first, second, third] = await tabs.open(3);
   const texts = Array.from({ length: 100 }, (_, index) => `note ${index}`);
   const added = second?.evaluate(

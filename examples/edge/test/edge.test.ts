@@ -45,7 +45,7 @@ describe('a Durable Object', () => {
       WITHIN,
     );
 
-  it('W8: elects with Node processes and browsers, leads them, and comes back when it was moved', async () => {
+  it('W8: leads Node processes and browsers, and rejoins after a restart', async () => {
     await vi.waitFor(async () => expect((await ask()).leader).toBe('edge'), WITHIN);
     nodes.push(await join({ cluster: 'devices', id: 'ada', transport: dial('') }));
     const site = await serve('edge', { port: 0 });
@@ -71,7 +71,7 @@ describe('a Durable Object', () => {
     }
   });
 
-  it('Q2, W8: votes, so that one of two devices leads while the other is away', async () => {
+  it('Q2, W8: votes, so one of two devices can lead while the other is offline', async () => {
     const enter = async (id: string) => {
       const election = quorum({ voters: ['ada', 'bob', 'edge'] });
       const transport = dial('voter');

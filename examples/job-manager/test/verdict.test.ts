@@ -13,7 +13,7 @@ const refused = {
   highestEpoch: 2,
 };
 
-/** By ada up to the cut, then by bob. */
+/** Returns a journal written by ada until the partition, then by bob. */
 function written() {
   let result = '';
   return Array.from({ length: STEPS }, (_, index) => {
@@ -27,17 +27,17 @@ function problems(facts: Partial<Parameters<typeof problemsOf>[0]>) {
   return problemsOf({ before, after, journal: written(), reports: [refused], ...facts });
 }
 
-// A story proves something only if its end could be a bad one.
-describe('the verdict on a story', () => {
-  it('finds nothing where all went well', () => {
+// The story only proves something if its checks can fail.
+describe('the story’s checks', () => {
+  it('pass for a correct run', () => {
     expect(problems({})).toEqual([]);
   });
 
-  it('finds a step that was lost', () => {
+  it('detect a lost step', () => {
     expect(problems({ journal: written().toSpliced(8, 1) })).toEqual(['step 9 was lost']);
   });
 
-  it('finds a step that was repeated, and who wrote after whom', () => {
+  it('detect a repeated step and out-of-order epochs', () => {
     const journal = written().flatMap((entry) =>
       entry.step === 11 ? [entry, { ...entry, step: 9, by: 'ada', epoch: 1 }] : [entry],
     );
@@ -47,18 +47,18 @@ describe('the verdict on a story', () => {
     ]);
   });
 
-  it('finds a result that does not follow from all steps', () => {
+  it('detect a wrong final result', () => {
     const journal = written().map((entry) => ({ ...entry, result: 'another' }));
     expect(problems({ journal })).toEqual(['the last result is wrong']);
   });
 
-  it('finds a manager that did not go on where the other had stopped', () => {
-    const problem = 'bob (epoch 2) went on after step 7 instead of 8';
+  it('detect a manager that resumed from the wrong step', () => {
+    const problem = 'bob (epoch 2) resumed after step 7 instead of 8';
     expect(problems({ after: { ...after, step: 7 } })).toEqual([problem]);
   });
 
-  it('finds that nothing was refused, or only by the mark of the same epoch', () => {
-    const problem = 'no write of ada (epoch 1) was refused';
+  it('detect that no write was fenced by a newer epoch', () => {
+    const problem = 'no write from ada (epoch 1) was refused';
     expect(problems({ reports: [] })).toEqual([problem]);
     expect(problems({ reports: [{ ...refused, highestEpoch: 1 }] })).toEqual([problem]);
   });

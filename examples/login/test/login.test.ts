@@ -11,20 +11,20 @@ afterAll(async () => {
   await site.close();
 });
 
-it('all tabs together refresh the login once, also when another one leads', async () => {
+it('tabs share one token refresh, before and after a failover', async () => {
   const pages = await tabs.open(4);
   const ask = (page: (typeof pages)[number]): Promise<string> =>
     page.evaluate(() => Reflect.get(globalThis, 'ask')());
-  const told = (count: number): string[] =>
-    Array(pages.length).fill(`Hello. The login was refreshed ${count} times, for all tabs.`);
+  const greetings = (count: number): string[] =>
+    Array(pages.length).fill(`Hello. The token was refreshed ${count} times, for all tabs.`);
 
-  expect(await Promise.all(pages.map(ask))).toEqual(told(1));
+  expect(await Promise.all(pages.map(ask))).toEqual(greetings(1));
   server.expire();
-  expect(await Promise.all(pages.map(ask))).toEqual(told(2));
+  expect(await Promise.all(pages.map(ask))).toEqual(greetings(2));
 
   await pages.shift()?.close();
-  expect(await Promise.all(pages.map(ask))).toEqual(told(2));
+  expect(await Promise.all(pages.map(ask))).toEqual(greetings(2));
   server.expire();
-  expect(await Promise.all(pages.map(ask))).toEqual(told(3));
+  expect(await Promise.all(pages.map(ask))).toEqual(greetings(3));
   expect(server.thefts).toBe(0);
 });
