@@ -1,4 +1,7 @@
-/** Discovery for Doyen: the protocol, and the client that speaks it. Runs wherever a WebSocket does. */
+/**
+ * Peer discovery for Doyen: the signaling client and protocol. Runs wherever WebSocket is
+ * available.
+ */
 export { Alarm } from './client/alarm.ts';
 export { SignalingClient, type SignalingState } from './client/client.ts';
 export { connectSignaling, type SignalingOptions } from './client/connect.ts';

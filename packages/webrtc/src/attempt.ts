@@ -3,12 +3,12 @@ import type { Link, LinkEvents, LinkSignal } from './link.ts';
 import { type Candidate, MAX_CANDIDATES, type Signal } from './signal.ts';
 
 export interface AttemptOptions {
-  /** Number of this try, the same at both ends, chosen by the end that offers. */
+  /** The attempt number, chosen by the offerer and shared by both ends. */
   readonly id: number;
-  /** Signaling id of the other end: signals of this try come from there and from nowhere else. */
+  /** The peer's signaling id. Signals from any other id are ignored. */
   readonly route: string;
   readonly isOffer: boolean;
-  /** Own instance, and the other end's. */
+  /** The local and remote instance ids. */
   readonly self: string;
   readonly other: string;
   readonly post: (route: string, signal: Signal) => void;
@@ -16,20 +16,19 @@ export interface AttemptOptions {
 
 let count = 0;
 
-/** Gives a number greater than all before it to a try, a link or a call, also when a node starts anew. */
+/** Returns an increasing number for an attempt, link or call. The counter survives rejoining. */
 export const mintNumber = (): number => ++count;
 
 /**
- * One try to make a link. It numbers and batches the signals that this end sends, and lets only valid
- * signals of the other end through to the connection.
+ * One attempt to establish a link. Numbers and batches outgoing signals, and filters incoming ones.
  */
 export class Attempt {
-  /** Names the link, should one come of this try. */
+  /** The link's key, if the attempt succeeds. */
   readonly key = `webrtc:${mintNumber()}`;
   readonly id: number;
   readonly route: string;
   readonly link: Link;
-  /** Since then the link is open, or the try has failed; 0 while it goes on. */
+  /** When the attempt succeeded or failed, or 0 while it is in progress. */
   endedAtMs = 0;
   readonly #options: AttemptOptions;
   #sent = 0;
@@ -41,7 +40,7 @@ export class Attempt {
   #batchMs = 0;
   #batchTimer: Alarm | undefined;
 
-  /** `connect` makes the link, and gives it `onSignal` for its `signal` events. */
+  /** `connect` creates the link and wires its `signal` events to `onSignal`. */
   constructor(options: AttemptOptions, connect: (onSignal: LinkEvents['signal']) => Link) {
     this.id = options.id;
     this.route = options.route;
@@ -50,9 +49,9 @@ export class Attempt {
   }
 
   /**
-   * Takes a signal only if it is the next thing that an honest other end can have sent: of this
-   * try, from its route, to and from these instances, newer than all before; one description, of
-   * the right kind, before any candidate. Everything else is dropped.
+   * Accepts a signal only if it matches this attempt, route and pair of instances, and is newer
+   * than all earlier ones. Exactly one description of the expected kind must precede any
+   * candidates.
    */
   receive(route: string, signal: Signal): void {
     const { id, self, other, isOffer } = this.#options;
@@ -66,7 +65,7 @@ export class Attempt {
     }
   }
 
-  /** Stops all signals, as the link is open or the try has failed. */
+  /** Stops signaling once the attempt has succeeded or failed. */
   end(): void {
     this.endedAtMs = performance.now();
     this.#batchTimer?.cancel();
@@ -112,5 +111,5 @@ type SignalBody =
 /** Batching candidates keeps a full room within the server's rate limit. */
 const BATCH_MS = 50;
 
-/** A machine with many interfaces and several servers has some dozens. */
+/** A machine with many interfaces and several ICE servers produces a few dozen. */
 const MAX_CANDIDATES_HEARD = 100;

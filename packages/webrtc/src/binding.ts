@@ -1,8 +1,8 @@
 import type { SharedSecret } from '@doyen/core/internal';
 
 /**
- * Shows one end of a channel that the other end knows the secret, and that no server sits between them: each
- * end sends a proof that holds the fingerprints of both certificates, as it knows them from the descriptions.
+ * Channel binding (RFC 5056). Each end proves that it knows the secret, and the proof covers both
+ * DTLS certificate fingerprints, which rules out a man in the middle.
  */
 export class Binding {
   readonly #secret: SharedSecret;
@@ -11,7 +11,7 @@ export class Binding {
   readonly #other: End;
   #isTaken = false;
 
-  /** `self` and `other` are the instances at both ends. */
+  /** `self` and `other` are the local and remote instance ids. */
   constructor(secret: SharedSecret, cluster: string, self: string, other: string) {
     this.#own = { instance: self, fingerprint: null };
     this.#other = { instance: other, fingerprint: null };
@@ -19,12 +19,15 @@ export class Binding {
     this.#cluster = cluster;
   }
 
-  /** This end has made its description, or has got the one of the other end. */
+  /** Records the fingerprint from the local or remote description. */
   described(end: 'own' | 'other', sdp: string): void {
     (end === 'own' ? this.#own : this.#other).fingerprint = fingerprintOf(sdp);
   }
 
-  /** This end sends its proof once, before any message; `null` when a description has no fingerprint to rely on. */
+  /**
+   * Returns the proof to send first, or `null` if it was already taken or a fingerprint is
+   * unusable.
+   */
   takeProof(): Uint8Array<ArrayBuffer> | null {
     const parts = this.#parts(this.#own, this.#other);
     if (!parts || this.#isTaken) return null;
@@ -32,13 +35,13 @@ export class Binding {
     return this.#secret.prove(...parts);
   }
 
-  /** Whether these bytes can only come from an end that knows the secret and has the same descriptions. */
+  /** Verifies that the peer knows the secret and saw the same fingerprints. */
   isProof(bytes: Uint8Array): boolean {
     const parts = this.#parts(this.#other, this.#own);
     return parts !== null && this.#secret.isProof(bytes, ...parts);
   }
 
-  /** The sender comes first, so that an end cannot send back what it got. */
+  /** Listing the sender first prevents reflection attacks. */
   #parts(sender: End, receiver: End): readonly string[] | null {
     if (!sender.fingerprint || !receiver.fingerprint) return null;
     const ends = [sender.instance, sender.fingerprint, receiver.instance, receiver.fingerprint];
@@ -51,7 +54,10 @@ interface End {
   fingerprint: string | null;
 }
 
-/** The fingerprint in a description; `null` when there are several, as DTLS would take any of them. */
+/**
+ * Extracts the SHA-256 fingerprint. Returns `null` if there are several, since DTLS would accept
+ * any of them.
+ */
 function fingerprintOf(sdp: string): string | null {
   const found = new Set(
     sdp.match(/^a=fingerprint:.*$/gim)?.map((line) => line.trim().toUpperCase()),

@@ -5,59 +5,60 @@ import { Attempt, mintNumber } from './attempt.ts';
 import type { Link, LinkEvents } from './link.ts';
 import type { Signal } from './signal.ts';
 
-/** What a contact needs of the transport that it belongs to. */
+/** The transport, as seen by a contact. */
 export interface ContactHost {
-  /** Instance of this node. */
+  /** This node's instance id. */
   readonly self: string;
-  /** Whether only nodes that know the secret can make signals. The server or a stranger may send old ones again. */
+  /** Whether signals are authenticated with the secret. They can still be replayed. */
   readonly isPrivate: boolean;
   readonly handler: TransportHandler;
   /** Whether this node is connected to the signaling server. Otherwise its routes may be out of date. */
   readonly isInRoom: boolean;
-  /** Whether this node may begin one more link now, which then counts as begun. */
+  /** Reserves capacity for a new connection, or returns false if there is none. */
   hasRoom(): boolean;
-  /** `other`: the instance at the other end. */
+  /** Creates a link to the instance `other`. */
   connect(other: string, isOffer: boolean, events: LinkEvents): Link;
   readonly post: (route: string, signal: Signal) => void;
-  /** Somebody has opened a link under the id of a node, and does not know the secret. */
+  /** A peer claiming this node id failed to prove that it knows the secret. */
   unproved(id: string): void;
   /** Checks that the signaling connection is alive, and reconnects if it is not. */
   probeSignaling(): void;
-  /** The contact has gained or lost a link, or a try to get one has failed. */
+  /** A link opened or closed, or an attempt failed. */
   changed(): void;
 }
 
 /**
- * One other instance: how to reach it, the link to it, and the tries to get one. Of two instances
- * the greater offers. Instances are compared, not signaling ids: an end that lost the server comes
- * back under a new id, and both ends must still agree on who offers.
+ * Manages the routes, link and connection attempts for one remote instance.
+ *
+ * The end with the greater instance id makes the offer; the other can request one with a `call`
+ * signal. Signaling ids cannot decide this, because they may change on reconnect.
  */
 export class Contact {
   readonly instance: string;
-  /** Id of the node, as it says itself. */
+  /** The node id that the peer claims. */
   readonly id: string;
   readonly #host: ContactHost;
   /**
-   * Signaling ids under which the instance is in the room. The first was not used for longest: a stranger can enter
-   * the room with a copy of what this instance says of itself, and must not get all signals.
+   * The instance's signaling ids, least recently used first. Rotating through them keeps an
+   * impostor that copies the instance's introduction from capturing every signal.
    */
   readonly #routes = new Set<string>();
   readonly #backoff = new Backoff();
-  /** Limits the tries that the other end may start, which else could use up those of this node. */
+  /** Keeps one peer from exhausting this node's connection budget. */
   readonly #starts = new RateLimiter(MAX_STARTS);
   /**
-   * The greatest number of an offer or call, so that an old one starts nothing: for all routes in a private room,
-   * else for each route, as a stranger on another one may name any number.
+   * The highest offer or call number seen, for replay protection. It is tracked per route in an
+   * open room, where an impostor can claim any number, and across routes in a private room.
    */
   readonly #newest = new Map<string, number>();
-  /** The try that has brought a link. */
+  /** The attempt that produced the open link. */
   #open: Attempt | null = null;
   /** The most recent link, even if it has ended: it often closes just before the server reports its peer away. */
   #lastLink: Pick<Attempt, 'key' | 'route'> | undefined;
-  /** The try under way. */
+  /** The attempt in progress. */
   #attempt: Attempt | null = null;
   #retry: Alarm | undefined;
-  /** Tries in a row that have brought no link. */
+  /** Consecutive failed attempts. */
   #failures = 0;
   #failureCause: unknown;
   /** When the other end last called for an offer while the link still looked healthy from here. */
@@ -78,7 +79,7 @@ export class Contact {
     return !this.#open && this.#route !== undefined;
   }
 
-  /** The instance is in the room, but the last tries have brought no link. */
+  /** The instance is in the room, but connecting to it keeps failing. */
   get isUnreachable(): boolean {
     return this.isPending && this.#failures >= FAILURES_TO_TELL;
   }
@@ -96,14 +97,14 @@ export class Contact {
     return Number(this.#open !== null) + Number(this.#attempt !== null);
   }
 
-  /** The instance is in the room as `route`. Dials at once. */
+  /** Adds a signaling id for the instance and starts connecting. */
   addRoute(route: string): void {
     this.#routes.add(route);
     this.nudge();
     if (this.#open?.route === route) this.#host.handler.hint(this.#open.key, 'present');
   }
 
-  /** The instance is no longer in the room as `route`; if it is `away` it may come back. An open link stays. */
+  /** Removes a signaling id, which may return if `isAway`. An open link is unaffected. */
   removeRoute(route: string, isAway: boolean): void {
     this.#routes.delete(route);
     this.#newest.delete(route);
@@ -116,13 +117,13 @@ export class Contact {
     if (this.#lastLink?.route === route) this.#host.handler.hint(this.#lastLink.key, 'away');
   }
 
-  /** No signal reaches the other end over this route. */
+  /** Handles an undeliverable signal on this route. */
   routeFailed(route: string): void {
     if (this.#attempt?.route !== route) return;
     this.#failed(new Error('the signaling server did not deliver a signal'));
   }
 
-  /** The instance or the network is back: dials without waiting. */
+  /** Resets the backoff after the peer or the network comes back. */
   nudge(): void {
     this.#backoff.reset();
     if (this.#offers) this.#dial();
@@ -138,7 +139,6 @@ export class Contact {
     return this.#open ? this.#open.link.send(bytes, lane) : 'dropped';
   }
 
-  /** A signal that came in over one of the routes. */
   receive(route: string, signal: Signal): void {
     if (signal.from !== this.instance || signal.to !== this.#host.self) return;
     const { kind, attempt } = signal;
@@ -147,7 +147,7 @@ export class Contact {
     else this.#attempt?.receive(route, signal);
   }
 
-  /** Ends everything and reports nothing. */
+  /** Closes the link and any attempt without emitting events. */
   async close(lingerMs: number): Promise<void> {
     const open = this.#open;
     this.#open = null;
@@ -165,7 +165,7 @@ export class Contact {
     return [...this.#routes][0];
   }
 
-  /** Makes a link, or asks the other end for an offer. */
+  /** Sends an offer, or requests one from the peer. */
   #dial(): void {
     const route = this.#route;
     const isHealthy = this.#open && !this.#open.link.isStale;
@@ -202,7 +202,10 @@ export class Contact {
     if (!this.#offers || performance.now() - this.#declinedCallAtMs < OFFER_MS) this.#dial();
   }
 
-  /** The other end offers a link, or calls for an offer: what this end tries at the moment has not reached it. */
+  /**
+   * Handles an offer or call. It supersedes the current attempt, which evidently did not reach the
+   * peer.
+   */
   #answer(route: string, signal: Signal): void {
     const isCall = signal.kind === 'call';
     if (isCall !== this.#offers) return;
@@ -217,15 +220,15 @@ export class Contact {
   }
 
   /**
-   * Whether the end behind `route` may replace the open link: that seems dead, or a new one is offered over the route
-   * over which it was made. A call is no sign that the link is lost, as the server may have held it back.
+   * An open link may be replaced if it is stale, or by a new offer on its original route. A call is
+   * not enough, because the server may have delayed it.
    */
   #mayReplace(route: string, isCall: boolean): boolean {
     if (!this.#open || this.#open.link.isStale) return true;
     return !isCall && this.#open.route === route;
   }
 
-  /** Whether the other end may start a try: each number once, and not too many. */
+  /** Applies replay protection and the rate limit to an attempt that the peer initiates. */
   #mayStart(number: number, route: string): boolean {
     const source = this.#host.isPrivate ? '' : route;
     if (number <= (this.#newest.get(source) ?? -1)) return false;
@@ -233,7 +236,7 @@ export class Contact {
     return this.#starts.take(performance.now(), STARTS_MS);
   }
 
-  /** Tries to make a link, unless this node has enough of them. */
+  /** Starts an attempt, or retries later if this node is at capacity. */
   #begin(id: number, route: string): Attempt | undefined {
     const host = this.#host;
     if (!host.hasRoom()) {
@@ -259,7 +262,7 @@ export class Contact {
     return attempt;
   }
 
-  /** A route that is used becomes the last. */
+  /** Marks a route as the most recently used. */
   #use(route: string): void {
     this.#routes.delete(route);
     this.#routes.add(route);
@@ -305,15 +308,15 @@ export class Contact {
   }
 }
 
-/** One failure may be a lost packet; two say something about the network. */
+/** One failure may be packet loss; two suggest a network problem. */
 const FAILURES_TO_TELL = 2;
 
-/** An end that waits for an offer calls for one after this time. An offer takes one round over the server, far less. */
+/** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */
 const OFFER_MS = 2_000;
 
-/** A link that stood this long was a good one: the next failure is the first again. */
+/** A link that lasts this long resets the backoff. */
 const SETTLED_MS = 30_000;
 
-/** More starts than the back-off of an honest end makes, few enough to be no burden. */
+/** More than a well-behaved peer's backoff produces, but still cheap to handle. */
 const MAX_STARTS = 16;
 const STARTS_MS = 10_000;

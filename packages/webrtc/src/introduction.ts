@@ -4,7 +4,7 @@ import { name } from './signal.ts';
 
 const introduction = v.object({ id: name, instance: name });
 
-/** What a node tells the room about itself. */
+/** The identity that a node publishes as its signaling `meta`. */
 export type Introduction = Readonly<v.InferOutput<typeof introduction>>;
 
 export function parseIntroduction(meta: string): Introduction | undefined {

@@ -8,7 +8,7 @@ import type { RtcImplementation } from './options.ts';
 import { withPlainDescriptions } from './plain-descriptions.ts';
 import { type Candidate, parseCandidate } from './signal.ts';
 
-/** A checked signal for, or from, the connection, in the form that simple-peer has for it. */
+/** A validated signal in simple-peer's format. */
 export type LinkSignal =
   | { readonly type: 'offer' | 'answer'; readonly sdp: string }
   | { readonly type: 'candidate'; readonly candidate: Candidate };
@@ -16,9 +16,9 @@ export type LinkSignal =
 export interface LinkOptions {
   readonly initiator: boolean;
   readonly iceServers: () => Promise<readonly object[]>;
-  /** `RTCPeerConnection` and its kin where the platform has none. */
+  /** A WebRTC implementation, for platforms that lack one. */
   readonly rtc: RtcImplementation | undefined;
-  /** Both ends exchange its proofs before the link counts as open. Open rooms have none. */
+  /** Authenticates both ends before the link opens. Absent in open rooms. */
   readonly binding: Binding | undefined;
 }
 
@@ -27,20 +27,20 @@ export interface LinkEvents {
   /** Called once, before any message. */
   open(): void;
   message(bytes: Uint8Array): void;
-  /** The other end has opened the channel, but not proved that it knows the secret. `down` follows. */
+  /** The peer opened the channel but failed authentication. `down` follows. */
   unproved(): void;
   /** A ping went unanswered: the path is dead, or the other end is paused. */
   stalled(): void;
-  /** ICE hears nothing: it may recover by itself. */
+  /** ICE is disconnected but may still recover. */
   unreachable(): void;
   /** Called once when the link is lost, but not after `close()`. `cause` is absent if the network is to blame. */
   down(why: LinkDownReason, cause?: unknown): void;
 }
 
 /**
- * One connection. Only this class uses simple-peer, whose methods throw when they are called too late, whose
- * errors mean anything from "the other end left" to "broken", and which stops working for good after a
- * signal that it did not expect. Callers see none of that.
+ * Wraps one simple-peer connection and hides its quirks: methods throw after it is destroyed,
+ * errors do not distinguish a clean close from a failure, and an unexpected signal breaks it
+ * permanently.
  */
 export class Link {
   readonly #events: LinkEvents;
@@ -52,7 +52,7 @@ export class Link {
     stalled: () => this.#events.stalled(),
   });
   #timeout: Alarm;
-  /** Resolves when there is a connection, or never will be. */
+  /** Resolves once the simple-peer instance has been created, or never will be. */
   readonly #connecting: Promise<void>;
   #peer: SimplePeer | null = null;
   #state: 'connecting' | 'open' | 'closed' = 'connecting';
@@ -88,8 +88,8 @@ export class Link {
   }
 
   /**
-   * Ends the link and reports nothing. What was handed to the network is given `lingerMs` to leave;
-   * with 0 the connection closes in this task, which is all that a closing page has.
+   * Closes the link without emitting events, allowing up to `lingerMs` for buffered data to flush.
+   * With 0 it closes in the current task, as an unloading page requires.
    */
   async close(lingerMs: number): Promise<void> {
     const peer = this.#peer;
@@ -97,7 +97,7 @@ export class Link {
     this.#timeout.cancel();
     this.#heartbeat.stop();
     if (!peer) return;
-    // An empty buffer is not enough: implementations keep a second one that they do not tell of.
+    // An empty buffer is not enough: implementations have a second, internal buffer.
     const endMs = performance.now() + lingerMs;
     for (let nowMs = performance.now(); nowMs < endMs; nowMs = performance.now()) {
       if (nowMs > this.#busyUntilMs && peer.bufferSize === 0) break;
@@ -118,7 +118,7 @@ export class Link {
       this.#peer = peer;
       this.#listen(peer);
     } catch (error) {
-      // Out of connections, or refused ICE servers: the same as a connection that failed.
+      // The browser is out of connections or rejected the ICE servers.
       this.#fail(error);
     }
   }
@@ -144,8 +144,9 @@ export class Link {
   }
 
   /**
-   * Gives the link up when ICE stays `disconnected` and nothing arrives. Waiting for `failed` is not enough:
-   * an implementation that tells of a change before its state has changed never shows that last state.
+   * Fails the link if ICE stays `disconnected` and nothing arrives. Waiting for `failed` is
+   * unreliable: some implementations fire the event before updating the state, so the final state
+   * is never observed.
    */
   #awaitLoss(): void {
     const { receivedAtMs } = this.#heartbeat;
@@ -158,8 +159,7 @@ export class Link {
   }
 
   /**
-   * Whether the other end has closed the link: the channel was closed or aborted while ICE still heard that
-   * end.
+   * Whether the peer closed the link deliberately: the channel ended while ICE was still connected.
    */
   #isClean(error: string | undefined): boolean {
     if (this.#state !== 'open' || this.#ice === 'disconnected' || this.#ice === 'failed')
@@ -167,7 +167,7 @@ export class Link {
     return error === undefined || CLEAN_ERRORS.includes(error);
   }
 
-  /** simple-peer also has requests to negotiate again, which a lone data channel never needs. */
+  /** Ignores simple-peer's renegotiation requests, which a single data channel never needs. */
   #emitSignal({ type, sdp, candidate }: PeerSignal): void {
     if (this.#state !== 'connecting') return;
     const parsed = parseCandidate(candidate);
@@ -210,7 +210,7 @@ export class Link {
     if (this.#peer?.bufferSize === 0) attempt(() => this.#peer?.send(Uint8Array.of(byte)));
   }
 
-  /** The first message of the other end must be its proof. */
+  /** The peer's first message must be its proof. */
   #judge(chunk: Uint8Array): void {
     if (this.#binding?.isProof(chunk)) return this.#open();
     this.#events.unproved();
@@ -250,7 +250,7 @@ export class Link {
   }
 }
 
-/** simple-peer throws when it is already destroyed; the `close` event that follows says the rest. */
+/** simple-peer throws once it is destroyed. The `close` event that follows reports the failure. */
 function attempt(act: () => void): boolean {
   try {
     act();
@@ -260,14 +260,19 @@ function attempt(act: () => void): boolean {
   }
 }
 
-/** Enough for TURN over TCP on a slow network, and for a hidden tab's one timer a second. */
+/** Long enough for TURN over TCP on a slow network, even with a hidden tab's throttled timers. */
 const CONNECT_TIMEOUT_MS = 10_000;
 
-/** What Chromium takes from `disconnected` to `failed`; an outage of 9 s, told after 7, has healed. */
+/**
+ * Matches Chromium's delay from `disconnected` to `failed`, and lets a link survive a 9 s outage.
+ */
 const LOST_MS = 10_000;
 
 const LINGER_STEP_MS = 10;
-/** A few messages leave at once; the tail of a stream waits for an acknowledgement, up to 200 ms. */
+/**
+ * A few messages are sent immediately, but the tail of a stream may wait 200 ms for an
+ * acknowledgment.
+ */
 const SETTLE_MS = { control: 20, data: 300 };
 
 const NETWORK_ERRORS = ['ERR_ICE_CONNECTION_FAILURE', 'ERR_CONNECTION_FAILURE'];

@@ -8,7 +8,7 @@ import type { CheckedOptions } from './options.ts';
 import type { Room } from './room.ts';
 import { encodeSignal, parseSignal, type Signal } from './signal.ts';
 
-/** Links to all nodes in the room of a cluster, from the time when this node enters it until it leaves. */
+/** Maintains a link to every other node in the cluster's signaling room. */
 export class Links implements ContactHost {
   readonly self: string;
   readonly handler: TransportHandler;
@@ -22,11 +22,11 @@ export class Links implements ContactHost {
   readonly #contacts = new Map<string, Contact>();
   /** By signaling id. */
   readonly #routes = new Map<string, Contact>();
-  /** Limits the connections that this node begins: peers that come and go could use up those of a browser. */
+  /** Rate-limits new connections, because peer churn could exhaust the browser's allowance. */
   readonly #begun: RateLimiter;
   #pending = -1;
   #isClosed = false;
-  /** Codes of the faults that last: this node reports each only once until it is over. */
+  /** Ongoing faults. Each is reported once until it clears. */
   readonly #complaints = new Set<string>();
 
   constructor(options: CheckedOptions, room: Room, node: Introduction, handler: TransportHandler) {
@@ -41,7 +41,7 @@ export class Links implements ContactHost {
     this.#listen();
   }
 
-  /** All contacts; a copy, since what is done to one may change the map. */
+  /** Returns a copy, because acting on a contact may modify the map. */
   get #all(): readonly Contact[] {
     return [...this.#contacts.values()];
   }
@@ -63,13 +63,13 @@ export class Links implements ContactHost {
     return this.#all.find((contact) => contact.key === key)?.send(bytes, lane) ?? 'dropped';
   }
 
-  /** The network is back. */
+  /** Retries immediately after the network comes back. */
   nudge(): void {
     this.#signaling.reconnectNow();
     for (const contact of this.#all) contact.nudge();
   }
 
-  /** Closes every link and leaves the room; nothing is reported any more. */
+  /** Closes every link and leaves the room without emitting events. */
   async close(lingerMs: number): Promise<void> {
     this.#isClosed = true;
     this.#signaling.close();
@@ -138,7 +138,10 @@ export class Links implements ContactHost {
     });
   }
 
-  /** Takes over from the server who is in the room now. Newcomers first: a node may have come back under a new id. */
+  /**
+   * Syncs routes with the server's peer list. Additions come first, since a node may be back with a
+   * new id.
+   */
   #update(): void {
     const { peers } = this.#signaling;
     for (const { peer, meta, away } of peers.values()) {
@@ -160,7 +163,7 @@ export class Links implements ContactHost {
       this.#complaints.delete('signaling-unreachable');
       this.#complaints.delete('signaling-refused');
     } else if (state === 'waiting') {
-      // A browser does not tell a wrong path from a server that is down.
+      // Browsers cannot distinguish a wrong path from a server that is down.
       const hint = /\/v1\/*$/.test(new URL(url).pathname) ? '' : ' Does its path lack /v1?';
       this.#complain('signaling-unreachable', `No way to ${url}; trying on.${hint}`);
     } else if (state === 'failed') {
@@ -185,7 +188,7 @@ export class Links implements ContactHost {
     const text = this.#room.unseal(meta);
     if (text === null) return this.unproved(`peer ${route}`);
     const introduction = parseIntroduction(text);
-    // An earlier place of this very node, which the server has not cleared yet, is no peer.
+    // Skip this node's own previous session, which the server may not have expired yet.
     if (this.#isClosed || !introduction || introduction.instance === this.self) return;
     const { instance, id } = introduction;
     const contact = this.#contacts.get(instance) ?? new Contact(this, instance, id);
@@ -214,11 +217,11 @@ export class Links implements ContactHost {
   }
 }
 
-/** In this time a node may begin twice as many connections as it may have links. */
+/** A node may start up to `2 * maxLinks` connections in this window. */
 const BEGUN_MS = 10_000;
 
 /** Whatever killed a link's path, such as a new NAT address, may have killed the signaling socket too. */
 const PROBE_TIMEOUT_MS = 2_000;
 
-/** Answers to a signal that did not reach its peer. */
+/** Error codes that mean a signal was not delivered. */
 const UNDELIVERED: ReadonlySet<string> = new Set(['no_such_peer', 'rate_limited']);

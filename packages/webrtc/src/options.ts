@@ -8,49 +8,53 @@ import {
 } from '@doyen/core/internal';
 import { type IceServer, isIceServers, type WebSocketConstructor } from '@doyen/signaling';
 
-/** An implementation of WebRTC, for platforms that have none of their own. */
+/** A WebRTC implementation, for platforms that lack one. */
 export interface RtcImplementation {
   readonly RTCPeerConnection: new (...parameters: never[]) => object;
   readonly RTCSessionDescription: new (...parameters: never[]) => object;
   readonly RTCIceCandidate: new (...parameters: never[]) => object;
 }
 
-/** Options of `webrtc()`. */
+/** Options for `webrtc()`. */
 export interface WebRtcOptions {
   /** Base address of a signaling server, such as `wss://signal.example/v1`. */
   readonly signaling: string;
   /**
-   * Keeps the cluster to those who know this text, which `createSecret()` makes. The signaling server then
-   * reads no signal, and no peer becomes a member before it has proved that it knows the secret.
-   * An explicit `undefined` throws; omit the option for an open cluster.
-   * @defaultValue none: everybody who knows the name of the cluster can join
+   * A shared secret from `createSecret()`. Peers must prove that they know it before they become
+   * members, and the signaling server cannot read their signals. An explicit `undefined` throws;
+   * omit the option for an open cluster.
+   *
+   * @defaultValue none, so anyone who knows the cluster name can join
    */
   readonly secret?: string;
-  /** Asked for a fresh token before every connection to the signaling server. */
+  /** Returns an access token. Called before every connection to the signaling server. */
   readonly token?: () => string | Promise<string>;
   /**
-   * STUN and TURN servers, or how to get them; asked again for every connection, so that
-   * short-lived credentials work. A failure shows as a fault `ice-servers-failed`.
-   * @defaultValue what the signaling server offers, else none: links within one network only
+   * STUN and TURN servers, or a function that returns them. The function is called for every
+   * connection, so it can return short-lived credentials. If it fails, the node emits an
+   * `ice-servers-failed` fault.
+   *
+   * @defaultValue those from the signaling server; without any, peers must be on the same network
    */
   readonly iceServers?:
     | readonly IceServer[]
     | (() => readonly IceServer[] | Promise<readonly IceServer[]>);
   /**
-   * Most links at a time. At the limit the transport makes no more and says so once with a fault
-   * `links-exhausted`. A browser gives a whole site some 500 connections, closed ones included.
+   * The maximum number of concurrent links. Reaching it emits a `links-exhausted` fault. Browsers
+   * allow a site about 500 connections, including closed ones.
+   *
    * @defaultValue 64
    */
   readonly maxLinks?: number;
-  /** @defaultValue that of the platform; Node has none */
+  /** The WebRTC implementation. Required in Node. @defaultValue the platform's */
   readonly rtc?: RtcImplementation;
-  /** @defaultValue that of the platform; Node 20 has none */
+  /** The WebSocket class. Required in Node 20. @defaultValue the platform's */
   readonly WebSocket?: WebSocketConstructor;
 }
 
 export type CheckedOptions = WebRtcOptions & { readonly maxLinks: number };
 
-/** As many as a room of the signaling server has peers. */
+/** Matches the signaling server's default room size. */
 const MAX_LINKS = 64;
 
 /** Throws `TypeError` or `RangeError` naming the option. */

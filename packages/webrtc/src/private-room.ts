@@ -5,8 +5,8 @@ import { Binding } from './binding.ts';
 import type { Room } from './room.ts';
 
 /**
- * A room for all that know the secret. The server neither learns the name of the cluster nor reads or
- * changes a signal (W6). Only `webrtc({ secret })` loads this module, with the ciphers that it brings.
+ * A room protected by a shared secret. The server cannot learn the cluster name, or read or modify
+ * signals (W6). Only `webrtc({ secret })` loads this module and its ciphers.
  */
 export class PrivateRoom implements Room {
   readonly id: string;
@@ -22,7 +22,7 @@ export class PrivateRoom implements Room {
   }
 
   seal(text: string): string {
-    // Of 24 random bytes no two are ever the same, so the nodes need not agree on a number for each text.
+    // Random 24-byte nonces do not collide in practice, so nodes need no shared counter.
     const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
     const sealed = xchacha20poly1305(this.#key, nonce).encrypt(new TextEncoder().encode(text));
     return btoa(String.fromCharCode(...nonce, ...sealed));

@@ -1,15 +1,15 @@
 import { count, parseJson, read } from '@doyen/signaling/schema';
 import * as v from 'valibot';
 
-/** Most candidates in one signal; an end sends more of them in several signals. */
+/** The maximum number of candidates per signal. Larger batches are split. */
 export const MAX_CANDIDATES = 16;
 
 const VERSION = 1;
-/** Ids of nodes and instances have at most 128 bytes. */
+/** Node and instance ids are at most 128 bytes. */
 const MAX_NAME_LENGTH = 128;
-/** The server takes 12 KiB of data in a signal. */
+/** The server's limit for a signal's `data`. */
 const MAX_SIGNAL_LENGTH = 12 * 1024;
-/** A description of one data section has some 600 characters, with its candidates a few thousand. */
+/** A data-only description is about 600 characters, or a few thousand with candidates. */
 const MAX_SDP_LENGTH = 8 * 1024;
 const MAX_CANDIDATE_LENGTH = 512;
 
@@ -17,10 +17,10 @@ const MAX_CANDIDATE_LENGTH = 512;
 const CANDIDATE =
   /^candidate:[\w+/]{1,32} [12] (?:udp|tcp) \d{1,10} [\w.:%-]{1,255} \d{1,5} typ (?:host|srflx|prflx|relay)(?: [\x21-\x7e]+)*$/i;
 
-/** Names an instance or a node. */
+/** A node or instance id. */
 export const name = v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH), v.nonEmpty());
 
-/** One data section, nothing else: all that a link ever negotiates. */
+/** Links only ever negotiate a single data section. */
 const sdp = v.pipe(
   v.string(),
   v.maxLength(MAX_SDP_LENGTH),
@@ -30,7 +30,7 @@ const sdp = v.pipe(
 );
 
 const line = v.pipe(v.string(), v.maxLength(MAX_CANDIDATE_LENGTH), v.regex(CANDIDATE));
-// A browser refuses a candidate that names its section neither by id nor by number.
+// Browsers reject a candidate that has neither `sdpMid` nor `sdpMLineIndex`.
 const candidate = v.union([
   v.object({
     candidate: line,
@@ -39,7 +39,7 @@ const candidate = v.union([
   }),
   v.object({ candidate: line, sdpMLineIndex: v.literal<number>(0), sdpMid: v.optional(v.null()) }),
 ]);
-/** One ICE candidate, as browsers write it. */
+/** An ICE candidate in the browser's JSON format. */
 export type Candidate = Readonly<v.InferOutput<typeof candidate>>;
 
 const header = { attempt: count, from: name, to: name, seq: count };
@@ -52,13 +52,13 @@ const signal = v.variant('kind', [
     ...header,
     candidates: v.pipe(v.array(candidate), v.maxLength(MAX_CANDIDATES), v.readonly()),
   }),
-  // "I have no link to you": the end that does not offer asks the other to.
+  // Sent by the answering end to request an offer.
   v.object({ kind: v.literal('call'), ...header }),
 ]);
 
 /**
- * Two ends send each other signals over the signaling server to make one link. `attempt` is greater in each
- * later try of an end, `from` and `to` are instances, and `seq` counts the signals of one sender within a try.
+ * A link negotiation message. `attempt` increases with each attempt, `from` and `to` are instance
+ * ids, and `seq` numbers one sender's signals within an attempt.
  */
 export type Signal = Readonly<v.InferOutput<typeof signal>>;
 
@@ -67,9 +67,8 @@ export function encodeSignal(message: Signal): string {
 }
 
 /**
- * The signal in `data`, copied field by field, or null when it is none. simple-peer destroys a
- * working connection on input that it does not understand, so what passes here is well formed to
- * the letter.
+ * Parses a signal, or returns `null` if it is invalid. Validation is strict because simple-peer
+ * destroys a working connection on unexpected input.
  */
 export function parseSignal(data: unknown): Signal | null {
   if (typeof data !== 'string' || data.length > MAX_SIGNAL_LENGTH) return null;
@@ -77,7 +76,6 @@ export function parseSignal(data: unknown): Signal | null {
   return Object(value).v === VERSION ? (read(signal, value) ?? null) : null;
 }
 
-/** The candidate in `value`, or null. */
 export function parseCandidate(value: unknown): Candidate | null {
   return read(candidate, value) ?? null;
 }

@@ -1,5 +1,4 @@
-// The part of simple-peer that link.ts uses, for its prebuilt browser file, which is published
-// without types.
+// Types for the parts of simple-peer's prebuilt browser bundle that link.ts uses.
 declare module 'simple-peer/simplepeer.min.js' {
   interface Options {
     readonly initiator: boolean;
@@ -7,7 +6,7 @@ declare module 'simple-peer/simplepeer.min.js' {
     readonly wrtc?: object;
   }
 
-  /** A signal for the other end; each one has some of these fields. */
+  /** An outgoing signal. Which fields are set depends on its kind. */
   export interface PeerSignal {
     readonly type?: 'offer' | 'answer';
     readonly sdp?: string;
@@ -25,7 +24,7 @@ declare module 'simple-peer/simplepeer.min.js' {
 
   export default class SimplePeer {
     constructor(options: Options);
-    /** Bytes that wait in the data channel; 0 when there is none. */
+    /** Bytes buffered in the data channel, or 0 if there is no channel. */
     readonly bufferSize: number;
     signal(data: object): void;
     send(chunk: Uint8Array): void;

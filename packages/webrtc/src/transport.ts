@@ -12,13 +12,18 @@ import { type CheckedOptions, checkOptions, type WebRtcOptions } from './options
 import { openRoom, type Room } from './room.ts';
 
 /**
- * Links between browsers, devices and processes over WebRTC data channels; the peers find each
- * other through a signaling server, which the open links do not need any more. Without a `secret` the
- * server can read the signals, and could put itself between two peers.
+ * Creates a transport that connects browsers, devices and processes over WebRTC data channels.
  *
- * Throws `TypeError` or `RangeError` naming the option. The transport's `start` throws
- * `DoyenError` with code `unsupported` where the platform has no WebRTC or WebSocket and none was
- * given.
+ * Peers discover each other through a signaling server, which established links no longer need.
+ * Without a `secret`, that server can read signals and could act as a man in the middle.
+ *
+ * @param options - The signaling URL, and optionally a secret, a token and ICE servers.
+ * @returns A transport for `join()`. Joining fails with the {@link DoyenError} code `unsupported`
+ * if no WebRTC or WebSocket implementation is available.
+ * @throws `TypeError` or `RangeError` if an option is unknown or invalid.
+ * @example
+ * const transport = webrtc({ signaling: 'wss://signal.example/v1' });
+ * const node = await join({ cluster: 'orders', transport });
  */
 export function webrtc(options: WebRtcOptions): Transport {
   return new WebRtcTransport(checkOptions(options));
@@ -67,7 +72,7 @@ class WebRtcTransport implements Transport {
     await links?.close(LINGER_MS);
   }
 
-  /** Closes the links when the page goes, and makes new ones when it comes back. */
+  /** Closes the links when the user leaves the page, and reconnects if it is restored. */
   #watchPage(handler: TransportHandler, open: () => Links): void {
     let cutKeys: readonly string[] = [];
     const hide = () => {
@@ -76,7 +81,7 @@ class WebRtcTransport implements Transport {
       this.#links = null;
     };
     const show = () => {
-      // The node learns only now that its links have closed: a page that goes must not act on that.
+      // Reported only now, because an unloading page must not react to losing its links.
       for (const key of cutKeys) handler.linkDown(key, 'closed');
       this.#links ??= open();
     };
@@ -99,5 +104,5 @@ function checkPlatform(options: CheckedOptions): void {
 const NOT_LOADED =
   'The part of @doyen/webrtc for secrets did not load, so this node finds no peers until the page is loaded anew';
 
-/** What close() gives the last messages to leave: half of what a leaving node waits in all. */
+/** How long close() lets final messages flush: half of the time that a leaving node waits. */
 const LINGER_MS = 500;

@@ -25,34 +25,36 @@ import {
 import type { WebSocketConstructor, WebSocketLike } from './socket.ts';
 import { View } from './view.ts';
 
-// The client gives up an attempt that neither succeeds nor fails, as behind some proxies and captive portals.
+// Behind some proxies and captive portals, a connection attempt neither succeeds nor fails.
 const CONNECT_TIMEOUT_MS = 10_000;
-// A server delays a refusal by up to 25 s. The client waits longer, so that it learns of the refusal.
+// Longer than the 25 s by which a server may delay a rejection.
 const READY_TIMEOUT_MS = 30_000;
-// The client gives up a socket that brings nothing for so long after a ping, even if it still seems open.
+// A socket that stays silent this long after a ping is dead, even if it still looks open.
 const PONG_TIMEOUT_MS = 10_000;
-// The client resets its backoff only after so long in a room: an overloaded server may drop it before.
+// Connecting is not enough to reset the backoff: an overloaded server may drop the client right
+// away.
 const UPTIME_RESET_MS = 10_000;
-// A room that moves is no sign of overload, and a flapping broker moves rooms every few seconds (S5).
+// A room migration does not indicate overload, and a flapping broker causes one every few seconds
+// (S5).
 const DRAINED_UPTIME_RESET_MS = 2_000;
 const MIN_HEARTBEAT_MS = 1_000;
 const MAX_HEARTBEAT_MS = 60_000;
-// The server takes 64 KiB a second. When more bytes than this wait to be sent, the network is stuck.
+// The server accepts 64 KiB per second, so a backlog this large means the network has stalled.
 const MAX_BUFFERED_BYTES = 1024 * 1024;
 
 /** `readyState` of a socket that can send. */
 const OPEN = 1;
 const MAX_SPREAD_MS = 60_000;
 
-/** How to reach a room. */
+/** Connection settings for a room. */
 export interface ClientOptions {
   /** Base address such as `wss://host/v1`; `/rooms/{room}` is appended. */
   readonly url: string;
-  /** Room id: 22 to 64 characters of base64url, for instance from `roomIdOf`. */
+  /** The room id: 22 to 64 base64url characters, usually from `roomIdOf()`. */
   readonly room: string;
-  /** Opaque text for the other peers of the room, at most 1 KiB. */
+  /** An opaque string of up to 1 KiB that is shared with the other peers in the room. */
   readonly meta?: string;
-  /** The client calls this for a fresh token before every connection. */
+  /** Returns an access token. Called before every connection attempt. */
   readonly token?: (() => Promise<string> | string) | undefined;
   /** @defaultValue globalThis.WebSocket */
   readonly WebSocket?: WebSocketConstructor | undefined;
@@ -61,19 +63,23 @@ export interface ClientOptions {
 }
 
 /**
- * `connecting`, `ready` (in the room), `waiting` (for the next attempt), `closed` (by this side),
- * `failed` (refused for good: see `code`).
+ * The connection state of a client.
+ *
+ * - `connecting`: an attempt is in progress.
+ * - `ready`: the client is in the room.
+ * - `waiting`: the client is backing off before the next attempt.
+ * - `closed`: the application closed the client.
+ * - `failed`: the client was rejected permanently. See `code` and `reason`.
  */
 export type SignalingState = 'connecting' | 'ready' | 'waiting' | 'closed' | 'failed';
 
-/** A place in one room of a signaling server, kept across losses of the socket. */
+/** A connection to one room that reconnects and resumes its session automatically. */
 export class SignalingClient extends SignalingEventTarget {
   readonly #options: ClientOptions;
   readonly #backoff: Backoff;
   readonly #view = new View();
-  /** Ends an attempt, begins the next one, or is due with the next ping. */
+  /** The connect timeout, retry delay or heartbeat interval, depending on the state. */
   #timer: Alarm | undefined;
-  /** Runs while the client waits for an answer to a ping. */
   #silence: Alarm | undefined;
   /** Runs while the client waits for an answer to `probe()`. */
   #probe: Alarm | undefined;
@@ -91,7 +97,7 @@ export class SignalingClient extends SignalingEventTarget {
   #maxMessageBytes = 0;
   #spreadMs: number | undefined;
 
-  /** @internal Only `connectSignaling` and `@doyen/webrtc` call this, once they have checked the options. */
+  /** @internal The caller must validate the options. */
   constructor(options: ClientOptions) {
     super();
     this.#options = options;
@@ -99,27 +105,27 @@ export class SignalingClient extends SignalingEventTarget {
     void this.#connect();
   }
 
-  /** Id that the server issued, while `ready`. It changes when a lost place could not be resumed. */
+  /** The server-assigned peer id, while `ready`. It changes if the session cannot be resumed. */
   get peer(): string | undefined {
     return this.#peer;
   }
 
-  /** Whether the client is in its room, or on its way there; a `statechange` event tells of changes. */
+  /** The connection state. Changes fire a `statechange` event. */
   get state(): SignalingState {
     return this.#state;
   }
 
-  /** Close code that made the state `failed`. */
+  /** The close code that caused the `failed` state. */
   get code(): number | undefined {
     return this.#code;
   }
 
-  /** The reason that the server gave with that code, such as `origin not allowed`; else ''. */
+  /** The close reason that came with `code`, such as `origin not allowed`, or an empty string. */
   get reason(): string {
     return this.#reason;
   }
 
-  /** The other peers in the room, as the server last told. A hint: never proof that a peer lives or died. */
+  /** The other peers in the room, as last reported by the server. This is not proof of liveness. */
   get peers(): ReadonlyMap<string, PeerInfo> {
     return this.#view.peers;
   }
@@ -130,16 +136,21 @@ export class SignalingClient extends SignalingEventTarget {
   }
 
   /**
-   * Sends `data` to one peer of the room; nothing is queued. Gives false, and has sent nothing, when the
-   * client is not `ready`, when the network is stuck, or when `data` has more than 12 KiB or its frame
-   * more bytes than the server takes; too large `data` also fires an `error` event `too_large`.
-   * When the server refuses the signal later, an `error` event has its `ref`.
+   * Sends a signal to one peer in the room. Signals are never queued.
+   *
+   * @param to - The recipient's peer id.
+   * @param data - Up to 12 KiB. If it exceeds that or the server's frame limit, a `too_large` error
+   * event fires.
+   * @param ref - A correlation id, echoed in the `error` event if the signal is rejected.
+   * @returns `false` if nothing was sent: the client is not `ready`, the network has stalled, or
+   * `data` is too large.
    */
   send(to: string, data: string, ref?: string): boolean {
     if (this.#state !== 'ready' || this.#socket?.readyState !== OPEN) return false;
     if (this.#socket.bufferedAmount > MAX_BUFFERED_BYTES) return false;
     const text = JSON.stringify({ type: 'signal', to, data, ref });
-    // JSON escapes lengthen `data`, and the server closes the socket of a client whose frame is too large.
+    // JSON escaping lengthens `data`, and the server disconnects clients that send oversized
+    // frames.
     if (byteLength(data) > MAX_DATA_BYTES || byteLength(text) > this.#maxMessageBytes) {
       this.dispatchEvent(new SignalingErrorEvent('too_large', { ref }));
       return false;
@@ -148,7 +159,7 @@ export class SignalingClient extends SignalingEventTarget {
     return true;
   }
 
-  /** Skips the wait before the next attempt; in a room it checks that the socket is alive. */
+  /** Skips the current backoff delay or, if connected, checks that the socket is alive. */
   reconnectNow(): void {
     if (this.#state === 'waiting') void this.#connect();
     else if (this.#state === 'ready') this.#ping();
@@ -161,7 +172,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#probe = new Alarm(() => void this.#connect(), timeoutMs);
   }
 
-  /** Leaves the room for good. Idempotent. */
+  /** Leaves the room permanently. Idempotent. */
   close(): void {
     if (this.#state === 'closed' || this.#state === 'failed') return;
     if (this.#state === 'ready') this.#write('{"type":"bye"}');
@@ -177,7 +188,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#after(CONNECT_TIMEOUT_MS, () => this.#retry());
     this.#setState('connecting');
     try {
-      // Not at once: the application can listen to events only after the constructor has returned.
+      // Deferred, so that the application can add listeners after the constructor returns.
       const token = await Promise.resolve().then(() => this.#options.token?.());
       if (attempt !== this.#attempt) return;
       if (token !== undefined && !(isText(token) && byteLength(token) <= MAX_TOKEN_LENGTH))
@@ -204,10 +215,10 @@ export class SignalingClient extends SignalingEventTarget {
       socket.addEventListener('close', ({ code, reason }) => {
         if (this.#socket === socket) this.#closed(code ?? CLOSE.goingAway, reason);
       });
-      // A `close` event always follows and says more, but `ws` throws an error that has no listener.
+      // `ws` throws if an error has no listener. A more informative `close` event always follows.
       socket.addEventListener('error', () => undefined);
     } catch (cause) {
-      // The address is valid, so a policy of the page forbids the socket, such as that on mixed content.
+      // The URL is valid, so a page policy such as mixed content blocking must be the cause.
       this.#fail();
       this.dispatchEvent(new SignalingErrorEvent('socket_blocked', { cause }));
     }
@@ -283,7 +294,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#after(this.#heartbeatMs, () => this.#beat());
   }
 
-  /** Writes only to an open socket: browsers may close it before its `close` event, and warn of writes. */
+  /** Browsers may close a socket before firing `close`, and log a warning if it is written to. */
   #write(text: string): void {
     if (this.#socket?.readyState === OPEN) this.#socket.send(text);
   }
@@ -305,7 +316,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#setState('failed');
   }
 
-  /** Gives up the socket, if it has not ended by itself, and tries again later. */
+  /** Drops the socket and schedules another attempt. */
   #retry(): void {
     const resetMs = this.#spreadMs === undefined ? UPTIME_RESET_MS : DRAINED_UPTIME_RESET_MS;
     const isSettled = performance.now() - this.#readyAtMs >= resetMs;
@@ -315,7 +326,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#setState('waiting');
   }
 
-  /** Forgets the socket and everything that belongs to it. The client ignores later events of that socket. */
+  /** Releases the socket and its timers. Later events from that socket are ignored. */
   #disconnect(code?: number): void {
     this.#attempt += 1;
     this.#socket?.close(code);
@@ -325,7 +336,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#stopSilence();
   }
 
-  /** The client waits for one thing at a time. */
+  /** Replaces the pending timer. */
   #after(delayMs: number, callback: () => void): void {
     this.#timer?.cancel();
     this.#timer = new Alarm(callback, delayMs);

@@ -8,9 +8,9 @@ import {
 import { byteLength, isRoomId, MAX_META_BYTES } from '../protocol/protocol.ts';
 import { type ClientOptions, SignalingClient } from './client.ts';
 
-/** Options of `connectSignaling()`. */
+/** Options for {@link connectSignaling}. */
 export interface SignalingOptions extends ClientOptions {
-  /** Its abort closes the client. */
+  /** Closes the client when aborted. */
   readonly signal?: AbortSignal;
 }
 
@@ -33,10 +33,15 @@ const RULES: Rules<SignalingOptions> = {
 };
 
 /**
- * Enters a room and stays in it. Returns at once; an unreachable server is retried until `close()`.
+ * Joins a signaling room and keeps reconnecting until the client is closed.
  *
- * @throws TypeError that names an option that is unknown or wrong, or when there is no WebSocket;
- * RangeError when `meta` is longer than 1 KiB.
+ * @param options - The server URL, the room id and optional credentials.
+ * @returns A client that is still connecting. It fires `ready` once it is in the room.
+ * @throws `TypeError` or `RangeError` if an option is unknown or invalid, or if no WebSocket
+ * implementation is available.
+ * @example
+ * const client = connectSignaling({ url: 'wss://signal.example/v1', room: roomIdOf('orders') });
+ * client.addEventListener('joined', ({ peer }) => client.send(peer, 'hello'));
  */
 export function connectSignaling(options: SignalingOptions): SignalingClient {
   checkOptions(RULES, options, ['url', 'room'], 'connectSignaling()');

@@ -7,14 +7,14 @@ export class StateChangeEvent extends Event {
   }
 }
 
-/** The client has entered the room, or entered it again on a new socket. Its `peers` are up to date. */
+/** The client has joined or rejoined the room, and its `peers` are up to date. */
 export class ReadyEvent extends Event {
   constructor() {
     super('ready');
   }
 }
 
-/** A peer came into the room (`joined`), lost its socket (`away`) or came back on a new one (`back`). */
+/** A peer joined the room (`joined`), lost its connection (`away`) or reconnected (`back`). */
 export class PeerEvent extends Event {
   readonly peer: string;
   readonly meta: string | undefined;
@@ -25,7 +25,7 @@ export class PeerEvent extends Event {
   }
 }
 
-/** A peer left the room; fires only for a peer that was in the view. A hint, never proof of death. */
+/** A known peer left the room. It may still be running. */
 export class LeftEvent extends Event {
   readonly peer: string;
   readonly reason: LeftReason;
@@ -36,7 +36,7 @@ export class LeftEvent extends Event {
   }
 }
 
-/** A peer of the room sent `data`; `from` was stamped by the server. */
+/** A peer sent `data`. The server sets `from`, so peers cannot forge it. */
 export class SignalEvent extends Event {
   readonly from: string;
   readonly data: string;
@@ -47,15 +47,22 @@ export class SignalEvent extends Event {
   }
 }
 
-/** Why the server refused a message; or the client's `token` failed, or the platform forbids the socket. */
+/**
+ * The code of a {@link SignalingErrorEvent}: an {@link ErrorCode} or one of these local failures.
+ *
+ * - `token_failed`: `token()` threw or returned an invalid token. Check `cause`. The client
+ * retries.
+ * - `socket_blocked`: the platform refused to create the socket. Use `wss:` on HTTPS pages, and
+ * allow the server in the `connect-src` directive. The client does not retry.
+ */
 export type ClientErrorCode = ErrorCode | 'token_failed' | 'socket_blocked';
 
-/** The server or the client refused something: see `code`. The connection goes on unless `state` differs. */
+/** An operation failed. The connection stays open unless `state` also changes. */
 export class SignalingErrorEvent extends Event {
   readonly code: ClientErrorCode;
-  /** The `ref` of the `send` that was refused. */
+  /** The `ref` passed to the rejected `send()`. */
   readonly ref: string | undefined;
-  /** Earliest time in ms at which a retry can succeed. */
+  /** How long to wait before retrying, in milliseconds. */
   readonly retryMs: number | undefined;
   readonly cause: unknown;
   constructor(
@@ -82,7 +89,7 @@ export interface SignalingEventMap {
   error: SignalingErrorEvent;
 }
 
-/** An `EventTarget` that knows the events of a {@link SignalingClient}. */
+/** An `EventTarget` typed with the events of a {@link SignalingClient}. */
 export interface SignalingEventTarget
   extends Omit<EventTarget, 'addEventListener' | 'removeEventListener'> {
   addEventListener<Type extends keyof SignalingEventMap>(

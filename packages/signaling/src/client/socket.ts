@@ -1,4 +1,4 @@
-/** What the client reads from an event of a socket: `data` of a message, `code` and `reason` of a close. */
+/** The fields that the client reads from `message` and `close` events. */
 export interface SocketEvent {
   readonly type: string;
   readonly data?: unknown;
@@ -6,7 +6,7 @@ export interface SocketEvent {
   readonly reason?: string;
 }
 
-/** The part of a WebSocket that the client uses; browsers, Node, `ws`, Deno, Bun and workers have it. */
+/** The subset of the WebSocket API that the client uses. */
 export interface WebSocketLike {
   readonly readyState: number;
   readonly bufferedAmount: number;

@@ -1,13 +1,13 @@
 import { type LeftReason, MAX_VIEW_PEERS, type PeerInfo } from '../protocol/protocol.ts';
 import { LeftEvent, PeerEvent } from './events.ts';
 
-/** One change of the room: the server tells it, or a full list shows it. */
+/** A presence change, either sent by the server or derived from a full peer list. */
 type Change =
   | (PeerInfo & { readonly type: 'joined' })
   | { readonly type: 'away' | 'back'; readonly peer: string }
   | { readonly type: 'left'; readonly peer: string; readonly reason: LeftReason };
 
-/** The peers of a room as this client was told. */
+/** The client's copy of the room's peer list. */
 export class View {
   readonly #peers = new Map<string, PeerInfo>();
 
@@ -15,7 +15,7 @@ export class View {
     return this.#peers;
   }
 
-  /** Applies one change; gives the event to fire, or nothing when it changes nothing. */
+  /** Applies a change and returns the event to fire, or `undefined` if nothing changed. */
   apply(change: Change): Event | undefined {
     const { type, peer } = change;
     const known = this.#peers.get(peer);
@@ -37,7 +37,7 @@ export class View {
     return new PeerEvent(type, peer, meta);
   }
 
-  /** Replaces the view; gives the events for what differs from the old one. */
+  /** Replaces the peer list and returns an event for each difference. */
   replace(peers: readonly PeerInfo[]): Event[] {
     const present = new Set(peers.map(({ peer }) => peer));
     const gone = [...this.#peers.keys()].filter((peer) => !present.has(peer));

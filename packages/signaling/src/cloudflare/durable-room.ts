@@ -12,26 +12,26 @@ import { CLOSE, isRoomId, PING, PONG, SUBPROTOCOL } from '../protocol/protocol.t
 import { sha256 } from '../protocol/sha256.ts';
 import type { AutoResponse, RoomContext, RoomSocket } from './types.ts';
 
-/** Options of the rooms. */
+/** Options for `signalingRoom()`. */
 export interface SignalingRoomOptions extends AccessOptions {
-  /** Network address of a client, on which its limits are counted. @defaultValue what Cloudflare saw */
+  /** Returns the client address to rate-limit by. @defaultValue the `CF-Connecting-IP` header */
   readonly address?: (request: Request) => string;
 }
 
-/** The Durable Object of one room. The platform calls all of this but `metrics`. */
+/** The Durable Object for one room. Every method except `metrics()` is called by the runtime. */
 export interface SignalingRoom {
-  /** Cloudflare's types accept a class as a Durable Object by this field, which has no value. */
+  /** A type-only brand that Cloudflare's types require of a Durable Object. */
   readonly __DURABLE_OBJECT_BRAND: never;
   fetch(request: Request): Promise<Response>;
   webSocketMessage(socket: RoomSocket, data: string | ArrayBuffer): void;
   webSocketClose(socket: RoomSocket, code: number): void;
   webSocketError(socket: RoomSocket): void;
   alarm(): Promise<void>;
-  /** How many sockets, peers and addresses the room has now. */
+  /** Returns the room's current socket, member and address counts. */
   metrics(): HubMetrics;
 }
 
-/** The platform keeps this with a socket, as the application's hooks may ask for it after a sleep. */
+/** Attached to each socket, so that the application's hooks still have it after hibernation. */
 interface Visitor {
   readonly id: string;
   readonly room: string;
@@ -40,16 +40,16 @@ interface Visitor {
 }
 
 /**
- * Hosts the hub of one room. The platform may end this object at any moment, and makes another one for the
- * next event, with the same open sockets. So the object stores what its hub knows before it tells any
- * client. A signal changes nothing in the hub, so none is written for it.
+ * Hosts the hub for one room. The runtime may evict this object at any time and recreate it with
+ * the same open sockets, so the hub's state is persisted before any client is notified. Relaying a
+ * signal changes no state and needs no write.
  */
 export class DurableRoom implements SignalingRoom {
   declare readonly __DURABLE_OBJECT_BRAND: never;
   readonly #ctx: RoomContext;
   readonly #options: SignalingRoomOptions;
   readonly #limits: SignalingLimits;
-  /** The hub names sockets by their ids, which outlast a sleep. */
+  /** Sockets are keyed by id, because ids survive hibernation. */
   readonly #hub: Hub<string>;
   readonly #sockets = new Map<string, RoomSocket>();
   #storedRevision = 0;
@@ -103,7 +103,7 @@ export class DurableRoom implements SignalingRoom {
 
   webSocketClose(socket: RoomSocket, code: number): void {
     this.#lose(socket, code);
-    // Older versions of the platform do not answer the close by themselves.
+    // Older runtimes do not complete the closing handshake automatically.
     if (!UNSPOKEN.has(code)) socket.close(code);
   }
 
@@ -116,7 +116,7 @@ export class DurableRoom implements SignalingRoom {
     this.#hearPings();
     this.#apply(this.#hub.sweep(Date.now()));
     this.#setAlarm();
-    // The platform forgets an object that has nothing stored, and it costs nothing until a client comes.
+    // An object with empty storage costs nothing until the next client connects.
     if (this.#hub.isEmpty) await this.#ctx.storage.deleteAll();
   }
 
@@ -170,7 +170,10 @@ export class DurableRoom implements SignalingRoom {
     }
   }
 
-  /** Stores what the hub knows. The platform holds back later messages until that is written. */
+  /**
+   * Persists the hub's state. The runtime's output gate holds later messages until the write
+   * completes.
+   */
   #store(): void {
     if (this.#hub.revision === this.#storedRevision) return;
     this.#storedRevision = this.#hub.revision;
@@ -193,7 +196,7 @@ export class DurableRoom implements SignalingRoom {
   async #authorize({ id, ...known }: Visitor, { token, resume }: HelloMessage): Promise<void> {
     const isReturning = resume !== undefined;
     const verdict = await judge(this.#options, { ...known, token }, { isReturning });
-    // A client that has pinged on its resumed socket knows its new token, so the former one ends first.
+    // A ping on a resumed socket confirms the new resume token, so revoke the previous one first.
     this.#hearPings();
     this.#apply(this.#hub.authorized(id, verdict, Date.now()));
   }
@@ -202,7 +205,7 @@ export class DurableRoom implements SignalingRoom {
     for (const socket of this.#sockets.values()) this.#hear(socket);
   }
 
-  /** Gives the id of a socket, and tells the hub of the last ping that the platform answered there. */
+  /** Reports the socket's last auto-answered ping to the hub, and returns the socket's id. */
   #hear(socket: RoomSocket): string {
     const { id } = visitorOf(socket);
     const at = this.#ctx.getWebSocketAutoResponseTimestamp(socket);
@@ -214,14 +217,16 @@ export class DurableRoom implements SignalingRoom {
 declare const WebSocketPair: new () => { readonly 0: RoomSocket; readonly 1: RoomSocket };
 declare const WebSocketRequestResponsePair: new (request: string, response: string) => AutoResponse;
 
-/** Only `removeMembers()` asks for this path. `handleSignaling()` passes on no request of a client with it. */
+/**
+ * Used only by `removeMembers()`. `handleSignaling()` never forwards client requests to this path.
+ */
 export const REMOVE_PATH = '/remove';
 
-// The platform reports these codes when a client sent none; no end may send them.
+// These codes are only reported locally and must not be sent (RFC 6455, section 7.4.1).
 const UNSPOKEN: ReadonlySet<number> = new Set([1005, 1006, 1015]);
-// The platform keeps little with a socket; the origin of a browser has at most 270 characters.
+// Socket attachments are limited in size. A browser origin has at most 270 characters.
 const MAX_VISITOR_LENGTH = 1_024;
-// A version of this package that stores something else has to use another name.
+// Change this key whenever the stored format changes.
 const STATE = 'doyen.signaling.v1';
 
 const visitorOf = (socket: RoomSocket): Visitor => socket.deserializeAttachment() as Visitor;

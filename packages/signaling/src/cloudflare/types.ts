@@ -1,10 +1,10 @@
-// The part of Cloudflare's platform that the rooms use. Its own types come in a package that other users
-// of signaling do not have.
+// The subset of the Workers API that rooms use, declared here to avoid depending on Cloudflare's
+// types.
 
-/** A WebSocket that stays open while its Durable Object sleeps. */
+/** A WebSocket that stays open while its Durable Object hibernates. */
 export interface RoomSocket {
   readonly readyState: number;
-  /** Missing in older versions of the platform. */
+  /** Missing in older runtimes. */
   readonly bufferedAmount?: number;
   accept(): void;
   send(text: string): void;
@@ -13,7 +13,7 @@ export interface RoomSocket {
   deserializeAttachment(): unknown;
 }
 
-/** The platform answers this request by itself, without waking the object. */
+/** A message that the runtime answers without waking the object. */
 export interface AutoResponse {
   readonly request: string;
   readonly response: string;
@@ -35,7 +35,7 @@ export interface RoomContext {
   blockConcurrencyWhile<T>(work: () => Promise<T>): Promise<T>;
 }
 
-/** The binding to the rooms in the `env` of a worker. */
+/** The Durable Object namespace binding in a worker's `env`. */
 export interface RoomNamespace {
   idFromName(name: string): unknown;
   get(id: unknown): { fetch(request: Request): Promise<Response> };

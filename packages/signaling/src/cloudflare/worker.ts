@@ -1,4 +1,4 @@
-/** Signaling on Durable Objects of Cloudflare: one for each room, which sleeps between signals. */
+/** Signaling on Cloudflare: each room is a Durable Object that hibernates between signals. */
 
 import { roomOf } from '../hub/gate.ts';
 import type { Removal } from '../hub/hub.ts';
@@ -20,9 +20,11 @@ export type { SignalingRoom, SignalingRoomOptions } from './durable-room.ts';
 export type { RoomContext, RoomNamespace, RoomSocket } from './types.ts';
 
 /**
- * Makes the class of the rooms, which the worker exports. Whenever the platform wakes a room it makes an
- * object of this class. The object calls `options`, and throws an error that names a wrong option.
+ * Creates the Durable Object class for rooms.
  *
+ * @param options - Returns the room options. Called every time a room wakes up.
+ * @returns A class for the worker to export. Its constructor throws a `TypeError` or `RangeError`
+ * if an option is unknown or invalid.
  * @example
  * export class Room extends signalingRoom((env: Env) => ({ origins: [env.SITE] })) {}
  */
@@ -39,7 +41,15 @@ export function signalingRoom<Env = unknown>(
   };
 }
 
-/** Sends `/v1/rooms/{room}` to the object of that room; answers 404 to all else. */
+/**
+ * Routes a request for `/v1/rooms/{room}` to that room's Durable Object.
+ *
+ * @param request - The incoming request.
+ * @param rooms - The namespace bound to the class from {@link signalingRoom}.
+ * @returns The room's response, or a 404 for any other path.
+ * @example
+ * export default { fetch: (request, env) => handleSignaling(request, env.ROOMS) };
+ */
 export async function handleSignaling(request: Request, rooms: RoomNamespace): Promise<Response> {
   const room = roomOf(new URL(request.url).pathname, '/v1');
   if (room === undefined) return new Response(null, { status: 404 });
@@ -47,16 +57,19 @@ export async function handleSignaling(request: Request, rooms: RoomNamespace): P
 }
 
 /**
- * Removes members from a room at once and for good: all that have every property given. Their clients do not come back
- * by themselves; `authorize` decides whether they may.
+ * Removes members from a room immediately. Their clients do not reconnect automatically; use
+ * `authorize` to keep them from joining again.
  *
- * @throws TypeError or RangeError naming the property.
+ * @param rooms - The namespace bound to the class from {@link signalingRoom}.
+ * @param who - Selects the members that match every given property.
+ * @returns A promise that resolves once the members have been removed.
+ * @throws `TypeError` or `RangeError` if `room` is missing or a property is invalid.
  */
 export async function removeMembers(
   rooms: RoomNamespace,
   who: Removal & { readonly room: string },
 ): Promise<void> {
-  // Each room is an object of its own, so its name is needed here.
+  // Listing `room` explicitly makes it required: each room is a separate object.
   checkRemoval({ ...who, room: who.room });
   const request = new Request(`https://room${REMOVE_PATH}`, {
     method: 'POST',

@@ -1,15 +1,15 @@
 import { isText, type Rule } from '../protocol/option-check.ts';
 
 /**
- * Carries texts between the instances of a signaling server, over a broker that the application has. It may
- * lose or double a text, and stores none. It keeps the order of the texts of one instance on one channel.
+ * Publish/subscribe messaging between server instances. Messages may be lost or duplicated and need
+ * not be stored, but those from one instance on one channel must stay in order.
  */
 export interface Backplane {
-  /** Deployments with different namespaces on one broker exchange nothing. */
+  /** Isolates deployments that share a broker. */
   readonly namespace: string;
-  /** Hands a text to all instances that listen on the channel now. */
+  /** Publishes a message to the channel's current subscribers. */
   publish(channel: string, text: string): Promise<unknown>;
-  /** Listens on channels until the signal aborts. */
+  /** Subscribes to the channels until the signal is aborted. */
   subscribe(
     channels: readonly string[],
     deliver: (text: string) => void,
@@ -20,7 +20,8 @@ export interface Backplane {
 /** Options that `redisBackplane()` and `natsBackplane()` share. */
 export interface BackplaneOptions {
   /**
-   * Instances with the same namespace share their rooms. It has 1 to 64 characters of `A-Z a-z 0-9 _ -`.
+   * Instances in the same namespace share their rooms. Use 1 to 64 characters from `A-Z a-z 0-9 _
+   * -`.
    *
    * @defaultValue 'default'
    */

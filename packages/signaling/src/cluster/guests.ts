@@ -7,7 +7,7 @@ interface Guest {
   readonly socket: number;
 }
 
-/** Sockets at other instances, in rooms that this one holds. Its hub knows each by the name of `nameOf`. */
+/** Sockets on other instances that belong to rooms owned by this one, keyed by `nameOf()`. */
 export class Guests {
   readonly #guests = new Map<string, Guest>();
   readonly #send: (link: Link, news: SocketNews) => void;
@@ -24,14 +24,14 @@ export class Guests {
     this.#guests.delete(name);
   }
 
-  /** Forgets all sockets of one instance, and gives their names. */
+  /** Removes all sockets of one instance and returns their names. */
   removeAll(of: Link): string[] {
     const names = [...this.#guests].filter(([, { link }]) => link === of).map(([name]) => name);
     for (const name of names) this.#guests.delete(name);
     return names;
   }
 
-  /** Tells the instance of a socket what the hub wants done with it. */
+  /** Forwards an effect to the instance that has the socket. */
   tell(effect: Effect<string>): void {
     const guest = this.#guests.get(effect.socket);
     if (guest === undefined) return;

@@ -15,44 +15,52 @@ import { Removals } from './removals.ts';
 /** The link between this instance and another one. */
 export interface Link {
   readonly id: string;
-  /** Grows whenever the link begins anew. The end with the lower generation takes over the higher one. */
+  /** Increases whenever the link is reset. Both ends adopt the higher generation. */
   generation: number;
-  /** Whether the other instance lists the link under this generation. Only then it may own rooms. */
+  /** Whether the other instance has confirmed this generation. It cannot own rooms until then. */
   isUp: boolean;
-  /** Beats of this instance since the last beat of the other one. */
+  /** Local heartbeats since the last one received from the other instance. */
   silence: number;
-  /** Number of the other instance's last beat. */
+  /** The sequence number of the other instance's last heartbeat. */
   beat: number;
-  /** Messages sent and received in this generation, and how many the other end had sent at its last beat. */
+  /**
+   * Message counts for this generation. `announced` is the other end's `sent` as of its last
+   * heartbeat.
+   */
   sent: number;
   received: number;
   announced: number;
 }
 
-/** What `Instances` needs from its surroundings. */
 export interface InstancesOptions extends Ids {
   readonly backplane: Backplane;
   readonly onMessage: (link: Link, message: SocketMessage) => void;
-  /** A link begins anew, as the other instance ended or a message was lost: all earlier messages are void. */
+  /**
+   * A link was reset because the other instance stopped or a message was lost. Its sockets are now
+   * invalid.
+   */
   readonly onBreak: (link: Link) => void;
   /** The application has removed members at another instance. */
   readonly onRemove: (who: Removal) => void;
   readonly onError: (error: unknown) => void;
 }
 
-/** The owner of a room, when that is this instance itself. */
+/** Stands for the local instance as the owner of a room. */
 export const HERE = 'here';
 
 /**
- * The instances that live, as this one sees them. Each sends a beat once a second on the channel `all`, and
- * has one channel of its own. An instance counts time in its own beats: after it was paused, it takes no
- * other instance for dead.
+ * Tracks which instances are alive. Each one publishes a heartbeat every second on the `all`
+ * channel and also has its own channel. Timeouts are counted in local heartbeats, so an instance
+ * that resumes from a pause does not declare the others dead.
  */
 export class Instances {
   readonly #options: InstancesOptions;
   readonly #id: string;
   readonly #links = new Map<string, Link>();
-  /** Instances that went silent without leaving, and for how many beats. They may still serve clients. */
+  /**
+   * Instances that went silent without leaving, and for how many heartbeats. They may still serve
+   * clients.
+   */
   readonly #missing = new Map<string, number>();
   readonly #removals = new Removals({
     instances: () => [this.#id, ...this.#links.keys(), ...this.#missing.keys()],
@@ -64,11 +72,11 @@ export class Instances {
   /** The highest generation of any link so far. An end that does not list a link counts as generation 0. */
   #generation = 1;
   #beat = 0;
-  /** Number of the last own beat that the broker has brought back. */
+  /** The last local heartbeat that the broker echoed back. */
   #echo = 0;
   #revision = 0;
   #reportedAt = -Infinity;
-  /** Length of all texts that the broker has not taken yet. */
+  /** The total length of the messages that the broker has not accepted yet. */
   #waitingLength = 0;
 
   constructor(options: InstancesOptions) {
@@ -77,12 +85,12 @@ export class Instances {
     void this.#subscribe();
   }
 
-  /** Grows whenever rooms may have another owner. */
+  /** Increases whenever room ownership may have changed. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** Why this instance cannot serve all rooms, if so. */
+  /** Why this instance is not ready, or `undefined` if it is. */
   get problem(): string | undefined {
     if (this.#isDeaf)
       return `the backplane has been silent for ${this.#beat - this.#echo} s, so rooms are not shared`;
@@ -90,8 +98,8 @@ export class Instances {
   }
 
   /**
-   * Whether this instance refuses signals, because so much waits for the broker already. If the broker lost a
-   * message, other clients would lose their sockets.
+   * Whether to shed signals because of the broker backlog. Overflowing it would lose a message,
+   * which disconnects unrelated clients.
    */
   get isBusy(): boolean {
     return this.#waitingLength > BUSY_LENGTH;
@@ -103,8 +111,9 @@ export class Instances {
   }
 
   /**
-   * The instance that holds a room. Instances that see the same instances alive compute the same owner.
-   * `undefined` while this instance starts, until it has heard the others.
+   * Picks a room's owner by rendezvous hashing (Thaler and Ravishankar, 1998), so instances with
+   * the same membership view agree. Returns `undefined` during startup, until the others have been
+   * discovered.
    */
   ownerOf(room: string): Link | typeof HERE | undefined {
     if (!this.#isSettled) return undefined;
@@ -127,14 +136,14 @@ export class Instances {
     this.#publish(link.id, { ...news, from: this.#id, generation, number });
   }
 
-  /** Tells the others that this instance lives, and forgets silent ones. The host calls it once a second. */
+  /** Publishes a heartbeat and expires silent instances. Call it once per second. */
   beat(): void {
     this.#beat += 1;
     this.#countSilence();
     this.#removals.beat();
     if (this.#isDeaf) {
       this.#report(new Error(this.problem));
-      // Some clients lose their subscriptions with the connection, and do not tell.
+      // Some broker clients silently lose their subscriptions when they reconnect.
       if ((this.#beat - this.#echo) % SUBSCRIBE_BEATS === 0) void this.#subscribe();
     }
     const heard = [...this.#links.values()];
@@ -143,8 +152,8 @@ export class Instances {
   }
 
   /**
-   * Tells the others that this instance ends, so that they take its rooms over at once. Resolves when the
-   * broker has taken that message, or after a second.
+   * Announces shutdown so that the other instances take over the rooms immediately. Resolves once
+   * the broker accepts the message, or after a second.
    */
   async leave(): Promise<void> {
     this.#removals.close();
@@ -167,13 +176,13 @@ export class Instances {
   }
 
   get #isSettled(): boolean {
-    // Between two beats of this instance every other one has sent a beat, too.
+    // Every other instance sends a heartbeat between any two local ones.
     return this.#echo >= 2 || this.#isDeaf;
   }
 
   #countSilence(): void {
     for (const [id, beats] of this.#missing) {
-      // Silence says nothing about another instance while this one cannot hear the broker.
+      // Silence says nothing about another instance while the broker is unreachable.
       if (this.#isDeaf) this.#missing.set(id, 0);
       else if (beats < MAX_MISSING_BEATS) this.#missing.set(id, beats + 1);
       else this.#missing.delete(id);
@@ -227,7 +236,7 @@ export class Instances {
       return;
     }
     const link = this.#links.get(from) ?? this.#meet(from);
-    // The broker may bring a beat twice, or late.
+    // The broker may duplicate or delay a heartbeat.
     if (link === undefined || number <= link.beat) return;
     link.beat = number;
     link.silence = 0;
@@ -238,7 +247,8 @@ export class Instances {
     if (generation > link.generation) this.#renew(link, generation);
     else if (link.isUp && (isForgotten || isMessageLost)) this.#renew(link);
     if (generation !== link.generation) return;
-    // A beat may overtake messages, which have another channel. So only the next beat tells which are lost.
+    // Heartbeats use a different channel and may overtake messages, so check for loss at the next
+    // one.
     link.announced = sent;
     if (!link.isUp) this.#revision += 1;
     link.isUp = true;
@@ -246,7 +256,7 @@ export class Instances {
 
   #take(link: Link, message: SocketMessage): void {
     const { generation, number } = message;
-    // The other end did not know yet that the link has begun anew, or the broker brought the message twice.
+    // Sent before the other end learned of a reset, or duplicated by the broker.
     if (generation !== link.generation || number <= link.received) return;
     if (number > link.received + 1) {
       this.#renew(link);
@@ -273,7 +283,7 @@ export class Instances {
     this.#renew(link);
   }
 
-  /** Begins a link anew: in the other end's generation, or in a higher one that the other end takes over. */
+  /** Resets a link, either to the other end's generation or to a higher one that it will adopt. */
   #renew(link: Link, generation = this.#generation + 1): void {
     this.#generation = Math.max(this.#generation, generation);
     this.#revision += 1;
@@ -309,7 +319,7 @@ export class Instances {
     return `doyen.signaling.v1.${this.#options.backplane.namespace}.${of}`;
   }
 
-  /** Tells the application of an error, once a minute at most: while a broker is away every message fails. */
+  /** Reports at most one error per minute, because every message fails during a broker outage. */
   #report(error: unknown): void {
     if (this.#beat - this.#reportedAt < REPORT_BEATS) return;
     this.#reportedAt = this.#beat;
@@ -317,13 +327,13 @@ export class Instances {
   }
 }
 
-// After one missed beat more, an instance takes another one for dead, or the backplane for silent.
+// Missing more heartbeats than this marks an instance as dead, or the backplane as down.
 const MAX_SILENT_BEATS = 3;
 // A crash looks like a partition. Without this limit, one crash would make every later removal fail.
 const MAX_MISSING_BEATS = 60;
 const SUBSCRIBE_BEATS = 6;
 const REPORT_BEATS = 60;
-// Half of the text that may wait for Redis. An instance keeps the other half for messages other than signals.
+// Half of the Redis backlog limit. The rest is reserved for messages other than signals.
 const BUSY_LENGTH = 8 * 1024 * 1024;
-// An instance that ends does not wait longer for a broker that does not answer.
+// Keeps an unresponsive broker from blocking shutdown.
 const LEAVE_TIMEOUT_MS = 1_000;

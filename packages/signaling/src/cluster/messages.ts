@@ -5,16 +5,16 @@ import { checkRemoval } from '../hub/permission.ts';
 import { CLOSE, iceServers, id, isRoomId, ref } from '../protocol/protocol.ts';
 import { count, parseJson, read } from '../protocol/schema.ts';
 
-/** Instances that one instance knows at a time. */
+/** The maximum number of other instances that one instance tracks. */
 export const MAX_INSTANCES = 128;
-/** Length of a message between instances; NATS carries no more. */
+/** The default payload limit of NATS. */
 const MAX_MESSAGE_LENGTH = 1024 * 1024;
-// JSON quotes the texts of clients twice, which may make them seven times as long. With these limits a
-// message with them still fits.
+// Client strings are JSON-encoded twice, which can make them seven times as long. These limits keep
+// the result within MAX_MESSAGE_LENGTH.
 const MAX_SHARED_ROOM_PEERS = 128;
 const MAX_SHARED_FRAME_BYTES = 128 * 1024;
 
-// A socket throws when it is closed with a code that is not allowed, or with a longer reason.
+// `WebSocket.close()` throws on an invalid code or a longer reason.
 const closeCode = v.picklist(Object.values<number>(CLOSE));
 const reason = v.pipe(v.string(), v.maxBytes(123));
 const room = v.pipe(v.string(), v.check(isRoomId));
@@ -29,7 +29,10 @@ const verdict: v.GenericSchema<unknown, Verdict> = v.union([
   v.object({ isAllowed: v.literal(false), isRetryable: v.exactOptional(v.boolean()) }),
 ]);
 
-/** `Instances` adds these fields. The number is that of the socket at the instance to which its client is connected. */
+/**
+ * The envelope of a socket message. `socket` is assigned by the instance that the client is
+ * connected to.
+ */
 const stamp = { from: id, generation: count, number: count, socket: count };
 const hello = v.object({ type: v.literal('hello'), token: v.exactOptional(v.string()) });
 const signal = v.object({ from: id, ref: v.exactOptional(ref) });
@@ -43,7 +46,7 @@ const who = v.custom<Removal>((value) => {
 });
 
 const instanceMessage = v.variant('type', [
-  // On the channel of all instances.
+  // Broadcast to all instances.
   v.object({
     type: v.literal('beat'),
     from: id,
@@ -58,13 +61,13 @@ const instanceMessage = v.variant('type', [
   v.object({ type: v.literal('remove'), from: id, request: count, who }),
   // To the instance that requested a removal.
   v.object({ type: v.literal('removed'), from: id, request: count }),
-  // To the owner of a room: what happened to a socket.
+  // To a room's owner: socket events.
   v.object({ type: v.literal('open'), ...stamp, room, address: v.string() }),
   v.object({ type: v.literal('message'), ...stamp, text: v.string() }),
   v.object({ type: v.literal('closed'), ...stamp, code: count, reason: v.exactOptional(reason) }),
   v.object({ type: v.literal('verdict'), ...stamp, verdict }),
   v.object({ type: v.literal('unsent'), ...stamp, signal }),
-  // From the owner of a room: what its hub wants done.
+  // From a room's owner: the effects of its hub.
   v.object({
     type: v.literal('send'),
     ...stamp,
@@ -75,20 +78,20 @@ const instanceMessage = v.variant('type', [
   v.object({ type: v.literal('authorize'), ...stamp, hello }),
 ]);
 
-/** Everything that one instance tells another. */
+/** Any message between instances. */
 export type InstanceMessage = Readonly<v.InferOutput<typeof instanceMessage>>;
-/** Says that an instance lives, whom it hears, and how much it has sent to each. */
+/** Lists the sender's links and how many messages it has sent on each. */
 export type Beat = Extract<InstanceMessage, { type: 'beat' }>;
-/** What two instances tell each other of one socket. */
+/** A message about one socket. */
 export type SocketMessage = Extract<InstanceMessage, { socket: number }>;
 
 type Unstamped<Message> = Message extends unknown
   ? Omit<Message, 'from' | 'generation' | 'number'>
   : never;
-/** A message about a socket, before `Instances` adds the sender and the numbers of the link. */
+/** A socket message before `Instances` adds the sender, generation and sequence number. */
 export type SocketNews = Unstamped<SocketMessage>;
 
-/** @throws RangeError for limits that would allow clients more than a backplane can carry. */
+/** @throws RangeError if the limits allow messages that are too large for a backplane. */
 export function checkSharedLimits({ maxRoomPeers, maxMessageBytes }: SignalingLimits): void {
   const bounds = [
     ['maxRoomPeers', maxRoomPeers, MAX_SHARED_ROOM_PEERS],
@@ -99,7 +102,7 @@ export function checkSharedLimits({ maxRoomPeers, maxMessageBytes }: SignalingLi
       throw new RangeError(`limits.${name} must be at most ${max} with a backplane, got ${limit}`);
 }
 
-/** Reads what came over a backplane; `undefined` for anything but a message. Never throws. */
+/** Parses a backplane message. Returns `undefined` for invalid input and never throws. */
 export function parseInstanceMessage(json: string): InstanceMessage | undefined {
   if (json.length > MAX_MESSAGE_LENGTH) return undefined;
   return read(instanceMessage, parseJson(json));

@@ -6,7 +6,7 @@ import {
   NAMESPACE,
 } from './backplane.ts';
 
-/** What a backplane needs of a connection; those of `@nats-io/transport-node` have it. */
+/** The subset of a `@nats-io/transport-node` connection that the backplane uses. */
 interface NatsConnection {
   publish(subject: string, text: string): void;
   subscribe(
@@ -15,19 +15,24 @@ interface NatsConnection {
   ): { unsubscribe(): void };
 }
 
-/** Options of `natsBackplane()`. */
+/** Options for {@link natsBackplane}. */
 export interface NatsBackplaneOptions extends BackplaneOptions {
   /**
-   * A connection of `@nats-io/transport-node`. Give it `maxReconnectAttempts: -1`: by default it is closed
-   * for good when the broker was away for some 20 s.
+   * A `@nats-io/transport-node` connection. Create it with `maxReconnectAttempts: -1`, because by
+   * default it closes permanently after an outage of about 20 s.
    */
   readonly connection: NatsConnection;
 }
 
 /**
- * Instances share their rooms over the subjects of NATS, without JetStream.
+ * Shares rooms between server instances over NATS. JetStream is not required.
  *
- * @throws TypeError or RangeError naming the option.
+ * @param options - The connection and an optional namespace.
+ * @returns A value for the server's `backplane` option.
+ * @throws `TypeError` or `RangeError` if an option is unknown or invalid.
+ * @example
+ * const connection = await connect({ maxReconnectAttempts: -1 });
+ * createSignalingServer({ backplane: natsBackplane({ connection }) });
  */
 export function natsBackplane(options: NatsBackplaneOptions): Backplane {
   const rules = { connection: withMethods('publish', 'subscribe'), namespace: NAMESPACE };
@@ -39,7 +44,7 @@ export function natsBackplane(options: NatsBackplaneOptions): Backplane {
     async subscribe(channels, deliver, signal) {
       for (const channel of channels) {
         const callback = (error: Error | null, message: { string(): string }): void => {
-          // NATS sends an error when it refuses the subscription. The instance then reports the silence.
+          // An error means NATS rejected the subscription, which surfaces as a silent backplane.
           if (error === null) deliver(message.string());
         };
         const subscription = connection.subscribe(channel, { callback });

@@ -6,7 +6,7 @@ import {
   NAMESPACE,
 } from './backplane.ts';
 
-/** What a backplane needs of a client of the package `redis`. */
+/** The subset of a `redis` client that the backplane uses. */
 interface NodeRedis {
   publish(channel: string, text: string): Promise<unknown>;
   duplicate(): {
@@ -19,7 +19,9 @@ interface NodeRedis {
   };
 }
 
-/** What a backplane needs of a client of the package `ioredis`. Clients of `redis` have no `call`. */
+/**
+ * The subset of an `ioredis` client that the backplane uses. `call` distinguishes it from `redis`.
+ */
 interface IoRedis {
   call: unknown;
   publish(channel: string, text: string): Promise<unknown>;
@@ -32,17 +34,23 @@ interface IoRedis {
   };
 }
 
-/** Options of `redisBackplane()`. */
+/** Options for {@link redisBackplane}. */
 export interface RedisBackplaneOptions extends BackplaneOptions {
-  /** A connected client of the package `redis` or `ioredis`. */
+  /** A connected `redis` or `ioredis` client. */
   readonly client: NodeRedis | IoRedis;
 }
 
 /**
- * Instances share their rooms over the channels of Redis or Valkey; nothing is stored there. The backplane
- * duplicates the client twice, to publish and to subscribe, and replaces both connections if they go silent.
+ * Shares rooms between server instances over Redis or Valkey pub/sub, without storing anything. The
+ * backplane duplicates the client twice, to publish and to subscribe, and replaces both connections
+ * if they go silent.
  *
- * @throws TypeError or RangeError naming the option.
+ * @param options - The client and an optional namespace.
+ * @returns A value for the server's `backplane` option.
+ * @throws `TypeError` or `RangeError` if an option is unknown or invalid.
+ * @example
+ * const client = await createClient().on('error', console.error).connect();
+ * createSignalingServer({ backplane: redisBackplane({ client }) });
  */
 export function redisBackplane(options: RedisBackplaneOptions): Backplane {
   const client = withMethods('publish', 'duplicate');
@@ -129,8 +137,10 @@ class RedisBackplane implements Backplane {
 
 type Publisher = Pick<Backplane, 'publish'>;
 
-// While Redis is away its client keeps all texts in memory, so the backplane refuses more than this.
+// Bounds the messages that the Redis client queues in memory during an outage.
 const MAX_WAITING_LENGTH = 16 * 1024 * 1024;
 
-/** Without a listener an error would end the process. An instance that hears nothing subscribes anew. */
+/**
+ * An unhandled error would crash the process. Ignoring it is safe: silence triggers a resubscribe.
+ */
 const connectsAgain = (): void => undefined;

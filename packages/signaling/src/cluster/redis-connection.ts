@@ -2,10 +2,10 @@ import type { Backplane } from './backplane.ts';
 import { redisBackplane } from './redis-backplane.ts';
 
 /**
- * Connects to Redis and makes a backplane of that connection, which comes back by itself. Waits while Redis
- * is away: the clients of a server that started without it would not meet those of other servers.
+ * Creates a backplane on a Redis connection that reconnects automatically. Waits until Redis is
+ * reachable, because a server that started without it would isolate its clients.
  *
- * @throws TypeError for a wrong URL, Error when the package `redis` is not installed.
+ * @throws TypeError if the URL is invalid, or Error if `redis` is not installed.
  */
 export async function connectRedis(url: string): Promise<Backplane> {
   const client = createClient(await loadRedis(), url);
@@ -14,7 +14,7 @@ export async function connectRedis(url: string): Promise<Backplane> {
     isOutageTold = false;
   });
   client.on('error', (error: NodeJS.ErrnoException) => {
-    // For a host name with several addresses the error has a code, and no message.
+    // If the host name resolves to several addresses, the error has a code but no message.
     if (!isOutageTold)
       console.error(`doyen-signaling: waits for Redis: ${error.message || error.code}`);
     isOutageTold = true;
@@ -36,10 +36,10 @@ async function loadRedis(): Promise<Redis> {
 
 function createClient(redis: Redis, url: string): ReturnType<Redis['createClient']> {
   try {
-    // With an empty URL the client would connect to a Redis on this machine, so `new URL` checks it first.
+    // `new URL()` rejects an empty string, which the client would treat as localhost.
     return redis.createClient({ url: new URL(url).href });
   } catch (cause) {
-    // The message does not show the given URL, which may hold a password.
+    // Leave the URL out of the message, because it may contain a password.
     const message = 'REDIS_URL must be like redis://host:6379 or rediss://user:password@host:6379';
     throw new TypeError(message, { cause });
   }

@@ -17,34 +17,32 @@ import { Guests, nameOf } from './guests.ts';
 import { HERE, Instances, type Link } from './instances.ts';
 import { checkSharedLimits, type SocketMessage } from './messages.ts';
 
-/** What a shared hub needs, besides the options of a `Hub`. */
 export interface SharedHubOptions<C> extends HubOptions {
   readonly backplane: Backplane;
-  /** The clock of the host. */
   readonly now: () => number;
-  /** Carries out effects that come from other instances, and not from a call of the host. */
+  /** Executes effects that are triggered by other instances rather than returned from a call. */
   readonly apply: (effects: readonly Effect<C>[]) => void;
   readonly onError: (error: unknown) => void;
 }
 
-/** A socket of this host, whose room may be held by another instance. */
+/** A local socket, whose room may be owned by another instance. */
 interface Client<C> {
   readonly socket: C;
   readonly room: string;
   readonly address: string;
   readonly traffic: Traffic;
   owner: Link | typeof HERE | undefined;
-  /** The `revision` of the instances when this one last looked for the owner. */
+  /** `Instances.revision` at the last owner lookup. */
   revision: number;
-  /** The owner knows the socket by this number. The next owner gets another number. */
+  /** Identifies the socket to its owner. Reassigned when the owner changes. */
   socketNumber: number;
   isGreeted: boolean;
 }
 
 /**
- * A hub for one instance of several. Each room is held by the hub of one instance, its owner; sockets at
- * other instances reach it over a backplane, which carries the calls and the effects of that hub. A method does the same
- * as that of `Hub` with its name, unless its comment says more.
+ * A hub for multi-instance deployments. Each room lives in the hub of one instance, its owner. The
+ * other instances forward socket events to it over the backplane and receive its effects. Methods
+ * behave like those of `Hub` unless noted.
  */
 export class SharedHub<C extends object> {
   readonly #options: SharedHubOptions<C>;
@@ -56,7 +54,7 @@ export class SharedHub<C extends object> {
   #count = 0;
   #left: Promise<void> | undefined;
 
-  /** @throws RangeError naming a limit that allows more than a backplane can carry. */
+  /** @throws RangeError if the limits allow messages that are too large for a backplane. */
   constructor(options: SharedHubOptions<C>) {
     checkSharedLimits(options.limits);
     this.#options = options;
@@ -70,17 +68,17 @@ export class SharedHub<C extends object> {
     this.#guests = new Guests((link, news) => this.#instances.send(link, news));
   }
 
-  /** Counts of the rooms that this instance holds, including their sockets at other instances. */
+  /** Counts for the rooms that this instance owns, including their remote sockets. */
   metrics(): HubMetrics {
     return this.#hub.metrics();
   }
 
-  /** Always false: an instance without sockets still tells that it lives, and holds rooms for others. */
+  /** Always false: an instance without sockets still sends heartbeats and owns rooms. */
   get isEmpty(): boolean {
     return false;
   }
 
-  /** Why this instance cannot serve all rooms, if so. */
+  /** Why this instance is not ready, or `undefined` if it is. */
   get problem(): string | undefined {
     return this.#instances.problem;
   }
@@ -90,12 +88,12 @@ export class SharedHub<C extends object> {
     return this.#instances.count;
   }
 
-  /** After `shutdown()`: resolves when the broker has taken the message for the others, or after 1 s. */
+  /** Set by `shutdown()`. Resolves once the broker accepts the `leave` message, or after 1 s. */
   get left(): Promise<void> | undefined {
     return this.#left;
   }
 
-  /** When another instance holds the room, the client gets its welcome later. */
+  /** If another instance owns the room, the `welcome` is sent asynchronously. */
   open(
     socket: C,
     { room, address, now }: { room: string; address: string; now: number },
@@ -109,10 +107,11 @@ export class SharedHub<C extends object> {
 
   message(socket: C, text: string, now: number): Effect<C>[] {
     const client = this.#clients.get(socket);
-    // The socket has no owner: its client has to wait for the welcome, or the next sweep closes the socket.
+    // Without an owner, either the client has not been welcomed yet or the next sweep will close
+    // it.
     if (client?.owner === undefined) return [];
     if (client.owner === HERE) return this.#carry(this.#hub.message(socket, text, now));
-    // The owner limits its clients too, but the broker would have to carry a flood to it.
+    // The owner also rate-limits, but by then a flood would already have gone through the broker.
     const rateMs = client.traffic.take(byteLength(text), now);
     if (client.traffic.isFlooded) return this.refuse(socket, { ...closing('flood'), now });
     const retryMs = rateMs || (this.#instances.isBusy && mayWait(text) ? UNSENT_RETRY_MS : 0);
@@ -153,12 +152,12 @@ export class SharedHub<C extends object> {
     return [];
   }
 
-  /** Removes members only from the rooms that this instance holds. */
+  /** Removes members only from the rooms that this instance owns. */
   remove(who: Removal): Effect<C>[] {
     return this.#carry(this.#hub.remove(who));
   }
 
-  /** Has all other instances do the same. Rejects unless all of them confirm in time. */
+  /** Removes members on all other instances. Rejects unless all of them confirm in time. */
   removeElsewhere(who: Removal): Promise<void> {
     return this.#instances.remove(who);
   }
@@ -172,7 +171,7 @@ export class SharedHub<C extends object> {
     return [];
   }
 
-  /** Also tells the other instances that this one lives. The host calls it once a second. */
+  /** Also publishes a heartbeat. Call it once per second. */
   sweep(now: number): Effect<C>[] {
     this.#instances.beat();
     return [...this.#carry(this.#hub.sweep(now)), ...this.#move(now)];
@@ -180,7 +179,7 @@ export class SharedHub<C extends object> {
 
   shutdown(spreadMs: number): Effect<C>[] {
     this.#left = this.#instances.leave();
-    // Sockets at other instances get no effects: those instances move them to the next owner.
+    // Skip remote sockets: their instances move them to the next owner.
     const effects: Effect<C>[] = this.#hub.shutdown(spreadMs).filter(isOwn);
     for (const { socket, owner } of this.#clients.values())
       if (owner !== HERE) effects.push(...sendAway(socket, spreadMs));
@@ -188,10 +187,10 @@ export class SharedHub<C extends object> {
     return effects;
   }
 
-  /** Opens the socket at the owner of its room. While no owner is known, it waits for the next sweep. */
+  /** Registers the socket with its room's owner. If none is known yet, the next sweep retries. */
   #place(client: Client<C>, now: number): Effect<C>[] {
     const { socket, room, address } = client;
-    // After `shutdown()` the hub of this instance answers, as it refuses every socket.
+    // After `shutdown()`, use the local hub, which rejects every socket.
     client.owner = this.#left === undefined ? this.#instances.ownerOf(room) : HERE;
     client.revision = this.#instances.revision;
     if (client.owner === undefined) return [];
@@ -206,7 +205,9 @@ export class SharedHub<C extends object> {
     return [];
   }
 
-  /** Moves sockets whose rooms have another owner now. A client that has its welcome has to connect again. */
+  /**
+   * Migrates sockets whose room has a new owner. Clients that were already welcomed must reconnect.
+   */
   #move(now: number): Effect<C>[] {
     const effects: Effect<C>[] = [];
     const welcomed: C[] = [];
@@ -232,7 +233,7 @@ export class SharedHub<C extends object> {
     return this.#instances.ownerOf(client.room) !== client.owner;
   }
 
-  /** Tells the owner, if that is another instance, that the socket has gone. `reason`: this instance closed it. */
+  /** Notifies a remote owner that the socket closed. `reason` is set if this instance closed it. */
   #withdraw(
     { owner, socketNumber: socket }: Client<C>,
     why: { readonly code: number; readonly reason?: string },
@@ -242,7 +243,7 @@ export class SharedHub<C extends object> {
       this.#instances.send(owner, { type: 'closed', socket, ...why });
   }
 
-  /** Gives the effects for sockets of this host, and sends all others to the instances of their sockets. */
+  /** Returns the effects for local sockets and forwards the rest. */
   #carry(effects: readonly Effect<C | string>[]): Effect<C>[] {
     const own: Effect<C>[] = [];
     for (const effect of effects) {
@@ -276,7 +277,7 @@ export class SharedHub<C extends object> {
     }
   }
 
-  /** A socket at another instance has gone. `reason`: that instance closed it. */
+  /** Handles a closed remote socket. `reason` is set if its instance closed it. */
   #end(
     name: string,
     { code, reason }: { readonly code: number; readonly reason?: string | undefined },
@@ -286,7 +287,7 @@ export class SharedHub<C extends object> {
     return this.#hub.refuse(name, { code, reason, now });
   }
 
-  /** Does what the owner of a room wants done with a socket of this host. */
+  /** Maps an effect from a room's owner to the local socket. */
   #obey(link: Link, effect: Effect<number>): Effect<C>[] {
     const client = this.#numbered.get(effect.socket);
     if (client?.owner !== link) return [];
@@ -299,7 +300,10 @@ export class SharedHub<C extends object> {
     return [{ ...effect, socket }];
   }
 
-  /** A link begins anew: the hub closes that instance's sockets, and sockets that it owned need an owner. */
+  /**
+   * Handles a link reset: closes that instance's sockets and unassigns the local ones that it
+   * owned.
+   */
   #break(link: Link): Effect<C>[] {
     for (const client of this.#clients.values()) {
       if (client.owner !== link) continue;
@@ -307,7 +311,7 @@ export class SharedHub<C extends object> {
       client.owner = undefined;
     }
     const now = this.#options.now();
-    // Forgets all of them first: for each one that closes, the hub would send news to those still there.
+    // Remove them all first, or each close would send presence updates to the rest.
     const lost = this.#guests.removeAll(link);
     return lost.flatMap((name) => this.#carry(this.#hub.close(name, CLOSE.goingAway, now)));
   }
@@ -316,7 +320,9 @@ export class SharedHub<C extends object> {
 const isOwn = <C extends object>(effect: Effect<C | string>): effect is Effect<C> =>
   typeof effect.socket !== 'string';
 
-/** Whether a client can send this again later. Pings are short, and only one `hello` of a socket is taken. */
+/**
+ * Whether a message may be shed under load. Pings, which are short, and `hello` must get through.
+ */
 function mayWait(text: string): boolean {
   const parsed = parseClientMessage(text);
   return text.length > SHORT_LENGTH && !('message' in parsed && parsed.message.type === 'hello');
@@ -324,7 +330,7 @@ function mayWait(text: string): boolean {
 
 const SHORT_LENGTH = 100;
 
-/** Closes a socket and tells its client to connect again, to any instance. */
+/** Closes a socket and asks its client to reconnect to any instance. */
 const sendAway = <C>(socket: C, spreadMs: number): Effect<C>[] => [
   { type: 'send', socket, text: JSON.stringify({ type: 'draining', spreadMs }) },
   { type: 'close', socket, ...closing('restart') },

@@ -12,42 +12,56 @@ import type { LogEvent, Verdict } from './hub.ts';
 import type { SignalingLimits } from './limits.ts';
 import { type Permission, readPermission } from './permission.ts';
 
-/** What a host of signaling knows of a client that asks to enter a room. */
+/** Describes a client that is asking to join a room. */
 export interface AuthorizeRequest {
   readonly room: string;
   /** The token that the client has sent. */
   readonly token: string | undefined;
-  /** Origin of the page, `undefined` outside browsers. */
+  /** The page's origin, or `undefined` for non-browser clients. */
   readonly origin: string | undefined;
   readonly address: string;
 }
 
-/** What failed: one of the application's hooks, the server (it could accept no sockets), or the backplane. */
+/**
+ * The source of an error passed to `onError`.
+ *
+ * - `authorize`: the hook threw or returned an invalid value, so the client was not admitted.
+ * - `iceServers`: the hook threw or returned an invalid value, so the client got no ICE servers.
+ * - `address`: the hook threw, so the socket's own address was used.
+ * - `log`: the hook threw, so the event was dropped.
+ * - `server`: accepting a connection failed. Check the file descriptor limit.
+ * - `backplane`: the broker is failing, so rooms may not be shared. Check the connection to it.
+ */
 export type ErrorSource = 'authorize' | 'iceServers' | 'address' | 'log' | 'server' | 'backplane';
 
-/** Options by which an application decides who may enter a room, the same for every host. */
+/** Access control options shared by the Node and Cloudflare servers. */
 export interface AccessOptions {
   /**
-   * Decides whether a client may enter a room; if this throws, a new client is refused permanently, while
-   * one that is reconnecting or renewing its permission retries with backoff. With this option
-   * clients without an `Origin` need a token. Without it every client that knows a room id may enter.
+   * Decides whether a client may join a room. Without it, anyone who knows a room id can join. With
+   * it, clients that send no `Origin` header must send a token.
+   *
+   * If it throws, a new client is rejected permanently, while one that is reconnecting or renewing
+   * its permission retries with backoff.
    */
   readonly authorize?: (
     request: AuthorizeRequest,
   ) => boolean | Permission | Promise<boolean | Permission>;
-  /** Pages that may connect. @defaultValue pages of the host under which the server is reached */
+  /** The origins that may connect. @defaultValue the server's own host and port */
   readonly origins?: Origins;
-  /** Overrides of `DEFAULT_LIMITS`. */
+  /** Overrides for `DEFAULT_LIMITS`. */
   readonly limits?: Partial<SignalingLimits>;
-  /** STUN and TURN servers for each client that enters, or a function that makes them anew each time. */
+  /**
+   * STUN and TURN servers to send to clients, or a function that is called for each admitted
+   * client.
+   */
   readonly iceServers?:
     | readonly IceServer[]
     | ((request: AuthorizeRequest) => readonly IceServer[] | Promise<readonly IceServer[]>);
-  /** Called when a client comes, goes, or is turned away. @defaultValue nothing is logged */
+  /** Called when a client joins, disconnects or is rejected. @defaultValue no logging */
   readonly log?: (event: LogEvent) => unknown;
   /**
-   * Called when a hook throws, when the host can accept no sockets, and when the backplane fails (for
-   * that once a minute at most).
+   * Called when a hook, the listener or the backplane fails. Backplane errors are reported at most
+   * once per minute.
    *
    * @defaultValue console.error
    */
@@ -68,7 +82,7 @@ export const ACCESS: Rules<AccessOptions> = {
   onError: FUNCTION,
 };
 
-/** Asks the application whether a client may enter, and which ICE servers it gets. */
+/** Runs the application's `authorize` and `iceServers` hooks for a client. */
 export async function judge(
   options: AccessOptions,
   request: AuthorizeRequest,
@@ -106,7 +120,7 @@ async function iceServersFor(
       throw new TypeError(`iceServers must give an array of { urls }, got ${formatValue(given)}`);
     return servers;
   } catch (error) {
-    // A client without ICE servers still reaches the peers of its own network, so it may enter.
+    // Admit the client anyway: it can still reach peers on its own network.
     report(options, error, 'iceServers');
     return undefined;
   }
@@ -122,7 +136,7 @@ async function permissionOf(
   return readPermission(await authorize(request));
 }
 
-/** The address that the application names for a request, or else the one that the host has `seen`. */
+/** Returns the result of the `address` hook, falling back to `seen`. */
 export function addressOf<Request>(
   options: AccessOptions & { readonly address?: (request: Request) => string },
   request: Request,
@@ -137,7 +151,7 @@ export function addressOf<Request>(
   }
 }
 
-/** Hands an event to the application's log a moment later, since `log` may call the server. */
+/** Calls the `log` hook in a microtask, because it may call back into the server. */
 export async function note(options: AccessOptions, event: LogEvent): Promise<void> {
   if (options.log === undefined) return;
   await undefined;
@@ -148,7 +162,7 @@ export async function note(options: AccessOptions, event: LogEvent): Promise<voi
   }
 }
 
-/** Tells the application that one of its hooks, the server or the backplane has failed. */
+/** Passes an error to `onError`, or to the console by default. */
 export function report({ onError }: AccessOptions, error: unknown, where: ErrorSource): void {
   if (onError !== undefined) onError(error, where);
   else console.error(`doyen-signaling: ${where} failed:`, error);

@@ -1,14 +1,14 @@
 import type { SignalingLimits } from './limits.ts';
 import { type Level, TokenBucket } from './token-bucket.ts';
 
-// After so long without a refusal the book forgets the earlier ones of an address: many users may share it.
+// Authorization failures expire, because many users may share an address.
 const FAILURE_MEMORY_MS = 15 * 60_000;
-// Addresses without a socket that are still remembered; the oldest goes first.
+// How many addresses without a socket are tracked. The oldest is evicted first.
 const MAX_IDLE_ADDRESSES = 65_536;
-// A host stores only so many addresses without a socket at each change of a room: all would be megabytes.
+// How many of those are persisted. Writing all of them on every change would take megabytes.
 const MAX_STORED_ADDRESSES = 1_024;
 
-/** What a host stores of an address, so that its limits outlast the process. */
+/** The persisted state of an address, so that its rate limits survive a restart. */
 export interface AddressState {
   readonly address: string;
   readonly joins: Level;
@@ -24,8 +24,8 @@ interface AddressRecord<C> {
 }
 
 /**
- * What is known of network addresses: their open sockets (the live set itself, so that a count
- * cannot drift), how fast they join, and how often they were refused.
+ * Tracks the open sockets, join rate and authorization failures of each address. Sockets are kept
+ * in a set rather than counted, so the total cannot drift.
  */
 export class AddressBook<C> {
   readonly #limits: SignalingLimits;
@@ -40,7 +40,7 @@ export class AddressBook<C> {
     return this.#busy.size + this.#idle.size;
   }
 
-  /** Counts a socket in, or refuses it. */
+  /** Adds a socket, or returns false if its address is over a limit. */
   admit(address: string, socket: C, now: number): boolean {
     const record = this.#record(address, now);
     const isOverJoins = record.joins.take(1, now) > 0;
@@ -50,7 +50,7 @@ export class AddressBook<C> {
     return record.sockets.has(socket);
   }
 
-  /** Counts a socket that an earlier process of the host has admitted. */
+  /** Adds a socket that was admitted before a restart, without checking limits. */
   readmit(address: string, socket: C, now: number): void {
     const record = this.#record(address, now);
     record.sockets.add(socket);
@@ -64,7 +64,9 @@ export class AddressBook<C> {
     this.#file(address, record);
   }
 
-  /** Notes that the hub refuses a client of this address; gives the ms to wait before it tells the client. */
+  /**
+   * Records an authorization failure and returns how long to delay the response, in milliseconds.
+   */
   refused(address: string, now: number): number {
     const record = this.#record(address, now);
     if (isForgiven(record, now)) record.failures = 0;
@@ -75,14 +77,14 @@ export class AddressBook<C> {
     return Math.min(delayMs, this.#limits.maxAuthDelayMs);
   }
 
-  /** Forgets addresses without a socket, once neither a refusal nor a recent join limits them any more. */
+  /** Drops addresses that have no sockets, recent failures or recent joins. */
   sweep(now: number): void {
     for (const [address, record] of this.#idle) {
       if (isForgiven(record, now) && record.joins.isFull(now)) this.#idle.delete(address);
     }
   }
 
-  /** From then on `sweep()` forgets every address that has no socket now. */
+  /** The time by which every currently idle address will have expired. */
   get forgetsAt(): number {
     let at = 0;
     for (const { joins, failures, failedAt } of this.#idle.values())
@@ -90,7 +92,7 @@ export class AddressBook<C> {
     return at;
   }
 
-  /** All addresses with a socket, and the latest of those without one. */
+  /** Returns all active addresses and the most recent idle ones. */
   state(): AddressState[] {
     const idle = [...this.#idle].slice(-MAX_STORED_ADDRESSES);
     return [...idle, ...this.#busy].map(([address, { joins, failures, failedAt }]) => {

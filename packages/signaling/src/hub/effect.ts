@@ -2,25 +2,25 @@ import type { HelloMessage } from '../protocol/client-messages.ts';
 import type { Closing } from '../protocol/closing.ts';
 import type { IceServer } from '../protocol/protocol.ts';
 
-/** An order of the hub, which its host carries out before the next one. `C` is the host's name for a socket. */
+/** An action for the host to execute, in order. `C` is the host's socket handle. */
 export type Effect<C> =
   | {
       readonly type: 'send';
       readonly socket: C;
       readonly text: string;
-      /** Set when another member has sent the text. The host may then call `unsent()` and not send it. */
+      /** Set if this relays a member's signal. The host may drop it and call `unsent()` instead. */
       readonly signal?: SignalOrigin;
     }
   | ({ readonly type: 'close'; readonly socket: C } & Closing)
   | { readonly type: 'authorize'; readonly socket: C; readonly hello: HelloMessage };
 
-/** Which member has sent a signal, and by which `ref` it knows the signal. */
+/** The sender and correlation id of a signal. */
 export interface SignalOrigin {
   readonly from: string;
   readonly ref?: string;
 }
 
-/** Answer to an `authorize` effect. */
+/** The result of an `authorize` effect. */
 export type Verdict =
   | AllowedVerdict
   | {
@@ -29,12 +29,12 @@ export type Verdict =
       readonly isRetryable?: boolean;
     };
 
-/** A client may enter. */
+/** A verdict that admits the client. */
 export interface AllowedVerdict {
   readonly isAllowed: true;
   readonly iceServers?: readonly IceServer[];
-  /** The application's name for the user. What limits an address also limits each user. */
+  /** The application's user id. Per-address limits also apply per user. */
   readonly user?: string;
-  /** Time in ms after which the client has to ask again. Without it the permission does not end. */
+  /** Milliseconds until the client must reauthorize. By default the permission never expires. */
   readonly validMs?: number;
 }

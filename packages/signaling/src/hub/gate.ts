@@ -1,8 +1,8 @@
 import { isRoomId } from '../protocol/protocol.ts';
 
 /**
- * Pages that may connect: their exact origins, or `'*'` for all. This does not stop clients that send no
- * `Origin`: browsers always send it.
+ * The exact origins that may connect, or `'*'` for any. This only restricts browsers, since other
+ * clients can omit the `Origin` header.
  */
 export type Origins = readonly string[] | '*';
 
@@ -14,7 +14,7 @@ export function isOrigins(value: unknown): value is Origins {
   return Array.isArray(value) && value.every(isOrigin);
 }
 
-/** Whether the page behind a request may connect; without a list, only pages of the same host and port. */
+/** Checks a request's origin. Without an allowlist, it must match the server's host and port. */
 export function isOriginAllowed(
   { origin, host }: { origin?: string | undefined; host?: string | undefined },
   origins: Origins | undefined,
@@ -24,21 +24,20 @@ export function isOriginAllowed(
   return URL.canParse(origin) && new URL(origin).host === host?.toLowerCase();
 }
 
-/** The room that a path below `path` names, `undefined` when it names none. */
+/** Extracts the room id from `{path}/rooms/{room}`, or returns `undefined`. */
 export function roomOf(pathname: string, path: string): string | undefined {
   const prefix = `${path}/rooms/`;
   const room = pathname.startsWith(prefix) ? pathname.slice(prefix.length) : '';
   return isRoomId(room) ? room : undefined;
 }
 
-/** The path of a request to Node without its query, not decoded. */
+/** Returns a Node request's raw path, without the query string. */
 export const pathOf = ({ url = '/' }: { readonly url?: string | undefined }): string =>
   url.split('?', 1)[0] ?? '/';
 
 /**
- * The part of a network address by which clients are counted. An IPv6 user has a whole /64, so only that
- * prefix counts; IPv4 written as IPv6 counts as IPv4. A port behind the address, as some proxies write it,
- * does not count.
+ * Normalizes an address for rate limiting. IPv6 addresses are reduced to their /64 prefix, which
+ * one user typically controls. IPv4-mapped addresses become IPv4, and any port is removed.
  */
 export function addressKey(address: string): string {
   const text = address.replace(/^\[|[%\]].*$/g, '');

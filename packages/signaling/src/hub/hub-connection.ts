@@ -4,15 +4,15 @@ import type { Removal } from './presence.ts';
 import type { Member } from './room.ts';
 import { Traffic } from './traffic.ts';
 
-/** What a host stores of a connection. How much the client has sent lately is not stored. */
+/** The persisted state of a connection. Its message rate limits are not persisted. */
 export interface ConnectionState<C> {
   readonly socket: C;
   readonly roomId: string;
   readonly address: string;
-  /** The user that the application has named. */
+  /** The user id returned by `authorize`. */
   readonly user: string | undefined;
   readonly phase: 'greeted' | 'authorizing' | 'refused' | 'deferred' | 'joined';
-  /** When the phase ends by itself; while joined, when the application's permission ends. */
+  /** When the phase times out or, once joined, when the permission expires. */
   readonly deadline: number;
   readonly badMessages: number;
   readonly heardAt: number;
@@ -21,14 +21,11 @@ export interface ConnectionState<C> {
 
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
-/** One socket as the hub knows it, from the welcome on. */
+/** The hub's state for one admitted socket. */
 export interface Connection<C> extends Writable<ConnectionState<C>> {
   readonly traffic: Traffic;
   hello: HelloMessage | undefined;
-  /**
-   * Members that the application has removed since the hub asked it about this client. The application may have
-   * given its answer before it removed them.
-   */
+  /** Removals requested while authorization was pending, which the verdict may not reflect. */
   removals: readonly Removal[];
   member: Member<C> | undefined;
 }
@@ -59,7 +56,7 @@ export function stateOf<C>(connection: Connection<C>): ConnectionState<C> {
   return state;
 }
 
-/** The hub asks a client for a sign of life after so many ms of silence. */
+/** How long a client may be silent before the hub pings it. */
 export const askAfterMs = ({ heartbeatMs, idleTimeoutMs }: SignalingLimits): number =>
-  // A hidden page may ping only once a minute, but answers a question at once.
+  // A hidden page may send pings only once a minute, but it answers them immediately.
   Math.min(1.5 * heartbeatMs, (heartbeatMs + idleTimeoutMs) / 2);

@@ -1,4 +1,4 @@
-/** The rules of signaling without a network, for applications that write a host of their own. */
+/** The signaling state machine, free of I/O, for building a server on any platform. */
 import {
   type ClientMessage,
   type HelloMessage,
@@ -32,38 +32,43 @@ export { DEFAULT_LIMITS, resolveLimits, type SignalingLimits } from './limits.ts
 export { LogEvent } from './log-event.ts';
 export type { Removal } from './presence.ts';
 
-/** What the hub needs; it has no randomness and no cryptography of its own. */
+/** Options for {@link Hub}. The host supplies randomness and hashing. */
 export interface HubOptions extends Ids {
   readonly limits: SignalingLimits;
-  /** Called when a client comes, goes, or is turned away. It must not call the hub. */
+  /** Called when a client joins, disconnects or is rejected. Must not call back into the hub. */
   readonly log?: (event: LogEvent) => void;
 }
 
-/** Sizes of what the hub holds right now. */
+/** A snapshot of the hub's counts. */
 export interface HubMetrics {
-  /** Open sockets, those included that are in no room yet. */
+  /** Open sockets, including pending ones. */
   readonly sockets: number;
-  /** Sockets that are in no room yet. */
+  /** Sockets that have not joined a room yet. */
   readonly pending: number;
   /** Rooms with members. */
   readonly rooms: number;
-  /** Members of all rooms, those included that are away. */
+  /** Members across all rooms, including those that are away. */
   readonly members: number;
-  /** Members that have lost their socket and may still come back. */
+  /** Disconnected members that can still resume. */
   readonly away: number;
-  /** Network addresses, and users that `authorize` has named, that are remembered for their limits. */
+  /** Addresses and users tracked for rate limiting. */
   readonly addresses: number;
 }
 
-/** What a hub knows. It is plain data when the host names its sockets by plain data. */
+/** A snapshot of a hub. It is serializable if the socket handles are. */
 export interface HubState<C> extends SocketsState<C> {
   readonly presence: PresenceState<C>;
   readonly isDraining: boolean;
 }
 
 /**
- * The signaling server without sockets, clock or timers: every call says what happened at `now` (any
- * monotonic ms) and gives the effects. No input makes it throw, and no client reaches past its room.
+ * The signaling server as a state machine with no sockets, clock or timers. Each call reports an
+ * event at time `now` (monotonic milliseconds) and returns the effects to execute. No client input
+ * can make it throw or reach another room.
+ *
+ * @example
+ * const hub = new Hub({ limits: resolveLimits(), randomId, digest });
+ * for (const effect of hub.open(socket, { room, address, now: performance.now() })) execute(effect);
  */
 export class Hub<C> {
   readonly #limits: SignalingLimits;
@@ -82,7 +87,7 @@ export class Hub<C> {
     this.#presence = new Presence({ ...options, send });
   }
 
-  /** Counts, taken from the live state. */
+  /** Returns the current counts. */
   metrics(): HubMetrics {
     return { ...this.#sockets.counts, ...this.#presence.counts };
   }
@@ -94,14 +99,14 @@ export class Hub<C> {
   }
 
   /**
-   * Grows when `state()` changes, but not with a signal. A host whose sockets outlast its process stores
-   * the state whenever this has grown, before it carries out the effects.
+   * Increases when `state()` needs saving, which relaying a signal never does. A host whose sockets
+   * outlive its process must save the state before it executes the effects.
    */
   get revision(): number {
     return this.#revision;
   }
 
-  /** All that another hub needs to go on from here. Its host must give it the same clock. */
+  /** Returns a snapshot for `restore()`. The restored hub must use the same clock. */
   state(): HubState<C> {
     return {
       ...this.#sockets.state(),
@@ -111,8 +116,7 @@ export class Hub<C> {
   }
 
   /**
-   * Has a new hub go on from the `state()` of an earlier one, with the sockets that are `open` now. A peer
-   * whose socket has closed in between is away from now on.
+   * Restores a new hub from a snapshot. Members whose sockets are no longer in `open` become away.
    */
   restore(
     state: HubState<C> | undefined,
@@ -126,13 +130,13 @@ export class Hub<C> {
     for (const connection of this.#sockets.all) {
       if (!open.has(connection.socket)) this.#leave(connection, CLOSE.goingAway, now);
       else if (connection.phase === 'authorizing')
-        // The application told its verdict to the earlier process, so the client has to ask again.
+        // The verdict was lost with the previous process, so the client must reconnect.
         this.#expel(connection, closing('restart'), now);
     }
     return this.#drain();
   }
 
-  /** A socket opened for a room, from a network address. */
+  /** Handles a new socket. */
   open(socket: C, arrival: Arrival): Effect<C>[] {
     const refusal = this.#admit(socket, arrival);
     if (refusal !== undefined) {
@@ -152,7 +156,7 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** A text frame came. */
+  /** Handles a text frame. */
   message(socket: C, text: string, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
     if (connection === undefined) return [];
@@ -164,7 +168,7 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** The host has answered a ping of this socket by itself, at the time `at`. */
+  /** Records that the host answered a ping on the hub's behalf at time `at`. */
   heard(socket: C, at: number): void {
     const connection = this.#sockets.get(socket);
     if (connection === undefined || at <= connection.heardAt) return;
@@ -172,7 +176,7 @@ export class Hub<C> {
     this.#confirm(connection.member);
   }
 
-  /** The verdict on an earlier `authorize` effect; ignored once the socket has gone. */
+  /** Handles the result of an `authorize` effect. Ignored if the socket has closed. */
   authorized(socket: C, verdict: Verdict, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
     if (connection?.phase !== 'authorizing') return [];
@@ -186,7 +190,9 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** The host has a reason to close a socket, such as a binary frame or a slow reader. */
+  /**
+   * Closes a socket for a reason that the host detected, such as a binary frame or a slow reader.
+   */
   refuse(
     socket: C,
     { code, reason, now }: { code: number; reason: string; now: number },
@@ -197,8 +203,8 @@ export class Hub<C> {
   }
 
   /**
-   * The host has not sent a signal, as too much waits for its socket. The hub tells the sender, and leaves the
-   * receiver alone: else members could have each other disconnected as slow readers.
+   * Handles a signal that the host dropped because of backpressure. The sender gets an error and
+   * the recipient stays connected, so members cannot get each other disconnected as slow readers.
    */
   unsent(socket: C, { from, ...ref }: SignalOrigin): Effect<C>[] {
     const sender = this.#sockets.get(socket)?.member?.room.members.get(from)?.socket;
@@ -207,7 +213,7 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** The application removes members. Their sockets are closed, and they cannot resume. */
+  /** Removes the matching members and closes their sockets. They cannot resume. */
   remove(who: Removal): Effect<C>[] {
     for (const member of this.#presence.find(who)) {
       this.#unseat(member.socket, closing('removed'));
@@ -219,14 +225,14 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** Either side has closed the socket. After code 1000 its member leaves; after others it may come back. */
+  /** Handles a closed socket. With code 1000 the member leaves; otherwise it may resume. */
   close(socket: C, code: number, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
     if (connection !== undefined) this.#leave(connection, code, now);
     return this.#drain();
   }
 
-  /** Ends sockets and members whose time is up. The host calls it once a second, or at `sweepAt()`. */
+  /** Expires sockets and members. Call it once per second, or at `sweepAt()`. */
   sweep(now: number): Effect<C>[] {
     for (const connection of this.#sockets.all) {
       if (now >= connection.deadline)
@@ -238,14 +244,19 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** A host that sleeps calls `sweep()` at this time; `undefined`: never, as the hub is empty. */
+  /**
+   * Returns when a hibernating host should next call `sweep()`, or `undefined` if the hub is empty.
+   */
   sweepAt(now: number): number | undefined {
     if (this.isEmpty) return undefined;
     const at = Math.min(this.#sockets.dueAt(now), this.#presence.leavesAt);
     return at === Infinity ? this.#sockets.forgetsAt : at;
   }
 
-  /** Ends the hub for good: tells all clients to come back within `spreadMs`, and closes their sockets. */
+  /**
+   * Shuts down permanently. Asks all clients to reconnect within `spreadMs`, and closes their
+   * sockets.
+   */
   shutdown(spreadMs: number): Effect<C>[] {
     this.#isDraining = true;
     this.#revision += 1;
@@ -257,7 +268,7 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** Adds a socket, or says why it has to be closed. */
+  /** Adds a socket, or returns the reason for rejecting it. */
   #admit(socket: C, arrival: Arrival): Closing | undefined {
     if (this.#isDraining) return closing('restart');
     const { isFull } = this.#sockets;
@@ -282,7 +293,10 @@ export class Hub<C> {
     connection.isPinged = false;
   }
 
-  /** A client that speaks on its resumed socket has its new token, so the former one ends. */
+  /**
+   * Revokes the previous resume token: a message on the resumed socket shows that the new one
+   * arrived.
+   */
   #confirm(member: Member<C> | undefined): void {
     if (member?.formerDigest === undefined) return;
     member.formerDigest = undefined;
@@ -396,7 +410,7 @@ export class Hub<C> {
     const resume = this.#presence.renewToken(member);
     const servers = iceServers === undefined ? {} : { iceServers };
     this.#send(socket, { type: 'ready', peer, resume, peers, seq, ...servers });
-    // A client that resumes may have kept its view from before the gap: this has it replace that.
+    // Makes a resuming client replace any peer list that it kept while disconnected.
     if (isBack) this.#send(socket, { type: 'peers', peers, seq });
   }
 
@@ -424,7 +438,7 @@ export class Hub<C> {
     this.#lose(connection.member, why.code, now);
   }
 
-  /** Closes the socket of a member that has lost its place to another one. */
+  /** Closes the socket of a member that was replaced or removed. */
   #unseat(socket: C | undefined, why: Closing): void {
     const connection = socket === undefined ? undefined : this.#sockets.get(socket);
     if (connection !== undefined) this.#end(connection, why);
@@ -443,7 +457,7 @@ export class Hub<C> {
     this.#sockets.remove(connection);
   }
 
-  /** The socket has ended, and the hub was not the one to close it. */
+  /** Handles a socket that the hub did not close itself. */
   #leave(connection: Connection<C>, code: number, now: number): void {
     this.#forget(connection);
     this.#tell('closed', connection, { code });
@@ -478,20 +492,20 @@ export class Hub<C> {
   }
 }
 
-/** A client in the log: it has a connection, or the hub has refused its socket at once. */
+/** The logged fields of a client, which may have been rejected before it had a `Connection`. */
 type LoggedClient = Pick<ConnectionState<unknown>, 'address' | 'roomId'> & {
   readonly user?: string | undefined;
   readonly member?: { readonly peer: string } | undefined;
 };
 
-/** A permission without an end lasts for longer than any process. */
+/** The lifetime of a permission that never expires. */
 const FOREVER_MS = Number.MAX_SAFE_INTEGER;
-/** The errors that clients are told before their sockets are closed with these codes. */
+/** The error that is sent before a socket is closed with each of these codes. */
 const ERRORS: ReadonlyMap<number, ErrorCode> = new Map([
   [CLOSE.unauthorized, 'unauthorized'],
   [CLOSE.roomFull, 'room_full'],
 ]);
-/** Why the hub closes a socket when the time for its phase is over. */
+/** The close reason for a timeout in each phase. */
 const EXPIRY = {
   greeted: 'no hello',
   authorizing: 'authorization timed out',

@@ -1,7 +1,7 @@
-/** The randomness and the cryptography that hosts bring, as each platform has its own. */
+/** Platform-specific randomness and hashing, supplied by the host. */
 export interface Ids {
   /** 128 random bits as base64url. */
   readonly randomId: () => string;
-  /** SHA-256 as text. */
+  /** Returns a SHA-256 digest as a string. */
   readonly digest: (text: string) => string;
 }

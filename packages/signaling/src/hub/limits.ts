@@ -1,51 +1,52 @@
 import { formatValue } from '../protocol/option-check.ts';
 
-/** What one hub lets its sockets do. Every limit has a documented answer when it is reached. */
+/**
+ * The resource limits of a server. Numbers in parentheses are the close codes for exceeding them.
+ */
 export interface SignalingLimits {
-  /** Largest frame in bytes of UTF-8; a larger one closes the socket with 1009. */
+  /** Maximum frame size in UTF-8 bytes (1009). */
   readonly maxMessageBytes: number;
-  /**
-   * Time in ms from opening to a valid `hello` (then 4408), and again for `authorize` to answer (then
-   * 1013).
-   */
+  /** Time allowed for a valid `hello` (4408), and then again for `authorize` to return (1013). */
   readonly helloTimeoutMs: number;
-  /** Interval in ms at which clients are asked to ping. */
+  /** How often clients are asked to ping. */
   readonly heartbeatMs: number;
-  /** Silence in ms after which a socket is closed (1001) and its member is `away`. */
+  /** How long a socket may be silent before it is closed (1001) and its member becomes `away`. */
   readonly idleTimeoutMs: number;
-  /** Time in ms for which an `away` member may resume under its id. */
+  /** How long an `away` member can resume with the same id. */
   readonly resumeWindowMs: number;
-  /** Members of one room, those `away` included; one more is told `room_full` and closed with 4503. */
+  /**
+   * Maximum members per room, including those that are `away` (4503, after a `room_full` error).
+   */
   readonly maxRoomPeers: number;
-  /** Refill of a socket's message bucket; over it a message is dropped with `rate_limited`. */
+  /** Sustained message rate per socket. Excess messages are dropped with `rate_limited`. */
   readonly messagesPerSec: number;
-  /** Size of the message bucket; a debt of the same size closes the socket with 4429. */
+  /** Message burst per socket. Overdrawing it by the same amount closes the socket (4429). */
   readonly messagesBurst: number;
-  /** Refill of a socket's byte bucket, in bytes a second. */
+  /** Sustained byte rate per socket. */
   readonly bytesPerSec: number;
-  /** Size of the byte bucket; a debt of the same size closes the socket with 4429. */
+  /** Byte burst per socket. Overdrawing it by the same amount closes the socket (4429). */
   readonly bytesBurst: number;
-  /** Malformed messages of one socket: the last one closes it with 4400. */
+  /** The number of malformed messages that closes a socket (4400). */
   readonly maxBadMessages: number;
-  /** Sockets that one address, or one user, may open a minute, in bursts of the same size; then 4429. */
+  /** New sockets per minute for each address or user, and also the burst size (4429). */
   readonly joinsPerIpPerMin: number;
-  /** Open sockets of one address, or of one user; then 4429. */
+  /** Maximum open sockets for each address or user (4429). */
   readonly maxSocketsPerIp: number;
-  /** Open sockets of the hub; then 1013. */
+  /** Maximum open sockets in total (1013). */
   readonly maxSockets: number;
-  /** Rooms of the hub; then 1013. */
+  /** Maximum number of rooms (1013). */
   readonly maxRooms: number;
-  /** Sockets that have not been let into a room yet; then 1013. */
+  /** Maximum sockets that have not joined a room yet (1013). */
   readonly maxPendingHello: number;
-  /** Bytes waiting for a slow reader; then 1013. */
+  /** Maximum bytes buffered for a slow reader (1013). */
   readonly maxBufferedBytes: number;
-  /** Delay in ms of the answer to an address's first refused `hello`; doubles with each further one. */
+  /** Response delay after an address's first authorization failure. Doubles with each failure. */
   readonly authDelayMs: number;
-  /** Longest such delay in ms. */
+  /** The upper bound for that delay. */
   readonly maxAuthDelayMs: number;
 }
 
-/** The limits that hold unless the application gives others. */
+/** The default server limits. */
 export const DEFAULT_LIMITS: SignalingLimits = Object.freeze({
   // A data-channel description is a few kB.
   maxMessageBytes: 16 * 1024,
@@ -53,12 +54,12 @@ export const DEFAULT_LIMITS: SignalingLimits = Object.freeze({
   // Proxies cut idle sockets after 60 to 100 s.
   heartbeatMs: 25_000,
   idleTimeoutMs: 60_000,
-  // A client that reloads its page or changes its network is back within this time.
+  // Long enough for a page reload or a network change.
   resumeWindowMs: 30_000,
   // A full mesh of 64 has 2,016 links.
   maxRoomPeers: 64,
   messagesPerSec: 50,
-  // An honest client that joins a full room sends up to eight messages to every member at once.
+  // A client joining a full room sends a burst of up to eight messages to each member.
   messagesBurst: 8 * 64,
   bytesPerSec: 64 * 1024,
   bytesBurst: 1024 * 1024,
@@ -66,7 +67,7 @@ export const DEFAULT_LIMITS: SignalingLimits = Object.freeze({
   // Many users may share one address behind a NAT.
   joinsPerIpPerMin: 120,
   maxSocketsPerIp: 64,
-  // 40 kB a socket with TLS and kernel buffers make 0.8 GB.
+  // About 0.8 GB, at 40 kB per socket including TLS and kernel buffers.
   maxSockets: 20_000,
   maxRooms: 20_000,
   maxPendingHello: 1_000,
@@ -79,10 +80,13 @@ const isLimit = (name: string): name is keyof SignalingLimits =>
   Object.hasOwn(DEFAULT_LIMITS, name);
 
 /**
- * Completes and checks limits. `messagesBurst` follows `maxRoomPeers` unless it is given.
+ * Validates limits and fills in the defaults.
  *
- * @throws TypeError for an unknown name or no number, RangeError for anything but a positive safe
- * integer or for an idle timeout that is not longer than the heartbeat.
+ * @param given - Overrides. Unless set, `messagesBurst` scales with `maxRoomPeers`.
+ * @returns The complete, frozen limits.
+ * @throws `TypeError` if a limit is unknown or not a number.
+ * @throws `RangeError` if a limit is not a positive integer, or `idleTimeoutMs` does not exceed
+ * `heartbeatMs`.
  */
 export function resolveLimits(given: Partial<SignalingLimits> = {}): SignalingLimits {
   const maxPeers = given.maxRoomPeers ?? DEFAULT_LIMITS.maxRoomPeers;

@@ -1,16 +1,19 @@
 /**
- * One event for the log. Printed, or as JSON, it has neither address nor room. Applications that need them can ask for
- * them: a room id may be all that a stranger needs to enter.
+ * An event for the `log` hook. `address` and `room` are readable but are omitted when the event is
+ * printed or serialized, because a room id may be all that an attacker needs to join.
  */
 export class LogEvent {
   /**
-   * `joined`: a client has entered its room, or come back to it. `refused`: the server has turned it away, before or
-   * after that. `closed`: its socket has ended for any other reason.
+   * What happened.
+   *
+   * - `joined`: the client joined or resumed.
+   * - `refused`: the server rejected the client, before or after it joined.
+   * - `closed`: the socket closed for any other reason.
    */
   declare readonly type: 'joined' | 'refused' | 'closed';
-  /** Id under which the room knows the client. */
+  /** The client's peer id. */
   declare readonly peer?: string;
-  /** The user that `authorize` has named. */
+  /** The user id returned by `authorize`. */
   declare readonly user?: string;
   /** Close code of the socket. */
   declare readonly code?: number;
@@ -26,7 +29,7 @@ export class LogEvent {
     this.#client = client;
   }
 
-  /** Network address of the client, as its limits are counted: of an IPv6 address the first half. */
+  /** The client address used for rate limiting. For IPv6, this is the /64 prefix. */
   get address(): string {
     return this.#client.address;
   }

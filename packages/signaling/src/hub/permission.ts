@@ -9,22 +9,24 @@ import {
 import { isRoomId } from '../protocol/protocol.ts';
 import type { Removal } from './hub.ts';
 
-/** `authorize` may give this in place of `true`, to let a client in and say who it is, or for how long. */
+/**
+ * Return this from `authorize` instead of `true` to identify the user or set an expiration time.
+ */
 export interface Permission {
   /**
-   * Your name for the user, 1 to 256 characters. What limits an address then limits each user too, wherever it
-   * comes from, and `remove()` finds the user by it.
+   * Your user id, 1 to 256 characters. Per-address limits also apply per user, and `remove()` can
+   * select by it.
    */
   readonly user?: string;
   /**
-   * Time in ms since 1970 at which the permission ends. The server then closes the socket, and the client comes back
-   * with a fresh token.
+   * When the permission expires, as a Unix timestamp in milliseconds. The server then closes the
+   * socket, and the client reconnects with a fresh token.
    */
   readonly expiresAt?: number;
 }
 
 const MAX_USER_LENGTH = 256;
-// Later than any number of seconds since 1970, for which a time in ms may be mistaken.
+// Catches timestamps that were given in seconds by mistake.
 const MIN_TIME_MS = 10 ** 11;
 
 const NAME: Rule = [
@@ -49,9 +51,9 @@ const REMOVAL: Rules<Removal> = {
 };
 
 /**
- * Reads what `authorize` gave; `undefined` when it refuses.
+ * Validates the result of `authorize`. Returns `undefined` if access was denied.
  *
- * @throws TypeError or RangeError for anything but a boolean or a permission, such as a `Response`.
+ * @throws TypeError or RangeError for an unexpected value, such as a `Response`.
  */
 export function readPermission(given: unknown): Permission | undefined {
   if (!given) return undefined;
@@ -65,7 +67,7 @@ export function readPermission(given: unknown): Permission | undefined {
   return given as Permission;
 }
 
-/** @throws TypeError or RangeError for anything that names no members. */
+/** @throws TypeError or RangeError if the selector is empty or invalid. */
 export function checkRemoval(given: unknown): asserts given is Removal {
   checkFields(
     'members to remove must be { room, user, peer }, or some of these',
@@ -76,7 +78,7 @@ export function checkRemoval(given: unknown): asserts given is Removal {
 }
 
 /**
- * Refuses a field that is undefined, too: an application that does not know a user would otherwise let in every client,
+ * Also rejects fields set to `undefined`. Otherwise a failed user lookup would admit every client,
  * or remove every member.
  */
 function checkFields<Fields>(

@@ -3,38 +3,37 @@ import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';
 import { type Member, Room, sourceOf } from './room.ts';
 
-/** What presence needs from its surroundings. */
 export interface PresenceOptions<C> extends Ids {
   readonly limits: SignalingLimits;
   readonly send: (socket: C, message: ServerMessage) => void;
 }
 
-/** A member as a host stores it. */
+/** The persisted state of a member. */
 export interface MemberState<C> extends Omit<Member<C>, 'room'> {
   readonly room: string;
 }
 
-/** All members as a host stores them, and the peer ids of those away, in the order in which they went. */
+/** The persisted state of all members. `away` lists peer ids in the order they disconnected. */
 export interface PresenceState<C> {
   readonly members: readonly MemberState<C>[];
   readonly away: readonly string[];
 }
 
-/** The place in a room that a new socket has got. */
+/** The result of joining or resuming. */
 export interface Placed<C> {
   readonly member: Member<C>;
-  /** The socket that has lost its place to the new one. */
+  /** The socket that the new one displaced. */
   readonly replaced: C | undefined;
 }
 
-/** A socket that asks for a place in a room. */
+/** A socket that is asking to join a room. */
 export interface Seeker<C> {
   readonly socket: C;
-  /** The user or the address for which the place counts; see `sourceOf`. */
+  /** The user or address that the member counts against. See `sourceOf()`. */
   readonly source: string;
 }
 
-/** Names the members that an application removes: all that have every property given. */
+/** Selects the members to remove: those that match every given property. */
 export interface Removal {
   readonly room?: string;
   readonly user?: string;
@@ -42,8 +41,8 @@ export interface Removal {
 }
 
 /**
- * Who is in which room, and who is away and may come back. Tells each member every change of its
- * own room once, under consecutive numbers.
+ * Tracks room membership. Notifies each member of every change in its room exactly once, with
+ * consecutive sequence numbers.
  */
 export class Presence<C> {
   readonly #limits: SignalingLimits;
@@ -51,7 +50,7 @@ export class Presence<C> {
   readonly #digest: (text: string) => string;
   readonly #send: (socket: C, message: ServerMessage) => void;
   readonly #rooms = new Map<string, Room<C>>();
-  /** The members that are away, in the order in which they lost their sockets. */
+  /** Away members, in the order they disconnected. */
   readonly #away = new Set<Member<C>>();
 
   constructor({ limits, randomId, digest, send }: PresenceOptions<C>) {
@@ -67,7 +66,7 @@ export class Presence<C> {
     return { rooms: this.#rooms.size, members, away: this.#away.size };
   }
 
-  /** Adds a member to a room, or says why it cannot. */
+  /** Adds a member to a room, or returns the reason for rejecting it. */
   join(
     roomId: string,
     { socket, source, meta }: Seeker<C> & { readonly meta: string | undefined },
@@ -89,7 +88,7 @@ export class Presence<C> {
     return { member, replaced };
   }
 
-  /** Gives a new socket the place that its client had before, even if the old socket still seems open. */
+  /** Moves an existing member to a new socket, even if the old one still looks open. */
   resume(
     roomId: string,
     { socket, source, token }: Seeker<C> & { readonly token: string | undefined },
@@ -102,34 +101,35 @@ export class Presence<C> {
     const replaced = member.socket;
     member.socket = socket;
     member.source = source;
-    // The message with the new token may get lost, so the old one stays good until the client speaks.
+    // The new token may be lost in transit, so the old one stays valid until the client sends a
+    // message.
     member.formerDigest = digest;
     if (this.#away.delete(member))
       this.#tell(member, (seq) => ({ type: 'back', peer: member.peer, seq }));
     return { member, replaced };
   }
 
-  /** Issues the token with which this place can be taken over next. */
+  /** Issues the member's next resume token. */
   renewToken(member: Member<C>): string {
     const token = this.#randomId();
     member.resumeDigest = this.#digest(token);
     return token;
   }
 
-  /** A member has lost its socket. It keeps its place for `resumeWindowMs`. */
+  /** Marks a member as away. It can resume within `resumeWindowMs`. */
   lose(member: Member<C>, now: number): void {
     member.socket = undefined;
     member.awaySince = now;
     this.#away.add(member);
     this.#tell(member, (seq) => ({ type: 'away', peer: member.peer, seq }));
-    // At most `maxSockets` members may be away. The one that has been away the longest has to leave.
+    // At most `maxSockets` members may be away. Evict the oldest first.
     for (const oldest of this.#away) {
       if (this.#away.size <= this.#limits.maxSockets) break;
       this.leave(oldest, 'timeout');
     }
   }
 
-  /** Removes a member for good, and its room when that is empty. */
+  /** Removes a member permanently, and deletes its room if it is now empty. */
   leave(member: Member<C>, reason: LeftReason): void {
     const { room, peer } = member;
     this.#away.delete(member);
@@ -138,7 +138,7 @@ export class Presence<C> {
     this.#tell(member, (seq) => ({ type: 'left', peer, reason, seq }));
   }
 
-  /** The members that an application wants to remove. */
+  /** Returns the members that match a selector. */
   find({ room, user, peer }: Removal): readonly Member<C>[] {
     const rooms = room === undefined ? [...this.#rooms.values()] : [this.#rooms.get(room)];
     const source = user === undefined ? undefined : sourceOf({ address: '', user });
@@ -148,7 +148,7 @@ export class Presence<C> {
       .filter((member) => peer === undefined || member.peer === peer);
   }
 
-  /** Removes the members that did not come back in time, and gives whether there were any. */
+  /** Removes members that did not resume in time, and returns whether there were any. */
   sweep(now: number): boolean {
     const before = this.#away.size;
     for (const member of this.#away) {
@@ -158,7 +158,7 @@ export class Presence<C> {
     return this.#away.size < before;
   }
 
-  /** `sweep()` removes the next member that is away at this time. */
+  /** When the next away member expires. */
   get leavesAt(): number {
     for (const { awaySince } of this.#away) return awaySince + this.#limits.resumeWindowMs;
     return Infinity;
@@ -172,7 +172,7 @@ export class Presence<C> {
     };
   }
 
-  /** Takes over the members of an earlier hub's `state()`, and gives them by their sockets. */
+  /** Restores a snapshot and returns the connected members, keyed by socket. */
   restore({ members, away }: PresenceState<C>): Map<C, Member<C>> {
     const known = new Map<string, Member<C>>();
     const present = new Map<C, Member<C>>();
@@ -191,7 +191,7 @@ export class Presence<C> {
     return present;
   }
 
-  /** Forgets all rooms and members, and tells no client. */
+  /** Drops all rooms and members without notifying clients. */
   clear(): void {
     this.#rooms.clear();
     this.#away.clear();

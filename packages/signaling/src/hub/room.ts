@@ -1,34 +1,36 @@
 import type { PeerInfo } from '../protocol/protocol.ts';
 
-/** The network address of a client, and its user where the application has named one. */
+/** A client's network address, and its user id if `authorize` returned one. */
 export interface Client {
   readonly address: string;
   readonly user: string | undefined;
 }
 
-/** One peer's place in a room. It outlives the socket by the resume window. */
+/** A peer's membership in a room. It outlives the socket by the resume window. */
 export interface Member<C> {
   readonly peer: string;
   readonly room: Room<C>;
   readonly meta: string | undefined;
-  /** The user or the address for which its place counts; see {@link sourceOf}. */
+  /** The user or address that the member counts against. See {@link sourceOf}. */
   source: string;
   /** Its socket, `undefined` while it is away. */
   socket: C | undefined;
   awaySince: number;
-  /** Digest of the token that may take this place over. */
+  /** The digest of the current resume token. */
   resumeDigest: string;
-  /** Digest of the token before that, until the client has shown that it got the new one. */
+  /** The digest of the previous token, kept until the client confirms the current one. */
   formerDigest: string | undefined;
-  /** Number of the last change of the room that the hub has told this member. */
+  /** The sequence number of the last presence change sent to this member. */
   seq: number;
 }
 
-/** Limits count a client for its user where the application has named one, else for its address. */
+/**
+ * Returns the key that a client's limits are counted under: its user if known, or else its address.
+ */
 export const sourceOf = ({ address, user }: Client): string =>
   user === undefined ? address : `user ${user}`;
 
-/** The peers that meet under one room id. They can send to no peer of another room. */
+/** The peers that share a room id. Signals never cross rooms. */
 export class Room<C> {
   readonly id: string;
   readonly members = new Map<string, Member<C>>();
@@ -60,9 +62,11 @@ export class Room<C> {
   }
 
   /**
-   * Chooses the member of a full room that makes way for a newcomer from `source`. The source with the most places
-   * loses one if it then still has as many as the newcomer's, so no single address can fill a room. Otherwise only a
-   * member of the newcomer's own source goes, if it is away, so a member whose network blinks keeps its place.
+   * Picks the member to evict from a full room for a new client from `source`.
+   *
+   * The source with the most members loses one if it would still have as many as `source`, so no
+   * address can monopolize a room. Otherwise only an away member from the same source is evicted,
+   * so a brief outage does not cost a member its slot.
    */
   memberToReplace(source: string): Member<C> | undefined {
     const own: Member<C>[] = [];
@@ -73,7 +77,7 @@ export class Room<C> {
       places.push(member);
     }
     const [most = own] = [...bySource.values()].sort((a, b) => b.length - a.length);
-    // The older members of a source were there before it had too many.
+    // Prefer the newest member: the older ones joined before the source exceeded its share.
     if (most.length > own.length + 1) return longestAway(most) ?? most.at(-1);
     return longestAway(own);
   }
@@ -84,7 +88,7 @@ function longestAway<C>(members: readonly Member<C>[]): Member<C> | undefined {
   return away.sort((a, b) => a.awaySince - b.awaySince)[0];
 }
 
-/** Compares in a time that does not depend on where two texts differ. */
+/** Compares two strings in constant time. */
 function isEqual(a: string, b: string): boolean {
   if (a.length !== b.length) return false;
   let difference = 0;

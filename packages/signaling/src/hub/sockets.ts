@@ -16,17 +16,17 @@ export interface Arrival {
   readonly now: number;
 }
 
-/** What a host stores of the sockets of its hub. */
+/** The persisted state of a hub's sockets. */
 export interface SocketsState<C> {
   readonly connections: readonly ConnectionState<C>[];
   readonly addresses: readonly AddressState[];
 }
 
-/** The open sockets of a hub, and the limits of the addresses and users that they belong to. */
+/** Tracks a hub's open sockets and enforces the per-address and per-user limits. */
 export class Sockets<C> {
   readonly #limits: SignalingLimits;
   readonly #open = new Map<C, Connection<C>>();
-  /** The sockets that are in no room yet, the oldest first. */
+  /** Sockets that have not joined a room yet, oldest first. */
   readonly #pending = new Set<Connection<C>>();
   readonly #book: AddressBook<C>;
 
@@ -39,7 +39,7 @@ export class Sockets<C> {
     return { sockets: this.#open.size, pending: this.#pending.size, addresses: this.#book.size };
   }
 
-  /** All open sockets, in a list that stays the same while the caller closes some of them. */
+  /** Returns a copy, so that callers can close sockets while iterating. */
   get all(): readonly Connection<C>[] {
     return [...this.#open.values()];
   }
@@ -48,16 +48,16 @@ export class Sockets<C> {
     return this.#open.get(socket);
   }
 
-  /** Whether the hub can take no further socket unless it closes one. */
+  /** Whether admitting a socket requires evicting another. */
   get isFull(): boolean {
     const { maxSockets, maxPendingHello } = this.#limits;
     return this.#open.size >= maxSockets || this.#pending.size >= maxPendingHello;
   }
 
   /**
-   * The socket that makes room for one from `address`: the oldest that still owes its `hello`, or waits to be told
-   * that it is refused. An honest client says hello at once, so this one has had the most time. An address never
-   * gains by opening more sockets.
+   * Picks the socket to evict for a new one from `address`: the oldest that has not sent `hello` or
+   * is awaiting a delayed rejection. Legitimate clients send `hello` immediately. Sockets from the
+   * same address are skipped, so opening more gains nothing.
    */
   silentFor(address: string): Connection<C> | undefined {
     for (const connection of this.#pending)
@@ -71,13 +71,13 @@ export class Sockets<C> {
     return this.#put(newConnection(this.#limits, { socket, room, address, now }));
   }
 
-  /** Counts a socket for a user as well. Gives false when the user has too many. */
+  /** Also counts a socket against a user. Returns false if the user is over a limit. */
   assign(connection: Connection<C>, user: string, now: number): boolean {
     connection.user = user;
     return this.#book.admit(sourceOf(connection), connection.socket, now);
   }
 
-  /** The socket stands for a member from now on, until `deadline` at most. */
+  /** Marks the connection as joined until `deadline`. */
   seat(connection: Connection<C>, member: Member<C>, deadline: number): void {
     this.#pending.delete(connection);
     Object.assign(connection, { phase: 'joined', hello: undefined, member, deadline });
@@ -90,26 +90,28 @@ export class Sockets<C> {
     for (const source of [address, sourceOf(connection)]) this.#book.release(source, socket);
   }
 
-  /** Notes that a client of this address was refused. Gives the ms to wait before it is told. */
+  /**
+   * Records an authorization failure and returns how long to delay the response, in milliseconds.
+   */
   refused(address: string, now: number): number {
     return this.#book.refused(address, now);
   }
 
-  /** Forgets addresses and users without a socket that nothing limits any more. */
+  /** Drops idle addresses and users whose rate limits have expired. */
   sweep(now: number): void {
     this.#book.sweep(now);
   }
 
-  /** When the next socket is to be closed, or asked for a sign of life; `Infinity` when there is none. */
+  /** When the next socket must be closed or pinged, or `Infinity` if there are none. */
   dueAt(now: number): number {
     const times = this.all.map(({ deadline }) => deadline);
-    // The hub closes no quiet socket before it has asked its client once for a sign of life.
+    // Wake often enough to ping every idle socket before it times out.
     const idleMs = this.#limits.idleTimeoutMs - askAfterMs(this.#limits);
     if (this.#open.size > this.#pending.size) times.push(now + idleMs);
     return Math.min(...times);
   }
 
-  /** From then on `sweep()` forgets every address and user that has no socket now. */
+  /** The time by which every currently idle address and user will have expired. */
   get forgetsAt(): number {
     return this.#book.forgetsAt;
   }

@@ -5,8 +5,9 @@ export interface Level {
 }
 
 /**
- * Allows `perSec` units a second in bursts of `burst`. The bucket charges refused units too, so a client
- * that keeps sending runs up a debt. A debt of one burst, the largest possible, marks a flood.
+ * Allows `perSec` units per second, in bursts of up to `burst`. Unlike a standard token bucket it
+ * also charges for rejected units, so a client that keeps sending goes into debt. The debt is
+ * capped at one burst, which counts as a flood.
  */
 export class TokenBucket {
   readonly #burst: number;
@@ -14,7 +15,7 @@ export class TokenBucket {
   #tokens: number;
   #at: number;
 
-  /** A new bucket is full, unless it is made of the `level` of another one. */
+  /** The bucket starts full unless `tokens` is given. */
   constructor({
     perSec,
     burst,
@@ -27,7 +28,10 @@ export class TokenBucket {
     this.#at = now;
   }
 
-  /** Charges `cost`; gives the ms to wait until there is credit again, 0 when it was covered. */
+  /**
+   * Charges `cost`. Returns 0 if it was covered, or else the milliseconds until tokens are
+   * available.
+   */
   take(cost: number, now: number): number {
     this.#refill(now);
     this.#tokens = Math.max(this.#tokens - cost, -this.#burst);
@@ -43,13 +47,12 @@ export class TokenBucket {
     return this.#tokens <= -this.#burst;
   }
 
-  /** Whether the bucket is full, like a new one. */
   isFull(now: number): boolean {
     this.#refill(now);
     return this.#tokens >= this.#burst;
   }
 
-  /** The bucket is full again at this time if nothing more is taken from it. */
+  /** When the bucket will be full if nothing more is taken. */
   get fullAt(): number {
     return this.#at + Math.ceil((this.#burst - this.#tokens) / this.#perMs);
   }

@@ -1,10 +1,10 @@
 import type { SignalingLimits } from './limits.ts';
 import { TokenBucket } from './token-bucket.ts';
 
-/** When the sender of a signal that was not sent may try again. */
+/** The retry delay suggested to the sender of a dropped signal. */
 export const UNSENT_RETRY_MS = 1_000;
 
-/** How much one socket has sent lately, in messages and in bytes. */
+/** The message and byte rate limits of one socket. */
 export class Traffic {
   readonly #messages: TokenBucket;
   readonly #bytes: TokenBucket;
@@ -15,12 +15,12 @@ export class Traffic {
     this.#bytes = new TokenBucket({ perSec: bytesPerSec, burst: bytesBurst, now });
   }
 
-  /** Charges one message; gives the ms for which its sender should have waited. */
+  /** Charges one message. Returns the retry delay in milliseconds, or 0 if it is allowed. */
   take(size: number, now: number): number {
     return Math.max(this.#messages.take(1, now), this.#bytes.take(size, now));
   }
 
-  /** Whether the client has sent so much over its limits that the server has to close the socket. */
+  /** Whether the client is so far over its limits that it must be disconnected. */
   get isFlooded(): boolean {
     return this.#messages.isFlooded || this.#bytes.isFlooded;
   }

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** `doyen-signaling`: a signaling server of its own. */
+/** The `doyen-signaling` command, which runs a standalone server. */
 import type { IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 import { connectRedis } from '../cluster/redis-connection.ts';
@@ -30,7 +30,7 @@ Runs a signaling server until SIGINT or SIGTERM. It is told by the environment:
   METRICS_HOST  address to serve /metrics on (127.0.0.1)
   METRICS_PORT  port to serve /metrics on, 0 for any free one (none: it is not served)`;
 
-// Members finish the links that they are setting up. Docker kills a container 10 s after it has told it to end.
+// Lets members finish connecting to each other, well within Docker's 10 s stop timeout.
 const WAIT_MS = 2_000;
 
 interface Place {
@@ -63,9 +63,9 @@ function forwardedAddress(request: IncomingMessage): string {
 }
 
 /**
- * The command reads its settings from the environment.
+ * Reads the settings. Flags take precedence over environment variables.
  *
- * @throws TypeError or RangeError that names the first wrong variable.
+ * @throws TypeError or RangeError for the first invalid setting.
  */
 function readSettings() {
   const { HOST, PORT, ORIGINS, TRUST_PROXY, LOG, METRICS_HOST, METRICS_PORT } = process.env;
@@ -85,7 +85,7 @@ function readSettings() {
 const log = (event: LogEvent): void =>
   console.log(JSON.stringify({ time: new Date().toISOString(), ...event }));
 
-/** Serves the metrics on a port of their own, which no proxy shows to clients by mistake. */
+/** Serves metrics on a separate port, so that a proxy cannot expose them by accident. */
 async function serveMetrics(server: SignalingServer, place: Place): Promise<void> {
   const metrics = boundedServer(DEFAULT_LIMITS, (request, response) => {
     if (pathOf(request) !== '/metrics') return response.writeHead(404).end();
@@ -103,11 +103,10 @@ async function serve(): Promise<void> {
   const stop = async (): Promise<void> => {
     process.off('SIGINT', stop).off('SIGTERM', stop);
     await server?.close({ waitMs: WAIT_MS });
-    // Open connections to Redis, and of readers of the metrics, would keep the process alive.
+    // Open Redis and metrics connections would keep the process alive.
     process.exit();
   };
-  // The command listens for signals before it waits for Redis: the first process of a container ignores
-  // every signal without a listener.
+  // Register before waiting for Redis: PID 1 in a container ignores signals that have no handler.
   process.on('SIGINT', stop).on('SIGTERM', stop);
   const backplane = REDIS_URL === undefined ? {} : { backplane: await connectRedis(REDIS_URL) };
   server = createSignalingServer({ ...options, ...backplane });
@@ -126,7 +125,7 @@ function main(): void {
   }
   serve().catch((error: unknown) => {
     fail(error, 1);
-    // A server or a connection to Redis that is open already would keep the process alive.
+    // An open listener or Redis connection would keep the process alive.
     process.exit();
   });
 }

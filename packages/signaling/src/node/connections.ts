@@ -6,17 +6,17 @@ import { addressKey } from '../hub/gate.ts';
 import type { SignalingLimits } from '../hub/limits.ts';
 import { type Closing, closing, type Reason } from '../protocol/closing.ts';
 
-// The server cuts off a client that does not answer a close, so that closing sockets cannot pile up.
+// Bounds the closing handshake, so that half-closed sockets cannot pile up.
 export const CLOSE_TIMEOUT_MS = 2_000;
-// How often the http server looks for requests that are late.
+// How often the HTTP server checks for timed-out requests.
 const LATE_REQUESTS_MS = 1_000;
-// A client at its limit of sockets can still connect, so that the server can tell it of the limit.
+// Leaves headroom, so that a client at its socket limit can still connect and get a close code.
 const CONNECTIONS_PER_SOCKET = 2;
 
-/** The server calls this with the reason when it cuts off a client that has no WebSocket yet. */
+/** Called when a client is rejected before the WebSocket upgrade. */
 export type OnRefusal = (reason: 'late request' | 'too many connections') => void;
 
-/** An http server whose connections a client cannot use up by sending or reading slowly. */
+/** Creates an HTTP server whose connections cannot be exhausted by slow clients (Slowloris). */
 export function boundedServer(
   limits: SignalingLimits,
   listener: RequestListener,
@@ -33,7 +33,7 @@ export function boundedServer(
   server.on('drop', () => onRefusal('too many connections'));
   server.on('clientError', ({ code = '' }: NodeJS.ErrnoException, socket) => {
     if (code === LATE) onRefusal('late request');
-    // Without a listener Node gives the same answers.
+    // These match Node's default responses.
     reject(socket, STATUS_OF_ERRORS.get(code) ?? '400 Bad Request');
   });
   return server;
@@ -45,7 +45,7 @@ const STATUS_OF_ERRORS: ReadonlyMap<string, string> = new Map([
   ['HPE_HEADER_OVERFLOW', '431 Request Header Fields Too Large'],
 ]);
 
-/** Cuts off each further connection of an address that has twice `maxSocketsPerIp` already. */
+/** Limits each address to twice `maxSocketsPerIp` TCP connections. */
 export function boundAddresses(
   server: Server,
   { maxSocketsPerIp }: SignalingLimits,
@@ -76,11 +76,11 @@ const REASONS_OF_FRAMES: ReadonlyMap<unknown, Reason> = new Map([
   ['WS_ERR_UNSUPPORTED_MESSAGE_LENGTH', 'message too large'],
 ]);
 
-/** Why `ws` has refused a frame, and with which code it closes the socket. */
+/** Maps a `ws` frame error to a close code and reason. */
 export const frameRefusal = ({ code }: NodeJS.ErrnoException): Closing =>
   closing(REASONS_OF_FRAMES.get(code) ?? 'broken frame');
 
-/** Resolves with the port once the server listens. Errors that come later go to `onError`. */
+/** Resolves with the port once the server is listening. Later errors go to `onError`. */
 export async function startListening(
   server: Server,
   { port, host }: { port: number; host: string },
@@ -88,16 +88,16 @@ export async function startListening(
 ): Promise<number> {
   server.listen(port, host);
   await once(server, 'listening');
-  // Accepting can fail later too, for want of file descriptors; that must not end the process.
+  // Running out of file descriptors must not crash the process.
   server.on('error', onError);
   return (server.address() as AddressInfo).port;
 }
 
-/** Answers a request with an error, and closes whether or not the client does. */
+/** Sends an HTTP error and closes the connection without waiting for the client. */
 export function reject(socket: Duplex, status: string): void {
   const destroy = (): void => void socket.destroy();
   if (!socket.writable) return destroy();
   socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`, destroy);
-  // While the client reads nothing, the answer does not leave and `end` does not call back.
+  // `end()` never calls back if the client stops reading.
   setTimeout(destroy, CLOSE_TIMEOUT_MS).unref();
 }

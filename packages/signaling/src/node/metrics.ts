@@ -2,7 +2,7 @@ import type { Effect, HubMetrics } from '../hub/hub.ts';
 import { CLOSE_CODES, isRefusal, REFUSAL_REASONS } from '../protocol/closing.ts';
 import { ERROR_CODES } from '../protocol/protocol.ts';
 
-// Each of several instances counts the rooms that it holds, with their sockets at all instances.
+// Each instance counts the rooms that it owns, including their sockets on other instances.
 const GAUGES: Readonly<Record<keyof HubMetrics, string>> = {
   sockets: 'Open sockets to the rooms that this server holds.',
   pending: 'Open sockets that have not been let into their room yet.',
@@ -13,13 +13,13 @@ const GAUGES: Readonly<Record<keyof HubMetrics, string>> = {
     'Network addresses, and users named by authorize, that are remembered for their limits.',
 };
 
-/** Why a server refuses a client that has no socket yet. */
+/** Reasons for rejecting a client before the WebSocket upgrade. */
 const EARLY_REFUSALS = ['no such room', 'late request', 'too many connections'] as const;
 
 /** `type` and `code` are the first fields of a message. Parsing all of it would cost more than sending it. */
 const HEAD = /^\{"type":"(\w+)"(?:,"code":"(\w+)")?/;
 
-/** Counts what a server does, without any address, room or content. */
+/** Server counters. They never include addresses, room ids or message contents. */
 export class Metrics {
   #joins = 0;
   #signals = 0;
@@ -28,11 +28,12 @@ export class Metrics {
   readonly #closes = new Tally('code', CLOSE_CODES);
   readonly #refusals = new Tally('reason', [...EARLY_REFUSALS, ...REFUSAL_REASONS]);
 
-  /** Counts an effect that the server carries out. */
+  /** Counts an executed effect. */
   count(effect: Effect<unknown>): void {
     if (effect.type === 'close') {
       this.#closes.add(effect.code);
-      // `refuse()` has counted it before, since a client may go before the server answers its `hello`.
+      // Already counted by `refuse()`, because the client may disconnect before the delayed
+      // response.
       const isCounted = effect.reason === 'unauthorized';
       if (isRefusal(effect) && !isCounted) this.#refusals.add(effect.reason);
     }
@@ -43,7 +44,7 @@ export class Metrics {
     else if (type === 'error') this.#errors.add(code);
   }
 
-  /** Counts a client that the server refuses before it has a socket, or before it gets the answer. */
+  /** Counts a rejection that has not produced a `close` effect. */
   refuse(reason: (typeof EARLY_REFUSALS)[number] | 'overloaded' | 'unauthorized'): void {
     this.#refusals.add(reason);
   }
@@ -52,7 +53,7 @@ export class Metrics {
     this.#receivedBytes += bytes;
   }
 
-  /** All counts, and those of the live state, in the text format of Prometheus. */
+  /** Renders the counters and gauges in the Prometheus text format. */
   text(state: HubMetrics): string {
     const gauges = Object.entries(GAUGES).map(([name, help]) =>
       family({ name, type: 'gauge', help, value: state[name as keyof HubMetrics] }),
@@ -72,12 +73,12 @@ export class Metrics {
   }
 }
 
-/** Counts for each value of a label, such as each close code. */
+/** A counter with one label, such as the close code. */
 class Tally {
   readonly #label: string;
   readonly #counts: Map<string | number, number>;
 
-  /** Prometheus sees the first event as an increase only if its count was there before, as 0. */
+  /** Starts every series at 0, or Prometheus would not see the first event as an increase. */
   constructor(label: string, values: readonly (string | number)[]) {
     this.#label = label;
     this.#counts = new Map(values.map((value) => [value, 0]));
@@ -92,7 +93,7 @@ class Tally {
   }
 }
 
-/** One metric: a number, or one for each value of a label. */
+/** Renders one metric family. */
 function family({
   name,
   type,

@@ -12,37 +12,45 @@ import {
   withMethods,
 } from '../protocol/option-check.ts';
 
-/** Options of `createSignalingServer`. */
+/** Options for `createSignalingServer()`. */
 export interface SignalingServerOptions extends AccessOptions {
-  /** Path below which rooms are found. @defaultValue '/v1' */
+  /** The base path for room URLs. @defaultValue '/v1' */
   readonly path?: string;
   /**
-   * Network address of a client, on which its limits are counted. Behind a proxy this must come from
-   * the proxy's header, else all users count as one. @defaultValue the socket's address
+   * Returns the client address to rate-limit by. Behind a proxy, read it from the proxy's header,
+   * or all users will share one limit.
+   *
+   * @defaultValue the socket's remote address
    */
   readonly address?: (request: IncomingMessage) => string;
   /**
-   * Shares the rooms with all instances that have the same broker and namespace: `redisBackplane()`,
-   * `natsBackplane()`, or your own. @defaultValue none: this server holds all of its rooms
+   * Shares rooms with every instance on the same broker and namespace. Pass `redisBackplane()`,
+   * `natsBackplane()` or your own implementation.
+   *
+   * @defaultValue none, for a single instance
    */
   readonly backplane?: Backplane;
 }
 
-/** Where a server of its own listens. */
+/** Options for `server.listen()`. */
 export interface ListenOptions {
-  /** @defaultValue 0, any free one */
+  /** @defaultValue 0, which picks a free port */
   readonly port?: number;
   /** @defaultValue '127.0.0.1' */
   readonly host?: string;
 }
 
-/** How to stop. */
+/** Options for `server.close()`. */
 export interface CloseOptions {
-  /** Time in ms over which clients come back. @defaultValue 1 ms a socket, from 1 s to 30 s */
+  /**
+   * The window over which clients reconnect. @defaultValue 1 ms per socket, between 1 s and 30 s
+   */
   readonly spreadMs?: number;
   /**
-   * Time in ms before that, in which the server takes no new sockets and `/readyz` says so. It ends early when no
-   * socket is left. @defaultValue 0
+   * How long to drain before closing sockets. Meanwhile, new sockets are rejected and `/readyz`
+   * returns 503. Draining ends early once no sockets remain.
+   *
+   * @defaultValue 0
    */
   readonly waitMs?: number;
 }
@@ -66,7 +74,7 @@ const LISTEN: Rules<ListenOptions> = {
 const DURATION: Rule = [
   'number',
   '0 or more milliseconds',
-  // A longer timer would ring at once.
+  // A longer delay overflows `setTimeout()`, which then fires immediately.
   (ms) => isWhole(ms, 2 ** 31 - 1),
 ];
 
@@ -77,7 +85,7 @@ export function checkServerOptions(given: SignalingServerOptions): void {
   checkOptions(SERVER, given, [], 'createSignalingServer()');
   const [, expectation, isNamespace] = NAMESPACE;
   const { backplane } = given;
-  // The client of a broker also has the methods of a backplane, but they take other arguments.
+  // Catches a raw broker client, whose methods have the same names but different parameters.
   if (backplane !== undefined && !isNamespace(backplane.namespace))
     throw new TypeError(
       `backplane.namespace must be ${expectation}, got ${formatValue(backplane.namespace)}: for a client of a broker call redisBackplane() or natsBackplane()`,
@@ -92,9 +100,9 @@ export const checkListenOptions = (given: unknown): void =>
 export const checkCloseOptions = (given: unknown): void =>
   checkOptions(CLOSING, given, [], 'server.close()');
 
-/** @throws TypeError for anything but an http server. */
+/** @throws TypeError if `server` is not an HTTP server. */
 export function checkHttpServer(server: unknown): void {
-  // An application of Express has `on` and `listen` like an http server, but no `address`.
+  // An Express app has `on` and `listen` like an HTTP server, but no `address`.
   const methods = ['on', 'off', 'listenerCount', 'address'];
   if (hasMethods(server, methods)) return;
   throw new TypeError(`server must be an http server, got ${formatValue(server)}`);

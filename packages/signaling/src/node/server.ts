@@ -1,4 +1,4 @@
-/** The signaling server for Node, alone or on a server that is already there. */
+/** The signaling server for Node, standalone or attached to an existing HTTP server. */
 import { createHash, randomBytes } from 'node:crypto';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -54,61 +54,81 @@ export type { Permission } from '../hub/permission.ts';
 export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
 
 const SWEEP_MS = 1_000;
-// Signals are small: an honest client sends them in one frame, and in few network chunks.
+// Signals are small, so legitimate clients send them in one frame and a few chunks.
 const MAX_FRAGMENTS = 64;
 const MAX_CHUNKS = 1_024;
 
 /** A signaling server; see {@link createSignalingServer}. */
 export interface SignalingServer {
   /**
-   * Serves rooms on an http server, whose other requests and upgrades are left alone.
-   * @throws TypeError when `server` is no http server.
+   * Serves rooms on an existing server, without affecting its other requests and upgrades.
+   *
+   * @param server - A `node:http` or `node:https` server.
+   * @throws `TypeError` if `server` is not an HTTP server.
    */
   attach(server: Server): void;
-  /** Starts an http server of its own. Rejects with a TypeError or RangeError naming the option. */
+  /**
+   * Starts a standalone HTTP server. Can be called only once.
+   *
+   * @param options - The port and host to bind to.
+   * @returns The bound port and URL. Rejects if an option is invalid or binding fails.
+   */
   listen(options?: ListenOptions): Promise<{
     readonly port: number;
-    /** The option `url` for clients of this server. */
+    /** The base URL that clients connect to. */
     readonly url: string;
   }>;
   /**
-   * Answers `/healthz` (the process lives) and `/readyz` (whether to send it clients: not while it starts or closes,
-   * or does not hear its backplane). Gives false for every other request, and leaves that to the caller.
+   * Serves `/healthz` (liveness) and `/readyz` (readiness). The server is not ready while it is
+   * starting, closing or cut off from its backplane.
+   *
+   * @returns `false` for any other request, which the caller must then handle.
    */
   handle(request: IncomingMessage, response: ServerResponse): boolean;
   /**
-   * Counts of the live state. Each of several instances counts the rooms that it holds, with their clients
-   * at all instances.
+   * Returns the current counts. With a backplane, each instance counts the rooms that it owns,
+   * including their clients on other instances.
    */
   metrics(): HubMetrics;
   /**
-   * These counts, and those of joins, signals, errors and closes since the start, in the text format of
-   * Prometheus. Serve it where strangers cannot read it.
+   * Returns `metrics()` plus join, signal, error and close counters in the Prometheus text format.
+   * Do not expose it publicly.
    */
   metricsText(): string;
   /**
-   * Removes members from their rooms at once and for good: all that have every property given. Their clients do not
-   * come back by themselves; `authorize` decides whether they may.
+   * Removes members immediately. Their clients do not reconnect automatically; use `authorize` to
+   * keep them from joining again.
    *
-   * With a backplane, an instance that has been silent for over a minute is presumed dead and is not waited for.
+   * With a backplane, an instance that has been silent for over a minute is presumed dead and is
+   * not waited for.
    *
-   * @returns A promise that resolves once every instance has confirmed the removal. It rejects after about 5 s if
-   * the broker or an instance is unreachable; the member may then still be connected, so call it again.
-   * @throws TypeError or RangeError naming the property.
+   * @param who - Selects the members that match every given property.
+   * @returns A promise that resolves once every instance has confirmed the removal. It rejects
+   * after about 5 s if the broker or an instance is unreachable; the member may then still be
+   * connected, so call it again.
+   * @throws `TypeError` or `RangeError` if the selector is empty or invalid.
    */
   remove(who: Removal): Promise<void>;
   /**
-   * Takes no new sockets, waits for `waitMs`, then tells clients to come back later, closes their sockets with
-   * 1012, and detaches. Resolves when the sockets and the server's own listener are closed. Idempotent.
-   * @throws TypeError or RangeError naming the option.
+   * Shuts down gracefully: rejects new sockets, drains for `waitMs`, asks clients to reconnect, and
+   * closes their sockets with code 1012. Idempotent.
+   *
+   * @param options - The drain time and reconnect window.
+   * @returns A promise that resolves once all sockets and any standalone listener have closed.
+   * @throws `TypeError` or `RangeError` if an option is unknown or invalid.
    */
   close(options?: CloseOptions): Promise<void>;
 }
 
 /**
- * Makes a signaling server for Node. It serves clients after `listen()` or `attach()`.
+ * Creates a signaling server for Node.
  *
- * @throws TypeError or RangeError naming the option that is wrong.
+ * @param options - Access control, limits, logging and an optional backplane.
+ * @returns A server that accepts clients once you call `listen()` or `attach()`.
+ * @throws `TypeError` or `RangeError` if an option is unknown or invalid.
+ * @example
+ * const server = createSignalingServer({ origins: ['https://app.example'] });
+ * const { url } = await server.listen({ port: 8787 });
  */
 export function createSignalingServer(options: SignalingServerOptions = {}): SignalingServer {
   return new NodeSignalingServer(options);
@@ -210,7 +230,7 @@ class NodeSignalingServer implements SignalingServer {
         (socket) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
       ),
     );
-    // From here on newcomers are refused. Members go on with what they do, such as setting up their links.
+    // New clients are now rejected, while existing members can finish setting up their links.
     if (waitMs > 0) await within(waitMs, closed);
     for (const [server, onUpgrade] of this.#attached) server.off('upgrade', onUpgrade);
     this.#attached.clear();
@@ -227,7 +247,7 @@ class NodeSignalingServer implements SignalingServer {
   }
 
   #upgrade(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    // Node ends the process when a socket has an error and no listener for it.
+    // An unhandled socket error would crash the process.
     const onError = (): void => void socket.destroy();
     socket.on('error', onError);
     const room = roomOf(pathOf(request), this.#path);
@@ -256,7 +276,7 @@ class NodeSignalingServer implements SignalingServer {
   #open(socket: WebSocket, request: IncomingMessage, room: string): void {
     const refuse = (why: Closing): void =>
       this.#apply(this.#hub.refuse(socket, { ...why, now: now() }));
-    // The first listener, since an error without one would end the process.
+    // Register this first, because an unhandled error would crash the process.
     socket.on('error', (error) => refuse(frameRefusal(error)));
     socket.on('close', (code) => this.#apply(this.#hub.close(socket, code, now())));
     const { origin } = request.headers;
@@ -331,13 +351,13 @@ type UpgradeArguments = [request: IncomingMessage, socket: Duplex, head: Buffer]
 const now = (): number => performance.now();
 
 function socketOptions(limits: SignalingLimits): ServerOptions {
-  // The published types do not know `closeTimeout` yet.
+  // `@types/ws` does not declare `closeTimeout` yet.
   const options: ServerOptions & { closeTimeout: number } = {
     noServer: true,
     maxPayload: limits.maxMessageBytes,
     maxFragments: MAX_FRAGMENTS,
     maxBufferedChunks: MAX_CHUNKS,
-    // Compression costs 240 kB a socket and gains nothing on messages of this size.
+    // Compression costs 240 kB per socket and does not help with messages this small.
     perMessageDeflate: false,
     closeTimeout: CLOSE_TIMEOUT_MS,
     handleProtocols: (offered) => (offered.has(SUBPROTOCOL) ? SUBPROTOCOL : false),

@@ -3,14 +3,14 @@ import { isText } from './option-check.ts';
 import { byteLength, id, MAX_DATA_BYTES, MAX_TOKEN_LENGTH, meta, ref } from './protocol.ts';
 import { parseJson, read } from './schema.ts';
 
-// JSON writes a control character in six bytes, and each newcomer is told the `meta` of the whole room.
+// JSON escapes a control character as six bytes, and each new member receives everyone's `meta`.
 const MAX_META_JSON_BYTES = 1536;
 const shortMeta = v.pipe(
   meta,
   v.check((value) => byteLength(JSON.stringify(value)) <= MAX_META_JSON_BYTES + '""'.length),
 );
 
-// Pages send these messages and never read them. So the schemas are in a file that only servers import.
+// Only servers parse these messages, so a separate file keeps the schemas out of browser bundles.
 const clientMessage = v.variant('type', [
   v.object({
     type: v.literal('hello'),
@@ -30,18 +30,18 @@ const clientMessage = v.variant('type', [
 ]);
 const echo = v.object({ ref: v.exactOptional(ref) });
 
-/** Everything that a client may send. */
+/** Any message from a client to the server. */
 export type ClientMessage = Readonly<v.InferOutput<typeof clientMessage>>;
 
-/** A client asks with this for a place in the room: exactly once, after the server's `welcome`. */
+/** A request to join the room, sent exactly once after the server's `welcome`. */
 export type HelloMessage = Extract<ClientMessage, { type: 'hello' }>;
 
-/** A client's message, or the error that answers it, with the `ref` that the client gave its message. */
+/** A valid message, or the error to respond with and the `ref` to echo. */
 export type ParsedClientMessage =
   | { readonly message: ClientMessage }
   | { readonly error: 'bad_message' | 'unsupported' | 'too_large'; readonly ref?: string };
 
-/** Reads what a client sent. Never throws. */
+/** Parses a client message. Never throws. */
 export function parseClientMessage(json: string): ParsedClientMessage {
   const value = parseJson(json);
   const result = v.safeParse(clientMessage, value, { abortEarly: true });
@@ -49,7 +49,7 @@ export function parseClientMessage(json: string): ParsedClientMessage {
   return { error: errorCodeOf(value, result.issues[0]), ...read(echo, value) };
 }
 
-/** The `ref` of a message, by which its sender knows which message an error answers. */
+/** Returns the correlation id to echo in an error response. */
 export function refOf(parsed: ParsedClientMessage): { ref?: string } {
   const from = 'error' in parsed ? parsed : parsed.message;
   return 'ref' in from && from.ref !== undefined ? { ref: from.ref } : {};

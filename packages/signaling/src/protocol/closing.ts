@@ -1,6 +1,6 @@
 import { CLOSE } from './protocol.ts';
 
-/** The reasons for which a server turns a client away, and the close codes by which it tells the client. */
+/** The close code for each reason to reject a client. */
 const REFUSALS = {
   'broken frame': 1002,
   'broken text': 1007,
@@ -23,7 +23,7 @@ const REFUSALS = {
   'room full': CLOSE.roomFull,
 } as const;
 
-/** Every reason for which a server closes a socket. */
+/** The close code for every reason to close a socket. */
 const CODES = {
   ...REFUSALS,
   bye: CLOSE.bye,
@@ -43,7 +43,6 @@ export type Reason = keyof typeof CODES;
 
 export const closing = (reason: Reason): Closing => ({ code: CODES[reason], reason });
 
-/** All reasons for which a server turns clients away. */
 export const REFUSAL_REASONS: readonly string[] = Object.keys(REFUSALS);
 
 export const isRefusal = ({ reason }: Closing): boolean => REFUSAL_REASONS.includes(reason);

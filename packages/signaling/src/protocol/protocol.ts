@@ -4,20 +4,22 @@ import { parseJson, read } from './schema.ts';
 /** WebSocket subprotocol of this protocol version. */
 export const SUBPROTOCOL = 'doyen.signal.v1';
 
-/** The two liveness frames are byte-identical literals, so that a sleeping host can answer them. */
+/**
+ * The heartbeat frame. It is a fixed string so that a hibernating host can answer it automatically.
+ */
 export const PING = '{"type":"ping"}';
-/** Answer to {@link PING}. */
+/** The response to {@link PING}. */
 export const PONG = '{"type":"pong"}';
 
-/** Bytes of UTF-8 that the `data` of one signal may have. */
+/** The maximum size of a signal's `data`, in UTF-8 bytes. */
 export const MAX_DATA_BYTES = 12 * 1024;
-/** Bytes of UTF-8 that `meta` may have. */
+/** The maximum size of `meta`, in UTF-8 bytes. */
 export const MAX_META_BYTES = 1024;
-/** Length that a token may have: a `hello` with it still has to fit a frame. */
+/** Small enough for a `hello` to fit in one frame. */
 export const MAX_TOKEN_LENGTH = 8 * 1024;
 const MAX_ID_LENGTH = 64;
 const MAX_REF_LENGTH = 64;
-// No room is as large. A hostile server could otherwise fill the memory of a client.
+// Keeps a malicious server from exhausting a client's memory.
 export const MAX_VIEW_PEERS = 1024;
 const MAX_ICE_SERVERS = 32;
 
@@ -38,7 +40,7 @@ export const CLOSE = Object.freeze({
   roomFull: 4503,
 });
 
-/** Codes after which connecting again cannot help. */
+/** Close codes after which the client does not reconnect. */
 export const NON_RETRYABLE: ReadonlySet<number> = new Set([
   CLOSE.binary,
   CLOSE.policy,
@@ -58,21 +60,38 @@ export const ERROR_CODES = [
   'room_full',
 ] as const;
 
-/** Why the server refused one message. */
+/**
+ * Why the server rejected a message.
+ *
+ * - `bad_message`: it was malformed or out of order. Fix the client; repeats close the socket.
+ * - `unsupported`: its type is unknown. Upgrade the server.
+ * - `no_such_peer`: the recipient is away or not in the room. Wait for `back` or `joined`.
+ * - `rate_limited`: the sender is too fast, or the recipient or broker too slow. Retry after
+ * `retryMs`.
+ * - `too_large`: `data` or `meta` exceeds its size limit. Send less.
+ * - `unauthorized`: the client was denied, was removed or has not joined yet. Check its token.
+ * - `room_full`: the room is at capacity. The client retries; raise `limits.maxRoomPeers` if
+ * needed.
+ */
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
-/** Length of a text in bytes of UTF-8, in which all sizes here are measured. */
+/** Returns a string's length in UTF-8 bytes. */
 export const byteLength = (text: string): number => new TextEncoder().encode(text).length;
 
-/** Whether a text can name a room: 22 to 64 characters of base64url. */
+/**
+ * Checks whether a string is a valid room id.
+ *
+ * @param text - The string to check.
+ * @returns `true` if it consists of 22 to 64 base64url characters.
+ */
 export const isRoomId = (text: string): boolean => /^[A-Za-z0-9_-]{22,64}$/.test(text);
 
-/** Names a peer, a token or an instance. */
+/** A peer id, resume token or instance id. */
 export const id = v.pipe(v.string(), v.maxLength(MAX_ID_LENGTH), v.nonEmpty());
 export const meta = v.pipe(v.string(), v.maxBytes(MAX_META_BYTES));
 export const ref = v.pipe(v.string(), v.maxLength(MAX_REF_LENGTH));
 
-/** One STUN or TURN server, as RTCPeerConnection takes it. */
+/** A STUN or TURN server, in the format that `RTCPeerConnection` accepts. */
 export interface IceServer {
   readonly urls: string | readonly string[];
   readonly username?: string;
@@ -94,7 +113,7 @@ const peerInfo = v.object({
   meta: v.exactOptional(meta),
   away: v.exactOptional(v.literal(true)),
 });
-/** A peer as the room sees it. `away`: its socket was lost and it may still come back. */
+/** A peer in the room. `away` is set while it is disconnected but can still resume. */
 export type PeerInfo = Readonly<v.InferOutput<typeof peerInfo>>;
 const peers = v.pipe(v.array(peerInfo), v.maxLength(MAX_VIEW_PEERS), v.readonly());
 
@@ -141,9 +160,9 @@ const serverMessage = v.variant('type', [
   v.object({ type: v.literal('pong') }),
 ]);
 
-/** Everything that a server may send. Clients ignore types and fields that they do not know. */
+/** Any message from the server to a client. Clients ignore unknown types and fields. */
 export type ServerMessage = Readonly<v.InferOutput<typeof serverMessage>>;
 
-/** Reads what a server sent; `undefined` for what this version does not know. Never throws. */
+/** Parses a server message. Returns `undefined` for unknown or invalid input and never throws. */
 export const parseServerMessage = (json: string): ServerMessage | undefined =>
   read(serverMessage, parseJson(json));

@@ -1,16 +1,15 @@
 import { sha256 } from './sha256.ts';
 
-// Keeps the ids of this use apart from any other SHA-256 of a cluster name.
+// Domain separation from other hashes of the cluster name.
 const PREFIX = 'doyen.room.v1:';
 
 /**
- * The room in which the nodes of a cluster meet: 43 characters of base64url.
+ * Derives a room id from a cluster name, using SHA-256 so that different names never collide.
  *
- * A cluster name may be longer than a room id and hold any character, so it is digested, and with
- * SHA-256, because two names that meet in one room by accident or design would see each other's
- * peers.
+ * Anyone who can guess the name can compute the id, so this is not access control.
  *
- * The id of a guessable cluster name is guessable too: it separates rooms, it does not protect them.
+ * @param cluster - The cluster name, of any length.
+ * @returns 43 base64url characters.
  */
 export function roomIdOf(cluster: string): string {
   return sha256(PREFIX + cluster);
