@@ -1,4 +1,4 @@
-import type { ChangeReason } from '../../packages/core/src/machine/effect.ts';
+import type { ChangeReason } from '../../packages/core/src/base/reasons.ts';
 import type { Candidate, Strategy } from '../../packages/core/src/machine/election/strategy.ts';
 import type { SimNode } from '../../packages/core/src/testing/simulator/sim-node.ts';
 

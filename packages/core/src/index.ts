@@ -5,14 +5,15 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from './base/error.ts';
-export type { Member } from './base/member.ts';
+export type { FaultCode } from './base/fault.ts';
+export type { Member, Tiebreak } from './base/member.ts';
 export type {
   ChangeReason,
   FailureCode,
   LeaveReason,
   NodeState,
   TermEndReason,
-} from './machine/effect.ts';
+} from './base/reasons.ts';
 export type { Voter, VoterConfig } from './machine/election/by-vote/voter-config.ts';
 export type { ChangeRefusal, VoterRole } from './machine/election/by-vote/voting.ts';
 export {
@@ -22,7 +23,6 @@ export {
   type Strategy,
 } from './machine/election/strategy.ts';
 export type { Detection } from './machine/options.ts';
-export type { Tiebreak } from './machine/wire/record.ts';
 export { join } from './mesh/join.ts';
 export type { MeshNode } from './mesh/mesh-node.ts';
 export { DEFAULTS, type JoinOptions } from './mesh/options.ts';

@@ -1,4 +1,4 @@
-import type { Lane, SendResult, TransportHandler } from '@doyen/core';
+import type { FaultCode, Lane, SendResult, TransportHandler } from '@doyen/core';
 import { RateLimiter } from '@doyen/core/internal';
 import { isIceServers, SignalingClient } from '@doyen/signaling';
 import { Contact, type ContactHost } from './contact.ts';
@@ -210,7 +210,7 @@ export class Links implements ContactHost {
     return [];
   }
 
-  #complain(code: string, message: string, cause?: unknown): void {
+  #complain(code: FaultCode, message: string, cause?: unknown): void {
     if (this.#isClosed || this.#complaints.has(code)) return;
     this.#complaints.add(code);
     this.handler.fault(code, message, cause);

@@ -1,4 +1,4 @@
-import type { FailureCode, TermEndReason } from '../machine/effect.ts';
+import type { FailureCode, TermEndReason } from './reasons.ts';
 
 /**
  * What went wrong, for code to switch on.

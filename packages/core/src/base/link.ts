@@ -17,3 +17,12 @@ export type Lifecycle =
   | 'pagehide'
   | 'pageshow'
   | 'online';
+
+/** `control`: heartbeats and elections, which never wait behind application `data`. */
+export type Lane = 'control' | 'data';
+
+/**
+ * `sent`: handed to the network. `queued`: accepted, but the link is over its buffer: slow down.
+ * `dropped`: no such link, or its buffer is full; the message is lost.
+ */
+export type SendResult = 'sent' | 'queued' | 'dropped';

@@ -17,3 +17,14 @@ export interface Member {
   /** What the member's application says of itself: JSON, 1 KiB at most. */
   readonly meta?: unknown;
 }
+
+/** Describes one side of a network partition. Both numbers range from 0 to 2^53 - 1 and are rounded down. */
+export interface Tiebreak {
+  /** How many nodes the application's data covers. The larger count wins. */
+  readonly nodeCount: number;
+  /** When that data was created, such as a stored `Date.now()`. At equal counts, the older side wins. */
+  readonly createdAt: number;
+}
+
+/** Largest `meta` of a member. */
+export const MAX_META_BYTES = 1024;

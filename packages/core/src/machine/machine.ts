@@ -1,7 +1,8 @@
 import type { Hint, Lifecycle, LinkDownReason } from '../base/link.ts';
 import type { Member } from '../base/member.ts';
+import type { Failure, NodeState } from '../base/reasons.ts';
 import { emit, isDue, isPlausible, violation, wake } from './context.ts';
-import type { Effect, Failure, NodeState } from './effect.ts';
+import type { Effect } from './effect.ts';
 import type { Elect, Election } from './election/election.ts';
 import { bestLink, closeLink, createLink, type Link } from './links/links.ts';
 import { handleData, type Outgoing, sendData } from './members/channels.ts';

@@ -1,6 +1,8 @@
 import { DoyenError } from '../base/error.ts';
+import type { FaultCode } from '../base/fault.ts';
 import type { Effect, MachineEvent, SendEffect, StoreEffect } from '../machine/effect.ts';
 import type { Machine } from '../machine/machine.ts';
+import { EventQueue } from '../node/event-queue.ts';
 import type { Host } from '../platform/host.ts';
 import type { SendResult, Transport } from '../transport/transport.ts';
 
@@ -20,13 +22,12 @@ export class Driver {
   readonly #onEvent: (event: MachineEvent) => void;
   readonly #terms: MachineEvent[] = [];
   readonly #sends: SendEffect[] = [];
-  readonly #events: MachineEvent[] = [];
+  readonly #events: EventQueue<MachineEvent>;
   readonly #waiting: (() => void)[] = [];
   #isRunning = false;
   #isSending = false;
   /** The transport has thrown; the application gets a `fault` for the first time only. */
   #hasThrown = false;
-  #isTelling = false;
   #isStopped = false;
   #timerAt = Infinity;
   #cancelTimer: () => void = nothing;
@@ -41,6 +42,7 @@ export class Driver {
     this.machine = machine;
     this.#transport = transport;
     this.#onEvent = onEvent;
+    this.#events = new EventQueue(host, onEvent);
   }
 
   /** Gives the machine one input, and carries out its effects. Does nothing after `stop()`. */
@@ -54,9 +56,9 @@ export class Driver {
   }
 
   /** Reports a problem that does not come from the machine. */
-  fault(code: string, message: string, cause?: unknown): void {
+  fault(code: FaultCode, message: string, cause?: unknown): void {
     this.#events.push({ type: 'fault', code, message, cause });
-    this.#tell();
+    this.#emitEvents();
   }
 
   /** No input, send or timer from here on; events that are queued still reach the application. */
@@ -77,10 +79,10 @@ export class Driver {
       this.#isRunning = false;
     }
     for (const effect of this.machine.drain()) this.#queue(effect);
-    this.#tellTerms();
+    this.#emitTermEvents();
     while (this.#waiting.length > 0) this.#waiting.shift()?.();
     const result = this.#flush();
-    this.#tell();
+    this.#emitEvents();
     this.#arm();
     return result;
   }
@@ -92,12 +94,11 @@ export class Driver {
     else this.#events.push(effect);
   }
 
-  #tellTerms(): void {
-    const wasTelling = this.#isTelling;
+  #emitTermEvents(): void {
     // Events that an abort listener causes wait until every signal has aborted.
-    this.#isTelling = true;
-    for (let term = this.#terms.shift(); term; term = this.#terms.shift()) this.#onEvent(term);
-    this.#isTelling = wasTelling;
+    this.#events.hold(() => {
+      for (let term = this.#terms.shift(); term; term = this.#terms.shift()) this.#onEvent(term);
+    });
   }
 
   /** Gives the worst result among the messages of applications. */
@@ -125,12 +126,8 @@ export class Driver {
     }
   }
 
-  #tell(): void {
-    if (this.#isTelling || this.#isSending) return;
-    this.#isTelling = true;
-    for (let event = this.#events.shift(); event; event = this.#events.shift())
-      this.#onEvent(event);
-    this.#isTelling = false;
+  #emitEvents(): void {
+    if (!this.#isSending) this.#events.flush();
   }
 
   #arm(): void {

@@ -1,5 +1,5 @@
+import type { SendResult } from '../base/link.ts';
 import { checkValue, formatValue, NAME } from '../base/validation.ts';
-import type { SendResult } from '../transport/transport.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import {
   type ChannelMessageEvent,

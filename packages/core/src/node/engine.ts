@@ -1,8 +1,8 @@
-import type { Member } from '../base/member.ts';
-import type { MachineEvent, NodeState } from '../machine/effect.ts';
-import type { Tiebreak } from '../machine/wire/record.ts';
-import type { Host } from '../platform/host.ts';
-import type { SendResult } from '../transport/transport.ts';
+import type { Clock } from '../base/clock.ts';
+import type { ClusterEvent } from '../base/cluster-event.ts';
+import type { SendResult } from '../base/link.ts';
+import type { Member, Tiebreak } from '../base/member.ts';
+import type { NodeState } from '../base/reasons.ts';
 
 /** Whether a node in this state does nothing any more. */
 export function hasEnded(state: NodeState): boolean {
@@ -35,7 +35,7 @@ export interface Engine {
   readonly evidence?: unknown;
 
   /** The clock of this node. */
-  readonly host: Pick<Host, 'now' | 'timer' | 'nextTask'>;
+  readonly host: Clock;
   /**
    * Until when this node probably leads if it hears nothing more; 0 when it does not lead, also in the first
    * read after a stall in which it can have been replaced.
@@ -114,7 +114,7 @@ export type EngineListener = (event: EngineEvent) => void;
  * The `statechange` to `left` or `failed` comes once, however the node ends.
  */
 export type EngineEvent =
-  | Exclude<MachineEvent, { readonly type: 'transferdone' | 'voterschange' }>
+  | ClusterEvent
   /** A message arrived that the platform could not deserialize. */
   | { readonly type: 'unreadable'; readonly from: Member }
   /** `introductionsDueAt` may have changed. */

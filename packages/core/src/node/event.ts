@@ -1,6 +1,7 @@
 import type { DoyenError } from '../base/error.ts';
+import type { FaultCode } from '../base/fault.ts';
 import type { Member } from '../base/member.ts';
-import type { ChangeReason, LeaveReason, NodeState } from '../machine/effect.ts';
+import type { ChangeReason, LeaveReason, NodeState } from '../base/reasons.ts';
 
 /** A callback for one type of event, or an object with `handleEvent`. */
 export type Listener<E extends Event> = ((event: E) => void) | { handleEvent(event: E): void };
@@ -82,7 +83,7 @@ export interface FaultEvent extends Event {
    * `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one.
    * Transports add their own codes.
    */
-  readonly code: string;
+  readonly code: FaultCode;
   readonly message: string;
   /** The underlying error, if there is one. */
   readonly cause?: unknown;

@@ -1,4 +1,5 @@
 import type { DoyenError } from '../base/error.ts';
+import type { FaultCode } from '../base/fault.ts';
 import type { Member } from '../base/member.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import type { LeadTerm } from './term.ts';
@@ -32,7 +33,7 @@ export interface ExtensionHost {
   createTerm(epoch: number): LeadTerm;
   /** Starts a planned handover, like `leadership.transfer()`. */
   transfer(memberId: string): Promise<void>;
-  fault(code: string, message: string, cause?: unknown): void;
+  fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
 /** The channel that carries all traffic between extensions. */

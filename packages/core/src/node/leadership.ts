@@ -1,5 +1,5 @@
 import { DoyenError, termEndedError } from '../base/error.ts';
-import type { Member } from '../base/member.ts';
+import type { Member, Tiebreak } from '../base/member.ts';
 import { abortable, type Deferred, withResolvers } from '../base/promise.ts';
 import {
   BOOLEAN,
@@ -12,7 +12,6 @@ import {
   type Rules,
   SIGNAL,
 } from '../base/validation.ts';
-import type { Tiebreak } from '../machine/wire/record.ts';
 import type { Channels } from './channel.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import {

@@ -1,5 +1,5 @@
+import { MAX_META_BYTES } from '../base/member.ts';
 import { byteLength, formatValue } from '../base/validation.ts';
-import { MAX_META_BYTES } from '../machine/wire/record.ts';
 
 /**
  * A copy of what JSON keeps of `meta`, so that later changes to it go unseen.

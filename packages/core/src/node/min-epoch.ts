@@ -1,6 +1,6 @@
+import type { Clock } from '../base/clock.ts';
 import { abortable } from '../base/promise.ts';
 import { formatValue } from '../base/validation.ts';
-import type { Host } from '../platform/host.ts';
 
 /**
  * Asks the application for the epoch to start above.
@@ -11,7 +11,7 @@ export async function readMinEpoch(
   {
     host,
     signal,
-  }: { readonly host: Pick<Host, 'timer'>; readonly signal?: AbortSignal | undefined },
+  }: { readonly host: Pick<Clock, 'timer'>; readonly signal?: AbortSignal | undefined },
 ): Promise<number> {
   const controller = new AbortController();
   const abort = (): void => controller.abort(signal?.reason);

@@ -3,8 +3,8 @@
 import { DoyenError } from '../base/error.ts';
 import type { Member } from '../base/member.ts';
 import { abortable, withResolvers } from '../base/promise.ts';
+import type { NodeState } from '../base/reasons.ts';
 import { checkOptions, SIGNAL } from '../base/validation.ts';
-import type { NodeState } from '../machine/effect.ts';
 import { type Channel, Channels } from './channel.ts';
 import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
 import {
@@ -142,13 +142,14 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return this.#channels.channel(name);
   }
 
-  /** @internal For what is built on a node, such as services. */
-  get parts(): {
-    readonly engine: Engine;
-    readonly channels: Channels;
-    readonly extension: Extension | undefined;
-  } {
-    return { engine: this.#engine, channels: this.#channels, extension: this.#extension };
+  /** @internal */
+  get engine(): Engine {
+    return this.#engine;
+  }
+
+  /** @internal Whether a service that works here is known to fail on `member`. */
+  wouldFailOn(member: Member): boolean {
+    return this.#extension?.wouldFailOn(member) ?? false;
   }
 
   /** @internal Returns the node's extension, creating it on first use. */

@@ -18,7 +18,7 @@ export function checkPreferVisible(given: PreferVisible | undefined): void {
  * so that the lead stays while a user switches pages faster than that, and one switch moves it once.
  */
 export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void {
-  const { engine } = node.parts;
+  const { engine } = node;
   let sights = new Map<string, Sight>();
   let triedAt = -Infinity;
   let cancel = (): void => undefined;
@@ -28,9 +28,8 @@ export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void
     sights = new Map(node.members.map((member) => [member.instance, see(member, sights, now)]));
     const own = sights.get(node.instance);
     if (!node.leadership.isSelf || own?.member.visibility !== 'hidden') return;
-    const { extension } = node.parts;
     const best = longestVisible(
-      [...sights.values()].filter(({ member }) => !extension?.wouldFailOn(member)),
+      [...sights.values()].filter(({ member }) => !node.wouldFailOn(member)),
     );
     if (!best) return;
     const dueAt = Math.max(own.since + afterMs, best.since + afterMs, triedAt + RETRY_MS);

@@ -1,20 +1,17 @@
+import type { Clock } from '../base/clock.ts';
 import type { Lifecycle } from '../base/link.ts';
 
 /**
  * Everything that the runtime asks of its surroundings. The browser and Node get `systemHost()`,
  * the simulator its own, so that the same runtime runs in virtual time.
  */
-export interface Host {
+export interface Host extends Clock {
   /** Monotonic milliseconds that also advance while the machine sleeps. */
   now(): number;
   /** Wall-clock milliseconds: stamps `startedAt`, and tells which epochs can have been reached. */
   wallNow(): number;
   /** Uniform in [0, 1). */
   random(): number;
-  /** Calls back once after at least `delayMs`; returns how to cancel. */
-  timer(callback: () => void, delayMs: number): () => void;
-  /** Calls back in a later task, without the delay or throttling of a timer. */
-  nextTask(callback: () => void): void;
   /** Reports page lifecycle to the one node of this host, until `signal` aborts. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
 }

@@ -19,11 +19,11 @@ export interface PageListener {
  * Watchers run in registration order. A node registers before it starts its transport, so its goodbye
  * is sent before the transport closes the links.
  */
-export function watchPage(listener: PageListener, signal: AbortSignal): void {
+export function watchPage(listener: PageListener, signal?: AbortSignal): void {
   const { visibility, freeze, resume, hide, show, online } = listener;
   const { document } = globalThis;
   const on = (target: Partial<EventTarget> | undefined, type: string, handle: EventListener) =>
-    target?.addEventListener?.(type, handle, { signal });
+    target?.addEventListener?.(type, handle, signal && { signal });
   const isCached = (event: Event) => (event as PageTransitionEvent).persisted;
 
   // `beforeunload` and `unload` are avoided because they disable the back/forward cache.

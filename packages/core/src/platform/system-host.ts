@@ -1,6 +1,7 @@
 import type { Lifecycle } from '../base/link.ts';
 import { type Host, MAX_TIMER_MS } from './host.ts';
 import { nextTask } from './next-task.ts';
+import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
 /** The surroundings of a page, a worker or a Node process. Nothing is touched before it is used. */
 export function systemHost(): Host {
@@ -59,19 +60,19 @@ function random(): number {
 }
 
 function watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void {
-  const heard = ({ type, persisted }: Event & { readonly persisted?: boolean }): void => {
-    if (type === 'visibilitychange') listener(document.visibilityState);
-    // A page that goes into the back/forward cache is frozen there, and may come back.
-    else if (type === 'pagehide' && persisted) listener('freeze');
-    else if (type !== 'pageshow' || persisted) listener(type as Lifecycle);
-  };
-  const global: Partial<Pick<Window, 'addEventListener' | 'document'>> = globalThis;
-  // `beforeunload` and `unload` are never used: they keep pages out of the back/forward cache.
-  for (const type of ['online', 'pagehide', 'pageshow'])
-    global.addEventListener?.(type, heard, { signal });
-  for (const type of ['visibilitychange', 'freeze', 'resume'])
-    global.document?.addEventListener(type, heard, { signal });
-  if (global.document?.visibilityState === 'hidden') listener('hidden');
+  watchPage(
+    {
+      visibility: listener,
+      freeze: () => listener('freeze'),
+      resume: () => listener('resume'),
+      // A page in the back/forward cache is frozen, and may come back.
+      hide: (isCached) => listener(isCached ? 'freeze' : 'pagehide'),
+      show: () => listener('pageshow'),
+      online: () => listener('online'),
+    },
+    signal,
+  );
+  if (isPageHidden()) listener('hidden');
 }
 
 // Above the rounding of clocks where fingerprinting is resisted (100 ms), below every stall that

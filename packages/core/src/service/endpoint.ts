@@ -1,7 +1,7 @@
 import { DoyenError, termEndedError } from '../base/error.ts';
 import type { Member } from '../base/member.ts';
+import type { Failure } from '../base/reasons.ts';
 import { formatValue, hasMethods } from '../base/validation.ts';
-import type { Failure } from '../machine/effect.ts';
 import { type EngineEvent, hasEnded } from '../node/engine.ts';
 import { EXTENSION_CHANNEL, type Extension, type ExtensionHost } from '../node/extension.ts';
 import type { DoyenNode } from '../node/node.ts';

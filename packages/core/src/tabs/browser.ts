@@ -1,5 +1,8 @@
+import type { Clock } from '../base/clock.ts';
+import type { FaultCode } from '../base/fault.ts';
+
 /** Everything that the engine of the tabs asks of the browser. The simulator has one of its own. */
-export interface Browser {
+export interface Browser extends Clock {
   readonly locks: Pick<LockManager, 'request' | 'query'>;
   /** Opens a channel to all others of the same name; it does not hear its own messages. */
   openChannel(name: string): TabChannel;
@@ -8,20 +11,14 @@ export interface Browser {
    * gave before. Rejects when it cannot be stored.
    */
   count(above: number): Promise<number>;
-  /** Monotonic milliseconds. */
-  now(): number;
   /** Wall-clock milliseconds: they stamp `startedAt`, and tell which epochs can have been reached. */
   wallNow(): number;
   /** A random name that no other tab has. */
   uid(): string;
-  /** Calls back once after at least `delayMs`; returns how to cancel. */
-  timer(callback: () => void, delayMs: number): () => void;
-  /** Calls back in a later task, without the delay or throttling of a timer. */
-  nextTask(callback: () => void): void;
   /** Reports what happens to the page until `signal` aborts, which is the end of the engine. */
   watchPage(listener: (event: PageEvent) => void, signal: AbortSignal): void;
   /** Set by the engine: something does not work, and the tab goes on without it. */
-  onfault?: (code: string, message: string) => void;
+  onfault?: (code: FaultCode, message: string) => void;
 }
 
 /**

@@ -1,7 +1,9 @@
+import type { FaultCode } from '../base/fault.ts';
+import type { SendResult } from '../base/link.ts';
 import type { Member } from '../base/member.ts';
-import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../machine/effect.ts';
+import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../base/reasons.ts';
 import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../node/engine.ts';
-import type { SendResult } from '../transport/transport.ts';
+import { EventQueue } from '../node/event-queue.ts';
 import type { Browser, PageEvent } from './browser.ts';
 import { LeaderLock, type LeaderLockListener } from './leader-lock.ts';
 import type { HereMessage } from './message.ts';
@@ -22,8 +24,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   readonly #lock: LeaderLock;
   readonly lifetime = new AbortController();
   #listener!: EngineListener;
-  readonly #events: EngineEvent[] = [];
-  #isTelling = false;
+  readonly #events: EventQueue<EngineEvent>;
   #told: { readonly leader: Member | null; readonly epoch: number } = { leader: null, epoch: 0 };
   /** Until then this tab lets others lead. */
   #restUntil = 0;
@@ -47,6 +48,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
     const root = `doyen/${encodeURIComponent(cluster)}/`;
     this.host = browser;
+    this.#events = new EventQueue(browser, (event) => this.#listener(event));
     this.#ownHangTimeoutMs = hangTimeoutMs;
     this.#patienceMs = hangTimeoutMs;
     this.#heartbeatMs = Math.min(BEAT_MS, hangTimeoutMs / 6);
@@ -198,7 +200,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#publish(reason === 'resigned' || reason === 'transferred' ? reason : 'vacated');
   }
 
-  fault(code: string, message: string, cause?: unknown): void {
+  fault(code: FaultCode, message: string, cause?: unknown): void {
     this.tell({ type: 'fault', code, message, cause });
   }
 
@@ -246,19 +248,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   /** Reports events one after the other: an event that a listener causes waits for the current one. */
   tell(event: EngineEvent): void {
     this.#events.push(event);
-    if (this.#isTelling) return;
-    this.#isTelling = true;
-    for (let next = this.#events.shift(); next; next = this.#events.shift()) {
-      try {
-        this.#listener(next);
-      } catch (error) {
-        // As the platform does with listeners: the page gets the error, and the next events still go out.
-        this.host.timer(() => {
-          throw error;
-        }, 0);
-      }
-    }
-    this.#isTelling = false;
+    this.#events.flush();
   }
 
   // Who leads.

@@ -1,5 +1,6 @@
 import { isPlausibleEpoch } from '../base/epoch.ts';
-import type { TermEndReason } from '../machine/effect.ts';
+import type { FaultCode } from '../base/fault.ts';
+import type { TermEndReason } from '../base/reasons.ts';
 import type { Browser } from './browser.ts';
 
 /** The tab that asks for the lock. */
@@ -14,7 +15,7 @@ export interface LeaderLockListener {
   stalled(): void;
   began(epoch: number): void;
   ended(epoch: number, reason: TermEndReason): void;
-  fault(code: string, message: string, cause?: unknown): void;
+  fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
 /**

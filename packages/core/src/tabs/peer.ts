@@ -1,5 +1,5 @@
+import type { SendResult } from '../base/link.ts';
 import type { Member } from '../base/member.ts';
-import type { SendResult } from '../transport/transport.ts';
 import type { TabChannel } from './browser.ts';
 import type { DataMessage, HereMessage, Message } from './message.ts';
 

@@ -1,7 +1,8 @@
+import type { FaultCode } from '../base/fault.ts';
+import type { SendResult } from '../base/link.ts';
 import type { Member } from '../base/member.ts';
-import type { FailureCode } from '../machine/effect.ts';
+import type { FailureCode } from '../base/reasons.ts';
 import type { EngineEvent, OutgoingMessage } from '../node/engine.ts';
-import type { SendResult } from '../transport/transport.ts';
 import type { Browser, TabChannel } from './browser.ts';
 import {
   type DataMessage,
@@ -29,7 +30,7 @@ export interface PresenceListener {
   complete(): void;
   /** This tab cannot be a member any more. */
   failed(code: FailureCode, message: string): void;
-  fault(code: string, message: string, cause?: unknown): void;
+  fault(code: FaultCode, message: string, cause?: unknown): void;
   tell(event: EngineEvent): void;
 }
 
@@ -379,7 +380,7 @@ export class Presence {
   }
 
   /** The other tabs cannot hear this one any more, or take it for dead: it takes a new seat at its next beat. */
-  #lost(code: string, error: unknown): void {
+  #lost(code: FaultCode, error: unknown): void {
     if (!this.#lobby) return;
     this.#listener.fault(
       code,

@@ -1,6 +1,8 @@
 import { MAX_TIMER_MS } from '../platform/host.ts';
 import { nextTask } from '../platform/next-task.ts';
-import type { Browser, TabChannel } from './browser.ts';
+import { isPageHidden, watchPage } from '../platform/page-lifecycle.ts';
+import { blobWorker, WorkerTimer } from '../platform/worker-timer.ts';
+import type { Browser, PageEvent, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
 
 /** The browser that this page or worker runs in. */
@@ -17,72 +19,47 @@ export function systemBrowser(locks: Browser['locks']): Browser {
       return () => clearTimeout(timer);
     },
     nextTask,
-    watchPage: (listener, signal) => {
-      const ticks = new HiddenTicks(() => browser.onfault?.('no-worker-timers', SLOW_TIMERS));
-      signal.addEventListener('abort', () => ticks.stop());
-      if (typeof document === 'undefined') return;
-      const shown = (): void => {
-        const { visibilityState } = document;
-        if (visibilityState === 'hidden') ticks.start(() => listener('tick'));
-        else ticks.stop();
-        listener(visibilityState);
-      };
-      const on = (target: EventTarget, type: string, heard: (event: never) => void): void =>
-        target.addEventListener(type, heard as EventListener, { signal });
-      on(document, 'visibilitychange', shown);
-      on(document, 'freeze', () => listener('freeze'));
-      on(document, 'resume', () => listener('resume'));
-      // `beforeunload` and `unload` are never used: they keep pages out of the back/forward cache.
-      on(window, 'pagehide', ({ persisted }: PageTransitionEvent) =>
-        listener(persisted ? 'cached' : 'pagehide'),
-      );
-      on(window, 'pageshow', () => listener('resume'));
-      if (document.visibilityState === 'hidden') shown();
-    },
+    watchPage: (listener, signal) =>
+      watchTab(listener, signal, (message) => browser.onfault?.('no-worker-timers', message)),
   };
   return browser;
 }
 
-/**
- * Browsers slow down the timers of hidden pages to one a second, later to one a minute, but not those
- * of workers: so a worker wakes the page while it is hidden.
- */
-class HiddenTicks {
-  /** Called when the browser refuses the page a worker; `null` from then on, as it would do so again. */
-  #refused: (() => void) | null;
-  #worker: Worker | null = null;
-
-  constructor(refused: () => void) {
-    this.#refused = refused;
-  }
-
-  start(tick: () => void): void {
-    if (!this.#refused) return;
-    const address = URL.createObjectURL(new Blob([`setInterval(postMessage, ${TICK_MS}, 0)`]));
-    try {
-      this.#worker ??= new Worker(address);
-      this.#worker.onmessage = tick;
-      this.#worker.onerror = (event) => {
-        // It is dealt with here; otherwise it would be an error of the page as well.
-        event.preventDefault();
-        this.#refuse();
-      };
-    } catch {
-      this.#refuse();
-    }
-    URL.revokeObjectURL(address);
-  }
-
-  stop(): void {
-    this.#worker?.terminate();
-    this.#worker = null;
-  }
-
-  #refuse(): void {
-    this.#refused?.();
-    this.#refused = null;
-  }
+/** Reports lifecycle events, plus a regular `tick` from the timer worker while the page is hidden. */
+function watchTab(
+  listener: (event: PageEvent) => void,
+  signal: AbortSignal,
+  onBlocked: (message: string) => void,
+): void {
+  const timers = new WorkerTimer(blobWorker, onBlocked);
+  let cancelTick: (() => void) | undefined;
+  const scheduleTick = (): void => {
+    cancelTick?.();
+    if (signal.aborted || !isPageHidden()) return;
+    cancelTick = timers.set(() => {
+      scheduleTick();
+      if (!signal.aborted) listener('tick');
+    }, TICK_MS);
+  };
+  const visibility = (state: 'hidden' | 'visible'): void => {
+    scheduleTick();
+    listener(state);
+  };
+  signal.addEventListener('abort', () => {
+    cancelTick?.();
+    timers.close();
+  });
+  watchPage(
+    {
+      visibility,
+      freeze: () => listener('freeze'),
+      resume: () => listener('resume'),
+      hide: (isCached) => listener(isCached ? 'cached' : 'pagehide'),
+      show: () => listener('resume'),
+    },
+    signal,
+  );
+  if (isPageHidden()) visibility('hidden');
 }
 
-const SLOW_TIMERS = 'hidden pages are slow here: allow worker-src blob:';
 const TICK_MS = 500;

@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import { hold, type Locks } from '../platform/locks.ts';
+import { watchPage } from '../platform/page-lifecycle.ts';
 import { randomKey } from '../platform/random-key.ts';
 
 /**
@@ -44,9 +45,11 @@ async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolea
   const take = () => hold(locks, lock, () => undefined, waitMs).catch(() => null);
   let release = await take();
   if (!release) return false;
-  addEventListener('pagehide', () => release?.());
-  addEventListener('pageshow', async (event) => {
-    if (event.persisted) release = await take();
+  watchPage({
+    hide: () => release?.(),
+    show: async () => {
+      release = await take();
+    },
   });
   return true;
 }

@@ -1,3 +1,4 @@
+import type { FaultCode } from '../base/fault.ts';
 import type {
   Hint,
   Lane,
@@ -146,7 +147,7 @@ class Faulty implements FaultyTransport, TransportHandler {
     this.#report(() => this.#handler?.lifecycle(kind));
   }
 
-  fault(code: string, message: string, cause?: unknown): void {
+  fault(code: FaultCode, message: string, cause?: unknown): void {
     this.#report(() => this.#handler?.fault(code, message, cause));
   }
 

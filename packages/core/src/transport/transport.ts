@@ -1,8 +1,8 @@
-import type { Hint, Lifecycle, LinkDownReason } from '../base/link.ts';
+import type { FaultCode } from '../base/fault.ts';
+import type { Hint, Lane, Lifecycle, LinkDownReason, SendResult } from '../base/link.ts';
 import type { Redeliver } from '../machine/members/redelivery.ts';
-import type { Lane } from '../machine/wire/message.ts';
 
-export type { Hint, Lane, Lifecycle, LinkDownReason };
+export type { Hint, Lane, Lifecycle, LinkDownReason, SendResult };
 
 /**
  * Makes the links of one node to the others, and carries its messages. The core uses no other network.
@@ -37,12 +37,6 @@ export interface Transport {
   /** Sends again over another link what one may have lost; see `combine()`. @internal */
   readonly redeliver?: Redeliver;
 }
-
-/**
- * `sent`: handed to the network. `queued`: accepted, but the link is over its buffer: slow down.
- * `dropped`: no such link, or its buffer is full; the message is lost.
- */
-export type SendResult = 'sent' | 'queued' | 'dropped';
 
 /** The node that starts the transport. */
 export interface TransportStartOptions {
@@ -84,5 +78,5 @@ export interface TransportHandler {
   /** The transport knows that the page or process of this node stops or goes on (fault injection, tabs). */
   lifecycle(kind: Lifecycle): void;
   /** Reports a problem that does not stop the node. `cause` is the underlying error, if there is one. */
-  fault(code: string, message: string, cause?: unknown): void;
+  fault(code: FaultCode, message: string, cause?: unknown): void;
 }

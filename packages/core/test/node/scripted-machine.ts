@@ -1,5 +1,6 @@
 import type { Member } from '../../src/base/member.ts';
-import type { Effect, MachineEvent, NodeState } from '../../src/machine/effect.ts';
+import type { NodeState } from '../../src/base/reasons.ts';
+import type { Effect, MachineEvent } from '../../src/machine/effect.ts';
 import type { Machine } from '../../src/machine/machine.ts';
 import type { Outgoing } from '../../src/machine/members/channels.ts';
 

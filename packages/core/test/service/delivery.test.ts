@@ -82,7 +82,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     );
     const call = watch(db('n3').slow(10));
     await sim.run(500);
-    sim.node('n1').parts.engine.fenced(5);
+    sim.node('n1').engine.fenced(5);
     sim.node('n1').leadership.setCandidacy(false);
     await sim.run(15_000);
     expect(call()).toBe('leader-lost');

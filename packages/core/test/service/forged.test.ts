@@ -57,7 +57,7 @@ const messages = fc.array(
 
 /** Takes over a member's session with another, and returns a function that sends raw messages on it. */
 function hijack(sim: Simulation, from: string, to: string) {
-  const { engine } = sim.node(from).parts;
+  const { engine } = sim.node(from);
   const send = engine.send.bind(engine);
   const payloads = new Payloads(engine.codec);
   intercept(sim, from, (packet, target) => (target === to || target === null ? null : packet));

@@ -77,7 +77,7 @@ export function intercept(
   id: string,
   rewrite: (packet: SentPacket, to: string | null) => unknown = (packet) => packet,
 ): SentPacket[] {
-  const { engine } = sim.node(id).parts;
+  const { engine } = sim.node(id);
   const { codec } = engine;
   const send = engine.send.bind(engine);
   const packets: SentPacket[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LeaveReason } from '../../src/machine/effect.ts';
+import type { LeaveReason } from '../../src/base/reasons.ts';
 import {
   authorChecker,
   boundChecker,

@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { DoyenNode } from '../../src/index.ts';
+import { Channels } from '../../src/node/channel.ts';
 import { createTabsNode } from '../../src/tabs/join.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 
@@ -52,11 +53,12 @@ it('B8: a tab of another version is no member, and each tab tells of it once', a
 });
 
 it('B1: a part of Doyen that fails on a message keeps no event from anybody', async () => {
-  const { harness, one, two, events } = await openTwo();
-  one.parts.channels.deliver = () => {
+  const { harness, two, events } = await openTwo();
+  const deliver = vi.spyOn(Channels.prototype, 'deliver').mockImplementation(() => {
     throw new Error('broken');
-  };
-  two.parts.engine.send({ channel: 'broken', to: 'one', data: null, epoch: 0 });
+  });
+  onTestFinished(() => deliver.mockRestore());
+  two.engine.send({ channel: 'broken', to: 'one', data: null, epoch: 0 });
   await expect(harness.run(100)).rejects.toThrow('broken');
   void two.leave();
   await harness.run(100);

@@ -94,7 +94,7 @@ it('B5, B8: a tab that has lost its own lock leads again, also after it met anot
   const { held = [] } = harness.browser.manager.snapshot();
   harness.browser.steal(held.find(({ name }) => name?.includes('/alive/'))?.name ?? '');
   await harness.run(50);
-  void node.parts.engine.confirm();
+  void node.engine.confirm();
   await harness.run(5_000);
   expect(node.leadership.isSelf).toBe(true);
 });
@@ -154,7 +154,7 @@ it('B1, L9: a member has the newest value although the leader has lost its seat 
     set[0]?.(1);
     await harness.run(1_000);
     follower.pause();
-    harness.browser.steal((leader.parts.engine as TabsEngine).ownLock);
+    harness.browser.steal((leader.engine as TabsEngine).ownLock);
     await harness.run(800);
     set[0]?.(2);
     await harness.run(200);
@@ -192,7 +192,7 @@ it('B8: a tab whose lock was stolen just after it had joined is not taken for on
     page.pause();
     const nodes = [robbed, enter(older)];
     await harness.run(5_000);
-    harness.browser.steal((robbed.parts.engine as TabsEngine).ownLock);
+    harness.browser.steal((robbed.engine as TabsEngine).ownLock);
     await harness.run(1_000);
     page.resume(() => page.lifecycle('resume'));
     await harness.run(5_000);

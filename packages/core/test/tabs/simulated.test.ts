@@ -199,7 +199,7 @@ describe('the tabs of a simulated browser', () => {
 
   it('Q7: what the browser said before a leader hung confirms nothing afterwards', async () => {
     const { sim, leader } = await led({ nodes: 2, latencyMs: [10, 10] });
-    const confirmed = sim.node(leader).parts.engine.confirm();
+    const confirmed = sim.node(leader).engine.confirm();
     // The browser has answered, and the page has not heard it yet.
     await sim.run(15);
     sim.pause(leader);

@@ -104,9 +104,9 @@ describe('combine', () => {
   it('faults and the lifecycle of a host pass through', () => {
     const [one, two] = [new Puppet(), new Puppet()];
     const recorder = start(combine(one, two));
-    one.handler.fault('code', 'message');
+    one.handler.fault('test:code', 'message');
     two.handler.lifecycle('freeze');
-    expect(recorder.of('fault').map(({ code }) => code)).toEqual(['code']);
+    expect(recorder.of('fault').map(({ code }) => code)).toEqual(['test:code']);
     expect(recorder.of('lifecycle').map(({ kind }) => kind)).toEqual(['freeze']);
   });
 

@@ -1,8 +1,9 @@
 // The members of the cluster, and the former ones: one entry an instance, one living instance an id.
 
+import type { MemberChange } from '../../base/cluster-event.ts';
 import type { Member } from '../../base/member.ts';
+import type { LeaveReason } from '../../base/reasons.ts';
 import { emit, wake } from '../context.ts';
-import type { LeaveReason, MemberChange } from '../effect.ts';
 import { isUsable, linksOf } from '../links/links.ts';
 import { dueAtOf, expedite } from '../links/pings.ts';
 import { compareText, hashClaim, hashRecord, type MemberRecord } from '../wire/record.ts';

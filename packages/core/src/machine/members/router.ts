@@ -1,9 +1,11 @@
 // Sends messages to members: over a direct link, else over the neighbour from which the last relayed message of the
 // member came. Without one the router sends copies over a few neighbours, and receivers drop all but the first.
+
+import type { Lane } from '../../base/link.ts';
 import { emit, wake } from '../context.ts';
 import { bestLink, isAccepted, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
 import { dueAtOf, expedite, MAX_TIMEOUT_MS } from '../links/pings.ts';
-import { encode, type Lane, type Message } from '../wire/message.ts';
+import { encode, type Message } from '../wire/message.ts';
 import { entryOf, others } from './roster.ts';
 import type { View } from './view.ts';
 

@@ -1,4 +1,4 @@
-import type { ChangeReason, LeaveReason } from '../../machine/effect.ts';
+import type { ChangeReason, LeaveReason } from '../../base/reasons.ts';
 import type { FenceEntry } from './sim-fence.ts';
 
 /** A member as the checkers know it. */

@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import type { FaultCode } from '../../base/fault.ts';
 import { watchPage } from '../../platform/page-lifecycle.ts';
 import { blobWorker, WorkerTimer } from '../../platform/worker-timer.ts';
 import { RoomScope } from '../room-scope.ts';
@@ -124,7 +125,7 @@ class ChannelTransport implements TabsTransport {
     this.#open();
   }
 
-  #fault(code: string, why: string): void {
+  #fault(code: FaultCode, why: string): void {
     if (!this.#end.signal.aborted) this.#start?.handler.fault(code, why);
   }
 }

@@ -1,5 +1,5 @@
+import type { LeaveReason, TermEndReason } from '../../../base/reasons.ts';
 import { emit, violation, wake } from '../../context.ts';
-import type { LeaveReason, TermEndReason } from '../../effect.ts';
 import type { Link } from '../../links/links.ts';
 import { others } from '../../members/roster.ts';
 import { epochOf, observeEpoch, type View } from '../../members/view.ts';

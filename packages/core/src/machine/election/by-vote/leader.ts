@@ -1,5 +1,5 @@
+import type { TermEndReason } from '../../../base/reasons.ts';
 import { wake } from '../../context.ts';
-import type { TermEndReason } from '../../effect.ts';
 import { changeSelf, others } from '../../members/roster.ts';
 import type { View } from '../../members/view.ts';
 import type { CurrentClaim } from '../current-claim.ts';

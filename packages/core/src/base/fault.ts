@@ -1,0 +1,94 @@
+/**
+ * The `code` of a `fault` event: a problem that the node survives. Each entry gives the cause, then the
+ * remedy.
+ *
+ * Election and membership:
+ * - `duplicate-id`: two nodes use the same id. Give each node its own.
+ * - `election-mismatch`: another node uses a different election, so the two refuse each other. Pass the
+ *   same `election` everywhere.
+ * - `other-version`: another node runs an incompatible version of Doyen. Reload or upgrade the older one.
+ * - `min-epoch-failed`: `minEpoch()` or the first read of the store failed, so this node cannot lead. Fix
+ *   the `cause` and join again.
+ * - `epoch-out-of-reach`: an implausibly high epoch was ignored. Check the system clock, and the value held
+ *   by the fence or store.
+ * - `tiebreaker-failed`: the `setTiebreaker()` callback threw, or its result was invalid or unstable.
+ *   Return a stable value or `null`.
+ * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one. Make it
+ *   return when `term.signal` aborts.
+ *
+ * Storage (after a `storage-*` fault, a voter becomes an observer):
+ * - `storage-failed`: the store threw or timed out. Repair it and restart the node.
+ * - `storage-corrupt`: the stored record is unreadable. Give the node an empty store and, if it was a
+ *   voter, call `voters.replace()`.
+ * - `storage-conflict`: another node wrote the same record. Run only one node per id and store.
+ * - `epoch-not-stored`: IndexedDB failed, so epochs may restart once all tabs have closed. Pass `minEpoch`
+ *   if you use a fence.
+ *
+ * Services and state:
+ * - `service-failed`: a factory threw or timed out, and will be retried. Check the `cause`, or raise
+ *   `openTimeoutMs`.
+ * - `service-slow`: a factory has not resolved after 10 s. Check what it is waiting for.
+ * - `state-dropped`: a value could not be decoded, or there are too many states. Use plain data or fewer states.
+ * - `state-overwritten`: this leader set a state before it had received the cluster's value. Await the
+ *   state's `ready()` first.
+ *
+ * Browser:
+ * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.
+ * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow `worker-src blob:`.
+ * - `lock-stolen`: other code stole one of Doyen's Web Locks. The tab recovers. Leave locks named `doyen/…` alone.
+ * - `lock-failed`: the browser rejected a Web Lock request, which is retried. Check the `cause` if it persists.
+ * - `channel-failed`: a BroadcastChannel failed, and the tab rejoins. Reload the page if it persists.
+ *
+ * Transports:
+ * - `send-failed`: the transport's `send()` threw (reported once). Make it return `'dropped'` instead.
+ * - `close-failed`: the transport's `close()` rejected or took over 2 s. The node has still left. Check the `cause`.
+ * - `links-exhausted`: the transport reached `maxLinks`. Raise it, or use smaller clusters.
+ * - `peer-unauthenticated`: a peer did not prove that it knows the `secret`, and was refused. If it is
+ *   one of yours, give it the same secret.
+ * - `secret-unavailable`: the lazily loaded cryptography failed to load. Deploy all of the bundle's
+ *   chunks, and join again.
+ * - `websocket-unreachable`: the connection failed, and is retried. Check the URL and the network.
+ * - `websocket-refused`: the other end refused the connection. Check its cluster name, `secret` and `maxLinks`.
+ * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check the URL and
+ *   the server's allowed origins.
+ * - `signaling-refused`: the signaling server refused this node. Check the token and the room's size limit.
+ * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. Check the `cause`, or add a TURN server.
+ * - `ice-servers-failed`: the `iceServers` callback threw or returned an invalid list. Check its endpoint.
+ * - `held-overflow`: in tests, a frozen fault-injecting transport lost messages. Thaw it sooner, or send less.
+ *
+ * Third-party transports prefix their own codes with their name, as in `mqtt:broker-unreachable`.
+ */
+export type FaultCode =
+  | 'duplicate-id'
+  | 'election-mismatch'
+  | 'other-version'
+  | 'min-epoch-failed'
+  | 'epoch-out-of-reach'
+  | 'tiebreaker-failed'
+  | 'work-stuck'
+  | 'storage-failed'
+  | 'storage-corrupt'
+  | 'storage-conflict'
+  | 'epoch-not-stored'
+  | 'service-failed'
+  | 'service-slow'
+  | 'state-dropped'
+  | 'state-overwritten'
+  | 'no-web-locks'
+  | 'no-worker-timers'
+  | 'lock-stolen'
+  | 'lock-failed'
+  | 'channel-failed'
+  | 'send-failed'
+  | 'close-failed'
+  | 'links-exhausted'
+  | 'peer-unauthenticated'
+  | 'secret-unavailable'
+  | 'websocket-unreachable'
+  | 'websocket-refused'
+  | 'signaling-unreachable'
+  | 'signaling-refused'
+  | 'peer-unreachable'
+  | 'ice-servers-failed'
+  | 'held-overflow'
+  | `${string}:${string}`;

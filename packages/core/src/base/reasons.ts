@@ -1,0 +1,65 @@
+/** The stage of a node's lifecycle. */
+export type NodeState =
+  /** The node is looking for other members. */
+  | 'joining'
+  /** The node has found another member, or knows that it is alone. */
+  | 'joined'
+  /** Most members went silent together, so this node has probably lost its connection. */
+  | 'isolated'
+  /** Final: the node has left the cluster. */
+  | 'left'
+  /** Final: the node cannot be a member. See {@link FailureCode}. */
+  | 'failed';
+
+/** Why a member was removed. */
+export type LeaveReason = 'leave' | 'evicted' | 'replaced' | 'gone';
+
+/** Why the leader changed. `merged` means that a partition healed and this node's side lost. */
+export type ChangeReason =
+  | 'elected'
+  | 'preempted'
+  | 'transferred'
+  | LeaveReason
+  | 'silent'
+  | 'vacated'
+  | 'resigned'
+  | 'merged';
+
+/**
+ * Why a term ended: the `code` of `term.signal.reason`. In every case, stop the leader's work. `lead()`
+ * runs it again if this node is reelected.
+ *
+ * - `higher-epoch`: a newer epoch superseded this term.
+ * - `quorum-lost`: a majority of voters stopped responding. Restore them or the network.
+ * - `lease-expired`: the lease was not renewed in time. If this is frequent, raise `stickyMs`.
+ * - `stalled`: this node was paused long enough to be replaced. Break up long synchronous tasks.
+ * - `frozen`: the browser froze the page or put it in the back/forward cache.
+ * - `resigned`: this node resigned or withdrew its candidacy, or its work threw.
+ * - `transferred`: this node is handing leadership over.
+ * - `fenced`: a fence rejected the term's token. If this follows restarts, pass `minEpoch` to `join()`.
+ * - `outnumbered`: most linked nodes refuse this one. Give it the same `election` and a unique `id`.
+ * - `storage-failed`: the store threw or timed out. Repair it and restart the node.
+ * - `left`: the node left the cluster.
+ */
+export type TermEndReason =
+  | 'higher-epoch'
+  | 'quorum-lost'
+  | 'lease-expired'
+  | 'stalled'
+  | 'frozen'
+  | 'resigned'
+  | 'transferred'
+  | 'fenced'
+  | 'outnumbered'
+  | 'storage-failed'
+  | 'left';
+
+/**
+ * Why a node's `state` became `failed`.
+ *
+ * - `duplicate-id`: another node uses this id. Join again with a unique one.
+ * - `storage-cleared`: site data was cleared, so newer tabs cannot see this one. Reload the page.
+ */
+export type FailureCode = 'duplicate-id' | 'storage-cleared';
+
+export type Failure = { readonly code: FailureCode; readonly message: string };
