@@ -6,12 +6,12 @@ export type Join = (options: {
   readonly signal: AbortSignal;
 }) => Promise<DoyenNode>;
 
-/** The nodes of this page that components use, by the names of their clusters. */
+/** The nodes that components are using, by cluster name. */
 const nodes = new Map<string, SharedNode>();
 
-/** One node for all components that name its cluster: it joins for the first, and leaves after the last. */
+/** A reference-counted node: joins for the first component and leaves after the last one. */
 class SharedNode {
-  /** The node, or why there is none; `null` until it has joined. */
+  /** The node, the error that ended it, or `null` while joining. */
   outcome: DoyenNode | Error | null = null;
   readonly #cluster: string;
   readonly #users = new Set<() => void>();
@@ -23,12 +23,12 @@ class SharedNode {
   }
 
   use(changed: () => void): () => void {
-    // A function of its own: React may pass the same one twice.
+    // Wrap the callback, because React may pass the same one twice.
     const user = () => changed();
     this.#users.add(user);
     return () => {
       this.#users.delete(user);
-      // React takes components away and puts them back within one task, in StrictMode always.
+      // React may unmount and remount within one task, and always does in StrictMode.
       setTimeout(() => this.#leaveIfUnused());
     };
   }
@@ -63,7 +63,7 @@ class SharedNode {
   }
 }
 
-/** Called only in browsers: a server renders for many users, and must not keep their nodes. */
+/** Only called in browsers. A server renders for many users and must not share nodes among them. */
 export function subscribe(cluster: string, join: Join, changed: () => void): () => void {
   const shared = nodes.get(cluster) ?? new SharedNode(cluster, join);
   nodes.set(cluster, shared);

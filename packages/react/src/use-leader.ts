@@ -2,8 +2,15 @@ import type { DoyenNode, Member } from '@doyen/core';
 import { useCallback, useSyncExternalStore } from 'react';
 
 /**
- * The member that leads, or `null` while nobody does. `leader.link` is `'self'` where this page leads: good
- * enough to show, but work belongs into a service or into `lead()`, which know when a term is over.
+ * Subscribes to the current leader.
+ *
+ * `leader.link` is `'self'` if this page is the leader. Use that for display only. Run leader work
+ * in a service or in `lead()`, which are notified when the term ends.
+ *
+ * @param node - The result of {@link useNode}.
+ * @returns The leader, or `null` if there is none or the node has not joined yet.
+ * @example
+ * const leader = useLeader(useNode('orders'));
  */
 export function useLeader(node: DoyenNode | null): Member | null {
   const subscribe = useCallback(

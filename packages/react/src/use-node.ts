@@ -6,17 +6,20 @@ import { type Join, outcomeOf, subscribe } from './shared-node.ts';
 export type { Join };
 
 /**
- * This page's node in a cluster; `null` until it has joined, and on a server. All components that name the
- * same cluster have the same node. It leaves when the last of them is gone.
+ * Joins a cluster. Components that use the same cluster name share one node, which leaves when the
+ * last of them unmounts.
  *
- * `join` is for other options, or other clusters than the tabs of one browser. Only that of the first
- * component counts.
- *
- * @throws to the nearest error boundary if `join` rejects, or if the node fails later (for example with
- * `storage-cleared`).
+ * @param cluster - The cluster name.
+ * @param join - A custom join function, for other options or a cluster that spans devices. Defaults
+ * to `join()` from `@doyen/core/tabs`. Only the first component's function is used.
+ * @returns The node, or `null` while joining and during server rendering.
+ * @throws To the nearest error boundary if `join` rejects, or if the node fails later (for example
+ * with `storage-cleared`).
+ * @example
+ * const node = useNode('orders');
  */
 export function useNode(cluster: string, join: Join = joinTabs): DoyenNode | null {
-  // Another `join` is no reason to join again: most callers make a new function each time.
+  // Do not rejoin when `join` changes: most callers create a new function on every render.
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
   const use = useCallback((changed: () => void) => subscribe(cluster, join, changed), [cluster]);
   const outcome = useSyncExternalStore(

@@ -8,11 +8,18 @@ import {
 } from '@doyen/core/service';
 
 /**
- * A `service()` that lives as long as its node: the leader's page opens it, and all pages call it. `null`
- * before the node has joined, and on a server.
+ * Defines a `service()` that runs on the leader and can be called from every page. It lives as long
+ * as its node, and keeps the first component's `open` and `options`.
  *
- * `open` and `options` are those of the component that was there first: `open` must not depend on what
- * changes from one rendering to the next.
+ * @param node - The result of {@link useNode}.
+ * @param name - The service name.
+ * @param open - Creates the methods for each term, or `null` to only call the service. It must not
+ * capture values that change between renders.
+ * @param options - Passed to `service()`.
+ * @returns The service, or `null` if `node` is `null`.
+ * @throws TypeError or RangeError if an argument is invalid.
+ * @example
+ * const clock = useService(node, 'clock', () => ({ now: () => Date.now() }));
  */
 export function useService<M extends Methods>(
   node: DoyenNode | null,
@@ -31,5 +38,5 @@ export function useService<M extends Methods>(
   return known as Service<M>;
 }
 
-/** The services of each node by name: `service()` refuses to make a second one. */
+/** Caches each node's services, because `service()` rejects a duplicate name. */
 const SERVICES = new WeakMap<DoyenNode, Map<string, unknown>>();

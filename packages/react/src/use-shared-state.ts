@@ -5,24 +5,32 @@ import { useCallback, useSyncExternalStore } from 'react';
 const NONE: unique symbol = Symbol('no value yet');
 
 /**
- * The newest value of a `state()`, and the state itself, which the leader sets with its term. Before the
- * node has joined, and on a server: `[first, null]`.
+ * Subscribes to a shared `state()`.
+ *
+ * @param node - The result of {@link useNode}.
+ * @param name - The name of the state.
+ * @param initial - The value to use until the leader sets one.
+ * @returns The latest value and the state, which the leader updates with `state.set(term, next)`.
+ * If `node` is `null`, returns `[initial, null]`.
+ * @throws TypeError or RangeError if `name` is invalid.
+ * @example
+ * const [count, shared] = useSharedState(node, 'count', 0);
  */
 export function useSharedState<T>(
   node: DoyenNode | null,
   name: string,
-  first: T,
+  initial: T,
 ): readonly [value: T, state: SharedState<T> | null] {
-  const shared = node && state(node, name, first);
+  const shared = node && state(node, name, initial);
   const subscribe = useCallback(
     (changed: () => void) => shared?.subscribe(changed) ?? (() => undefined),
     [shared],
   );
-  // `first` is often a new object each time, and must not count as a change.
+  // `initial` is often a new object on every render, which must not count as a change.
   const value = useSyncExternalStore<T | typeof NONE>(
     subscribe,
     () => (shared ? shared.value : NONE),
     () => NONE,
   );
-  return [value === NONE ? first : (value as T), shared];
+  return [value === NONE ? initial : (value as T), shared];
 }

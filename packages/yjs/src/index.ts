@@ -3,8 +3,7 @@
  *
  * @packageDocumentation
  */
-export type { ProviderFault } from './fault.ts';
-export type { Status } from './message.ts';
-export type { ProviderOptions } from './options.ts';
+export type { ProviderFault, ProviderFaultCode } from './common/fault.ts';
+export type { ProviderOptions, WebSocketConstructor } from './common/options.ts';
+export type { Status } from './common/status.ts';
 export { type DoyenProvider, doyenProvider, type ProviderEvents } from './provider.ts';
-export type { WebSocketConstructor } from './upstream/uplink.ts';

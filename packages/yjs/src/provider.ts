@@ -2,50 +2,65 @@ import { DoyenError, type DoyenNode } from '@doyen/core';
 import { ObservableV2 } from 'lib0/observable';
 import { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import type { ProviderFault } from './fault.ts';
-import type { Status } from './message.ts';
-import { checkOptions, formatValue, type ProviderOptions } from './options.ts';
+import type { ProviderFault } from './common/fault.ts';
+import { checkOptions, formatValue, type ProviderOptions } from './common/options.ts';
+import type { Status } from './common/status.ts';
 import { RoomSession } from './room-session.ts';
 
-/** Events of a {@link DoyenProvider}, by the names that y-websocket has for them. */
+/** Events emitted by {@link DoyenProvider}. The names match y-websocket's where it has them. */
 export interface ProviderEvents {
   status(event: { readonly status: Status }): void;
   sync(isSynced: boolean): void;
   synced(isSynced: boolean): void;
-  /** `unsynced` has another value. */
+  /** The `unsynced` count changed. */
   unsynced(count: number): void;
-  /** The socket of this node to the server has closed; `null` when this node has closed it. */
+  /** This node's server socket closed. `event` is `null` if this node closed it. */
   'connection-close'(event: CloseEvent | null, provider: DoyenProvider): void;
-  /** The platform reports an error of this node's socket to the server. */
+  /** This node's server socket reported an error. */
   'connection-error'(event: Event, provider: DoyenProvider): void;
-  /** Something does not work; the provider goes on. */
+  /** A nonfatal problem occurred. */
   fault(fault: ProviderFault): void;
 }
 
 /**
- * Keeps a document equal to those of all members that open the same room, and to that of a
- * y-websocket server, to which only the leader is connected.
+ * Syncs a Yjs document with every member that opens the same room, and optionally with a
+ * y-websocket server. Only the leader connects to the server.
  *
- * @throws TypeError or RangeError that names a wrong option; TypeError when the node has the room
- * open already; DoyenError `unsupported` without a `WebSocket`, `left` when the node has left.
+ * @param doc - The document to sync.
+ * @param options - The node, the room name and the server settings.
+ * @returns The provider, which is already connecting unless `connect` is `false`.
+ * @throws TypeError or RangeError if an argument is invalid or the room is already open on this
+ * node.
+ * @throws {@link DoyenError} `unsupported` if there is no `WebSocket` class, or `left` if the node
+ * has left.
+ * @example
+ * const provider = doyenProvider(doc, { node, room: 'notes', url: 'wss://sync.example' });
+ * await provider.whenSynced();
  */
 export function doyenProvider(doc: Y.Doc, options: ProviderOptions): DoyenProvider {
-  if (!isDoc(doc)) throw new TypeError(`doc must be a Y.Doc, got ${formatValue(doc)}`);
+  if (!isDoc(doc))
+    throw new TypeError(`doyenProvider(): doc must be a Y.Doc, got ${formatValue(doc)}`);
   checkOptions(options);
   const { node, room, url, WebSocket = globalThis.WebSocket } = options;
   if (url !== undefined && typeof WebSocket !== 'function') {
-    throw new DoyenError('unsupported', 'there is no WebSocket here: give one as an option');
+    throw new DoyenError(
+      'unsupported',
+      'doyenProvider(): this runtime has no WebSocket. Pass a class as the WebSocket option.',
+    );
   }
-  if (isOver(node)) throw new DoyenError('left', 'the node has left; nothing was opened');
+  if (hasEnded(node))
+    throw new DoyenError('left', 'doyenProvider(): the node has left. Join again first.');
   const rooms = openRooms.get(node) ?? new Set();
   if (rooms.has(room)) {
-    throw new TypeError(`room: ${room} is open on this node already; destroy its provider first`);
+    throw new TypeError(
+      `doyenProvider(): room "${room}" is already open on this node. Destroy its provider first.`,
+    );
   }
   openRooms.set(node, rooms.add(room));
   return new DoyenProvider(doc, options);
 }
 
-/** A document's connection to its room, as `doyenProvider()` gives it. */
+/** A document's connection to its room. Create one with {@link doyenProvider}. */
 export class DoyenProvider extends ObservableV2<{
   [Name in keyof ProviderEvents]: ProviderEvents[Name];
 }> {
@@ -56,9 +71,9 @@ export class DoyenProvider extends ObservableV2<{
   readonly room: string;
   readonly #options: ProviderOptions;
   readonly #controller = new AbortController();
-  readonly #participation: RoomSession;
+  readonly #session: RoomSession;
   readonly #waiters = new Set<(error?: { readonly reason: unknown }) => void>();
-  #shown = { status: 'connecting' as Status, isSynced: false, unsynced: 0 };
+  #emitted = { status: 'connecting' as Status, isSynced: false, unsynced: 0 };
   #isDestroyed = false;
 
   /** @internal Use `doyenProvider()`. */
@@ -70,52 +85,52 @@ export class DoyenProvider extends ObservableV2<{
     this.room = room;
     this.#options = options;
     this.awareness = options.awareness ?? new Awareness(doc);
-    this.#participation = new RoomSession({
+    this.#session = new RoomSession({
       options,
       doc,
       awareness: this.awareness,
       origin: this,
       changed: () => this.#refresh(),
-      socketClosed: (event) => this.#tell('connection-close', [event, this]),
-      socketFailed: (event) => this.#tell('connection-error', [event, this]),
-      fault: (fault) => this.#tell('fault', [fault]),
+      socketClosed: (event) => this.#emitSafely('connection-close', [event, this]),
+      socketFailed: (event) => this.#emitSafely('connection-error', [event, this]),
+      fault: (fault) => this.#emitSafely('fault', [fault]),
     });
     doc.on('destroy', this.#destroy);
-    const changed = (): void => (isOver(node) ? this.destroy() : this.#refresh());
+    const changed = (): void => (hasEnded(node) ? this.destroy() : this.#refresh());
     node.addEventListener('statechange', changed, { signal: this.#controller.signal });
-    if (options.connect ?? true) this.#participation.connect();
+    if (options.connect ?? true) this.#session.connect();
     this.#refresh();
   }
 
-  /** Has this node take part in the room again. Idempotent; does nothing after `destroy()`. */
+  /** Resumes syncing. Does nothing if already connected or destroyed. */
   connect(): void {
     if (this.#isDestroyed) return;
-    this.#participation.connect();
+    this.#session.connect();
     this.#refresh();
   }
 
   /**
-   * Stops every exchange of this document with the server and the members, who go on without it. If this
-   * node leads, it hands the lead to one of them. Changes that are made here meanwhile count as
-   * `unsynced`, and reach everybody after `connect()`. Idempotent.
+   * Stops syncing with the server and with other members. A leader hands leadership over to a
+   * connected member. Edits made while disconnected count as `unsynced` and are sent after
+   * `connect()`. Idempotent.
    */
   disconnect(): void {
-    this.#participation.disconnect();
+    this.#session.disconnect();
     this.#refresh();
   }
 
   /** Whether `connect()` was called last, rather than `disconnect()` or `destroy()`. */
   get shouldConnect(): boolean {
-    return this.#participation.isConnected;
+    return this.#session.isConnected;
   }
 
   /**
-   * State of the leader's connection to the server, or of this node when there is no server;
+   * The status of the leader's server connection, or of this node if there is no server. Always
    * `disconnected` after `disconnect()`.
    */
   get status(): Status {
-    if (this.#isDestroyed || isOver(this.node)) return 'disconnected';
-    return this.#participation.status;
+    if (this.#isDestroyed || hasEnded(this.node)) return 'disconnected';
+    return this.#session.status;
   }
 
   /** Whether the leader is connected to the server, and this document to the leader. */
@@ -128,43 +143,41 @@ export class DoyenProvider extends ObservableV2<{
     return this.#options.url !== undefined && this.status === 'connecting';
   }
 
-  /**
-   * Whether this document has had everything: of the server, over the leader; without a server, of
-   * the members.
-   */
+  /** Whether the document has caught up with the server, or with the members if there is none. */
   get synced(): boolean {
-    return !this.#isDestroyed && !isOver(this.node) && this.#participation.isSynced;
+    return !this.#isDestroyed && !hasEnded(this.node) && this.#session.isSynced;
   }
 
   /**
-   * How many changes that were made here the server has not confirmed: 0 only after its answer, and
-   * always without a server. A change is one transaction; what the document held at the beginning
-   * counts as one.
+   * The number of local transactions that the server has not confirmed. The document's initial
+   * content counts as one. Always 0 without a server.
    */
   get unsynced(): number {
-    return this.#participation.unsynced;
+    return this.#session.unsynced;
   }
 
   /**
-   * Resolves as soon as `synced` is true and `unsynced` 0.
-   * @throws the reason of `signal` when that aborts; DoyenError `left` when the provider is
-   * destroyed or its node has left.
+   * Waits until `synced` is true and `unsynced` is 0.
+   *
+   * @throws The abort reason if `signal` aborts.
+   * @throws {@link DoyenError} `left` if the provider is destroyed or its node leaves.
    */
   async whenSynced({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     signal?.throwIfAborted();
     if (this.#isDestroyed) throw destroyed();
-    while (!this.synced || this.unsynced > 0) await this.#turn(signal);
+    while (!this.synced || this.unsynced > 0) await this.#nextRefresh(signal);
   }
 
   /**
-   * Closes the room, and the connection if this node holds it; others see this user go at once, and
-   * one of them is given the lead if this node has it. The document stays as it is. Idempotent. Called
-   * by itself when the document is destroyed or the node leaves.
+   * Closes the room and removes this user's awareness state from other members. A leader also
+   * closes the server connection and hands leadership over. The document is left intact.
+   *
+   * Idempotent. Runs automatically when the document is destroyed or the node leaves.
    */
   override destroy(): void {
     if (this.#isDestroyed) return;
     this.#isDestroyed = true;
-    this.#participation.close(() => openRooms.get(this.node)?.has(this.room) ?? false);
+    this.#session.close(() => openRooms.get(this.node)?.has(this.room) ?? false);
     this.#controller.abort();
     this.doc.off('destroy', this.#destroy);
     if (!this.#options.awareness) this.awareness.destroy();
@@ -174,8 +187,8 @@ export class DoyenProvider extends ObservableV2<{
     super.destroy();
   }
 
-  /** Resolves at the next change of what is shown; rejects at the end, and when `signal` aborts. */
-  #turn(signal?: AbortSignal): Promise<void> {
+  /** Resolves on the next refresh. Rejects on `destroy()` or when `signal` aborts. */
+  #nextRefresh(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       const done = (error?: { readonly reason: unknown }): void => {
         this.#waiters.delete(done);
@@ -191,22 +204,22 @@ export class DoyenProvider extends ObservableV2<{
 
   readonly #destroy = (): void => this.destroy();
 
-  /** Tells what has changed since it was last told. */
+  /** Emits an event for each public property that has changed. */
   #refresh(): void {
-    const before = this.#shown;
+    const before = this.#emitted;
     const { status, synced: isSynced, unsynced } = this;
-    this.#shown = { status, isSynced, unsynced };
-    if (status !== before.status) this.#tell('status', [{ status }]);
+    this.#emitted = { status, isSynced, unsynced };
+    if (status !== before.status) this.#emitSafely('status', [{ status }]);
     if (isSynced !== before.isSynced) {
-      this.#tell('synced', [isSynced]);
-      this.#tell('sync', [isSynced]);
+      this.#emitSafely('synced', [isSynced]);
+      this.#emitSafely('sync', [isSynced]);
     }
-    if (unsynced !== before.unsynced) this.#tell('unsynced', [unsynced]);
+    if (unsynced !== before.unsynced) this.#emitSafely('unsynced', [unsynced]);
     for (const done of [...this.#waiters]) done();
   }
 
-  /** When a listener throws, the platform reports the error, and the provider goes on. */
-  #tell<Name extends keyof ProviderEvents & string>(
+  /** Rethrows listener errors asynchronously, so they cannot interrupt the provider. */
+  #emitSafely<Name extends keyof ProviderEvents & string>(
     name: Name,
     values: Parameters<ProviderEvents[Name]>,
   ): void {
@@ -220,18 +233,18 @@ export class DoyenProvider extends ObservableV2<{
   }
 }
 
-/** Does not go by the class, since an application may contain two copies of Yjs by mistake. */
+/** Avoids `instanceof`, because an application may accidentally bundle two copies of Yjs. */
 function isDoc(doc: Partial<Y.Doc> | null | undefined): boolean {
   return typeof doc?.getText === 'function' && typeof doc.transact === 'function';
 }
 
-function isOver({ state }: DoyenNode): boolean {
+function hasEnded({ state }: DoyenNode): boolean {
   return state === 'left' || state === 'failed';
 }
 
 function destroyed(): DoyenError {
-  return new DoyenError('left', 'the provider was destroyed, or its node has left');
+  return new DoyenError('left', 'whenSynced(): the provider was destroyed, or its node has left.');
 }
 
-/** A room is open once on a node: two would be one member to the others, with one connection. */
+/** A node opens a room at most once (Y8), because peers could not tell two providers apart. */
 const openRooms = new WeakMap<DoyenNode, Set<string>>();

@@ -1,63 +1,62 @@
 import { DoyenError } from '@doyen/core';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import type { ProviderFault } from './fault.ts';
-import { Handover } from './handover.ts';
-import type { ServerState, Status } from './message.ts';
-import type { ProviderOptions } from './options.ts';
+import type { ProviderFault } from './common/fault.ts';
+import type { ProviderOptions } from './common/options.ts';
+import type { ServerState, Status } from './common/status.ts';
+import { Handover } from './peers/handover.ts';
 import { Presence } from './peers/presence.ts';
-import { type Marks, Replica } from './peers/replica.ts';
+import { type ChangeCounts, Replica } from './peers/replica.ts';
 import { Room, type RoomListener } from './peers/room.ts';
-import { LeaderConnection, type SeatListener } from './upstream/leader-connection.ts';
+import { LeaderConnection, type LeaderConnectionListener } from './upstream/leader-connection.ts';
 
-/** The provider gives these to its participation, which reports to it by the functions. */
-export interface ParticipationSurroundings {
+export interface RoomSessionContext {
   readonly options: ProviderOptions;
   readonly doc: Y.Doc;
   readonly awareness: Awareness;
-  /** Yjs' origin of the transactions by which this node applies what members send. */
+  /** The Yjs transaction origin for updates received from members. */
   readonly origin: object;
   /** Called when `status`, `isSynced` or `unsynced` may have changed. */
   changed(): void;
-  /** Called when a socket of this node has closed; with `null` when this node has closed it. */
+  /** Called when this node's socket closes, with `null` if this node closed it. */
   socketClosed(event: CloseEvent | null): void;
   socketFailed(event: Event): void;
   fault(fault: ProviderFault): void;
 }
 
 /**
- * The part that a node takes in a room while it is connected: it keeps document and awareness equal
- * to those of the other participants, and has the connection to the server while it leads.
+ * Wires `peers/` to `upstream/`, which do not import each other, and starts and stops both on
+ * `connect()` and `disconnect()` (Y9).
  */
 export class RoomSession {
-  readonly #around: ParticipationSurroundings;
+  readonly #context: RoomSessionContext;
   readonly #room: Room;
   readonly #replica: Replica;
   readonly #presence: Presence;
-  readonly #seat: LeaderConnection<Marks> | null;
+  readonly #upstream: LeaderConnection<ChangeCounts> | null;
   readonly #handover: Handover;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
   #ticker: ReturnType<typeof setInterval> | undefined;
-  /** For so many ticks another node has led without taking part in the room. */
+  /** The number of ticks for which the leader has not been a participant. */
   #absentTicks = 0;
 
-  constructor(surroundings: ParticipationSurroundings) {
-    this.#around = surroundings;
-    const { options, doc, awareness, origin, changed, fault } = surroundings;
+  constructor(context: RoomSessionContext) {
+    this.#context = context;
+    const { options, doc, awareness, origin, changed, fault } = context;
     const { node, room: name } = options;
     this.#room = new Room({ node, name, listener: this.#roomListener() });
-    const isFromServer = (from: unknown): boolean => this.#seat?.isOrigin(from) ?? false;
+    const isFromServer = (from: unknown): boolean => this.#upstream?.isOrigin(from) ?? false;
     const common = { room: this.#room, origin, isFromServer, fault };
     this.#replica = new Replica({
       ...common,
       doc,
       server: () => this.#server,
       changed,
-      unconfirmed: (what) => this.#seat?.unconfirmed(what),
+      unconfirmed: (what) => this.#upstream?.unconfirmed(what),
     });
     this.#presence = new Presence({ ...common, awareness });
-    this.#seat = this.#newSeat();
+    this.#upstream = this.#createUpstream();
     this.#handover = new Handover(node);
   }
 
@@ -71,13 +70,14 @@ export class RoomSession {
     this.#room.connect();
     this.#presence.open();
     this.#replica.begin();
-    const seat = this.#seat;
-    if (!seat) return;
-    const { leadership } = this.#around.options.node;
-    // The node may have found out while it sent the first messages that it has ended: `lead()` then rejects.
+    const upstream = this.#upstream;
+    if (!upstream) return;
+    const { leadership } = this.#context.options.node;
+    // Sending the first messages may have revealed that the node has ended. If so, `lead()`
+    // rejects.
     const { signal } = connection;
-    const leading = leadership.lead((term) => seat.occupy(term), { signal });
-    // The call rejects when the provider disconnects or the node leaves, and the provider knows of both.
+    const leading = leadership.lead((term) => upstream.run(term), { signal });
+    // It also rejects on disconnect or leave. The provider already handles all of these.
     leading.catch((error: unknown) => error);
   }
 
@@ -88,20 +88,20 @@ export class RoomSession {
     clearInterval(this.#ticker);
     this.#replica.flush();
     this.#room.disconnect();
-    // The uplink ends before this node forgets the others' cursors: it would tell the server that they left.
+    // Close the uplink before removing remote cursors, or the server would think their users left.
     connection.abort(new DoyenError('left', 'the document was disconnected'));
     this.#presence.close();
   }
 
-  /** `isOpenAgain` says whether the application has opened the room on this node again. */
+  /** @param isOpenAgain - Checks whether the application has reopened the room on this node. */
   close(isOpenAgain: () => boolean): void {
     const others = [...this.#room.participants.keys()];
     this.disconnect();
     this.#replica.close();
     this.#room.close();
-    if (!this.#seat) return;
-    // This node will not hear the others' calls any more, so it hands the lead over now, unless the
-    // application opens the room again in this turn.
+    if (!this.#upstream) return;
+    // A closed room receives no more messages, so this is the last chance to hand over. Skip it if
+    // the application reopens the room synchronously.
     queueMicrotask(() => isOpenAgain() || this.#handover.offer(others));
   }
 
@@ -112,34 +112,34 @@ export class RoomSession {
   get status(): Status {
     const { leader, isLeader } = this.#room;
     if (!this.#connection) return 'disconnected';
-    if (!this.#seat) {
-      return this.#around.options.node.state === 'joined' ? 'connected' : 'connecting';
+    if (!this.#upstream) {
+      return this.#context.options.node.state === 'joined' ? 'connected' : 'connecting';
     }
-    if (isLeader) return this.#seat.server.status;
+    if (isLeader) return this.#upstream.server.status;
     return leader?.server.status ?? 'connecting';
   }
 
   get isSynced(): boolean {
     const { leader, isLeader } = this.#room;
     if (!this.#connection) return false;
-    if (!this.#seat) return this.#replica.hasSettled && (!leader || this.#replica.isInStep);
-    if (isLeader) return this.#seat.server.isSynced;
-    return leader?.server.isSynced === true && this.#replica.isInStep;
+    if (!this.#upstream) return this.#replica.hasSettled && (!leader || this.#replica.isCaughtUp);
+    if (isLeader) return this.#upstream.server.isSynced;
+    return leader?.server.isSynced === true && this.#replica.isCaughtUp;
   }
 
   get unsynced(): number {
-    return this.#seat ? this.#replica.unconfirmed : 0;
+    return this.#upstream ? this.#replica.unconfirmed : 0;
   }
 
   get #server(): ServerState {
-    return this.#seat?.server ?? { status: 'disconnected', isSynced: false };
+    return this.#upstream?.server ?? { status: 'disconnected', isSynced: false };
   }
 
-  #newSeat(): LeaderConnection<Marks> | null {
-    const { options, doc, awareness } = this.#around;
+  #createUpstream(): LeaderConnection<ChangeCounts> | null {
+    const { options, doc, awareness } = this.#context;
     const { url } = options;
     if (url === undefined) return null;
-    const listener = this.#seatListener();
+    const listener = this.#upstreamListener();
     return new LeaderConnection({
       target: { ...options, url },
       content: { doc, awareness },
@@ -148,14 +148,14 @@ export class RoomSession {
   }
 
   #roomListener(): RoomListener {
-    const { changed, fault } = this.#around;
+    const { changed, fault } = this.#context;
     return {
       entered: (participant, message) => {
-        const isCalling = message.type === 'summary' && message.wantsAnswer;
-        if (!isCalling) this.#replica.call(participant.id);
+        const isDiscovering = message.type === 'summary' && message.wantsAnswer;
+        if (!isDiscovering) this.#replica.discover(participant.id);
         this.#presence.welcome(participant);
-        // A member answers a call with its cursor first. When another message comes first, that one was lost.
-        if (!isCalling && message.type !== 'presence') {
+        // A reply to discovery starts with `presence`. If anything else comes first, it was lost.
+        if (!isDiscovering && message.type !== 'presence') {
           this.#room.send(participant.id, { type: 'renew' });
         }
       },
@@ -165,12 +165,12 @@ export class RoomSession {
       },
       gone: (participant) => {
         this.#presence.gone(participant);
-        this.#callAbsentLeader();
+        this.#probeAbsentLeader();
         changed();
       },
-      joined: (memberId) => this.#replica.call(memberId),
+      joined: (memberId) => this.#replica.discover(memberId),
       rerouted: (participant) => {
-        this.#replica.remind(participant);
+        this.#replica.sendSummary(participant);
         this.#presence.welcome(participant);
       },
       missed: (participant) => {
@@ -183,23 +183,23 @@ export class RoomSession {
         changed();
       },
       behind: () => this.#replica.behind(),
-      calledInVain: (memberId) => this.#seat && this.#handover.offer([memberId]),
+      declined: (memberId) => this.#upstream && this.#handover.offer([memberId]),
       fault,
     };
   }
 
-  #seatListener(): SeatListener<Marks> {
-    const { changed, socketClosed, socketFailed, fault } = this.#around;
+  #upstreamListener(): LeaderConnectionListener<ChangeCounts> {
+    const { changed, socketClosed, socketFailed, fault } = this.#context;
     return {
       socketClosed,
       socketFailed,
       changed: () => {
-        if (this.#room.isLeader) this.#replica.remindAll();
+        if (this.#room.isLeader) this.#replica.broadcastSummary();
         changed();
       },
-      connected: () => this.#seat?.forget(this.#presence.renewAll()),
-      marks: () => this.#replica.marks,
-      confirmed: (marks) => this.#replica.confirm(marks),
+      connected: () => this.#upstream?.forget(this.#presence.renewAll()),
+      changeCounts: () => this.#replica.changeCounts,
+      confirmed: (changeCounts) => this.#replica.confirm(changeCounts),
       fault,
     };
   }
@@ -209,23 +209,27 @@ export class RoomSession {
     this.#presence.tick();
     if (!this.#room.isLeaderAbsent) return;
     this.#absentTicks += 1;
-    // The leader may never open the room, and a call may get lost: this node calls after 5, 10, 20, … s.
-    if (Number.isInteger(Math.log2(this.#absentTicks))) this.#callAbsentLeader();
-    if (!this.#seat || this.#absentTicks !== ABSENT_TICKS) return;
-    const { node, room } = this.#around.options;
+    // Messages can be lost, but the leader may never open the room. Retry after 5, 10, 20, … s.
+    if (Number.isInteger(Math.log2(this.#absentTicks))) this.#probeAbsentLeader();
+    if (!this.#upstream || this.#absentTicks !== ABSENT_TICKS) return;
+    const { node, room } = this.#context.options;
     const { id } = node.leadership.current ?? {};
-    const message = `${id} leads and takes no part in ${room}, so nobody connects`;
-    this.#around.fault({ code: 'leader-absent', message, ...(id !== undefined && { member: id }) });
+    const message = `The leader, ${id}, is not connected to room "${room}", so edits cannot reach the server. Open the room on every member.`;
+    this.#context.fault({
+      code: 'leader-absent',
+      message,
+      ...(id !== undefined && { member: id }),
+    });
   }
 
-  /** A leader that is disconnected hands the lead over to a member that calls it. */
-  #callAbsentLeader(): void {
-    const { current } = this.#around.options.node.leadership;
-    if (current && this.#room.isLeaderAbsent) this.#replica.call(current.id);
+  /** Prompts a disconnected leader to hand leadership over to this node. */
+  #probeAbsentLeader(): void {
+    const { current } = this.#context.options.node.leadership;
+    if (current && this.#room.isLeaderAbsent) this.#replica.discover(current.id);
   }
 }
 
-/** Members forget a cursor that was not renewed for 30 s, so this node looks several times before. */
+/** Allows several checks within the 30 s lifetime of an awareness state. */
 const TICK_MS = 5_000;
-/** A leader that has just begun may be about to open the room, so one tick is no fault yet. */
+/** Gives a new leader time to open the room before reporting `leader-absent`. */
 const ABSENT_TICKS = 2;

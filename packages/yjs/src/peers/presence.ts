@@ -5,12 +5,11 @@ import {
   encodeAwarenessUpdate,
   removeAwarenessStates,
 } from 'y-protocols/awareness';
-import type { ProviderFault } from '../fault.ts';
-import type { RoomMessage } from '../message.ts';
+import type { ProviderFault } from '../common/fault.ts';
+import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
 
-/** What presence needs of the provider around it. */
-export interface PresenceSurroundings {
+export interface PresenceContext {
   readonly awareness: Awareness;
   readonly room: Room;
   /** Origin of changes that come from members. */
@@ -21,58 +20,61 @@ export interface PresenceSurroundings {
 }
 
 /**
- * Keeps the awareness states of all participants equal. Each participant sends its own state, and the
- * leader passes on the states that it gets from the server. A state goes when its participant does. When a
- * state was removed while its owner lives, the owner renews it, since others ignore an unchanged clock.
+ * Replicates awareness states (Y3).
+ *
+ * Each participant broadcasts its own state, and the leader relays states from the server. A state
+ * is removed when its participant leaves. To restore a state that was removed by mistake, its owner
+ * must renew it, because receivers ignore updates with an unchanged clock.
  */
 export class Presence {
-  readonly #around: PresenceSurroundings;
-  /** Clients of participants that have gone, in case the server missed it. */
+  readonly #context: PresenceContext;
+  /** Client IDs of departed participants, kept in case the server missed their removal. */
   readonly #departed = new Set<number>();
-  /** Only this member gets the own state that is being renewed. */
+  /** While set, the renewed local state goes to this member only. */
   #answering: string | null = null;
 
-  constructor(surroundings: PresenceSurroundings) {
-    this.#around = surroundings;
+  constructor(context: PresenceContext) {
+    this.#context = context;
   }
 
   open(): void {
-    this.#around.awareness.on('update', this.#updated);
+    this.#context.awareness.on('update', this.#onUpdate);
     this.renew();
   }
 
-  /** Removes the states of others. The own one stays, since it belongs to the application. */
+  /** Removes all remote states. The local state belongs to the application, so it stays. */
   close(): void {
-    const { awareness, origin } = this.#around;
-    awareness.off('update', this.#updated);
+    const { awareness, origin } = this.#context;
+    awareness.off('update', this.#onUpdate);
     const others = [...awareness.getStates().keys()].filter((id) => id !== awareness.clientID);
     removeAwarenessStates(awareness, others, origin);
-    // Their clocks go too, so that this node takes the same states when it connects again.
+    // Drop their clocks too, so that the same states are accepted after reconnecting.
     for (const id of others) awareness.meta.delete(id);
     this.#departed.clear();
   }
 
-  /** Raises the clock of the own state, so that all others take it as new. */
+  /** Advances the local state's clock, so that receivers accept it as new. */
   renew(): void {
-    const { awareness } = this.#around;
+    const { awareness } = this.#context;
     awareness.setLocalState(awareness.getLocalState());
   }
 
   /**
-   * Makes all states news to the server, to which this node has just connected. Gives the clients
-   * whose end it may have missed.
+   * Renews every state after connecting to the server.
+   *
+   * @returns The clients whose departure the server may have missed.
    */
   renewAll(): readonly number[] {
-    this.#around.room.tell({ type: 'renew' });
+    this.#context.room.broadcast({ type: 'renew' });
     this.renew();
     const departed = [...this.#departed];
     this.#departed.clear();
     return departed;
   }
 
-  /** Sends a newcomer the own state and, from the leader, the states of clients that are no participants. */
+  /** Sends the local state to a new participant. The leader adds those of outside clients. */
   welcome({ id }: Participant): void {
-    const { room, awareness } = this.#around;
+    const { room, awareness } = this.#context;
     this.#renewFor(id);
     if (!room.isLeader) return;
     const own = new Set([awareness.clientID]);
@@ -85,12 +87,12 @@ export class Presence {
   received(participant: Participant, message: RoomMessage): void {
     if (message.type === 'renew') this.#renewFor(participant.id);
     if (message.type === 'presence' || message.type === 'presences') {
-      this.#take(participant, message);
+      this.#handleUpdate(participant, message);
     }
   }
 
   gone({ clientId }: Participant): void {
-    const { awareness, origin, room } = this.#around;
+    const { awareness, origin, room } = this.#context;
     const isShared = [...room.participants.values()].some((other) => other.clientId === clientId);
     if (clientId === null || clientId === awareness.clientID || isShared) return;
     if (!awareness.meta.has(clientId)) return;
@@ -99,41 +101,41 @@ export class Presence {
   }
 
   /**
-   * To be called every few seconds: has states renewed that are about to be outdated. Timers of
-   * hidden pages are late, and so are their renewals; their answers are not.
+   * Requests renewal of states that are about to expire. Hidden pages renew late because their
+   * timers are throttled, but they answer messages promptly. Call every few seconds.
    */
   tick(): void {
-    const { room } = this.#around;
+    const { room } = this.#context;
     for (const { id, clientId } of room.participants.values()) {
       if (clientId !== null && this.#isOutdated(clientId)) room.send(id, { type: 'renew' });
     }
   }
 
-  readonly #updated = (
+  readonly #onUpdate = (
     changes: Readonly<Record<'added' | 'updated' | 'removed', readonly number[]>>,
     origin: unknown,
   ): void => {
-    const { awareness, room, isFromServer } = this.#around;
+    const { awareness, room, isFromServer } = this.#context;
     const changed = [...changes.added, ...changes.updated, ...changes.removed];
     if (changed.includes(awareness.clientID)) {
       const update = encodeAwarenessUpdate(awareness, [awareness.clientID]);
-      if (this.#answering === null) room.tell({ type: 'presence', update });
+      if (this.#answering === null) room.broadcast({ type: 'presence', update });
       else room.send(this.#answering, { type: 'presence', update });
     }
     const others = changed.filter((id) => id !== awareness.clientID);
     if (others.length > 0 && isFromServer(origin)) {
-      room.tell({ type: 'presences', update: encodeAwarenessUpdate(awareness, others) });
+      room.broadcast({ type: 'presences', update: encodeAwarenessUpdate(awareness, others) });
     }
   };
 
   #isOutdated(client: number): boolean {
-    const lastUpdated = this.#around.awareness.meta.get(client)?.lastUpdated;
+    const lastUpdated = this.#context.awareness.meta.get(client)?.lastUpdated;
     return lastUpdated !== undefined && Date.now() - lastUpdated > OUTDATED_MS;
   }
 
   #renewFor(memberId: string): void {
-    // The own state is about to be outdated for the other participants, too.
-    if (this.#isOutdated(this.#around.awareness.clientID)) return this.renew();
+    // The local state is about to expire everywhere, so broadcast it.
+    if (this.#isOutdated(this.#context.awareness.clientID)) return this.renew();
     this.#answering = memberId;
     try {
       this.renew();
@@ -142,36 +144,42 @@ export class Presence {
     }
   }
 
-  #take(
+  #handleUpdate(
     participant: Participant,
     { type, update }: RoomMessage & { readonly type: 'presence' | 'presences' },
   ): void {
-    const { awareness, origin, fault } = this.#around;
+    const { awareness, origin, fault } = this.#context;
     const { id } = participant;
     try {
       const clients = clientsOf(update);
-      if (type === 'presence') this.#owns(participant, clients);
+      if (type === 'presence') this.#bindClient(participant, clients);
     } catch (cause) {
-      const message = `what ${id} sent is no update of awareness`;
+      const message = `Ignored a malformed awareness update from ${id}.`;
       return fault({ code: 'malformed', message, member: id, cause });
     }
     try {
       applyAwarenessUpdate(awareness, update, origin);
     } catch (cause) {
-      fault({ code: 'apply-failed', message: 'a listener of awareness threw', member: id, cause });
+      fault({
+        code: 'apply-failed',
+        message: 'An awareness listener threw. See the cause.',
+        member: id,
+        cause,
+      });
     }
   }
 
-  /** The state of this client comes and goes with the participant. */
-  #owns(participant: Participant, [client, ...more]: readonly number[]): void {
-    if (client === undefined || more.length > 0) throw new Error('not the state of one client');
+  /** Ties the lifetime of a client's state to a participant. */
+  #bindClient(participant: Participant, [client, ...more]: readonly number[]): void {
+    if (client === undefined || more.length > 0)
+      throw new Error('expected the state of exactly one client');
     if (participant.clientId !== null && participant.clientId !== client) this.gone(participant);
     participant.clientId = client;
     this.#departed.delete(client);
   }
 }
 
-/** Reads an update without applying it. @throws Error when it is none. */
+/** Validates an awareness update and returns its client IDs. @throws Error if it is malformed. */
 function clientsOf(update: Uint8Array): number[] {
   const decoder = decoding.createDecoder(update);
   const count = decoding.readVarUint(decoder);
@@ -180,16 +188,16 @@ function clientsOf(update: Uint8Array): number[] {
     const client = decoding.readVarUint(decoder);
     decoding.readVarUint(decoder);
     const state: unknown = JSON.parse(decoding.readVarString(decoder));
-    if (typeof state !== 'object') throw new Error('a state is an object or null');
+    if (typeof state !== 'object') throw new Error('a state must be an object or null');
     return client;
   });
-  if (decoding.hasContent(decoder)) throw new Error('bytes after the end');
+  if (decoding.hasContent(decoder)) throw new Error('unexpected trailing bytes');
   return clients;
 }
 
-/** Of 30 s that a state lives; its owner should have renewed it after 15 s. */
+/** States expire after 30 s, and owners normally renew them after 15 s. */
 const OUTDATED_MS = 20_000;
-/** Most clients in one update. */
+/** The maximum number of clients in one update. */
 const MAX_CLIENTS = 1_024;
-/** More than leave while there is no connection. */
+/** Well above the number of participants expected to leave during one outage. */
 const MAX_DEPARTED = 256;

@@ -1,171 +1,172 @@
 import * as Y from 'yjs';
-import type { ProviderFault } from '../fault.ts';
-import type { RoomMessage, ServerState } from '../message.ts';
-import { hasIntegrated, hasReached, readUpdate } from '../update.ts';
+import type { ProviderFault } from '../common/fault.ts';
+import type { ServerState } from '../common/status.ts';
+import { hasIntegrated, hasReached, readUpdate } from '../common/update.ts';
 import { digestOf } from './digest.ts';
+import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
 
-/** What a replica needs of the provider around it. */
-export interface ReplicaSurroundings {
+export interface ReplicaContext {
   readonly doc: Y.Doc;
   readonly room: Room;
   /** Origin of transactions that apply what members send. */
   readonly origin: object;
   /** Whether a transaction applied what the server sent. */
   isFromServer(origin: unknown): boolean;
-  /** Of this node's own connection. */
+  /** The state of this node's own server connection. */
   server(): ServerState;
-  /** Something that the provider shows may have changed. */
+  /** Called when the provider's public state may have changed. */
   changed(): void;
-  /** There may be something that the server has not confirmed, in the document or about it. */
+  /** Called when the document, or only its change counts, may need the server's confirmation. */
   unconfirmed(what: { readonly isInDocument: boolean }): void;
   fault(fault: ProviderFault): void;
 }
 
-/** How far a document has the changes of each participant, its own included. */
-export interface Marks {
+/** How many changes a document contains from each participant, including this node. */
+export interface ChangeCounts {
   readonly own: number;
   readonly others: ReadonlyMap<Participant, number>;
 }
 
 /**
- * Keeps the document of this node equal to those of the other participants. Each participant sends its own
- * changes to all others at once. Digests show when changes were lost on the way; then two participants send
- * each other what is missing, one of them being the leader if there is one. The leader passes on the changes
- * that it gets so, and those that it gets from the server.
+ * Keeps this node's document in sync with the other participants (Y2).
+ *
+ * Local changes are broadcast immediately. Lost updates are repaired by anti-entropy: participants
+ * compare digests, with the leader if there is one, and exchange what is missing. There is no
+ * resend queue. The leader relays whatever it learns from these exchanges or from the server.
  */
 export class Replica {
-  readonly #around: ReplicaSurroundings;
+  readonly #context: ReplicaContext;
   #changes: number;
   #confirmed = 0;
   #digest: number | null = null;
   #outgoing: { readonly update: Uint8Array; readonly isOwn: boolean }[] = [];
-  /** The update that is being applied is new to the other participants, too. */
-  #isPassingOn = false;
-  /** The leader's instance, once this document has had all changes of the leader's document. */
-  #isInStepWith: string | null = null;
-  /** Participants were called, and may not have answered yet. */
-  #isCalling = false;
+  /** Whether the update being applied must be relayed to the other participants. */
+  #isRelaying = false;
+  /** The leader instance that this document has caught up with. */
+  #caughtUpWith: string | null = null;
+  /** Whether replies to `discover()` may still be in flight. */
+  #isDiscovering = false;
   #hasSettled = false;
   #settleTimer: ReturnType<typeof setTimeout> | undefined;
   #isUnsettled = false;
   #tickCount = 0;
   #isClosed = false;
 
-  constructor(surroundings: ReplicaSurroundings) {
-    this.#around = surroundings;
-    const { doc } = surroundings;
-    // Content that the document brings along counts as one change, which the server has to confirm.
+  constructor(context: ReplicaContext) {
+    this.#context = context;
+    const { doc } = context;
+    // Existing content counts as one change for the server to confirm.
     this.#changes = doc.store.clients.size > 0 ? 1 : 0;
-    doc.on('update', this.#updated);
+    doc.on('update', this.#onUpdate);
   }
 
   close(): void {
-    this.#around.doc.off('update', this.#updated);
+    this.#context.doc.off('update', this.#onUpdate);
     this.#isClosed = true;
     clearTimeout(this.#settleTimer);
   }
 
-  /** Own changes that the server has not confirmed. */
+  /** The number of local changes that the server has not confirmed. */
   get unconfirmed(): number {
     return this.#changes - this.#confirmed;
   }
 
-  /** Whether this document has had all of the leader's; true for the leader itself. */
-  get isInStep(): boolean {
-    const { room } = this.#around;
-    return room.isLeader || room.leader?.instance === this.#isInStepWith;
+  /** Whether this document has caught up with the leader's. Always true on the leader. */
+  get isCaughtUp(): boolean {
+    const { room } = this.#context;
+    return room.isLeader || room.leader?.instance === this.#caughtUpWith;
   }
 
-  /** Whether all members had time to answer the first call. */
+  /** Whether all members have had time to answer the first `discover()`. */
   get hasSettled(): boolean {
     return this.#hasSettled;
   }
 
-  get marks(): Marks {
+  get changeCounts(): ChangeCounts {
     const others = new Map<Participant, number>();
-    for (const participant of this.#around.room.participants.values()) {
+    for (const participant of this.#context.room.participants.values()) {
       others.set(participant, participant.changes);
     }
     return { own: this.#changes, others };
   }
 
-  /** The server holds the changes up to these marks. */
-  confirm({ own, others }: Marks): void {
-    const { room, changed } = this.#around;
+  /** Records that the server has these changes, and notifies their authors. */
+  confirm({ own, others }: ChangeCounts): void {
+    const { room, changed } = this.#context;
     this.#confirmed = Math.max(this.#confirmed, own);
     for (const [participant, changes] of others) {
-      const { id, session, told } = participant;
-      if (changes <= told || room.participants.get(id) !== participant) continue;
-      participant.told = changes;
+      const { id, session, confirmedChanges } = participant;
+      if (changes <= confirmedChanges || room.participants.get(id) !== participant) continue;
+      participant.confirmedChanges = changes;
       room.send(id, { type: 'confirmed', of: session, changes });
     }
     changed();
   }
 
-  /** Begins to exchange with the room. This document has to be compared anew, as others wrote meanwhile. */
+  /** Starts syncing from scratch, since others may have edited while this node was disconnected. */
   begin(): void {
-    this.#isInStepWith = null;
+    this.#caughtUpWith = null;
     this.#hasSettled = false;
-    this.call();
+    this.discover();
   }
 
-  /** Asks all members of the cluster, or one, to answer if they take part in the room. */
-  call(memberId?: string): void {
-    this.#isCalling = true;
+  /** Asks one member, or all of them, to reply if they participate in the room. */
+  discover(memberId?: string): void {
+    this.#isDiscovering = true;
     const summary = this.#summary({ wantsAnswer: true });
-    if (memberId === undefined) this.#around.room.call(summary);
-    else this.#around.room.send(memberId, summary);
+    if (memberId === undefined) this.#context.room.sendToMembers(summary);
+    else this.#context.room.send(memberId, summary);
     this.#settleSoon();
   }
 
-  /** Sends a participant a summary of this document, to compare with its own. */
-  remind(participant: Participant): void {
+  sendSummary(participant: Participant): void {
     participant.isBehind = false;
-    this.#around.room.send(participant.id, this.#summary());
+    this.#context.room.send(participant.id, this.#summary());
   }
 
-  /** The same for all participants. The summary also says how the connection to the server is. */
-  remindAll(): void {
-    for (const participant of this.#around.room.participants.values()) this.remind(participant);
+  /** Summaries also carry the server connection's status, so this publishes status changes. */
+  broadcastSummary(): void {
+    for (const participant of this.#context.room.participants.values())
+      this.sendSummary(participant);
   }
 
-  /** Exchanges with a participant what either lacks. */
+  /** Requests missing changes from a participant, and by default has it do the same. */
   exchange(participant: Participant, { isMutual = true } = {}): void {
     if (participant.isAsked) return;
     participant.isAsked = true;
-    const stateVector = Y.encodeStateVector(this.#around.doc);
-    this.#around.room.send(participant.id, { type: 'ask', isMutual, stateVector });
+    const stateVector = Y.encodeStateVector(this.#context.doc);
+    this.#context.room.send(participant.id, { type: 'ask', isMutual, stateVector });
   }
 
   leaderChanged(): void {
-    const { room } = this.#around;
+    const { room } = this.#context;
     if (room.isLeader) {
       for (const participant of room.participants.values()) participant.isAsked = false;
-      this.remindAll();
-    } else if (room.leader) this.remind(room.leader);
-    else if (room.isLeaderAbsent) this.call();
+      this.broadcastSummary();
+    } else if (room.leader) this.sendSummary(room.leader);
+    else if (room.isLeaderAbsent) this.discover();
   }
 
-  /** Sends this turn's changes to the participants now, and not at the end of the turn. */
+  /** Sends batched updates now instead of in the next microtask. */
   flush(): void {
     const outgoing = this.#outgoing.splice(0);
-    const { room } = this.#around;
+    const { room } = this.#context;
     if (outgoing.length === 0 || room.participants.size === 0) return;
     const updates = outgoing.map(({ update }) => update);
     const update = updates.length === 1 ? updates[0] : Y.mergeUpdates(updates);
     const count = outgoing.filter(({ isOwn }) => isOwn).length;
-    if (update) room.tell({ type: 'update', changes: this.#changes, count, update });
+    if (update) room.broadcast({ type: 'update', changes: this.#changes, count, update });
   }
 
-  /** To be called every few seconds. */
+  /** Call every few seconds. */
   tick(): void {
     this.#tickCount += 1;
-    for (const participant of this.#around.room.participants.values()) participant.isAsked = false;
+    for (const participant of this.#context.room.participants.values()) participant.isAsked = false;
     if (this.#isUnsettled || this.#tickCount % IDLE_TICKS === 0) this.#settle();
   }
 
-  /** A participant got no news lately. */
+  /** Schedules a comparison after a message to a participant was dropped or delayed. */
   behind(): void {
     this.#settleSoon();
   }
@@ -173,25 +174,25 @@ export class Replica {
   received(participant: Participant, message: RoomMessage): void {
     switch (message.type) {
       case 'summary':
-        return this.#compare(participant, message);
+        return this.#handleSummary(participant, message);
       case 'ask':
-        return this.#answer(participant, message);
+        return this.#handleAsk(participant, message);
       case 'state':
-        return this.#takeState(participant, message);
+        return this.#handleState(participant, message);
       case 'update':
-        return this.#takeUpdate(participant, message);
+        return this.#handleUpdate(participant, message);
       case 'confirmed':
-        return this.#takeConfirmed(message);
+        return this.#handleConfirmed(message);
     }
   }
 
-  readonly #updated = (update: Uint8Array, origin: unknown): void => {
-    const { origin: own, isFromServer, unconfirmed, changed } = this.#around;
+  readonly #onUpdate = (update: Uint8Array, origin: unknown): void => {
+    const { origin: own, isFromServer, unconfirmed, changed } = this.#context;
     this.#digest = null;
     const isFromMember = origin === own;
     const isOwn = !isFromMember && !isFromServer(origin);
     if (isOwn) this.#changes += 1;
-    if (!isFromMember || this.#isPassingOn) this.#send(update, isOwn);
+    if (!isFromMember || this.#isRelaying) this.#send(update, isOwn);
     if (!isFromServer(origin)) unconfirmed({ isInDocument: true });
     this.#settleSoon();
     if (isOwn) changed();
@@ -199,33 +200,36 @@ export class Replica {
 
   #send(update: Uint8Array, isOwn: boolean): void {
     this.#outgoing.push({ update, isOwn });
-    // All changes of one turn go out in one message.
+    // Batch synchronous changes into one message.
     if (this.#outgoing.length === 1) queueMicrotask(() => this.flush());
   }
 
-  #compare(participant: Participant, summary: RoomMessage & { readonly type: 'summary' }): void {
-    const { room, changed, unconfirmed } = this.#around;
+  #handleSummary(
+    participant: Participant,
+    summary: RoomMessage & { readonly type: 'summary' },
+  ): void {
+    const { room, changed, unconfirmed } = this.#context;
     participant.server = summary.server;
-    if (summary.wantsAnswer) this.remind(participant);
-    // The sender knows a participant that this node does not, since a first message was lost.
+    if (summary.wantsAnswer) this.sendSummary(participant);
+    // The sender knows more participants, so a discovery message must have been lost.
     if (summary.participants > room.participants.size + 1) {
-      room.callStrangers(this.#summary({ wantsAnswer: true }));
+      room.sendToNonParticipants(this.#summary({ wantsAnswer: true }));
     }
     if (summary.digest === this.#currentDigest()) {
-      this.#has(participant, summary.changes);
-      this.#inStepWith(participant);
+      this.#recordChanges(participant, summary.changes);
+      this.#markCaughtUp(participant);
     } else if (room.isLeader || participant === room.leader || this.#isLeaderless()) {
       this.exchange(participant);
     }
     if (summary.isWaiting) {
-      participant.told = 0;
+      participant.confirmedChanges = 0;
       unconfirmed({ isInDocument: false });
     }
     changed();
   }
 
-  #answer(participant: Participant, ask: RoomMessage & { readonly type: 'ask' }): void {
-    const { doc, room } = this.#around;
+  #handleAsk(participant: Participant, ask: RoomMessage & { readonly type: 'ask' }): void {
+    const { doc, room } = this.#context;
     this.flush();
     let update: Uint8Array;
     try {
@@ -238,8 +242,8 @@ export class Replica {
     if (ask.isMutual) this.exchange(participant, { isMutual: false });
   }
 
-  #takeState(participant: Participant, state: RoomMessage & { readonly type: 'state' }): void {
-    const { doc, room } = this.#around;
+  #handleState(participant: Participant, state: RoomMessage & { readonly type: 'state' }): void {
+    const { doc, room } = this.#context;
     let reached: ReadonlyMap<number, number>;
     try {
       readUpdate(state.update);
@@ -248,64 +252,68 @@ export class Replica {
       return this.#malformed(participant, cause);
     }
     participant.isAsked = false;
-    this.#apply(participant, state.update, { isPassedOn: room.isLeader });
+    this.#apply(participant, state.update, { shouldRelay: room.isLeader });
     if (!hasReached(doc, reached)) return;
-    this.#has(participant, state.changes);
-    this.#inStepWith(participant);
+    this.#recordChanges(participant, state.changes);
+    this.#markCaughtUp(participant);
   }
 
-  #takeUpdate(participant: Participant, news: RoomMessage & { readonly type: 'update' }): void {
-    const { changes, count, update } = news;
+  #handleUpdate(
+    participant: Participant,
+    message: RoomMessage & { readonly type: 'update' },
+  ): void {
+    const { changes, count, update } = message;
     let content: ReturnType<typeof readUpdate>;
     try {
       content = readUpdate(update);
     } catch (cause) {
       return this.#malformed(participant, cause);
     }
-    this.#apply(participant, update, { isPassedOn: false });
+    this.#apply(participant, update, { shouldRelay: false });
     const isNext = changes - count <= participant.changes;
-    if (isNext && hasIntegrated(this.#around.doc, content)) this.#has(participant, changes);
+    if (isNext && hasIntegrated(this.#context.doc, content))
+      this.#recordChanges(participant, changes);
     else this.exchange(participant);
   }
 
-  #takeConfirmed({ of, changes }: RoomMessage & { readonly type: 'confirmed' }): void {
-    const { room, changed } = this.#around;
+  #handleConfirmed({ of, changes }: RoomMessage & { readonly type: 'confirmed' }): void {
+    const { room, changed } = this.#context;
     if (of !== room.session) return;
     this.#confirmed = Math.max(this.#confirmed, Math.min(changes, this.#changes));
     changed();
   }
 
-  /** The document has all changes of the participant up to this number. */
-  #has(participant: Participant, changes: number): void {
+  /** Records that the document contains the participant's changes up to this number. */
+  #recordChanges(participant: Participant, changes: number): void {
     if (changes <= participant.changes) return;
     participant.changes = changes;
-    this.#around.unconfirmed({ isInDocument: false });
+    this.#context.unconfirmed({ isInDocument: false });
   }
 
-  #apply(from: Participant, update: Uint8Array, { isPassedOn }: { isPassedOn: boolean }): void {
-    const { doc, origin, fault } = this.#around;
-    this.#isPassingOn = isPassedOn;
+  #apply(from: Participant, update: Uint8Array, { shouldRelay }: { shouldRelay: boolean }): void {
+    const { doc, origin, fault } = this.#context;
+    this.#isRelaying = shouldRelay;
     try {
       Y.applyUpdate(doc, update, origin);
     } catch (cause) {
-      const message = 'applying an update threw; an observer of the document may have';
+      const message = 'Applying an update failed, possibly in a document observer. See the cause.';
       fault({ code: 'apply-failed', message, member: from.id, cause });
     } finally {
-      this.#isPassingOn = false;
+      this.#isRelaying = false;
     }
   }
 
-  #inStepWith({ instance }: Participant): void {
-    const { room, changed } = this.#around;
-    if (instance !== room.leader?.instance || instance === this.#isInStepWith) return;
-    this.#isInStepWith = instance;
+  #markCaughtUp({ instance }: Participant): void {
+    const { room, changed } = this.#context;
+    if (instance !== room.leader?.instance || instance === this.#caughtUpWith) return;
+    this.#caughtUpWith = instance;
     changed();
   }
 
-  /** No participant leads, so each one has to look for differences itself. */
+  /** Without a participating leader, everyone compares digests with everyone else. */
   #isLeaderless(): boolean {
-    const { room } = this.#around;
-    return !room.leader && !(room.isLeaderAbsent && this.#isCalling);
+    const { room } = this.#context;
+    return !room.leader && !(room.isLeaderAbsent && this.#isDiscovering);
   }
 
   #summary({ wantsAnswer = false } = {}): RoomMessage {
@@ -314,15 +322,15 @@ export class Replica {
       type: 'summary',
       wantsAnswer,
       isWaiting: this.unconfirmed > 0,
-      server: this.#around.server(),
-      participants: this.#around.room.participants.size + 1,
+      server: this.#context.server(),
+      participants: this.#context.room.participants.size + 1,
       changes: this.#changes,
       digest: this.#currentDigest(),
     };
   }
 
   #currentDigest(): number {
-    this.#digest ??= digestOf(this.#around.doc);
+    this.#digest ??= digestOf(this.#context.doc);
     return this.#digest;
   }
 
@@ -333,28 +341,28 @@ export class Replica {
     this.#settleTimer = setTimeout(() => this.#settle(), SETTLE_MS);
   }
 
-  /** Says where this document stands: followers to the leader, the leader to all. */
+  /** Sends summaries: from a follower to the leader, or from the leader to everyone. */
   #settle(): void {
     clearTimeout(this.#settleTimer);
-    const { room, changed } = this.#around;
+    const { room, changed } = this.#context;
     this.#isUnsettled = false;
-    this.#isCalling = false;
+    this.#isDiscovering = false;
     this.#hasSettled = true;
     for (const participant of room.participants.values()) {
       if (!room.leader || participant === room.leader || participant.isBehind) {
-        this.remind(participant);
+        this.sendSummary(participant);
       }
     }
     changed();
   }
 
   #malformed({ id }: Participant, cause: unknown): void {
-    const message = `what ${id} sent is no update of a document`;
-    this.#around.fault({ code: 'malformed', message, member: id, cause });
+    const message = `Ignored a malformed document update from ${id}.`;
+    this.#context.fault({ code: 'malformed', message, member: id, cause });
   }
 }
 
-/** Pause after which a document is compared: digests of documents in flux differ all the time. */
+/** The quiet period before comparing digests, which always differ during active editing. */
 const SETTLE_MS = 1_000;
-/** Of 5 s each: after 15 s this node compares its document though nothing changed: messages can be lost. */
+/** An idle document is still compared every 15 s (three 5 s ticks), in case a message was lost. */
 const IDLE_TICKS = 3;

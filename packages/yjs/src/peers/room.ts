@@ -1,52 +1,52 @@
 import type { Channel, DoyenNode, Member } from '@doyen/core';
 import { uint32 } from 'lib0/random';
-import type { ProviderFault } from '../fault.ts';
-import { decodeMessage, encodeMessage, type RoomMessage, type ServerState } from '../message.ts';
+import type { ProviderFault } from '../common/fault.ts';
+import type { ServerState } from '../common/status.ts';
+import { decodeMessage, encodeMessage, type RoomMessage } from './message.ts';
 
-/** A member that has the room open and is connected, and what this node keeps of it. */
+/** A remote member whose provider is connected to the room. */
 export interface Participant {
   readonly id: string;
   readonly instance: string;
-  /** The member takes another number each time that it connects. */
+  /** A random ID that changes each time the member connects. */
   readonly session: number;
-  /** Of its own connection to the server. */
+  /** The state of its own server connection. */
   server: ServerState;
-  /** Up to which number this document has its changes. */
+  /** How many of its changes the local document contains. */
   changes: number;
-  /** Up to which number it was told that the server has them. */
-  told: number;
-  /** This node has asked it for missing changes, and it has not answered yet. */
+  /** The change count in the last `confirmed` message sent to it. */
+  confirmedChanges: number;
+  /** Whether an `ask` sent to it is still unanswered. */
   isAsked: boolean;
-  /** A message to it was lost or has to wait, so that it gets no news until it is reminded. */
+  /** A message to it was dropped or queued. Updates are withheld until the next summary. */
   isBehind: boolean;
-  /** The client whose awareness state goes when the participant does. */
+  /** The awareness client to remove when the participant leaves. */
   clientId: number | null;
 }
 
-/** Who is told what happens in a room. */
 export interface RoomListener {
-  /** A member turns up. `message` is the first that it sent. */
+  /** A new participant sent its first message. */
   entered(participant: Participant, message: RoomMessage): void;
   received(participant: Participant, message: RoomMessage): void;
   gone(participant: Participant): void;
-  /** A member of the cluster that may or may not have the room open. */
+  /** A member joined the cluster. It may not have the room open. */
   joined(memberId: string): void;
-  /** The way to a participant has changed: what was on it may be lost. */
+  /** The route to a participant changed, so messages in flight may be lost. */
   rerouted(participant: Participant): void;
-  /** Messages of a participant were lost. */
+  /** Messages from a participant were lost. */
   missed(participant: Participant): void;
   leaderChanged(): void;
-  /** A participant is behind. */
+  /** A participant's `isBehind` flag was set. */
   behind(): void;
-  /** A participant has written to this node, which is disconnected. */
-  calledInVain(memberId: string): void;
+  /** A member sent a message while this node was disconnected. */
+  declined(memberId: string): void;
   fault(fault: ProviderFault): void;
 }
 
-/** The members that take part in a room, and the channel between them. */
+/** Tracks a room's participants and carries messages between them. */
 export class Room {
   readonly participants = new Map<string, Participant>();
-  /** This node takes another number each time that it connects. */
+  /** A random ID that changes each time this node connects. */
   session = 0;
   readonly #node: DoyenNode;
   readonly #channel: Channel;
@@ -68,15 +68,14 @@ export class Room {
   }
 
   connect(): void {
-    // A member that has missed this node's goodbye learns by the new number that this node begins anew.
+    // The new ID reveals the reconnect to members that missed the `bye`.
     this.session = uint32();
     this.#connection = new AbortController();
     this.#listen(this.#connection.signal);
   }
 
-  /** Says goodbye to the participants, and forgets them. */
   disconnect(): void {
-    this.tell({ type: 'bye' });
+    this.broadcast({ type: 'bye' });
     this.#connection?.abort();
     this.#connection = null;
     this.participants.clear();
@@ -86,13 +85,12 @@ export class Room {
     this.#closed.abort();
   }
 
-  /** Sends a message to every other member of the cluster; those that have the room open answer. */
-  call(message: RoomMessage): void {
+  /** Sends to every other cluster member, whether or not it is a known participant. */
+  sendToMembers(message: RoomMessage): void {
     for (const { id } of this.#node.members) this.send(id, message);
   }
 
-  /** Sends a message to the members that this node does not know as participants. */
-  callStrangers(message: RoomMessage): void {
+  sendToNonParticipants(message: RoomMessage): void {
     for (const { id } of this.#node.members) {
       if (!this.participants.has(id)) this.send(id, message);
     }
@@ -102,8 +100,8 @@ export class Room {
     if (memberId !== this.#node.id) this.#post(memberId, encodeMessage(message, this.session));
   }
 
-  /** Sends a message to all participants, but an `update` only to those that are not behind. */
-  tell(message: RoomMessage): void {
+  /** Sends to all participants, except that an `update` skips those that are behind. */
+  broadcast(message: RoomMessage): void {
     if (this.participants.size === 0) return;
     const bytes = encodeMessage(message, this.session);
     for (const { id, isBehind } of this.participants.values()) {
@@ -122,7 +120,7 @@ export class Room {
     return participant?.instance === current?.instance ? participant : undefined;
   }
 
-  /** Another node leads, and it is not known to have the room open. */
+  /** Whether the leader is another node that is not a known participant. */
   get isLeaderAbsent(): boolean {
     return this.#node.leadership.current !== null && !this.isLeader && !this.leader;
   }
@@ -159,7 +157,7 @@ export class Room {
     try {
       decoded = decodeMessage(data);
     } catch (cause) {
-      const text = `a message of ${from.id} is malformed`;
+      const text = `Ignored a malformed message from ${from.id}.`;
       return this.#listener.fault({ code: 'malformed', message: text, member: from.id, cause });
     }
     const { session, message } = decoded;
@@ -176,11 +174,11 @@ export class Room {
     this.#listener.received(participant, message);
   }
 
-  /** A member that writes to this disconnected node has missed its goodbye, or looks for participants. */
+  /** Replies `bye` while disconnected. The sender missed the first one, or is running discovery. */
   #decline(memberId: string, { type }: RoomMessage): void {
     if (type === 'bye') return;
     this.send(memberId, { type: 'bye' });
-    this.#listener.calledInVain(memberId);
+    this.#listener.declined(memberId);
   }
 
   #with(member: Member, act: (participant: Participant) => void): void {
@@ -205,7 +203,7 @@ export class Room {
   }
 
   #tooLarge(member: string, sizeBytes: number): void {
-    const message = `${member} needs ${sizeBytes} bytes; a message has at most ${MAX_MESSAGE_BYTES}`;
+    const message = `Cannot send ${sizeBytes} bytes to ${member}: the limit is ${MAX_MESSAGE_BYTES}. Split the document into smaller ones.`;
     this.#listener.fault({ code: 'too-large', message, member });
   }
 }
@@ -215,17 +213,17 @@ function newParticipant({ id, instance }: Member, session: number): Participant 
     id,
     instance,
     session,
-    // The member has not told yet how its connection is.
+    // A placeholder until its first summary arrives.
     server: { status: 'connecting', isSynced: false },
     changes: 0,
-    told: 0,
+    confirmedChanges: 0,
     isAsked: false,
     isBehind: false,
     clientId: null,
   };
 }
 
-/** Contains the version of the messages: members with different versions do not hear each other. */
+/** Includes the protocol version, so incompatible members never see each other's messages. */
 export const CHANNEL_PREFIX = 'doyen.yjs.v1/';
 /** Largest message that a channel carries. */
 const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;

@@ -1,32 +1,32 @@
 import type { FencingToken } from '@doyen/core';
 import { isPlausibleEpoch, judge } from '@doyen/core/fence';
-import { PARAMS } from '../gate-protocol.ts';
+import { PARAMS } from '../common/gate-protocol.ts';
 
-/** What a gate reads of a request: Node's `IncomingMessage` is one. */
+/** The part of an HTTP request that the gate reads. Node's `IncomingMessage` satisfies it. */
 export interface GateRequest {
   readonly url?: string | undefined;
 }
 
-/** What a gate needs of a server's end of a WebSocket: those of `ws` are such. */
+/** The part of a server-side WebSocket that the gate uses. Sockets from `ws` satisfy it. */
 export interface GateSocket {
   readonly readyState?: number;
   close(code: number, reason: string): void;
   terminate?(): void;
-  /** Has messages of the client wait until `authorize` has answered. */
+  /** Holds back client messages while `authorize` runs. */
   pause?(): void;
   resume?(): void;
   on(event: 'close', listener: (code: number) => void): unknown;
   removeAllListeners?(event: 'message'): unknown;
 }
 
-/** What a connection asks for. */
+/** The role that a connection requests. */
 export type Claim =
-  /** The connection is none of Doyen's. */
+  /** An ordinary y-websocket client without a fencing token. */
   | { readonly type: 'plain' }
   | { readonly type: 'malformed' }
   | { readonly type: 'leader' | 'guest'; readonly token: FencingToken };
 
-/** Reads the query parameters of a request, which can come from any client. */
+/** Parses a request's untrusted query parameters. */
 export function readClaim({ url = '/' }: GateRequest): Claim {
   const at = url.indexOf('?');
   const query = new URLSearchParams(at < 0 ? '' : url.slice(at));
@@ -40,12 +40,12 @@ export function readClaim({ url = '/' }: GateRequest): Claim {
   return { type: query.get(PARAMS.guest) === '1' ? 'guest' : 'leader', token };
 }
 
-/** The document that a request is for, as `@y/websocket-server` reads it: the path. */
+/** Reads the document name from the path, as `@y/websocket-server` does. */
 export function roomOf({ url = '/' }: GateRequest): string {
   return url.slice(1).split('?', 1)[0] ?? '';
 }
 
-/** Whether a token is valid, and a leader can pass its epoch: else it would keep the place for ever. */
+/** Also rejects implausibly high epochs, which would lock out every later leader. */
 function isToken(token: FencingToken): boolean {
   try {
     judge(null, token);

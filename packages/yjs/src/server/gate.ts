@@ -1,54 +1,67 @@
 import type { FencingToken } from '@doyen/core';
 import { judge } from '@doyen/core/fence';
-import { CLOSE, encodeRefusal } from '../gate-protocol.ts';
-import { formatValue } from '../options.ts';
+import { CLOSE, encodeRefusal } from '../common/gate-protocol.ts';
+import { formatValue } from '../common/options.ts';
 import { type GateRequest, type GateSocket, readClaim, roomOf } from './gate-request.ts';
 
-/** Options of `gate()`. */
+/** Options for {@link gate}. */
 export interface GateOptions<Request extends GateRequest = GateRequest> {
-  /** Name of the document that a request is for. @defaultValue its path without the first slash */
+  /** Returns the requested document's name. @defaultValue the path without its leading slash */
   readonly room?: (request: Request) => string;
   /**
-   * What sets apart clusters of the same name, such as the authenticated user: connections of one
-   * scope never close those of another. @defaultValue none: any client may claim any cluster
+   * Returns a namespace for cluster names, such as the authenticated user's ID. Connections in
+   * different scopes never close each other. @defaultValue one scope, so any client can claim any
+   * cluster
    */
   readonly scope?: (request: Request) => string;
-  /** Guests of one cluster and room. @defaultValue 8 */
+  /** The maximum number of guests per cluster and room. @defaultValue 8 */
   readonly maxGuests?: number;
   /**
-   * For how long the highest epoch is remembered once its holder has gone, in milliseconds.
-   * `Infinity` is right where epochs outlive the cluster (`minEpoch`). @defaultValue 10 000
+   * How long to remember the highest epoch after its holder disconnects. Use `Infinity` if epochs
+   * outlive the cluster (see `minEpoch`). @defaultValue 10000
    */
   readonly rememberMs?: number;
-  /** Clusters and rooms remembered without a connection; the oldest goes. @defaultValue 10 000 */
+  /**
+   * The maximum number of cluster and room pairs remembered without a leader. The oldest is evicted
+   * first. @defaultValue 10000
+   */
   readonly maxRooms?: number;
 }
 
-/** Options of a gate that knows who may connect. */
+/** Options for a gate that authorizes connections. */
 export interface LoginGateOptions<Request extends GateRequest = GateRequest>
   extends GateOptions<Request> {
   /**
-   * The login: whether to serve a connection. The gate asks it first, for every connection, also those
-   * that name no cluster. `admit()` gives a promise then.
+   * Decides whether to serve a connection. It runs first, for every connection, including those
+   * without a fencing token. With this option, `admit()` returns a promise.
    */
   readonly authorize: (request: Request) => boolean | Promise<boolean>;
 }
 
-/** How many connections a gate has let in, and what it remembers. */
+/** A snapshot of a gate's counters. */
 export interface GateCounts {
-  /** Leaders that are connected: one a cluster and room. */
+  /** Connected leaders, at most one per cluster and room. */
   readonly leaders: number;
   readonly guests: number;
-  /** Clusters and rooms whose highest epoch is remembered while nobody is connected. */
+  /** Cluster and room pairs whose highest epoch is remembered without a connected leader. */
   readonly remembered: number;
-  /** Connections refused or closed for a newer one, since the beginning. */
+  /** The total number of connections rejected or closed in favor of a newer leader. */
   readonly fenced: number;
 }
 
 /**
- * Lets one leader a cluster and room connect, the one of the highest epoch (X1). Keeps everything in
- * memory: several instances of a server, or one that restarts, know nothing of each other.
- * @throws TypeError or RangeError that names a wrong option.
+ * Creates a gate that admits one leader per cluster and room: the one with the highest epoch (Y6,
+ * X1). Its state is in memory, so it is not shared between server instances and does not survive a
+ * restart.
+ *
+ * @param options - Authorization, scoping and limits.
+ * @returns The gate. Call its `admit()` for every new connection.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const guard = gate({ authorize: isLoggedIn, scope: userOf });
+ * sockets.on('connection', async (socket, request) => {
+ *   if (await guard.admit(socket, request)) setupWSConnection(socket, request);
+ * });
  */
 export function gate<Request extends GateRequest = GateRequest>(
   options: LoginGateOptions<Request>,
@@ -62,15 +75,15 @@ export function gate<Request extends GateRequest = GateRequest>(
   return new Gate(options);
 }
 
-/** The gate of one server. See {@link gate}. */
+/** Fences leader connections on one server. Create one with {@link gate}. */
 export class Gate<
   Request extends GateRequest = GateRequest,
   Answer extends boolean | Promise<boolean> = boolean,
 > {
   readonly #options: CheckedOptions<Request>;
-  readonly #places = new Map<string, Place>();
-  /** The places whose leader has gone, in the order in which the gate will forget them. */
-  readonly #vacant = new Map<string, Place>();
+  readonly #slots = new Map<string, Slot>();
+  /** Slots whose leader has disconnected, in eviction order. */
+  readonly #vacant = new Map<string, Slot>();
   #leaders = 0;
   #guests = 0;
   #fenced = 0;
@@ -81,10 +94,13 @@ export class Gate<
   }
 
   /**
-   * To be asked for each new connection, before anything else is done with its socket. Connections
-   * that name no cluster are let in and not counted.
-   * @returns whether to go on with the socket; if not, it is being closed. With the option `authorize` it
-   * is a promise, which rejects with what `authorize` throws.
+   * Decides whether to serve a new connection. Call it before using the socket in any other way.
+   * Connections without a fencing token are admitted but not counted.
+   *
+   * @param socket - The socket that just opened.
+   * @param request - Its HTTP upgrade request.
+   * @returns `true` to serve the socket, or `false` if the gate is closing it. With `authorize`,
+   * the result is a promise that rejects if `authorize` throws.
    */
   admit(socket: GateSocket, request: Request): Answer {
     const { authorize } = this.#options;
@@ -95,20 +111,20 @@ export class Gate<
   }
 
   /**
-   * The highest epoch that was let in, 0 when none is remembered: what a cluster that starts anew
-   * gives to its option `minEpoch`, so that it need not wait until the gate has forgotten it.
+   * Returns the highest admitted epoch, or 0 if none is remembered. A restarted cluster can pass it
+   * as `minEpoch` instead of waiting for the gate to forget it.
    */
   highestEpoch(of: {
     readonly cluster: string;
     readonly room: string;
     readonly scope?: string;
   }): number {
-    this.#forget();
-    return this.#places.get(keyOf({ scope: '', ...of }))?.mark?.epoch ?? 0;
+    this.#evict();
+    return this.#slots.get(keyOf({ scope: '', ...of }))?.mark?.epoch ?? 0;
   }
 
   get counts(): GateCounts {
-    this.#forget();
+    this.#evict();
     return {
       leaders: this.#leaders,
       guests: this.#guests,
@@ -121,7 +137,7 @@ export class Gate<
     authorize: LoginGateOptions<Request>['authorize'],
     { socket, request }: { readonly socket: GateSocket; readonly request: Request },
   ): Promise<boolean> {
-    // The server does not listen to the socket yet, so messages of the client would be lost.
+    // The server has no message listener yet, so client messages would be lost.
     socket.pause?.();
     let isAuthorized = false;
     try {
@@ -134,8 +150,8 @@ export class Gate<
   }
 
   #admit(socket: GateSocket, request: Request): boolean {
-    // The socket may have closed while `authorize` took its time, and would never free its place.
-    if (isEnding(socket)) return false;
+    // A socket that closed during `authorize` would never release its slot.
+    if (isClosing(socket)) return false;
     const claim = readClaim(request);
     if (claim.type === 'plain') return true;
     const room = this.#options.room(request);
@@ -145,95 +161,97 @@ export class Gate<
     }
     const { token, type } = claim;
     const key = keyOf({ ...token, room, scope: this.#options.scope(request) });
-    this.#forget();
-    const place = this.#places.get(key) ?? {
+    this.#evict();
+    const slot = this.#slots.get(key) ?? {
       mark: null,
       leader: null,
       guests: new Map(),
       since: 0,
     };
-    const verdict = judge(place.mark, token);
-    if (verdict === 'admitted') return this.#seat(key, place, { token, socket });
-    if (type === 'guest') return this.#seatGuest(key, place, { token, socket });
+    const verdict = judge(slot.mark, token);
+    if (verdict === 'admitted') return this.#admitLeader(key, slot, { token, socket });
+    if (type === 'guest') return this.#admitGuest(key, slot, { token, socket });
     this.#fenced += 1;
-    socket.close(CLOSE.fenced, this.#refusal(place, verdict === 'stale' ? 'stale' : 'conflict'));
+    socket.close(CLOSE.fenced, this.#refusal(slot, verdict === 'stale' ? 'stale' : 'conflict'));
     return false;
   }
 
-  #seat(key: string, place: Place, { token, socket }: Arrival): boolean {
-    const { leader, mark } = place;
-    place.mark = token;
-    place.leader = socket;
+  #admitLeader(key: string, slot: Slot, { token, socket }: Arrival): boolean {
+    const { leader, mark } = slot;
+    slot.mark = token;
+    slot.leader = socket;
     if (leader === null) this.#leaders += 1;
     else if (mark?.holder === token.holder) dismiss(leader, CLOSE.replaced, 'replaced');
     else {
       this.#fenced += 1;
-      dismiss(leader, CLOSE.fenced, this.#refusal(place, 'stale'));
+      dismiss(leader, CLOSE.fenced, this.#refusal(slot, 'stale'));
     }
-    this.#places.set(key, place);
+    this.#slots.set(key, slot);
     this.#vacant.delete(key);
-    socket.on('close', (code) => this.#left(key, place, { socket, isLast: code === CLOSE.last }));
+    socket.on('close', (code) =>
+      this.#onLeaderClose(key, slot, { socket, isLast: code === CLOSE.last }),
+    );
     return true;
   }
 
-  #left(
+  #onLeaderClose(
     key: string,
-    place: Place,
+    slot: Slot,
     { socket, isLast }: { readonly socket: GateSocket; readonly isLast: boolean },
   ): void {
-    if (place.leader !== socket) return;
+    if (slot.leader !== socket) return;
     this.#leaders -= 1;
-    place.leader = null;
-    place.since = performance.now();
-    // The cluster has ended; the next of its name begins to count anew.
-    if (isLast) place.mark = null;
-    else this.#vacant.set(key, place);
-    this.#drop(key, place);
-    this.#forget();
+    slot.leader = null;
+    slot.since = performance.now();
+    // The cluster has ended, and the next one with this name restarts its epochs.
+    if (isLast) slot.mark = null;
+    else this.#vacant.set(key, slot);
+    this.#drop(key, slot);
+    this.#evict();
   }
 
-  #seatGuest(key: string, place: Place, { token, socket }: Arrival): boolean {
-    const former = place.guests.get(token.holder);
-    if (!former && place.guests.size >= this.#options.maxGuests) {
+  #admitGuest(key: string, slot: Slot, { token, socket }: Arrival): boolean {
+    const former = slot.guests.get(token.holder);
+    if (!former && slot.guests.size >= this.#options.maxGuests) {
       socket.close(CLOSE.crowded, 'too many guests');
       return false;
     }
     if (former) dismiss(former, CLOSE.replaced, 'replaced');
     else this.#guests += 1;
-    place.guests.set(token.holder, socket);
+    slot.guests.set(token.holder, socket);
     socket.on('close', () => {
-      if (place.guests.get(token.holder) !== socket) return;
-      place.guests.delete(token.holder);
+      if (slot.guests.get(token.holder) !== socket) return;
+      slot.guests.delete(token.holder);
       this.#guests -= 1;
-      this.#drop(key, place);
+      this.#drop(key, slot);
     });
     return true;
   }
 
-  /** Forgets the places that are older than `rememberMs`, and the oldest above `maxRooms`. */
-  #forget(): void {
+  /** Evicts vacant slots older than `rememberMs`, and the oldest ones beyond `maxRooms`. */
+  #evict(): void {
     const { rememberMs, maxRooms } = this.#options;
     const now = performance.now();
-    for (const [key, place] of this.#vacant) {
-      if (this.#vacant.size <= maxRooms && now - place.since < rememberMs) return;
+    for (const [key, slot] of this.#vacant) {
+      if (this.#vacant.size <= maxRooms && now - slot.since < rememberMs) return;
       this.#vacant.delete(key);
-      place.mark = null;
-      this.#drop(key, place);
+      slot.mark = null;
+      this.#drop(key, slot);
     }
   }
 
-  #drop(key: string, { mark, leader, guests }: Place): void {
-    if (mark === null && leader === null && guests.size === 0) this.#places.delete(key);
+  #drop(key: string, { mark, leader, guests }: Slot): void {
+    if (mark === null && leader === null && guests.size === 0) this.#slots.delete(key);
   }
 
-  #refusal({ mark, leader, since }: Place, verdict: 'stale' | 'conflict'): string {
+  #refusal({ mark, leader, since }: Slot, verdict: 'stale' | 'conflict'): string {
     const highestEpoch = mark?.epoch ?? 0;
     // The leader's socket is closing. Only its close code will tell whether the cluster has ended.
-    if (leader !== null && isEnding(leader))
+    if (leader !== null && isClosing(leader))
       return encodeRefusal({ verdict, highestEpoch, isHeld: false, forgetMs: LEAVING_MS });
     if (leader !== null) return encodeRefusal({ verdict, highestEpoch, isHeld: true });
     const forgetMs = Math.ceil(this.#options.rememberMs - (performance.now() - since));
-    // JSON has no Infinity: a leader that gets no time asks again when it likes.
+    // JSON cannot represent Infinity, so omit the field.
     const wait = Number.isFinite(forgetMs) ? { forgetMs: Math.max(0, forgetMs) } : {};
     return encodeRefusal({ verdict, highestEpoch, isHeld: false, ...wait });
   }
@@ -243,9 +261,9 @@ interface CheckedOptions<Request extends GateRequest> extends Required<GateOptio
   readonly authorize: LoginGateOptions<Request>['authorize'] | undefined;
 }
 
-/** What belongs to one cluster and room. */
-interface Place {
-  /** The newest token that was let in. */
+/** The state for one scope, cluster and room. */
+interface Slot {
+  /** The high-water mark: the newest admitted token. */
   mark: FencingToken | null;
   leader: GateSocket | null;
   /** By holder. */
@@ -267,11 +285,11 @@ function keyOf(of: {
   return JSON.stringify([of.scope, of.cluster, of.room]);
 }
 
-function isEnding({ readyState = OPEN }: GateSocket): boolean {
+function isClosing({ readyState = OPEN }: GateSocket): boolean {
   return readyState > OPEN;
 }
 
-/** Closes a socket without reading it any more, and cuts it off when the client does not close in time. */
+/** Stops reading a socket and closes it. Terminates it if the client does not respond in time. */
 function dismiss(socket: GateSocket, code: number, reason: string): void {
   socket.removeAllListeners?.('message');
   socket.close(code, reason);
@@ -317,14 +335,14 @@ function checkOptions<Request extends GateRequest>(
 }
 
 const MAX_GUESTS = 8;
-/** A failover among devices takes up to 8 s: meanwhile a leader before the last gets no place. */
+/** Keeps stale leaders out during a failover between devices, which takes up to 8 s. */
 const REMEMBER_MS = 10_000;
 const MAX_ROOMS = 10_000;
-/** Of a path; what is remembered must not grow with what strangers send. */
+/** Bounds the memory that an untrusted path can occupy. */
 const MAX_ROOM_LENGTH = 1_024;
 /** `WebSocket.OPEN`. */
 const OPEN = 1;
 /** A few round trips. */
 const LEAVING_MS = 200;
-/** A living client answers a close within a round trip. */
+/** A responsive client acknowledges a close within one round trip. */
 const CLOSE_MS = 1_000;

@@ -1,5 +1,5 @@
 /**
- * One connection a cluster and document, at a y-websocket server.
+ * A gate for y-websocket servers that admits one connection per cluster and document.
  *
  * @packageDocumentation
  */

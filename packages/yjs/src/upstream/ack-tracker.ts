@@ -1,36 +1,37 @@
 import * as Y from 'yjs';
-import { includes, type Ranges, readUpdate } from '../update.ts';
+import { includes, type Ranges, readUpdate } from '../common/update.ts';
 
-/** What custody needs of the connection around it. */
-export interface CustodySurroundings<Marks> {
+export interface AckTrackerContext<ChangeCounts> {
   readonly doc: Y.Doc;
   /** Asks the server for everything that it holds beyond this state vector. */
   ask(stateVector: Uint8Array): void;
-  /** Marks of the document as it is now: `confirmed()` gets them once the server holds all of it. */
-  marks(): Marks;
-  confirmed(marks: Marks): void;
+  /** Captures the current change counts, to pass to `confirmed()` once the server has them. */
+  changeCounts(): ChangeCounts;
+  confirmed(changeCounts: ChangeCounts): void;
 }
 
 /**
- * Knows what the server holds, from the server's own messages on one connection. The protocol has no
- * acknowledgement. So this node asks the server for everything beyond what it is known to hold, and the
- * answer shows which changes have arrived. A server that drops updates confirms nothing.
+ * Infers which changes the server has received on one connection (Y4).
+ *
+ * The y-websocket protocol has no acknowledgments. Instead, the tracker sends sync step 1 with the
+ * state vector that the server is known to have, and the reply shows what has arrived since. A
+ * server that drops updates therefore never confirms them.
  */
-export class AckTracker<Marks> {
-  readonly #around: CustodySurroundings<Marks>;
-  /** By client: up to where the server is known to hold its pieces. */
+export class AckTracker<ChangeCounts> {
+  readonly #context: AckTrackerContext<ChangeCounts>;
+  /** The state vector that the server is known to have reached. */
   readonly #held = new Map<number, number>();
-  #asked: { readonly content: Y.Snapshot; readonly marks: Marks } | null = null;
-  /** The document or its marks have changed since the last question. */
+  #asked: { readonly content: Y.Snapshot; readonly changeCounts: ChangeCounts } | null = null;
+  /** Whether the document or its change counts have changed since the last query. */
   #isDirty = true;
   #isCovered = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** When the last answer came, and how long to wait from then on. */
+  /** When the last reply arrived. The next query waits `#pauseMs` from then. */
   #answeredAt = 0;
   #pauseMs = 0;
 
-  constructor(surroundings: CustodySurroundings<Marks>) {
-    this.#around = surroundings;
+  constructor(context: AckTrackerContext<ChangeCounts>) {
+    this.#context = context;
     this.#schedule(IDLE_MS);
   }
 
@@ -38,7 +39,7 @@ export class AckTracker<Marks> {
     clearTimeout(this.#timer);
   }
 
-  /** The document has changed, and not by an update of the server. */
+  /** Call when the document changes, unless the update came from the server. */
   changed(): void {
     this.#isCovered = false;
     if (this.#isDirty) return;
@@ -46,26 +47,26 @@ export class AckTracker<Marks> {
     if (this.#asked === null) this.#scheduleNext();
   }
 
-  /** The marks have changed, though the document may not have. */
+  /** Call when the change counts advance, even if the document is unchanged. */
   recount(): void {
-    if (this.#isCovered) this.#around.confirmed(this.#around.marks());
+    if (this.#isCovered) this.#context.confirmed(this.#context.changeCounts());
     else this.changed();
   }
 
-  /** The server's own state vector, with which it asks for what it lacks. */
-  heardStateVector(stateVector: Uint8Array): void {
+  /** Handles sync step 1: the server's own state vector. */
+  onSyncStep1(stateVector: Uint8Array): void {
     for (const [client, clock] of Y.decodeStateVector(stateVector)) this.#raise(client, clock);
   }
 
-  /** What the server holds beyond the state vector of a question, and all that it has deleted. */
-  heardState(update: Uint8Array): void {
+  /** Handles sync step 2: everything beyond the queried state vector, and the full delete set. */
+  onSyncStep2(update: Uint8Array): void {
     const asked = this.#asked;
     this.#asked = null;
-    // This answers the question that y-websocket itself asks first. All later questions are this class's.
+    // The first reply answers y-websocket's own handshake, not a query from this class.
     if (!asked) return this.#scheduleNext();
     const { runs, deleted } = readUpdate(update);
     for (const [client, { from, to }] of runs) {
-      // Changes after a hole wait at the server for their predecessors.
+      // Structs after a gap are still pending on the server.
       if (from <= (this.#held.get(client) ?? 0)) this.#raise(client, to);
     }
     const isCovered = this.#covers(asked.content, deleted);
@@ -73,7 +74,7 @@ export class AckTracker<Marks> {
     this.#isCovered = isCovered && !this.#isDirty;
     this.#isDirty ||= !isCovered;
     this.#scheduleNext();
-    if (isCovered) this.#around.confirmed(asked.marks);
+    if (isCovered) this.#context.confirmed(asked.changeCounts);
   }
 
   #raise(client: number, clock: number): void {
@@ -85,7 +86,7 @@ export class AckTracker<Marks> {
     return includes(deleted, ds.clients);
   }
 
-  /** Sets the pause after an answer: this node asks a server that does not keep changes less and less. */
+  /** Sets the delay before the next query. It doubles while the server is missing changes. */
   #pace(isCovered: boolean, sizeBytes: number): void {
     this.#answeredAt = performance.now();
     const pauseMs = Math.max(PAUSE_MS, sizeBytes / MAX_BYTES_PER_MS);
@@ -103,18 +104,18 @@ export class AckTracker<Marks> {
   }
 
   #ask(): void {
-    const { doc, ask, marks } = this.#around;
+    const { doc, ask, changeCounts } = this.#context;
     this.#isDirty = false;
-    this.#asked = { content: Y.snapshot(doc), marks: marks() };
-    // When no answer comes, this node asks again. Regular answers also keep the socket alive.
+    this.#asked = { content: Y.snapshot(doc), changeCounts: changeCounts() };
+    // Retry if there is no reply. Regular replies also keep the socket alive.
     this.#schedule(IDLE_MS);
     ask(Y.encodeStateVector(this.#held));
   }
 }
 
-/** A person sees no difference, and a burst of changes becomes a few questions. */
+/** Short enough to feel instant, and long enough to batch a burst of edits. */
 const PAUSE_MS = 100;
-/** An answer lists all that was ever deleted: 100 kB a second at most go into confirmations. */
+/** Every reply repeats the full delete set, so cap confirmation traffic at 100 kB/s. */
 const MAX_BYTES_PER_MS = 100;
-/** y-websocket gives up a connection on which it has heard nothing for 30 s. */
+/** y-websocket closes a connection after 30 s of silence. */
 const IDLE_MS = 20_000;

@@ -2,31 +2,31 @@ import type { DoyenError, DoyenNode, Term } from '@doyen/core';
 import { FencedError } from '@doyen/core/fence';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import type { ProviderFault } from '../fault.ts';
-import { CLOSE, decodeRefusal, PARAMS, type Refusal } from '../gate-protocol.ts';
-import type { ServerState } from '../message.ts';
-import { formatValue, isParams, type ProviderOptions } from '../options.ts';
-import { REFUSED_RETRY_MS, Retries, type Stage } from '../retries.ts';
+import type { ProviderFault, ProviderFaultCode } from '../common/fault.ts';
+import { CLOSE, decodeRefusal, PARAMS, type Refusal } from '../common/gate-protocol.ts';
+import { formatValue, isParams, type ProviderOptions } from '../common/options.ts';
+import type { ServerState } from '../common/status.ts';
+import { REFUSED_RETRY_MS, Retries, type Stage } from './retries.ts';
 import { Uplink, type UplinkListener } from './uplink.ts';
 
-/** Who is told what happens to a seat. */
-export interface SeatListener<Marks> extends Omit<UplinkListener<Marks>, 'closed' | 'malformed'> {
+export interface LeaderConnectionListener<ChangeCounts>
+  extends Omit<UplinkListener<ChangeCounts>, 'closed' | 'malformed'> {
   fault(fault: ProviderFault): void;
 }
 
-/** The place of this node at the server: it has a connection there while it leads. */
-export class LeaderConnection<Marks> {
+/** Keeps a server connection open while this node is the leader, and only then (Y1). */
+export class LeaderConnection<ChangeCounts> {
   readonly #node: DoyenNode;
   readonly #target: ProviderOptions & { readonly url: string };
   readonly #content: { readonly doc: Y.Doc; readonly awareness: Awareness };
-  readonly #listener: SeatListener<Marks>;
-  #uplink: Uplink<Marks> | null = null;
+  readonly #listener: LeaderConnectionListener<ChangeCounts>;
+  #uplink: Uplink<ChangeCounts> | null = null;
   #isRefused = false;
 
   constructor(parts: {
     readonly target: ProviderOptions & { readonly url: string };
     readonly content: { readonly doc: Y.Doc; readonly awareness: Awareness };
-    readonly listener: SeatListener<Marks>;
+    readonly listener: LeaderConnectionListener<ChangeCounts>;
   }) {
     this.#node = parts.target.node;
     this.#target = parts.target;
@@ -35,10 +35,11 @@ export class LeaderConnection<Marks> {
   }
 
   /**
-   * The work of this node while it leads, for `lead()`. Resolves when the term is over.
-   * @throws FencedError when the gate knows a newer leader of which this node does not hear.
+   * Connects and reconnects until the term ends. Pass this to `lead()`.
+   *
+   * @throws FencedError if the gate has admitted a newer leader that this node cannot reach.
    */
-  async occupy(term: Term): Promise<void> {
+  async run(term: Term): Promise<void> {
     const retries = new Retries(this.#target.url, this.#listener.fault);
     let isGuest = false;
     while (!term.signal.aborted) {
@@ -84,11 +85,14 @@ export class LeaderConnection<Marks> {
     );
     const { params = {} } = this.#target;
     try {
-      const own = typeof params === 'function' ? await unlessOver(params(), term.signal) : params;
+      const own =
+        typeof params === 'function' ? await unlessAborted(params(), term.signal) : params;
       if (!isParams(own))
-        throw new TypeError(`params must give an object of strings, got ${formatValue(own)}`);
-      if (term.signal.aborted) return OVER;
-      return await this.#converse(term, { ...own, ...seatParams(term, isGuest) }, retries);
+        throw new TypeError(
+          `doyenProvider(): params() must return an object of strings, got ${formatValue(own)}`,
+        );
+      if (term.signal.aborted) return TERM_ENDED;
+      return await this.#runUplink(term, { ...own, ...gateParams(term, isGuest) }, retries);
     } catch (cause) {
       return { type: 'threw', cause };
     } finally {
@@ -96,7 +100,7 @@ export class LeaderConnection<Marks> {
     }
   }
 
-  #converse(
+  #runUplink(
     term: Term,
     params: Readonly<Record<string, string>>,
     retries: Retries,
@@ -107,14 +111,14 @@ export class LeaderConnection<Marks> {
       const end = (ending: Ending): void => {
         signal.removeEventListener('abort', abort);
         this.#uplink = null;
-        const isLeaving = ending === OVER && isLeave(signal.reason);
+        const isLeaving = ending === TERM_ENDED && isLeave(signal.reason);
         const isLast = isLeaving && this.#node.members.length === 1;
         uplink.close({ isLeaving, isLast });
         resolve(ending);
       };
-      // The socket closes in this very turn: the page may be going away, and two sockets must not overlap.
-      const abort = (): void => end(OVER);
-      const uplink: Uplink<Marks> = new Uplink<Marks>(
+      // Close synchronously: the page may be unloading, and two leaders' sockets must not overlap.
+      const abort = (): void => end(TERM_ENDED);
+      const uplink: Uplink<ChangeCounts> = new Uplink<ChangeCounts>(
         { ...this.#content, url, room, WebSocket, params },
         {
           ...this.#listener,
@@ -142,13 +146,13 @@ export class LeaderConnection<Marks> {
     if (ending.type === 'threw') return retries.threw(ending.cause);
     const { code, reason, stage } = ending;
     if (!isFinal(code)) return retries.dropped(stage);
-    const message = `the server closed with ${code} ${JSON.stringify(reason)}`;
+    const message = `The server closed the connection with ${code} ${JSON.stringify(reason)}. Check the credentials in params and the server log.`;
     this.#fault('refused', message, { closeCode: code });
     const canRefresh = AUTH_CODES.includes(code) && typeof this.#target.params === 'function';
     return canRefresh ? retries.rejected() : REFUSED_RETRY_MS;
   }
 
-  /** Waits out a refusal by the gate, and returns whether to reconnect as a guest. */
+  /** Waits out a refusal by the gate, and returns whether to reconnect as a guest (Y7). */
   async #recover({ token, signal }: Term, refusal: Refusal): Promise<boolean> {
     const { highestEpoch, verdict, isHeld, forgetMs } = refusal;
     const error = new FencedError(token, { verdict, highestEpoch });
@@ -157,14 +161,14 @@ export class LeaderConnection<Marks> {
       await sleep(Math.min(forgetMs, REFUSED_RETRY_MS), signal);
       return false;
     }
-    // The news of the newer leader may only be late: when it comes, this term ends by itself.
-    await sleep(HEARSAY_MS, signal);
+    // The newer leader's announcement may just be delayed. If it arrives, it ends this term.
+    await sleep(FENCED_GRACE_MS, signal);
     if (signal.aborted || this.#target.fallback) return true;
     throw error;
   }
 
   #fault(
-    code: ProviderFault['code'],
+    code: ProviderFaultCode,
     message: string,
     more: Partial<Omit<ProviderFault, 'code' | 'message'>>,
   ): void {
@@ -187,27 +191,27 @@ function isFinal(code: number): boolean {
   return code >= 4400 && code < 4500;
 }
 
-/** What `promise` gives, or nothing as soon as `signal` aborts: the next term must not wait. */
-async function unlessOver<T>(promise: T | Promise<T>, signal: AbortSignal): Promise<T | object> {
+/** Awaits `promise`, but returns `{}` once `signal` aborts so that the next term is not delayed. */
+async function unlessAborted<T>(promise: T | Promise<T>, signal: AbortSignal): Promise<T | object> {
   let abort: () => void = () => undefined;
-  const over = new Promise<object>((resolve) => {
+  const aborted = new Promise<object>((resolve) => {
     abort = () => resolve({});
     signal.addEventListener('abort', abort, { once: true });
     if (signal.aborted) abort();
   });
   try {
-    return await Promise.race([promise, over]);
+    return await Promise.race([promise, aborted]);
   } finally {
     signal.removeEventListener('abort', abort);
   }
 }
 
-/** Whether the node leaves, or the provider disconnects. */
+/** Whether the term ended because the node left or the provider disconnected. */
 function isLeave(reason: unknown): boolean {
   return ((reason ?? {}) as Partial<DoyenError>).code === 'left';
 }
 
-function seatParams({ token }: Term, isGuest: boolean): Record<string, string> {
+function gateParams({ token }: Term, isGuest: boolean): Record<string, string> {
   return {
     [PARAMS.cluster]: token.cluster,
     [PARAMS.epoch]: String(token.epoch),
@@ -230,10 +234,9 @@ function sleep(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/** The term is over. */
-const OVER: Ending = { type: 'closed', code: 0, reason: '', stage: 'params' };
-/** A newer leader of which this node has not heard after so long is one that it cannot hear. */
-const HEARSAY_MS = 5_000;
+const TERM_ENDED: Ending = { type: 'closed', code: 0, reason: '', stage: 'params' };
+/** A newer leader that is still unknown after this long is assumed to be unreachable. */
+const FENCED_GRACE_MS = 5_000;
 /** Close codes that mirror HTTP 401 and 403. A fresh token may fix them. */
 const AUTH_CODES = [4401, CLOSE.unauthorized];
 /** An attempt that has not started syncing after this long is reported, but continues. */

@@ -4,60 +4,56 @@ import { type Awareness, encodeAwarenessUpdate } from 'y-protocols/awareness';
 import { messageYjsSyncStep1, messageYjsSyncStep2 } from 'y-protocols/sync';
 import { messageAwareness, messageSync, WebsocketProvider } from 'y-websocket';
 import type * as Y from 'yjs';
-import { CLOSE } from '../gate-protocol.ts';
-import type { ServerState } from '../message.ts';
-import type { Stage } from '../retries.ts';
+import { CLOSE } from '../common/gate-protocol.ts';
+import type { WebSocketConstructor } from '../common/options.ts';
+import type { ServerState } from '../common/status.ts';
 import { AckTracker } from './ack-tracker.ts';
+import type { Stage } from './retries.ts';
 
-/** A `WebSocket` class. */
-export type WebSocketConstructor = new (url: string, protocols?: string[]) => object;
-
-/** Where an uplink leads to. */
 export interface UplinkOptions {
   readonly url: string;
   readonly room: string;
   readonly doc: Y.Doc;
   readonly awareness: Awareness;
   readonly WebSocket: WebSocketConstructor;
-  /** Query parameters of the address. */
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** Who is told what happens on an uplink. */
-export interface UplinkListener<Marks> {
+export interface UplinkListener<ChangeCounts> {
   /** `server` may have changed. */
   changed(): void;
-  /** The server takes the connection. */
+  /** The server accepted the connection. */
   connected(): void;
   /** The connection has ended. An uplink never reconnects. */
   closed(closing: { readonly code: number; readonly reason: string }): void;
-  /** Called when the socket has closed; with `null` when this node has closed it. */
+  /** The socket closed. `event` is `null` if this node closed it (Y11). */
   socketClosed(event: CloseEvent | null): void;
   socketFailed(event: Event): void;
-  /** Marks of the document as it is now: `confirmed()` gets them once the server holds all of it. */
-  marks(): Marks;
-  confirmed(marks: Marks): void;
-  /** What the server sent is malformed, and was ignored. */
+  /** Captures the current change counts, to pass to `confirmed()` once the server has them. */
+  changeCounts(): ChangeCounts;
+  confirmed(changeCounts: ChangeCounts): void;
+  /** A malformed message from the server was ignored. */
   malformed(cause: unknown): void;
 }
 
 /**
- * One connection attempt of a leader to a y-websocket server. It is y-websocket's own provider, set right
- * where that thinks of one user only: see docs/adr/0006.
+ * One connection attempt to a y-websocket server. Wraps y-websocket's provider and patches the
+ * places where it assumes one user per connection (ADR 0006). Its sync handshake uploads any edits
+ * that the server missed.
  */
-export class Uplink<Marks> {
+export class Uplink<ChangeCounts> {
   readonly #provider: WebsocketProvider;
   readonly #awareness: Awareness;
   readonly #doc: Y.Doc;
-  readonly #listener: UplinkListener<Marks>;
-  #custody: AckTracker<Marks> | null = null;
+  readonly #listener: UplinkListener<ChangeCounts>;
+  #acks: AckTracker<ChangeCounts> | null = null;
   /** Only a sync message shows that the server accepts the connection: a gate refuses a socket after it opens. */
   #stage: Stage = 'handshake';
   /** y-websocket closed a silent socket, for which it emits no `closed` event. */
   #isTimedOut = false;
   #isClosed = false;
 
-  constructor(options: UplinkOptions, listener: UplinkListener<Marks>) {
+  constructor(options: UplinkOptions, listener: UplinkListener<ChangeCounts>) {
     const { url, room, doc, awareness, params } = options;
     this.#awareness = awareness;
     this.#doc = doc;
@@ -66,13 +62,14 @@ export class Uplink<Marks> {
       connect: false,
       awareness,
       params: { ...params },
-      // y-websocket takes changes of other tabs for changes of the server, and would not send them there.
+      // y-websocket treats updates from other tabs as coming from the server and would not upload
+      // them.
       disableBc: true,
-      // The seat reconnects, because it must await fresh params first.
+      // LeaderConnection reconnects instead, because it must await fresh params first.
       shouldReconnect: () => false,
       WebSocketPolyfill: options.WebSocket as typeof WebSocket,
     });
-    this.#amend();
+    this.#patchProvider();
     this.#provider.on('status', ({ status }) => this.#statusChanged(status));
     this.#provider.on('sync', () => this.#changed());
     this.#provider.on('connection-close', (event) => {
@@ -85,7 +82,7 @@ export class Uplink<Marks> {
     });
   }
 
-  /** @throws what the constructor of `WebSocket` throws. */
+  /** @throws Any error from the `WebSocket` constructor. */
   open(): void {
     this.#provider.connect();
   }
@@ -105,10 +102,10 @@ export class Uplink<Marks> {
     return { status: shouldConnect ? 'connecting' : 'disconnected', isSynced: false };
   }
 
-  /** There may be something that the server has not confirmed. */
+  /** Notes that the document, or only its change counts, may need the server's confirmation. */
   unconfirmed({ isInDocument }: { readonly isInDocument: boolean }): void {
-    if (isInDocument) this.#custody?.changed();
-    else this.#custody?.recount();
+    if (isInDocument) this.#acks?.changed();
+    else this.#acks?.recount();
   }
 
   /** Tells the server that these clients are gone. */
@@ -122,21 +119,21 @@ export class Uplink<Marks> {
   }
 
   /**
-   * Closes the connection at once, and for good. `isLeaving`: the user of this node leaves too. `isLast`: the
-   * cluster has no other member.
+   * Closes the connection immediately and permanently. `isLeaving` means that the local user is
+   * leaving too, and `isLast` that the cluster has no other member.
    */
   close({ isLeaving, isLast }: { readonly isLeaving: boolean; readonly isLast: boolean }): void {
-    // When a connection ends, the server forgets only the clients that it first heard of on that one.
+    // On close, the server only removes clients that it first saw on this connection.
     if (isLeaving) this.forget([this.#awareness.clientID]);
     this.#isClosed = true;
-    this.#custody?.close();
+    this.#acks?.close();
     const { ws } = this.#provider;
-    // Not by `disconnect()`, which sets a timer to come back by, and takes states away.
+    // Avoid `disconnect()`, which starts a reconnect timer and removes awareness states.
     this.#provider.ws = null;
     if (ws !== null) {
       ws.onopen = ws.onmessage = ws.onclose = null;
       ws.onerror = () => undefined;
-      // The application may connect again when it hears of this, so it is told after this node has ended all.
+      // Notify after teardown, because the listener may reconnect.
       if (ws.readyState <= OPEN) queueMicrotask(() => this.#listener.socketClosed(null));
       if (isLast && ws.readyState === OPEN) ws.close(CLOSE.last, 'last');
       else ws.close();
@@ -145,19 +142,22 @@ export class Uplink<Marks> {
     this.#provider.destroy();
   }
 
-  /** Sets right what y-websocket does for one user alone. */
-  #amend(): void {
+  /** Overrides y-websocket's single-user assumptions. */
+  #patchProvider(): void {
     const provider = this.#provider;
-    // When a connection ends, y-websocket removes all states but its own user's, also those of living tabs.
+    // On close, y-websocket removes all remote states, including those of tabs that are still open.
     provider.on('connection-close', () => {
-      provider.awareness = NOBODY;
+      provider.awareness = EMPTY_AWARENESS;
     });
     // The original tells the server that the user is gone, and throws when the client id has changed.
     provider.disconnectBc = () => undefined;
     const [sync] = provider.messageHandlers;
-    if (!sync) throw new Error('y-websocket has another shape than the one that was tested');
+    if (!sync)
+      throw new Error(
+        'y-websocket has no sync handler. Install the version that @doyen/yjs depends on.',
+      );
     provider.messageHandlers[messageSync] = (encoder, decoder, ...more) => {
-      this.#hear(decoding.clone(decoder));
+      this.#onSyncMessage(decoding.clone(decoder));
       sync(encoder, decoder, ...more);
     };
   }
@@ -165,21 +165,21 @@ export class Uplink<Marks> {
   #statusChanged(status: ServerState['status']): void {
     const provider = this.#provider;
     provider.awareness = this.#awareness;
-    this.#custody?.close();
-    this.#custody = null;
+    this.#acks?.close();
+    this.#acks = null;
     if (this.#isClosed) return;
     if (this.#isTimedOut) return this.#listener.closed({ code: ABNORMAL_CLOSURE, reason: '' });
     if (status === 'connecting') this.#guard();
     if (status === 'connected') {
       this.#stage = 'open';
-      const { marks, confirmed } = this.#listener;
+      const { changeCounts, confirmed } = this.#listener;
       const ask = (stateVector: Uint8Array): void => this.#ask(stateVector);
-      this.#custody = new AckTracker({ doc: this.#doc, ask, marks, confirmed });
+      this.#acks = new AckTracker({ doc: this.#doc, ask, changeCounts, confirmed });
     }
     this.#changed();
   }
 
-  /** What a server sends must not throw into the platform: Node would end the process. */
+  /** Catches errors caused by server messages, which would otherwise crash a Node process. */
   #guard(): void {
     const { ws } = this.#provider;
     if (ws === null) return;
@@ -202,12 +202,12 @@ export class Uplink<Marks> {
     }
   }
 
-  #hear(decoder: decoding.Decoder): void {
+  #onSyncMessage(decoder: decoding.Decoder): void {
     const type = decoding.readVarUint(decoder);
     const payload = decoding.readVarUint8Array(decoder);
     this.#stage = 'syncing';
-    if (type === messageYjsSyncStep1) this.#custody?.heardStateVector(payload);
-    if (type === messageYjsSyncStep2) this.#custody?.heardState(payload);
+    if (type === messageYjsSyncStep1) this.#acks?.onSyncStep1(payload);
+    if (type === messageYjsSyncStep2) this.#acks?.onSyncStep2(payload);
   }
 
   #ask(stateVector: Uint8Array): void {
@@ -228,8 +228,8 @@ export class Uplink<Marks> {
   }
 }
 
-/** Has no states that could be taken away. */
-const NOBODY = { getStates: () => new Map() } as unknown as Awareness;
-/** `WebSocket.OPEN`; the class may be missing. */
+/** A stand-in with no states for y-websocket to remove. */
+const EMPTY_AWARENESS = { getStates: () => new Map() } as unknown as Awareness;
+/** `WebSocket.OPEN`, inlined because Node 20 has no global `WebSocket`. */
 const OPEN = 1;
 const ABNORMAL_CLOSURE = 1006;

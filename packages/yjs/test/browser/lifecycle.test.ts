@@ -4,7 +4,7 @@ import {
   launchChromium,
   type Tab,
 } from '../../../../test-support/browsers/lifecycle-chromium.ts';
-import { CLOSE } from '../../src/gate-protocol.ts';
+import { CLOSE } from '../../src/common/gate-protocol.ts';
 import { NO_STATUS, type RealServer, until } from '../real-server.ts';
 import type { TestPage } from './app/main.ts';
 import { eventually, Meeting } from './meeting.ts';

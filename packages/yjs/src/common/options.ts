@@ -1,21 +1,23 @@
 import type { DoyenNode } from '@doyen/core';
 import type { Awareness } from 'y-protocols/awareness';
-import type { WebSocketConstructor } from './upstream/uplink.ts';
 
-/** Options of `doyenProvider()`. */
+/** A `WebSocket` class. */
+export type WebSocketConstructor = new (url: string, protocols?: string[]) => object;
+
+/** Options for {@link doyenProvider}. */
 export interface ProviderOptions {
-  /** A node, as `join()` gives it. Every member that should hold the document opens the room. */
+  /** The node returned by `join()`. Every member that needs the document must open the room. */
   readonly node: DoyenNode;
-  /** Name of the document: 1 to 100 bytes. The server finds it in the path, as with y-websocket. */
+  /** The document name, 1 to 100 bytes. It is appended to the URL path, as in y-websocket. */
   readonly room: string;
   /**
-   * Address of a y-websocket server, `ws:` or `wss:`, without a query. Without it members keep each
-   * other's documents equal, and nobody else does.
+   * The `ws:` or `wss:` URL of a y-websocket server, without a query string. If omitted, members
+   * sync only with each other.
    */
   readonly url?: string;
-  /** Whether to connect at once, rather than by `connect()`. @defaultValue true */
+  /** Whether to connect immediately instead of waiting for `connect()`. @defaultValue true */
   readonly connect?: boolean;
-  /** Cursors and names. @defaultValue a new one, which `destroy()` destroys too */
+  /** Holds cursors and user names. @defaultValue a new instance, destroyed with the provider */
   readonly awareness?: Awareness;
   /**
    * Query parameters of the connection, such as a token. The leader calls a function before every
@@ -23,17 +25,17 @@ export interface ProviderOptions {
    */
   readonly params?: Params | (() => Params | Promise<Params>);
   /**
-   * Whether a leader that the gate refuses for 5 s, while a newer one that it cannot reach is
-   * connected, asks for a second connection as a guest. @defaultValue false
+   * Whether a fenced leader connects as a guest instead of stepping down, if it cannot reach the
+   * newer leader within 5 s. @defaultValue false
    */
   readonly fallback?: boolean;
-  /** @defaultValue that of the platform; Node 20 has none */
+  /** The WebSocket class. Required on Node 20. @defaultValue `globalThis.WebSocket` */
   readonly WebSocket?: WebSocketConstructor;
 }
 
 type Params = Readonly<Record<string, string>>;
 
-/** @throws TypeError or RangeError that names the option, what was expected and what came. */
+/** @throws TypeError or RangeError if an option is unknown or invalid. */
 export function checkOptions(options: ProviderOptions): void {
   const given: Partial<Record<string, unknown>> = { ...options };
   for (const name of Object.keys(given)) {
@@ -78,7 +80,6 @@ function isAddress(value: unknown): boolean {
   return typeof value === 'string' && /^wss?:[^?#]*$/i.test(value) && URL.canParse(value);
 }
 
-/** Whether `value` can be the query parameters of an address. */
 export function isParams(value: unknown): value is Params {
   if (typeof value !== 'object' || value === null) return false;
   return Object.values(value).every((text) => typeof text === 'string');
@@ -91,5 +92,5 @@ export function formatValue(value: unknown): string {
   return String(value).slice(0, 64);
 }
 
-/** With its prefix it makes the name of a channel, 128 bytes. */
+/** Leaves space for the prefix within a channel name's 128 bytes. */
 const MAX_ROOM_BYTES = 100;

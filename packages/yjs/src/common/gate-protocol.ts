@@ -1,20 +1,20 @@
-/** The names that a leader's connection has at the gate: query parameters of its address. */
+/** The query parameters that carry a leader's fencing token to the gate. */
 export const PARAMS = {
   cluster: 'doyen-cluster',
   epoch: 'doyen-epoch',
   holder: 'doyen-holder',
-  /** `1`: a leader that the gate has refused asks for a place as a guest. */
+  /** Set to `1` when a fenced leader asks to connect as a guest. */
   guest: 'doyen-guest',
 } as const;
 
 /**
- * How a gate closes connections. All are final by the convention of y-websocket (4400 to 4499): it
- * does not come back by itself.
+ * WebSocket close codes. The gate's own are in the range 4400 to 4499, which y-websocket treats as
+ * final and does not retry.
  */
 export const CLOSE = {
-  /** The parameters are wrong. */
+  /** The query parameters are invalid. */
   malformed: 4400,
-  /** The application's login has refused the connection. */
+  /** The application's `authorize` callback rejected the connection. */
   unauthorized: 4403,
   /** A newer leader is known; the reason is a {@link Refusal} as JSON. */
   fenced: 4409,
@@ -22,7 +22,7 @@ export const CLOSE = {
   replaced: 4410,
   /** Too many guests. */
   crowded: 4429,
-  /** Sent by a leader that was the last of its cluster: its epochs end here. */
+  /** Sent by a leader that leaves as the last member, so that the gate forgets its epoch. */
   last: 4000,
 } as const;
 
@@ -31,17 +31,17 @@ export interface Refusal {
   readonly verdict: 'stale' | 'conflict';
   /** The highest epoch that was admitted. */
   readonly highestEpoch: number;
-  /** Whether its holder is connected, or else in how many milliseconds the gate forgets it. */
+  /** Whether that epoch's holder is connected. If not, the gate forgets the epoch in `forgetMs`. */
   readonly isHeld: boolean;
   readonly forgetMs?: number;
 }
 
-/** At most 123 bytes, as much as a close frame holds. */
+/** The result must fit in a close frame's 123-byte reason. */
 export function encodeRefusal({ verdict, highestEpoch, isHeld, forgetMs }: Refusal): string {
   return JSON.stringify({ verdict, highestEpoch, isHeld, forgetMs });
 }
 
-/** Gives `undefined` when the text is no refusal, since a server can send any. */
+/** Returns `undefined` if the close reason is not a valid refusal. */
 export function decodeRefusal(reason: string): Refusal | undefined {
   let value: Partial<Refusal> | null;
   try {

@@ -1,15 +1,15 @@
 import * as Y from 'yjs';
 
-/** What an update holds. */
+/** The clock ranges that a Yjs update covers. */
 export interface UpdateContent {
-  /** By client: the first pieces, up to the first hole. */
+  /** Each client's first contiguous run of structs. */
   readonly runs: ReadonlyMap<number, { readonly from: number; readonly to: number }>;
-  /** State vector that a document has at least, once all of the update is in it. */
+  /** The minimum state vector of a document that has integrated the whole update. */
   readonly ends: ReadonlyMap<number, number>;
   readonly deleted: Ranges;
 }
 
-/** What is deleted: by client, ranges of clocks in order. */
+/** A delete set: sorted clock ranges by client. */
 export type Ranges = ReadonlyMap<number, readonly Range[]>;
 
 interface Range {
@@ -17,7 +17,7 @@ interface Range {
   readonly len: number;
 }
 
-/** Reads an update without applying it. @throws Error when it is none. */
+/** Parses an update without applying it. @throws Error if it is malformed. */
 export function readUpdate(update: Uint8Array): UpdateContent {
   const { structs, ds } = Y.decodeUpdate(update);
   const runs = new Map<number, { from: number; to: number }>();
@@ -34,7 +34,7 @@ export function readUpdate(update: Uint8Array): UpdateContent {
   return { runs, ends, deleted: ds.clients };
 }
 
-/** Whether a document has reached a state vector: what lacks its predecessors waits unseen. */
+/** Whether a document has reached a state vector. Pending structs do not count. */
 export function hasReached(doc: Y.Doc, stateVector: ReadonlyMap<number, number>): boolean {
   for (const [client, clock] of stateVector) {
     if (Y.getState(doc.store, client) < clock) return false;
@@ -42,7 +42,7 @@ export function hasReached(doc: Y.Doc, stateVector: ReadonlyMap<number, number>)
   return true;
 }
 
-/** Whether all of an update is in a document, what it deletes included. */
+/** Whether a document has integrated a whole update, including its deletions. */
 export function hasIntegrated(doc: Y.Doc, { ends, deleted }: UpdateContent): boolean {
   for (const [client, ranges] of deleted) {
     const state = Y.getState(doc.store, client);
@@ -51,7 +51,7 @@ export function hasIntegrated(doc: Y.Doc, { ends, deleted }: UpdateContent): boo
   return hasReached(doc, ends);
 }
 
-/** Whether one set of ranges holds all of another. */
+/** Whether `all` covers every range in `some`. */
 export function includes(all: Ranges, some: Ranges): boolean {
   for (const [client, ranges] of some) {
     const theirs = all.get(client) ?? [];

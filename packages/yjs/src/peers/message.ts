@@ -1,59 +1,51 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
+import type { ServerState } from '../common/status.ts';
 
-/** What the members that have a room open tell each other on its channel. */
+/** The messages that participants exchange on a room's channel. */
 export type RoomMessage =
-  /** Where the sender stands; a receiver with another digest may ask. */
+  /** Describes the sender's document. A receiver with a different digest may reply with `ask`. */
   | {
       readonly type: 'summary';
-      /** The sender is new here, or unsure: answer with your own. */
+      /** Asks the receiver to reply with its own summary. */
       readonly wantsAnswer: boolean;
-      /** Not all of the sender's changes are confirmed to it. */
+      /** The sender has changes that are still unconfirmed. */
       readonly isWaiting: boolean;
       readonly server: ServerState;
-      /** How many members have the room open, as far as the sender knows, itself included. */
+      /** The number of participants that the sender knows, including itself. */
       readonly participants: number;
-      /** How many changes of its own the sender has made so far. */
+      /** The number of local changes that the sender has made. */
       readonly changes: number;
       readonly digest: number;
     }
-  /** "Send me what I lack"; mutual: "and ask me in turn". */
+  /** Requests everything beyond `stateVector`. If `isMutual`, the receiver sends an `ask` back. */
   | { readonly type: 'ask'; readonly isMutual: boolean; readonly stateVector: Uint8Array }
-  /** The answer; a receiver that reaches the state vector with it has all of the sender's changes so far. */
+  /** Answers `ask`. A receiver that reaches `stateVector` has all of the sender's changes. */
   | {
       readonly type: 'state';
       readonly changes: number;
       readonly stateVector: Uint8Array;
       readonly update: Uint8Array;
     }
-  /** News; `count` of the sender's own changes, the last of which is number `changes`. */
+  /** An incremental update. It includes `count` of the sender's changes, ending at `changes`. */
   | {
       readonly type: 'update';
       readonly changes: number;
       readonly count: number;
       readonly update: Uint8Array;
     }
-  /** The awareness state of the sender itself: an update of exactly one client. */
+  /** The sender's own awareness state, as an update for exactly one client. */
   | { readonly type: 'presence'; readonly update: Uint8Array }
-  /** Awareness states that the sender has from the server. */
+  /** Awareness states relayed from the server. */
   | { readonly type: 'presences'; readonly update: Uint8Array }
-  /** "Renew your awareness state, and send it to me." */
+  /** Asks the receiver to renew its awareness state and send it back. */
   | { readonly type: 'renew' }
-  /** "The server holds the changes of your session `of` up to this number." */
+  /** The server has the receiver's changes up to number `changes`. Valid for session `of` only. */
   | { readonly type: 'confirmed'; readonly of: number; readonly changes: number }
-  /** The sender has closed the room. */
+  /** The sender has disconnected or closed the room. */
   | { readonly type: 'bye' };
 
-/** Of the sender's own connection to the server; it has one only while it leads. */
-export interface ServerState {
-  readonly status: Status;
-  readonly isSynced: boolean;
-}
-
-/** As y-websocket tells it. */
-export type Status = (typeof STATUSES)[number];
-
-/** `session`: a number of the sender's own for each time that it connects. */
+/** Encodes a message. `session` is the random ID that the sender picks each time it connects. */
 export function encodeMessage(message: RoomMessage, session: number): Uint8Array {
   return encoding.encode((encoder) => {
     encoding.writeUint8(encoder, TYPES.indexOf(message.type));
@@ -95,17 +87,21 @@ export function encodeMessage(message: RoomMessage, session: number): Uint8Array
   });
 }
 
-/** @throws Error when the bytes are no message. */
+/**
+ * Decodes a message. Callers report failures as `malformed` faults (Y5).
+ *
+ * @throws Error unless the bytes are exactly one valid message.
+ */
 export function decodeMessage(bytes: Uint8Array): {
   readonly session: number;
   readonly message: RoomMessage;
 } {
   const decoder = decoding.createDecoder(bytes);
   const type = TYPES[decoding.readUint8(decoder)];
-  if (type === undefined) throw new Error('no such type of message');
+  if (type === undefined) throw new Error('unknown message type');
   const session = decoding.readUint32(decoder);
   const message = read(type, decoder);
-  if (decoding.hasContent(decoder)) throw new Error(`${type}: bytes after its end`);
+  if (decoding.hasContent(decoder)) throw new Error(`${type}: unexpected trailing bytes`);
   return { session, message };
 }
 
@@ -138,7 +134,7 @@ function read(type: RoomMessage['type'], decoder: decoding.Decoder): RoomMessage
     case 'update': {
       const changes = decoding.readVarUint(decoder);
       const count = decoding.readVarUint(decoder);
-      if (count > changes) throw new Error('update: more changes than there are');
+      if (count > changes) throw new Error('update: count exceeds the total number of changes');
       return { type, changes, count, update: rest(decoder) };
     }
     case 'presence':
@@ -160,7 +156,7 @@ function rest(decoder: decoding.Decoder): Uint8Array {
 
 const STATUSES = ['disconnected', 'connecting', 'connected'] as const;
 
-/** By number: a type's place never changes. */
+/** The index is the wire value, so never reorder this list. */
 const TYPES: readonly RoomMessage['type'][] = [
   'summary',
   'ask',

@@ -1,16 +1,18 @@
 import type { DoyenNode } from '@doyen/core';
 
-/** Hands over the lead of a node that is disconnected from a room, as only the leader may connect there. */
+/**
+ * Transfers leadership away from a disconnected provider, so the room can reach the server (Y10).
+ */
 export class Handover {
   readonly #node: DoyenNode;
-  /** The times of this node's last tries, the latest at the end. */
+  /** Timestamps of the most recent attempts, oldest first. */
   #triedAt: readonly number[] = [];
 
   constructor(node: DoyenNode) {
     this.#node = node;
   }
 
-  /** If this node leads, hands the lead to one of these members that may lead; not often. */
+  /** If this node is the leader, transfers leadership to one of these members. Rate limited. */
   offer(memberIds: readonly string[]): void {
     const { leadership, members } = this.#node;
     const now = performance.now();
@@ -19,19 +21,19 @@ export class Handover {
     const able = members.filter(
       ({ id, candidate, status }) => memberIds.includes(id) && candidate && status === 'alive',
     );
-    // A hidden member with `preferVisible` would only hand the lead on to a visible one.
+    // With `preferVisible`, a hidden member would just pass leadership on to a visible one.
     const member = able.find(({ visibility }) => visibility === 'visible') ?? able[0];
     if (!member) return;
     this.#triedAt = [...this.#triedAt, now].slice(-MAX_HANDOVERS);
-    // When the other member does not take over, this node leads on, until a member calls it again.
+    // If the transfer fails, this node stays leader and retries when a member contacts it again.
     leadership.transfer(member.id).catch((error: unknown) => error);
   }
 }
 
 /**
- * A handover interrupts everything that the leader does. Without a limit, two nodes that are each
- * connected to another room would hand the lead to and fro without end. `preferVisible` may give the lead
- * back to a disconnected node once at once, and then every 30 s.
+ * A handover interrupts all leader work. Without a limit, two nodes connected to different rooms
+ * would trade leadership forever. The limit allows for `preferVisible`, which may return leadership
+ * to a disconnected node once immediately and then every 30 s.
  */
 const MAX_HANDOVERS = 3;
 const WINDOW_MS = 30_000;

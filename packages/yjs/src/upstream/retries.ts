@@ -1,4 +1,4 @@
-import type { ProviderFault } from './fault.ts';
+import type { ProviderFault, ProviderFaultCode } from '../common/fault.ts';
 
 /** How far a connection attempt got: awaiting `params()`, opening the socket, open, or exchanging sync messages. */
 export type Stage = 'params' | 'handshake' | 'open' | 'syncing';
@@ -7,7 +7,7 @@ export type Stage = 'params' | 'handshake' | 'open' | 'syncing';
 export class Retries {
   readonly #url: string;
   readonly #onFault: (fault: ProviderFault) => void;
-  readonly #reported = new Set<ProviderFault['code']>();
+  readonly #reported = new Set<ProviderFaultCode>();
   #failures = 0;
   #rejections = 0;
 
