@@ -1,9 +1,10 @@
 import { DoyenError, type DoyenNode } from '@doyen/core';
+import { checkRequired, checkValue, hasMethods, type Rule } from '@doyen/core/internal';
 import { ObservableV2 } from 'lib0/observable';
 import { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './common/fault.ts';
-import { checkOptions, formatValue, type ProviderOptions } from './common/options.ts';
+import { PROVIDER_RULES, type ProviderOptions } from './common/options.ts';
 import type { Status } from './common/status.ts';
 import { RoomSession } from './room-session.ts';
 
@@ -38,9 +39,8 @@ export interface ProviderEvents {
  * await provider.whenSynced();
  */
 export function doyenProvider(doc: Y.Doc, options: ProviderOptions): DoyenProvider {
-  if (!isDoc(doc))
-    throw new TypeError(`doyenProvider(): doc must be a Y.Doc, got ${formatValue(doc)}`);
-  checkOptions(options);
+  checkValue('doc', doc, DOC, 'doyenProvider()');
+  checkRequired(PROVIDER_RULES, options, ['node', 'room'], 'doyenProvider()');
   const { node, room, url, WebSocket = globalThis.WebSocket } = options;
   if (url !== undefined && typeof WebSocket !== 'function') {
     throw new DoyenError(
@@ -234,9 +234,7 @@ export class DoyenProvider extends ObservableV2<{
 }
 
 /** Avoids `instanceof`, because an application may accidentally bundle two copies of Yjs. */
-function isDoc(doc: Partial<Y.Doc> | null | undefined): boolean {
-  return typeof doc?.getText === 'function' && typeof doc.transact === 'function';
-}
+const DOC: Rule = ['', 'a Y.Doc', (value) => hasMethods(value, 'getText', 'transact')];
 
 function hasEnded({ state }: DoyenNode): boolean {
   return state === 'left' || state === 'failed';

@@ -40,8 +40,8 @@ describe('options', () => {
     [{ url: 5 }, TypeError],
     [{ awareness: {} }, TypeError],
     [{ params: { token: 5 } }, TypeError],
-    [{ params: 'token' }, RangeError],
-    [{ fallback: 'yes' }, RangeError],
+    [{ params: 'token' }, TypeError],
+    [{ fallback: 'yes' }, TypeError],
     [{ WebSocket: {} }, TypeError],
     [{ disableBc: true }, TypeError],
   ])(
@@ -58,7 +58,7 @@ describe('options', () => {
     const options = { ...(await lone()), room: 'r' };
     for (const wrong of [undefined, 'ws://server', options]) {
       expect(() => doyenProvider(wrong as unknown as Y.Doc, options)).toThrow(
-        /^doc must be a Y.Doc/,
+        /^doyenProvider\(\): doc must be a Y.Doc/,
       );
     }
     doyenProvider(new Y.Doc(), options).destroy();

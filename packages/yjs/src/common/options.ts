@@ -1,4 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
+import { BOOLEAN, byteLength, hasMethods, isName, type Rules } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 
 /** A `WebSocket` class. */
@@ -35,48 +36,29 @@ export interface ProviderOptions {
 
 type Params = Readonly<Record<string, string>>;
 
-/** @throws TypeError or RangeError if an option is unknown or invalid. */
-export function checkOptions(options: ProviderOptions): void {
-  const given: Partial<Record<string, unknown>> = { ...options };
-  for (const name of Object.keys(given)) {
-    if (!Object.hasOwn(RULES, name))
-      throw new TypeError(
-        `doyenProvider(): unknown option "${name}". Valid options: ${Object.keys(RULES).join(', ')}.`,
-      );
-  }
-  for (const [name, [expectation, isMet]] of Object.entries(RULES)) {
-    const value = given[name];
-    if (isMet(value) || (value === undefined && !REQUIRED.has(name))) continue;
-    const ErrorClass = typeof value === 'string' ? RangeError : TypeError;
-    throw new ErrorClass(
-      `doyenProvider(): ${name} must be ${expectation}, got ${formatValue(value)}`,
-    );
-  }
-}
+/** Leaves space for the prefix within a channel name's 128 bytes. */
+const MAX_ROOM_BYTES = 100;
 
-type Rule = readonly [expectation: string, isMet: (value: unknown) => boolean];
-
-const isFunction = (value: unknown): boolean => typeof value === 'function';
-
-const RULES: Readonly<Record<keyof ProviderOptions, Rule>> = {
-  node: ['a node', (value) => isFunction((value as Partial<DoyenNode> | null)?.channel)],
-  room: ['1 to 100 bytes of UTF-8 without control characters', isRoom],
-  url: ['an address with ws: or wss: and no query', isAddress],
-  connect: ['true or false', (value) => typeof value === 'boolean'],
-  awareness: ['an Awareness', (value) => isFunction((value as Partial<Awareness>)?.getStates)],
-  params: ['an object of strings, or a function', (value) => isFunction(value) || isParams(value)],
-  fallback: ['true or false', (value) => typeof value === 'boolean'],
-  WebSocket: ['a class', isFunction],
+export const PROVIDER_RULES: Rules<ProviderOptions> = {
+  node: ['', 'a node', (value) => hasMethods(value, 'channel')],
+  room: [
+    'string',
+    `1 to ${MAX_ROOM_BYTES} bytes of UTF-8 without control characters`,
+    (value) => isName(value) && byteLength(value) <= MAX_ROOM_BYTES,
+  ],
+  url: ['string', 'a ws: or wss: URL without a query string', isServerUrl],
+  connect: BOOLEAN,
+  awareness: ['', 'an Awareness', (value) => hasMethods(value, 'getStates')],
+  params: [
+    '',
+    'an object of strings, or a function',
+    (value) => typeof value === 'function' || isParams(value),
+  ],
+  fallback: BOOLEAN,
+  WebSocket: ['function', 'a class'],
 };
 
-const REQUIRED: ReadonlySet<string> = new Set(['node', 'room']);
-
-function isRoom(value: unknown): boolean {
-  if (typeof value !== 'string' || value === '' || /[\p{Cc}\p{Cs}]/u.test(value)) return false;
-  return new TextEncoder().encode(value).length <= MAX_ROOM_BYTES;
-}
-
-function isAddress(value: unknown): boolean {
+function isServerUrl(value: unknown): boolean {
   return typeof value === 'string' && /^wss?:[^?#]*$/i.test(value) && URL.canParse(value);
 }
 
@@ -84,13 +66,3 @@ export function isParams(value: unknown): value is Params {
   if (typeof value !== 'object' || value === null) return false;
   return Object.values(value).every((text) => typeof text === 'string');
 }
-
-/** A value for an error message. */
-export function formatValue(value: unknown): string {
-  if (typeof value === 'function') return 'a function';
-  if (typeof value === 'object' && value !== null) return 'an object';
-  return String(value).slice(0, 64);
-}
-
-/** Leaves space for the prefix within a channel name's 128 bytes. */
-const MAX_ROOM_BYTES = 100;

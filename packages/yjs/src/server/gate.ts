@@ -1,7 +1,7 @@
 import type { FencingToken } from '@doyen/core';
 import { judge } from '@doyen/core/fence';
+import { checkOptions, DURATION, FUNCTION, type Rule, type Rules } from '@doyen/core/internal';
 import { CLOSE, encodeRefusal } from '../common/gate-protocol.ts';
-import { formatValue } from '../common/options.ts';
 import { type GateRequest, type GateSocket, readClaim, roomOf } from './gate-request.ts';
 
 /** Options for {@link gate}. */
@@ -90,7 +90,8 @@ export class Gate<
 
   /** @internal Use `gate()`. */
   constructor(options: GateOptions<Request> | LoginGateOptions<Request>) {
-    this.#options = checkOptions(options);
+    checkOptions(RULES, options, 'gate()');
+    this.#options = withDefaults(options);
   }
 
   /**
@@ -301,7 +302,7 @@ function dismiss(socket: GateSocket, code: number, reason: string): void {
   socket.on('close', () => clearTimeout(timer));
 }
 
-function checkOptions<Request extends GateRequest>(
+function withDefaults<Request extends GateRequest>(
   options: GateOptions<Request> | LoginGateOptions<Request>,
 ): CheckedOptions<Request> {
   const {
@@ -311,28 +312,23 @@ function checkOptions<Request extends GateRequest>(
     maxGuests = MAX_GUESTS,
     rememberMs = REMEMBER_MS,
     maxRooms = MAX_ROOMS,
-    ...unknown
   }: Partial<LoginGateOptions<Request>> = options;
-  const [stray] = Object.keys(unknown);
-  if (stray !== undefined)
-    throw new TypeError(
-      `gate(): unknown option "${stray}". Valid options: authorize, room, scope, maxGuests, rememberMs, maxRooms.`,
-    );
-  for (const [name, value] of Object.entries({
-    room,
-    scope,
-    ...(authorize !== undefined && { authorize }),
-  })) {
-    if (typeof value !== 'function')
-      throw new TypeError(`gate(): ${name} must be a function, got ${formatValue(value)}`);
-  }
-  for (const [name, value] of Object.entries({ maxGuests, rememberMs, maxRooms })) {
-    if (typeof value !== 'number')
-      throw new TypeError(`gate(): ${name} must be a number, got ${formatValue(value)}`);
-    if (!(value >= 0)) throw new RangeError(`gate(): ${name} must be 0 or more, got ${value}`);
-  }
   return { authorize, room, scope, maxGuests, rememberMs, maxRooms };
 }
+
+const LIMIT: Rule = [
+  'number',
+  'a number, 0 or more',
+  (value) => typeof value === 'number' && value >= 0,
+];
+const RULES: Rules<LoginGateOptions> = {
+  authorize: FUNCTION,
+  room: FUNCTION,
+  scope: FUNCTION,
+  maxGuests: LIMIT,
+  rememberMs: DURATION,
+  maxRooms: LIMIT,
+};
 
 const MAX_GUESTS = 8;
 /** Keeps stale leaders out during a failover between devices, which takes up to 8 s. */

@@ -1,10 +1,11 @@
 import type { DoyenError, DoyenNode, Term } from '@doyen/core';
 import { FencedError } from '@doyen/core/fence';
+import { formatValue } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault, ProviderFaultCode } from '../common/fault.ts';
 import { CLOSE, decodeRefusal, PARAMS, type Refusal } from '../common/gate-protocol.ts';
-import { formatValue, isParams, type ProviderOptions } from '../common/options.ts';
+import { isParams, type ProviderOptions } from '../common/options.ts';
 import type { ServerState } from '../common/status.ts';
 import { REFUSED_RETRY_MS, Retries, type Stage } from './retries.ts';
 import { Uplink, type UplinkListener } from './uplink.ts';

@@ -1,3 +1,4 @@
+import { Backoff } from '@doyen/core/internal';
 import type { ProviderFault, ProviderFaultCode } from '../common/fault.ts';
 
 /** How far a connection attempt got: awaiting `params()`, opening the socket, open, or exchanging sync messages. */
@@ -8,8 +9,10 @@ export class Retries {
   readonly #url: string;
   readonly #onFault: (fault: ProviderFault) => void;
   readonly #reported = new Set<ProviderFaultCode>();
+  // No jitter: the first schedule matches y-websocket's, and Y12 specifies the second.
+  readonly #dropBackoff = new Backoff({ baseMs: 200, maxMs: MAX_RECONNECT_MS, random: () => 1 });
+  readonly #authBackoff = new Backoff({ baseMs: 500, maxMs: REFUSED_RETRY_MS, random: () => 1 });
   #failures = 0;
-  #rejections = 0;
 
   constructor(url: string, onFault: (fault: ProviderFault) => void) {
     // The URL may contain credentials, which must not reach logs.
@@ -21,7 +24,8 @@ export class Retries {
   /** Ends the outage: the document has synced. */
   reset(): void {
     this.#failures = 0;
-    this.#rejections = 0;
+    this.#dropBackoff.reset();
+    this.#authBackoff.reset();
     this.#reported.clear();
   }
 
@@ -29,13 +33,12 @@ export class Retries {
   dropped(stage: Stage): number {
     this.#failures += 1;
     if (this.#failures > QUIET_FAILURES) this.reportStuck(stage);
-    return Math.min(100 * 2 ** this.#failures, MAX_RECONNECT_MS);
+    return this.#dropBackoff.nextDelayMs();
   }
 
   /** Records rejected credentials, and returns the delay before trying fresh ones. */
   rejected(): number {
-    this.#rejections += 1;
-    return Math.min(250 * 2 ** this.#rejections, REFUSED_RETRY_MS);
+    return this.#authBackoff.nextDelayMs();
   }
 
   /** Records an exception from `params()` or the `WebSocket` constructor, and returns the delay. */
