@@ -1,34 +1,45 @@
 import type { FencingToken } from '../base/token.ts';
 
 /**
- * The guard at a resource: it lets only the newest leader act there (X1). Each kind of resource has effects of
- * its own kind. Every fence lets an effect happen in the same atomic step in which it checks the token and
- * raises its mark.
+ * Protects a resource from stale leaders by checking fencing tokens (X1).
+ *
+ * A fence checks the token, raises its high-water mark and runs the effect in one atomic step. The
+ * type of effect depends on the resource. The technique follows Chubby's sequencers (Burrows, 2006,
+ * section 2.4). Doyen also compares the holder, because without a quorum two leaders can share an
+ * epoch.
  */
 export interface Fence<Effect = never, Result = unknown> {
   /**
-   * Shuts out every older token, before the first effect of this one: call it when a term begins.
-   * A second call with the same token changes nothing.
-   * @throws FencedError when the token is refused; DoyenError `bad-token`. Nothing changed then.
+   * Raises the high-water mark without running an effect, which locks out older tokens. Call it at
+   * the start of a term. Idempotent.
+   *
+   * @throws {@link FencedError} if the token is rejected, or DoyenError `bad-token` if it is
+   * malformed. Nothing is changed.
    */
   open(token: FencingToken): Promise<void>;
 
   /**
-   * Lets `effect` happen, unless the token is refused, and gives its result. When a leader calls again
-   * with the newest token, the effect happens again.
-   * @throws FencedError when the token is refused; DoyenError `bad-token`. Nothing changed then.
+   * Runs `effect` if the token is admitted. Repeated calls are not deduplicated.
+   *
+   * @returns The effect's result.
+   * @throws {@link FencedError} if the token is rejected, or DoyenError `bad-token` if it is
+   * malformed. Nothing is changed.
    */
   admit(token: FencingToken, effect: Effect): Promise<Result>;
 
-  /** The highest epoch admitted, 0 before the first. It never falls, also across restarts. */
+  /**
+   * Returns the highest admitted epoch, or 0 if none. It never decreases while the resource exists.
+   */
   highestEpoch(): Promise<number>;
 }
 
-/** A fence whose effects are functions; it calls them in the step that has checked the token. */
+/** A fence whose effects are functions. */
 export interface FunctionFence<Scope = void> extends Fence<(scope: Scope) => unknown> {
   /**
-   * Calls `effect`, unless the token is refused. Rejects with the error that `effect` throws.
-   * @throws FencedError when the token is refused; DoyenError `bad-token`. Nothing changed then.
+   * Calls `effect` if the token is admitted, and passes on its result or error.
+   *
+   * @throws {@link FencedError} if the token is rejected, or DoyenError `bad-token` if it is
+   * malformed. Nothing is changed.
    */
   admit<Result>(
     token: FencingToken,
@@ -37,8 +48,14 @@ export interface FunctionFence<Scope = void> extends Fence<(scope: Scope) => unk
 }
 
 /**
- * For the option `minEpoch` of `join()`: the highest epoch that any of these fences has admitted, so
- * that a cluster that starts anew is not stale to its own resources.
+ * Creates a `minEpoch` option for `join()`, so that a restarted cluster is not rejected as stale by
+ * its own resources.
+ *
+ * @param fences - The fences that the cluster writes through.
+ * @returns A function that reads the highest epoch across all of them, and rejects if any read
+ * fails.
+ * @example
+ * const node = await join({ cluster: 'orders', transport, minEpoch: minEpochOf(fence) });
  */
 export function minEpochOf(
   ...fences: readonly Pick<Fence, 'highestEpoch'>[]

@@ -2,9 +2,7 @@ import { DoyenError } from '../base/error.ts';
 import type { FencingToken } from '../base/token.ts';
 import type { FenceRefusal } from './verdict.ts';
 
-/**
- * A fence has refused a token: its holder leads no more, and nothing changed. `code` is `fenced`.
- */
+/** Thrown when a fence rejects a token. The effect did not run. `code` is `fenced`. */
 export class FencedError extends DoyenError {
   static {
     FencedError.prototype.name = 'FencedError';
@@ -12,24 +10,26 @@ export class FencedError extends DoyenError {
 
   /** `stale`: an older epoch; `conflict`: another holder of this one; `foreign`: another cluster. */
   readonly verdict: FenceRefusal;
-  /** Epoch of the fence's mark. 0 when `foreign`: epochs of different clusters compare to nothing. */
+  /**
+   * The fence's high-water mark. 0 if `foreign`, because epochs are not comparable across clusters.
+   */
   readonly highestEpoch: number;
 
   constructor(
     token: FencingToken,
     { verdict, highestEpoch }: { readonly verdict: FenceRefusal; readonly highestEpoch: number },
   ) {
-    super('fenced', `${MEANING[verdict](token, highestEpoch)}; nothing changed`);
+    super('fenced', `${MESSAGES[verdict](token, highestEpoch)}; nothing changed`);
     this.verdict = verdict;
     this.highestEpoch = verdict === 'foreign' ? 0 : highestEpoch;
   }
 }
 
-const MEANING: Readonly<
+const MESSAGES: Readonly<
   Record<FenceRefusal, (token: FencingToken, highestEpoch: number) => string>
 > = {
   stale: ({ epoch }, highestEpoch) =>
-    `epoch ${epoch} is over: the fence has admitted epoch ${highestEpoch}`,
-  conflict: ({ epoch }) => `another holder of epoch ${epoch} came first`,
-  foreign: ({ cluster }) => `the fence is not of cluster ${JSON.stringify(cluster)}`,
+    `epoch ${epoch} is stale: the fence has admitted epoch ${highestEpoch}`,
+  conflict: ({ epoch }) => `the fence has already admitted another holder of epoch ${epoch}`,
+  foreign: ({ cluster }) => `the fence does not belong to cluster ${JSON.stringify(cluster)}`,
 };

@@ -5,13 +5,23 @@ import { FENCE_HEADER } from './http-header.ts';
 import type { ReadBody } from './request-bodies.ts';
 
 /**
- * Puts a fence before a handler of requests, as servers of the fetch kind have them.
+ * Wraps a Fetch API request handler in a fence.
  *
- * The guard first calls `authorize`. When a request has a `Doyen-Fence` header and the fence admits its
- * token, the guard reads the body, and the handler runs while no other effect happens to the resource.
- * The handler's changes must be complete when its promise resolves. When the fence refuses the token,
- * the guard answers 412 with `Doyen-Fence-High`. Without the header the handler gets `GET`, `HEAD` and
- * `OPTIONS` at any time, with `null` for the token; the guard answers 428 to other methods.
+ * The guard calls `authorize`, checks the token in the `Doyen-Fence` header and reads the body. It
+ * then runs the handler with exclusive access to the resource. A rejected token gets a 412 response
+ * with `Doyen-Fence-High`. Without the header, `GET`, `HEAD` and `OPTIONS` requests go straight to
+ * the handler with a `null` token, and other methods get a 428.
+ *
+ * @param options - The fence, authorization and body size limit.
+ * @param handler - Handles admitted requests. It must finish its writes before its promise
+ * resolves.
+ * @returns The guarded handler.
+ * @throws TypeError or RangeError if an argument is invalid.
+ * @example
+ * const handle = fetchGuard({ fence }, async (request, token) => {
+ *   if (token) await save(await request.text());
+ *   return new Response(await load());
+ * });
  */
 export function fetchGuard(
   options: GuardOptions<Request>,
@@ -28,7 +38,7 @@ export function fetchGuard(
       handle: (guarded) =>
         guarded ? handler(withBody(request, guarded.body), guarded.token) : handler(request, null),
     });
-    return 'result' in answer ? answer.result : answered(answer);
+    return 'result' in answer ? answer.result : toResponse(answer);
   };
 }
 
@@ -41,13 +51,13 @@ async function readBody(request: Request, add: Parameters<ReadBody>[0]): Promise
   }
 }
 
-/** The same request once more: its own body has been read. */
+/** Rebuilds a request whose body stream has been consumed. */
 function withBody(request: Request, body: Uint8Array<ArrayBuffer>): Request {
   const { url, method, headers, signal } = request;
   const hasBody = method !== 'GET' && method !== 'HEAD';
   return new Request(url, { method, headers, signal, ...(hasBody && { body }) });
 }
 
-function answered({ status, headers, text }: GuardAnswer): Response {
+function toResponse({ status, headers, text }: GuardAnswer): Response {
   return new Response(status === 204 ? null : text, { status, headers });
 }

@@ -12,19 +12,27 @@ import {
 } from './http-header.ts';
 import type { FenceRefusal } from './verdict.ts';
 
-/** Options of `httpFence()`. */
+/** Options for {@link httpFence}. */
 export interface HttpFenceOptions {
-  /** Address of a resource behind `fetchGuard()`, `nodeGuard()`, or what speaks like them. */
+  /** The URL of a resource behind `fetchGuard()`, `nodeGuard()` or a compatible server. */
   readonly url: string | URL;
-  /** Makes the requests: the place for credentials and time limits. @defaultValue the global one */
+  /** A custom `fetch`, for adding credentials or timeouts. @defaultValue `globalThis.fetch` */
   readonly fetch?: (request: Request) => Promise<Response>;
 }
 
 /**
- * The client of a fence behind HTTP. An effect is a request: what `fetch()` takes beside the
- * address, or a whole `Request` when it goes elsewhere than to `url`. It is sent with the token in
- * its `Doyen-Fence` header, and `admit` gives the response, whatever its status, unless the token
- * was refused. When no response comes, the effect may have happened.
+ * Creates a client for a fence on an HTTP server.
+ *
+ * An effect is a `RequestInit` for `url`, or a `Request` for any URL. `admit()` sends it with the
+ * token in the `Doyen-Fence` header. Unless the guard rejects the request, it returns the response,
+ * whatever its status. If no response arrives, the effect may still have run.
+ *
+ * @param options - The resource's URL and an optional `fetch`.
+ * @returns A fence whose effects are HTTP requests.
+ * @throws TypeError if an option is unknown or invalid.
+ * @example
+ * const fence = httpFence({ url: 'https://api.example/report' });
+ * await fence.admit(term.token, { method: 'PUT', body: report });
  */
 export function httpFence(options: HttpFenceOptions): Fence<RequestInit | Request, Response> {
   checkRequired(RULES, options, ['url'], 'httpFence()');
@@ -53,23 +61,23 @@ class HttpFence implements Fence<RequestInit | Request, Response> {
     return this.#ask({ type: 'highestEpoch' });
   }
 
-  /** A request to the guard itself, which answers with its mark. */
-  async #ask(question: FenceRequest): Promise<number> {
-    const response = await this.#send(this.#request({ method: 'POST' }), question);
+  /** Sends a request that the guard answers itself, and returns the high-water mark. */
+  async #ask(operation: FenceRequest): Promise<number> {
+    const response = await this.#send(this.#request({ method: 'POST' }), operation);
     await response.body?.cancel();
-    const highestEpoch = highOf(response);
+    const highestEpoch = readHighestEpoch(response);
     if (response.ok && highestEpoch !== undefined) return highestEpoch;
     throw new DoyenError(
       'fence-failed',
-      `${this.#url} must answer with ${HIGH_HEADER}, answered ${response.status} without it`,
+      `httpFence(): expected a successful response with ${HIGH_HEADER} from ${this.#url}, got status ${response.status}. Check that the server uses a guard.`,
     );
   }
 
-  async #send(request: Request, question: FenceRequest): Promise<Response> {
+  async #send(request: Request, operation: FenceRequest): Promise<Response> {
     const headers = new Headers(request.headers);
-    headers.set(FENCE_HEADER, fenceHeader(question));
+    headers.set(FENCE_HEADER, fenceHeader(operation));
     const response = await this.#fetch(new Request(request, { headers }));
-    const refusal = refusalOf(response, question);
+    const refusal = refusalOf(response, operation);
     if (refusal === undefined) return response;
     await response.body?.cancel();
     throw refusal;
@@ -80,23 +88,23 @@ class HttpFence implements Fence<RequestInit | Request, Response> {
   }
 }
 
-/** Why the guard refused, or `undefined` when it did not: the response is the application's then. */
-function refusalOf(response: Response, question: FenceRequest): Error | undefined {
+/** Returns the guard's rejection, or `undefined` if the response came from the application. */
+function refusalOf(response: Response, operation: FenceRequest): Error | undefined {
   const refused = response.headers.get(REFUSED_HEADER);
-  const highestEpoch = highOf(response);
-  if (question.type !== 'highestEpoch' && response.status === 412 && highestEpoch !== undefined) {
-    const verdict = isVerdict(refused) ? refused : impliedVerdict(question.token, highestEpoch);
-    return new FencedError(question.token, { verdict, highestEpoch });
+  const highestEpoch = readHighestEpoch(response);
+  if (operation.type !== 'highestEpoch' && response.status === 412 && highestEpoch !== undefined) {
+    const verdict = isVerdict(refused) ? refused : impliedVerdict(operation.token, highestEpoch);
+    return new FencedError(operation.token, { verdict, highestEpoch });
   }
   if (refused === null) return undefined;
   const code = refused === 'bad-token' || refused === 'busy' ? refused : 'fence-failed';
   return new DoyenError(
     code,
-    `the guard refused: ${formatValue(refused)}, status ${response.status}; nothing changed`,
+    `httpFence(): the guard rejected the request: ${formatValue(refused)}, status ${response.status}; nothing changed`,
   );
 }
 
-function highOf({ headers }: Response): number | undefined {
+function readHighestEpoch({ headers }: Response): number | undefined {
   const highestEpoch = headers.get(HIGH_HEADER);
   return highestEpoch !== null && /^\d{1,16}$/.test(highestEpoch)
     ? Number(highestEpoch)
@@ -107,7 +115,7 @@ function isVerdict(text: string | null): text is FenceRefusal {
   return text === 'stale' || text === 'conflict' || text === 'foreign';
 }
 
-/** For servers that say no more than their mark. */
+/** Infers the verdict for servers that only report their high-water mark. */
 function impliedVerdict({ epoch }: FencingToken, highestEpoch: number): FenceRefusal {
   if (epoch < highestEpoch) return 'stale';
   return epoch === highestEpoch ? 'conflict' : 'foreign';

@@ -2,19 +2,21 @@ import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { formatValue } from '../base/validation.ts';
 
-/** What a client asks of a fence: to be opened, to let an effect happen, or for its mark. */
+/** A fence operation sent over HTTP. */
 export type FenceRequest =
   | { readonly type: 'open' | 'admit'; readonly token: FencingToken }
   | { readonly type: 'highestEpoch' };
 
-/** Carries the {@link FenceRequest}: `cluster=orders; epoch=7; holder=x`, then perhaps `; open`. */
+/**
+ * Carries a {@link FenceRequest}: `cluster=orders; epoch=7; holder=x`, optionally with `; open`.
+ */
 export const FENCE_HEADER = 'doyen-fence';
-/** Epoch of the mark, in answers. */
+/** The response header that carries the high-water mark's epoch. */
 export const HIGH_HEADER = 'doyen-fence-high';
-/** Why a guard refused: `unauthorized`, `body`, a verdict, or the code of an error. Nothing changed then. */
+/** Why the guard rejected a request: `unauthorized`, `body`, a verdict or an error code. */
 export const REFUSED_HEADER = 'doyen-fence-refused';
 
-/** The value of the header. Header fields are ASCII, names need not be. */
+/** Formats the header value. Names are percent-encoded because headers must be ASCII. */
 export function fenceHeader(request: FenceRequest): string {
   if (request.type === 'highestEpoch') return 'high';
   const { cluster, epoch, holder } = request.token;
@@ -23,8 +25,7 @@ export function fenceHeader(request: FenceRequest): string {
 }
 
 /**
- * What the header asks for.
- * @throws DoyenError `bad-token` when it is not exactly of the form that `fenceHeader` gives.
+ * @throws DoyenError `bad-token` unless the header has the format that `fenceHeader()` produces.
  */
 export function parseFenceHeader(header: string): FenceRequest {
   if (header === 'high') return { type: 'highestEpoch' };
@@ -34,12 +35,12 @@ export function parseFenceHeader(header: string): FenceRequest {
     throw new DoyenError('bad-token', message);
   }
   const [, cluster = '', epoch, holder = '', open] = parts;
-  const token = { cluster: decoded(cluster), epoch: Number(epoch), holder: decoded(holder) };
+  const token = { cluster: decode(cluster), epoch: Number(epoch), holder: decode(holder) };
   return { type: open ? 'open' : 'admit', token: checkToken(token) };
 }
 
-/** Gives an empty text, which `checkToken` refuses, when `text` cannot be decoded. */
-function decoded(text: string): string {
+/** Returns an empty string for invalid input, which `checkToken()` then rejects. */
+function decode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -48,5 +49,5 @@ function decoded(text: string): string {
 }
 
 const FORM = /^cluster=([^;\s]+); epoch=(\d{1,16}); holder=([^;\s]+)(; open)?$/;
-// Two names of 128 bytes, each byte as %XX, and the rest.
+// Fits two fully percent-encoded 128-byte names plus the other fields.
 const MAX_HEADER_LENGTH = 1024;

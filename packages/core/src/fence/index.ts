@@ -1,5 +1,5 @@
 /**
- * Guards at resources, which refuse what an outdated leader sends.
+ * Fences, which use fencing tokens to protect a resource from stale leaders.
  *
  * @packageDocumentation
  */

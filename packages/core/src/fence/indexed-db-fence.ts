@@ -2,35 +2,51 @@ import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rule, type Rules, withMethods } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
-import { checkEffect, type FenceOptions, raised, storedMark } from './mark.ts';
+import { checkEffect, type FenceOptions, raiseMark, storedMark } from './mark.ts';
 
-/** Options of `indexedDbFence()`. */
+/** Options for {@link indexedDbFence}. */
 export interface IndexedDbFenceOptions extends FenceOptions {
-  /** An open database, in which {@link createFenceStore} has made room for marks. */
+  /** An open database that was upgraded with {@link createFenceStore}. */
   readonly database: IDBDatabase;
   /** The object stores that effects use. */
   readonly stores: readonly string[];
-  /** Name of the guarded resource: each one of a database has its own mark. @defaultValue `'fence'` */
+  /** The resource name. Each resource has its own high-water mark. @defaultValue `'fence'` */
   readonly resource?: string;
 }
 
-/** Makes room for the marks of fences; to be called while the database is being upgraded. */
+/**
+ * Creates the object store in which {@link indexedDbFence} keeps its high-water marks.
+ *
+ * @param database - A database that is being upgraded.
+ * @throws DOMException if called outside `upgradeneeded`, or if the store already exists.
+ * @example
+ * request.onupgradeneeded = () => createFenceStore(request.result);
+ */
 export function createFenceStore(database: IDBDatabase): void {
   database.createObjectStore(MARKS);
 }
 
 /**
- * A fence for data in IndexedDB, shared by all tabs of an origin. An effect gets the read-write
- * transaction that checks the token, over its own stores and the mark, with strict durability; it
- * may await the requests of this transaction, and nothing else. `admit` resolves once it is
- * complete; when the effect fails it is aborted, and nothing has changed.
+ * Creates a fence for IndexedDB data, shared by all tabs of an origin.
+ *
+ * An effect receives the same strict-durability read-write transaction that checks the token. It
+ * may only await requests on that transaction. `admit()` resolves after the commit. If the effect
+ * throws, the transaction is rolled back.
+ *
+ * @param options - The database and the object stores that effects use.
+ * @returns A fence whose effects are functions of a transaction.
+ * @throws TypeError or RangeError if an option is invalid or {@link createFenceStore} was never
+ * called.
+ * @example
+ * const fence = indexedDbFence({ database, stores: ['orders'] });
+ * await fence.admit(term.token, (tx) => tx.objectStore('orders').put(order, order.id));
  */
 export function indexedDbFence(options: IndexedDbFenceOptions): FunctionFence<IDBTransaction> {
   checkRequired(RULES, options, ['database', 'stores'], 'indexedDbFence()');
   const { database, resource = 'fence' } = options;
   if (!database.objectStoreNames.contains(MARKS)) {
     throw new TypeError(
-      'database must have been upgraded with createFenceStore(), has no such store',
+      'indexedDbFence(): database has no fence store. Call createFenceStore() in its upgradeneeded handler.',
     );
   }
   return new IndexedDbFence({ ...options, resource });
@@ -59,7 +75,7 @@ class IndexedDbFence implements FunctionFence<IDBTransaction> {
     return inTransaction(transaction, async () => {
       const stored = await settled(marks.get(resource));
       const mark = stored === undefined ? null : storedMark(stored);
-      marks.put(raised({ mark, token: checked, cluster }), resource);
+      marks.put(raiseMark({ mark, token: checked, cluster }), resource);
       return effect(transaction);
     });
   }
@@ -77,13 +93,13 @@ class IndexedDbFence implements FunctionFence<IDBTransaction> {
         ? database.transaction(MARKS, mode)
         : database.transaction([MARKS, ...stores], mode, { durability: 'strict' });
     } catch (cause) {
-      const message = `the database gives no transaction on ${[MARKS, ...stores].join(', ')}; nothing changed`;
+      const message = `could not start a transaction on ${[MARKS, ...stores].join(', ')}; nothing changed`;
       throw new DoyenError('storage-failed', message, { cause });
     }
   }
 }
 
-/** What `work` gives, once the transaction is complete; aborts it when `work` fails. */
+/** Returns the result of `work` after the commit, or aborts the transaction if `work` fails. */
 async function inTransaction<Result>(
   transaction: IDBTransaction,
   work: () => Promise<Result>,
@@ -104,18 +120,18 @@ async function inTransaction<Result>(
   try {
     await ended;
   } catch (aborted) {
-    // The effect's own error says more than that the transaction was aborted.
+    // The effect's own error is more useful than the abort it caused.
     throw failure ? failure.reason : aborted;
   }
   return working;
 }
 
-/** A promise that goes on while the transaction of the request is still active. */
+/** Promisifies a request. Continuations run while its transaction is still active. */
 function settled<Value>(request: IDBRequest<Value>): Promise<Value> {
   return new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => {
-      const message = 'the database does not answer; nothing changed';
+      const message = 'could not read the high-water mark; nothing changed';
       reject(new DoyenError('storage-failed', message, { cause: request.error }));
     };
   });
@@ -125,7 +141,7 @@ function abort(transaction: IDBTransaction): void {
   try {
     transaction.abort();
   } catch (error) {
-    // The transaction is over: a failed request has aborted it, or it was complete before the effect was.
+    // The transaction already ended: a failed request aborted it, or it committed early.
     if (!(error instanceof DOMException) || error.name !== 'InvalidStateError') throw error;
   }
 }

@@ -4,20 +4,20 @@ import { checkValue, FUNCTION } from '../base/validation.ts';
 import { FencedError } from './fenced-error.ts';
 import { verdictOn } from './verdict.ts';
 
-/** Options of every kind of fence. */
+/** Options common to all fences that store a high-water mark. */
 export interface FenceOptions {
   /**
-   * Name of the only cluster that is admitted.
-   * @defaultValue that of the first token that comes
+   * The only cluster whose tokens are admitted.
+   * @defaultValue the cluster of the first token
    */
   readonly cluster?: string;
 }
 
 /**
- * The mark of a fence once it has admitted `token`, which its caller has checked.
- * @throws FencedError when the fence has to refuse the token.
+ * Returns the high-water mark after admitting `token`, which must already be validated.
+ * @throws FencedError if the token is rejected.
  */
-export function raised({
+export function raiseMark({
   mark,
   token,
   cluster = token.cluster,
@@ -32,20 +32,24 @@ export function raised({
 }
 
 /**
- * Checks a mark that a resource has stored.
- * @throws DoyenError `storage-corrupt` when the stored value is no mark; the fence leaves it as it is.
+ * Validates a high-water mark read from storage.
+ * @throws DoyenError `storage-corrupt` if it is invalid. The stored value is left untouched.
  */
 export function storedMark(value: unknown): FencingToken {
   try {
     return checkToken(value as FencingToken);
   } catch (cause) {
-    throw new DoyenError('storage-corrupt', 'what a fence has stored is no mark; nothing changed', {
-      cause,
-    });
+    throw new DoyenError(
+      'storage-corrupt',
+      'the stored high-water mark is invalid; nothing changed',
+      {
+        cause,
+      },
+    );
   }
 }
 
-/** To be called before the fence raises its mark. @throws TypeError when `effect` is no function. */
+/** Call before raising the high-water mark. @throws TypeError if `effect` is not a function. */
 export function checkEffect(effect: unknown): void {
   checkValue('effect', effect, FUNCTION, 'fence.admit()');
 }

@@ -1,13 +1,20 @@
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkOptions, NAME } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
-import { checkEffect, type FenceOptions, raised } from './mark.ts';
-import { Section } from './section.ts';
+import { checkEffect, type FenceOptions, raiseMark } from './mark.ts';
+import { Mutex } from './mutex.ts';
 
 /**
- * A fence for a resource that ends with this page or process. Effects run one at a time: an
- * asynchronous one holds the resource until it has settled, so it must not wait for another effect
- * of the same fence.
+ * Creates a fence for a resource that does not outlive this page or process.
+ *
+ * Effects run one at a time, so an effect that awaits another effect on the same fence deadlocks.
+ *
+ * @param options - Optionally restricts the fence to one cluster.
+ * @returns A fence whose effects are functions.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const fence = memoryFence({ cluster: 'orders' });
+ * await fence.admit(term.token, () => orders.push(order));
  */
 export function memoryFence(options: FenceOptions = {}): FunctionFence {
   checkOptions<FenceOptions>({ cluster: NAME }, options, 'memoryFence()');
@@ -16,7 +23,7 @@ export function memoryFence(options: FenceOptions = {}): FunctionFence {
 
 class MemoryFence implements FunctionFence {
   readonly #cluster: string | undefined;
-  readonly #section = new Section();
+  readonly #mutex = new Mutex();
   #mark: FencingToken | null = null;
 
   constructor({ cluster }: FenceOptions) {
@@ -33,8 +40,8 @@ class MemoryFence implements FunctionFence {
   ): Promise<Result> {
     const checked = checkToken(token);
     checkEffect(effect);
-    return this.#section.run(() => {
-      this.#mark = raised({ mark: this.#mark, token: checked, cluster: this.#cluster });
+    return this.#mutex.run(() => {
+      this.#mark = raiseMark({ mark: this.#mark, token: checked, cluster: this.#cluster });
       return effect();
     });
   }

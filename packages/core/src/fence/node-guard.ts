@@ -2,20 +2,20 @@ import { checkValue, FUNCTION } from '../base/validation.ts';
 import { type GuardAnswer, type Guarded, type GuardOptions, HttpGuard } from './http-guard.ts';
 import { FENCE_HEADER } from './http-header.ts';
 
-/** What the guard needs of an `IncomingMessage` of `node:http`. */
+/** The part of Node's `IncomingMessage` that the guard uses. */
 export interface NodeRequest extends AsyncIterable<Uint8Array> {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
-/** What the guard needs of a `ServerResponse` of `node:http`. */
+/** The part of Node's `ServerResponse` that the guard uses. */
 export interface NodeResponse {
   statusCode: number;
   readonly headersSent: boolean;
-  /** Bytes that the client has not taken yet. */
+  /** The number of bytes buffered for the client. */
   readonly writableLength: number;
-  /** When so many bytes wait for the client, the response tells the handler to wait. */
+  /** The buffer size at which backpressure starts. */
   readonly writableHighWaterMark: number;
   setHeader(name: string, value: string): unknown;
   end(body?: string | Uint8Array): unknown;
@@ -23,17 +23,28 @@ export interface NodeResponse {
 }
 
 /**
- * Puts a fence before a listener of `node:http`: `createServer(nodeGuard({ fence }, handler))`.
+ * Wraps a `node:http` request listener in a fence.
  *
- * The guard first calls `authorize`. When a request has a `Doyen-Fence` header and the fence admits its
- * token, the guard reads the body, and the handler runs while no other effect happens to the resource.
- * The handler's changes must be complete when its promise resolves. When the fence refuses the token,
- * the guard answers 412 with `Doyen-Fence-High`. Without the header the handler gets `GET`, `HEAD` and
- * `OPTIONS` at any time, with `null`; the guard answers 428 to other methods. When the handler throws,
- * the guard answers 500, unless the handler has begun an answer, and the listener rejects.
+ * The guard calls `authorize`, checks the token in the `Doyen-Fence` header and reads the body. It
+ * then runs the handler with exclusive access to the resource. A rejected token gets a 412 response
+ * with `Doyen-Fence-High`. Without the header, `GET`, `HEAD` and `OPTIONS` requests go straight to
+ * the handler with `null` for `guarded`, and other methods get a 428.
  *
- * A guarded handler that waits until the client has read its answer holds the resource meanwhile. So the
- * guard cuts off a client that has let the handler wait for 10 s.
+ * A handler that waits on a slow reader blocks the resource, so the guard disconnects a client
+ * after 10 s of backpressure.
+ *
+ * @param options - The fence, authorization and body size limit.
+ * @param handler - Handles admitted requests. It must finish its writes before its promise
+ * resolves.
+ * @returns The guarded listener. If the handler throws, it sends a 500 (unless headers were already
+ * sent) and rejects.
+ * @throws TypeError or RangeError if an argument is invalid.
+ * @example
+ * const listener = nodeGuard({ fence }, async (request, response, guarded) => {
+ *   if (guarded) await save(guarded.body);
+ *   response.end(await load());
+ * });
+ * createServer((request, response) => listener(request, response).catch(console.error));
  */
 export function nodeGuard<Request extends NodeRequest, Response extends NodeResponse>(
   options: GuardOptions<Request>,
@@ -51,7 +62,7 @@ export function nodeGuard<Request extends NodeRequest, Response extends NodeResp
         readBody: (add) => readBody(request, add),
         handle: (guarded) => {
           const handled = () => handler(request, response, guarded);
-          return guarded ? whileRead(response, handled) : handled();
+          return guarded ? withSlowReaderTimeout(response, handled) : handled();
         },
       });
       if (!('result' in answer)) send(response, answer);
@@ -62,13 +73,16 @@ export function nodeGuard<Request extends NodeRequest, Response extends NodeResp
   };
 }
 
-/** Reads the whole body, also when `add` refuses it: a client that is cut off would not get the answer. */
+/** Drains the body even if `add` rejects it, so that the client can still receive the response. */
 async function readBody(request: NodeRequest, add: (chunk: Uint8Array) => boolean): Promise<void> {
   for await (const chunk of request) add(chunk);
 }
 
-/** Waits for the handler, and cuts off a client that reads its answer too slowly. */
-async function whileRead(response: NodeResponse, handled: () => unknown): Promise<void> {
+/** Runs the handler, and disconnects a client that reads the response too slowly. */
+async function withSlowReaderTimeout(
+  response: NodeResponse,
+  handled: () => unknown,
+): Promise<void> {
   let waitedSeconds = 0;
   const timer = setInterval(() => {
     if (response.writableLength >= response.writableHighWaterMark) waitedSeconds += 1;
@@ -89,5 +103,5 @@ function send(response: NodeResponse, { status, headers, text }: GuardAnswer): v
 
 const FAILED: GuardAnswer = { status: 500, headers: {}, text: '' };
 
-/** A client that freezes for a moment reads on within this time. Other leaders wait for the resource. */
+/** Tolerates a brief client stall without blocking other leaders for long. */
 const MAX_ANSWER_SECONDS = 10;

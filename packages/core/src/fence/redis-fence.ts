@@ -15,33 +15,42 @@ import { type FenceOptions, storedMark } from './mark.ts';
 import { REDIS_SCRIPT } from './redis-script.ts';
 import type { FenceVerdict } from './verdict.ts';
 
-/** What a fence needs of a client; those of the packages `redis` and `ioredis` have it. */
+/** The part of a Redis client that the fence uses. Both `redis` and `ioredis` satisfy it. */
 export type RedisClient =
   | { sendCommand(words: string[]): Promise<unknown> }
   | { call(command: string, ...words: string[]): Promise<unknown> };
 
-/** A command as one would type it: its name, then its key, then the rest. */
+/** A command name, followed by its key and any other arguments. */
 export type RedisCommand = readonly [name: string, ...words: (string | number)[]];
 
-/** Options of `redisFence()`. */
+/** Options for {@link redisFence}. */
 export interface RedisFenceOptions extends FenceOptions {
-  /** A connected client of the package `redis` or `ioredis`. */
+  /** A connected `redis` or `ioredis` client. */
   readonly client: RedisClient;
   /**
-   * Name of the hash that keeps the mark. On a Redis Cluster it shares a hash tag with the keys that
-   * effects write: `{orders}:fence` with `{orders}:checkpoint`.
+   * The key of the hash that stores the high-water mark. On Redis Cluster it must share a hash tag
+   * with the keys that effects write, as in `{orders}:fence` and `{orders}:checkpoint`.
    */
   readonly key: string;
 }
 
 /**
- * A fence in Redis. An effect is a list of commands, 1024 at most, which run in the script that
- * checks the token; `admit` gives their replies. A command that fails rejects with the client's
- * error, and takes back neither the mark nor the commands before it: Redis does not roll back.
+ * Creates a fence in Redis.
  *
- * The mark is as durable as Redis is told to be: it has no expiry, but needs `appendonly yes`, with
- * `appendfsync always` to survive a loss of power, a `maxmemory-policy` that spares keys without
- * expiry, and `WAIT` or a single primary, since a failover may forget the last writes.
+ * An effect is a list of up to 1024 commands, which run in the script that checks the token.
+ * `admit()` returns their replies. If a command fails, it rejects with the client's error. Redis
+ * does not roll back the high-water mark or earlier commands.
+ *
+ * The high-water mark never expires, but is only as durable as the Redis configuration. Use
+ * `appendonly yes`, `appendfsync always` and a `maxmemory-policy` that keeps keys without an
+ * expiry. A Redis failover can lose recent writes, so also use `WAIT` or a single primary.
+ *
+ * @param options - The client and the key for the high-water mark.
+ * @returns A fence whose effects are lists of commands.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const fence = redisFence({ client, key: '{orders}:fence' });
+ * await fence.admit(term.token, [['SET', '{orders}:checkpoint', 42]]);
  */
 export function redisFence(
   options: RedisFenceOptions,
@@ -94,7 +103,7 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
     if (!Array.isArray(reply)) {
       throw new DoyenError(
         'fence-failed',
-        `the script must give a list, got ${formatValue(reply)}`,
+        `redisFence(): expected an array reply from Redis, got ${formatValue(reply)}`,
       );
     }
     const [verdict, detail] = reply;
@@ -104,7 +113,7 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
 
   #send(command: string, ...words: string[]): Promise<unknown> {
     const { client } = this.#options;
-    // A client of ioredis has a sendCommand() too, which takes something else.
+    // Check for call() first: ioredis also has sendCommand(), with a different signature.
     return 'call' in client
       ? client.call(command, ...words)
       : client.sendCommand([command, ...words]);
@@ -143,5 +152,5 @@ const RULES: Rules<RedisFenceOptions> = { cluster: NAME, client: CLIENT, key: NA
 
 // Redis serves no other client while the script runs.
 const MAX_COMMANDS = 1024;
-// Lua puts all words of a command on its stack, which ends at 8000.
+// Lua unpacks a command onto its stack, which is limited to 8000 entries.
 const MAX_COMMAND_WORDS = 4096;

@@ -1,9 +1,10 @@
 /**
- * The verdict of `judge()`, the mark and the effect in one step; Redis runs nothing else meanwhile.
- * The mark is raised first: a command that fails takes back nothing that came before it.
+ * Atomically applies the logic of `judge()`, raises the high-water mark and runs the effect. The
+ * mark is raised first, because a failing command does not roll back earlier ones.
  *
- * KEYS: the mark, then what the commands name. ARGV: cluster, epoch and holder of the token, the
- * only cluster admitted or '', then each command as the number of its words and the words.
+ * KEYS: the high-water mark's key, then the commands' keys.
+ * ARGV: the token's cluster, epoch and holder; the required cluster or ''; then each command,
+ * prefixed with its length.
  */
 export const REDIS_SCRIPT = `
 local cluster, epoch, holder, only = ARGV[1], ARGV[2], ARGV[3], ARGV[4]

@@ -1,22 +1,22 @@
 import { DoyenError } from '../base/error.ts';
 
 /**
- * Hands each chunk of a request's body to `add`, which returns whether the chunk was kept. Rejects when
- * the body breaks off.
+ * Passes each body chunk to `add`, which returns whether it was kept. Rejects if the upload is
+ * interrupted.
  */
 export type ReadBody = (add: (chunk: Uint8Array) => boolean) => Promise<void>;
 
-/** The body of a guarded request is over its bound, or broke off. */
+/** A request body was too large or incomplete. */
 export class BodyRefused extends Error {
   readonly status: 400 | 413;
 
   constructor(status: 400 | 413, options?: { readonly cause: unknown }) {
-    super(status === 413 ? 'the body is too large' : 'the body broke off', options);
+    super(status === 413 ? 'the body is too large' : 'the body is incomplete', options);
     this.status = status;
   }
 }
 
-/** The bodies that one guard has in memory, and how large they may be: each, and all together. */
+/** Buffers request bodies, and limits their individual and total size. */
 export class RequestBodies {
   readonly #maxBodyBytes: number;
   #heldBytes = 0;
@@ -26,9 +26,9 @@ export class RequestBodies {
   }
 
   /**
-   * Reads a body and gives it to `use`. The body counts as held until `use` has settled, since it stays in
-   * memory while the request waits for its turn.
-   * @throws BodyRefused, or DoyenError `busy` when all bodies together are too large.
+   * Reads a body and passes it to `use`. The body counts toward the total until `use` settles,
+   * because it stays in memory while the request is queued.
+   * @throws BodyRefused, or DoyenError `busy` if the total limit is exceeded.
    */
   async hold<Result>(
     readBody: ReadBody,
@@ -48,13 +48,13 @@ export class RequestBodies {
         resize(0);
         return false;
       }
-      bytes = withRoom(bytes, sizeBytes + chunk.byteLength);
+      bytes = ensureCapacity(bytes, sizeBytes + chunk.byteLength);
       bytes.set(chunk, sizeBytes);
       resize(sizeBytes + chunk.byteLength);
       return true;
     };
     try {
-      await readBody(add).catch(brokeOff);
+      await readBody(add).catch(throwInterrupted);
       if (refusal) throw refusal;
       bytes = bytes.slice(0, sizeBytes);
       return await use(bytes);
@@ -66,21 +66,24 @@ export class RequestBodies {
   #refusalOf(sizeBytes: number, addedBytes: number): Error | undefined {
     if (sizeBytes > this.#maxBodyBytes) return new BodyRefused(413);
     if (this.#heldBytes + addedBytes <= MAX_BODIES * this.#maxBodyBytes) return undefined;
-    return new DoyenError('busy', 'too many large requests at one time; nothing changed');
+    return new DoyenError('busy', 'too many concurrent large requests; nothing changed');
   }
 }
 
-/** The same bytes with room for more. A list of chunks would take far more memory when each has one byte. */
-function withRoom(bytes: Uint8Array<ArrayBuffer>, sizeBytes: number): Uint8Array<ArrayBuffer> {
+/** Grows the buffer if needed. A list of chunks would use far more memory for one-byte chunks. */
+function ensureCapacity(
+  bytes: Uint8Array<ArrayBuffer>,
+  sizeBytes: number,
+): Uint8Array<ArrayBuffer> {
   if (sizeBytes <= bytes.byteLength) return bytes;
   const larger = new Uint8Array(Math.max(sizeBytes, 2 * bytes.byteLength));
   larger.set(bytes);
   return larger;
 }
 
-function brokeOff(cause: unknown): never {
+function throwInterrupted(cause: unknown): never {
   throw new BodyRefused(400, { cause });
 }
 
-/** So many bodies of the largest size fit into memory together: more than a leader sends at one time. */
+/** The total limit, in maximum-size bodies. More than a leader normally has in flight. */
 const MAX_BODIES = 64;

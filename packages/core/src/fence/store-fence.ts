@@ -2,25 +2,33 @@ import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
 import type { Store } from '../store/store.ts';
 import type { FunctionFence } from './fence.ts';
-import { checkEffect, type FenceOptions, raised, storedMark } from './mark.ts';
-import { Section } from './section.ts';
+import { checkEffect, type FenceOptions, raiseMark, storedMark } from './mark.ts';
+import { Mutex } from './mutex.ts';
 
-/** Options of `storeFence()`. */
+/** Options for {@link storeFence}. */
 export interface StoreFenceOptions extends FenceOptions {
-  /** Keeps the mark, for example in a file: `fileStore(path)`. */
+  /** Persists the high-water mark, for example `fileStore(path)`. */
   readonly store: Store;
-  /** Key of the mark in the store; each resource has its own. @defaultValue `'fence'` */
+  /** The high-water mark's key in the store. Use one per resource. @defaultValue `'fence'` */
   readonly key?: string;
 }
 
 /**
- * A fence for a resource that only this process writes, such as a file: the mark is durable before the effect
- * begins, and effects run one at a time. An effect holds the resource until it has settled, so it
- * must not wait for another effect of the same fence.
+ * Creates a fence for a resource that only this process writes, such as a file.
  *
- * The fence reads the mark before each effect, so it also sees a mark that another fence on the same record
- * has raised; but it cannot stop an effect that the other fence has begun. Where several processes write the
- * same resource, let one of them guard it (`nodeGuard()`), or use a fence inside the resource.
+ * The high-water mark is persisted before an effect starts. Effects run one at a time, so an effect
+ * that awaits another effect on the same fence deadlocks.
+ *
+ * Two fences on the same record see each other's high-water mark, but cannot stop each other's
+ * running effects. If several processes write the resource, put it behind one `nodeGuard()`, or use
+ * a fence inside the resource, such as `redisFence()`.
+ *
+ * @param options - The store and key for the high-water mark.
+ * @returns A fence whose effects are functions.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const fence = storeFence({ store: fileStore('report.fence'), cluster: 'reports' });
+ * await fence.admit(term.token, () => writeFile('report.txt', report));
  */
 export function storeFence(options: StoreFenceOptions): FunctionFence {
   checkRequired(RULES, options, ['store'], 'storeFence()');
@@ -30,9 +38,9 @@ export function storeFence(options: StoreFenceOptions): FunctionFence {
 
 class StoreFence implements FunctionFence {
   readonly #options: StoreFenceOptions & { readonly key: string };
-  readonly #section = new Section();
-  #lastReading: Promise<unknown> = Promise.resolve();
-  #nextReading: Promise<number> | null = null;
+  readonly #mutex = new Mutex();
+  #lastRead: Promise<unknown> = Promise.resolve();
+  #nextRead: Promise<number> | null = null;
 
   constructor(options: StoreFenceOptions & { readonly key: string }) {
     this.#options = options;
@@ -48,49 +56,49 @@ class StoreFence implements FunctionFence {
   ): Promise<Result> {
     const checked = checkToken(token);
     checkEffect(effect);
-    return this.#section.run(async () => {
+    return this.#mutex.run(async () => {
       await this.#raise(checked);
       return effect();
     });
   }
 
-  /** Calls that come during a reading of the store share the next one, so that none gets an older mark. */
+  /** Calls made during a read share the next read, so that none returns a stale value. */
   highestEpoch(): Promise<number> {
-    if (this.#nextReading) return this.#nextReading;
-    const reading = this.#lastReading.then(() => {
-      this.#nextReading = null;
+    if (this.#nextRead) return this.#nextRead;
+    const reading = this.#lastRead.then(() => {
+      this.#nextRead = null;
       return this.#read();
     });
-    this.#nextReading = reading;
-    this.#lastReading = reading.catch(() => undefined);
+    this.#nextRead = reading;
+    this.#lastRead = reading.catch(() => undefined);
     return reading;
   }
 
   async #read(): Promise<number> {
     const { store, key } = this.#options;
-    return decoded(await store.read(key))?.epoch ?? 0;
+    return decode(await store.read(key))?.epoch ?? 0;
   }
 
-  /** To be called only within the section. */
+  /** The caller must hold the mutex. */
   async #raise(token: FencingToken): Promise<void> {
     const { store, key, cluster } = this.#options;
     const previous = await store.read(key);
-    const mark = decoded(previous);
-    const next = raised({ mark, token, cluster });
-    if (next.epoch !== mark?.epoch) await store.write(key, encoded(next), previous);
+    const mark = decode(previous);
+    const next = raiseMark({ mark, token, cluster });
+    if (next.epoch !== mark?.epoch) await store.write(key, encode(next), previous);
   }
 }
 
-function encoded({ cluster, epoch, holder }: FencingToken): Uint8Array {
+function encode({ cluster, epoch, holder }: FencingToken): Uint8Array {
   return new TextEncoder().encode(JSON.stringify({ cluster, epoch, holder }));
 }
 
-function decoded(bytes: Uint8Array | null): FencingToken | null {
-  return bytes && storedMark(parsed(new TextDecoder().decode(bytes)));
+function decode(bytes: Uint8Array | null): FencingToken | null {
+  return bytes && storedMark(tryParse(new TextDecoder().decode(bytes)));
 }
 
-/** Gives `undefined`, which `storedMark` refuses, when `text` is no JSON. */
-function parsed(text: string): unknown {
+/** Returns `undefined` for invalid JSON, which `storedMark()` then rejects. */
+function tryParse(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -3,20 +3,25 @@ import { checkToken, type FencingToken } from '../base/token.ts';
 /** Why a fence refuses a token. */
 export type FenceRefusal = 'stale' | 'conflict' | 'foreign';
 
-/** `admitted`, or why not (X1). */
+/** The outcome of checking a token (X1). */
 export type FenceVerdict = 'admitted' | FenceRefusal;
 
 /**
- * Every fence decides by this function. `mark` is the newest token that the fence has admitted, or `null`
- * before the first. A fence stores an admitted token as its mark in the step in which it lets the effect
- * happen.
- * @throws DoyenError `bad-token` when the token is none.
+ * Applies the rule that all fences share. Use it to build a custom fence, which must store an
+ * admitted token atomically with the effect.
+ *
+ * @param mark - The high-water mark: the newest admitted token, or `null` if there is none.
+ * @param token - The token to check.
+ * @returns `admitted`, or the reason for rejecting the token.
+ * @throws DoyenError `bad-token` if the token is malformed.
+ * @example
+ * if (judge(mark, token) === 'admitted') mark = token;
  */
 export function judge(mark: FencingToken | null, token: FencingToken): FenceVerdict {
   return verdictOn(checkToken(token), mark);
 }
 
-/** The same for a token that has been checked. */
+/** Like {@link judge}, for a token that is already validated. */
 export function verdictOn(token: FencingToken, mark: FencingToken | null): FenceVerdict {
   if (mark === null) return 'admitted';
   if (token.cluster !== mark.cluster) return 'foreign';

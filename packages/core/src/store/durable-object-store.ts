@@ -3,7 +3,7 @@ import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';
 
-/** The store calls these methods of `ctx.storage`, which Cloudflare gives to a Durable Object. */
+/** The part of a Cloudflare Durable Object's `ctx.storage` that the store uses. */
 export interface DurableObjectStorage extends Entries {
   transaction<T>(work: (entries: Entries) => Promise<T>): Promise<T>;
   sync(): Promise<void>;
@@ -15,10 +15,15 @@ interface Entries {
 }
 
 /**
- * Keeps the records of a voter that is a Durable Object of Cloudflare, also when the platform moves or
- * restarts the object. With its vote one of two devices can lead while the other is away.
+ * Creates a store for a voter that runs in a Cloudflare Durable Object. Records survive when the
+ * object moves or restarts. As a third voter, it lets either of two devices lead while the other is
+ * offline.
  *
- * @throws TypeError when `storage` is not that of an object.
+ * @param storage - The object's `ctx.storage`.
+ * @returns A store whose keys are prefixed with `doyen:`.
+ * @throws TypeError if `storage` lacks a required method.
+ * @example
+ * const store = durableObjectStore(ctx.storage);
  */
 export function durableObjectStore(storage: DurableObjectStorage): Store {
   checkValue(
@@ -38,8 +43,8 @@ class DurableObjectMedium implements Medium {
   }
 
   async read(key: string): Promise<unknown> {
-    // The platform answers from its cache within this turn: a voter that reads in a loop would let
-    // nothing else in its object run.
+    // Cached reads resolve without yielding to the event loop, so a read loop would starve the
+    // object.
     await new Promise((resolve) => setTimeout(resolve, 0));
     return (await this.#storage.get(PREFIX + key)) ?? null;
   }
@@ -56,5 +61,5 @@ class DurableObjectMedium implements Medium {
   }
 }
 
-/** Tells the store's records from those that the application keeps in the same storage. */
+/** Separates the store's records from the application's. */
 const PREFIX = 'doyen:';

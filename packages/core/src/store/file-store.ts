@@ -5,14 +5,18 @@ import { isSameRecord, MAX_RECORD_BYTES } from './record.ts';
 import type { Store } from './store.ts';
 
 /**
- * One record in one file, for Node and platforms with its built-in modules. The file holds the bytes of
- * the record and nothing else, whatever the key: give each node a file of its own.
+ * Creates a store that keeps one record in one file, for Node and compatible runtimes. The key is
+ * ignored, so give each node its own file.
  *
- * The folder must exist, on a local disk. Beside the file there are now and then others, named
- * `<file>.<random>.tmp`; they are removed by the next write. A relative `path` is taken from where
- * the process is now. A path that is a symbolic link is replaced by a file.
+ * Writes go through temporary files named `<file>.<random>.tmp`, and the next write removes any
+ * leftovers. A symbolic link at `path` is replaced by a regular file.
  *
- * Where there are no files, as in a browser, the first use rejects with a DoyenError `unsupported`.
+ * @param path - A file in an existing directory on a local disk. A relative path is resolved
+ * immediately.
+ * @returns The store. Without a file system, its methods reject with DoyenError `unsupported`.
+ * @throws TypeError or RangeError if `path` is not a nonempty string.
+ * @example
+ * const store = fileStore('/var/lib/app/voter');
  */
 export function fileStore(path: string): Store {
   if (typeof path !== 'string') throw new TypeError(`path must be a string, got ${typeof path}`);
@@ -22,18 +26,18 @@ export function fileStore(path: string): Store {
 }
 
 /**
- * A write puts the new record into a file beside the old one, syncs it, and renames it over the old
- * one: at every moment there is one whole record under the name.
+ * Implements compare-and-swap on a file. A write syncs a temporary file and renames it over the
+ * target, so the target always holds one complete record.
  *
- * Another process may write between the comparison with the old record and the rename. A lock would not help,
- * since no process can tell a holder that has crashed from one that sleeps and goes on. Instead each writer
- * makes its new file, removes the new files of all others, compares, and renames. A writer whose new file is
- * gone has changed nothing, and starts over.
+ * Another process could write between the comparison and the rename. A lock file would not help,
+ * because a crashed holder is indistinguishable from a paused one. Instead, each writer creates its
+ * temporary file, deletes everyone else's, compares, and renames. If its own file was deleted, it
+ * retries. This also cleans up after crashed writers.
  *
- * So of two writers that expect the same record, only one succeeds. Suppose that A renames first, and B after
- * it. B has compared before A's rename, and has removed the files of others before that. A's file was still
- * there afterwards, so A made it later. But then A has removed B's file, and B cannot rename it. This holds
- * however long either of them stands still. It also removes the files that crashed writers leave behind.
+ * Of two writers that expect the same record, only one can succeed, however long either is paused.
+ * Suppose A renames first and B second. B compared before A's rename, and ran its deletions before
+ * that. A's file survived, so A created it later. But then A deleted B's file, and B's rename
+ * fails.
  *
  * @internal
  */
@@ -47,8 +51,9 @@ export class FileMedium implements Medium {
   }
 
   /**
-   * A crash between rename and sync leaves a record that a power cut may still take back. A reader must not
-   * count on it before it is durable, so reading syncs too. That also fails when the folder is missing.
+   * Reading also syncs the directory. A crash between rename and sync leaves a record that a power
+   * failure could still undo, and the caller must not rely on it. Rejects if the directory is
+   * missing.
    */
   async read(): Promise<Uint8Array | null> {
     const bytes = await this.#bytes();
@@ -59,28 +64,28 @@ export class FileMedium implements Medium {
   async replace(_key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       const outcome = await this.#attempt(next, previous);
-      if (outcome !== 'disturbed') return outcome === 'replaced';
+      if (outcome !== 'contended') return outcome === 'replaced';
       await this.#pause(attempt);
     }
-    throw new Error(`others wrote at the same time, in ${MAX_ATTEMPTS} attempts`);
+    throw new Error(`gave up after ${MAX_ATTEMPTS} attempts because of concurrent writers`);
   }
 
   async #attempt(next: Uint8Array, previous: Uint8Array | null): Promise<Outcome> {
-    const fresh = `${this.#place.name}.${randomName()}${FRESH_ENDING}`;
-    let outcome: Outcome = 'disturbed';
+    const tempName = `${this.#place.name}.${randomName()}${TEMP_SUFFIX}`;
+    let outcome: Outcome = 'contended';
     try {
-      await this.#create(fresh, next);
-      await this.#removeOthers(fresh);
-      outcome = await this.#exchange(fresh, previous);
+      await this.#create(tempName, next);
+      await this.#removeOthers(tempName);
+      outcome = await this.#exchange(tempName, previous);
       return outcome;
     } finally {
       // The next write removes a file that cannot be removed now.
-      if (outcome !== 'replaced') await this.#remove(fresh).catch(() => undefined);
+      if (outcome !== 'replaced') await this.#remove(tempName).catch(() => undefined);
     }
   }
 
-  async #create(fresh: string, bytes: Uint8Array): Promise<void> {
-    const file = await this.#place.files.open(this.#path(fresh), 'wx');
+  async #create(tempName: string, bytes: Uint8Array): Promise<void> {
+    const file = await this.#place.files.open(this.#path(tempName), 'wx');
     try {
       await file.writeFile(bytes);
       await file.sync();
@@ -89,20 +94,20 @@ export class FileMedium implements Medium {
     }
   }
 
-  /** After this no other writer can rename a new file that it has made before. */
-  async #removeOthers(fresh: string): Promise<void> {
+  /** Prevents any write already in progress from completing its rename. */
+  async #removeOthers(tempName: string): Promise<void> {
     const { files, folder, name } = this.#place;
     for (const entry of await files.readdir(folder)) {
-      if (entry !== fresh && isFresh(entry, name)) await this.#remove(entry);
+      if (entry !== tempName && isTempFile(entry, name)) await this.#remove(entry);
     }
   }
 
-  async #exchange(fresh: string, previous: Uint8Array | null): Promise<Outcome> {
+  async #exchange(tempName: string, previous: Uint8Array | null): Promise<Outcome> {
     if (!isSameRecord(await this.#bytes(), previous)) return 'refused';
     try {
-      await this.#place.files.rename(this.#path(fresh), this.#path(this.#place.name));
+      await this.#place.files.rename(this.#path(tempName), this.#path(this.#place.name));
     } catch (error) {
-      if (isMissing(error)) return 'disturbed';
+      if (isMissing(error)) return 'contended';
       throw error;
     }
     await this.#syncFolder();
@@ -141,10 +146,10 @@ export class FileMedium implements Medium {
   }
 }
 
-/** How an attempt to replace a record ends. `disturbed`: nothing has changed, try again. */
-type Outcome = 'replaced' | 'refused' | 'disturbed';
+/** `contended` means that another writer interfered. Nothing changed, so it is safe to retry. */
+type Outcome = 'replaced' | 'refused' | 'contended';
 
-/** All of a file, but no more than shows that it is too long for a record. */
+/** Reads at most one byte beyond the record limit, which is enough to detect an oversized file. */
 async function contentOf(file: OpenFile): Promise<Uint8Array> {
   const bytes = new Uint8Array(MAX_RECORD_BYTES + 1);
   let length = 0;
@@ -156,9 +161,9 @@ async function contentOf(file: OpenFile): Promise<Uint8Array> {
   return bytes.subarray(0, length);
 }
 
-function isFresh(entry: string, name: string): boolean {
-  if (!entry.startsWith(`${name}.`) || !entry.endsWith(FRESH_ENDING)) return false;
-  return /^[0-9a-f]{16}$/.test(entry.slice(name.length + 1, -FRESH_ENDING.length));
+function isTempFile(entry: string, name: string): boolean {
+  if (!entry.startsWith(`${name}.`) || !entry.endsWith(TEMP_SUFFIX)) return false;
+  return /^[0-9a-f]{16}$/.test(entry.slice(name.length + 1, -TEMP_SUFFIX.length));
 }
 
 function randomName(): string {
@@ -166,7 +171,7 @@ function randomName(): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** Longer with each attempt, and random, so that two writers do not disturb each other for ever. */
+/** Waits with exponential backoff and jitter, so that competing writers do not livelock. */
 function pauseOf(attempt: number): Promise<void> {
   const delayMs = Math.random() * Math.min(2 ** attempt, MAX_PAUSE_MS);
   return new Promise((resolve) => setTimeout(resolve, delayMs));
@@ -175,13 +180,13 @@ function pauseOf(attempt: number): Promise<void> {
 async function noFiles(): Promise<never> {
   throw new DoyenError(
     'unsupported',
-    'fileStore needs the modules node:fs and node:path, which are missing here; nothing was stored.',
+    'fileStore() requires node:fs and node:path. In a browser, use indexedDbStore().',
   );
 }
 
 const NO_FILES: Medium = { read: noFiles, replace: noFiles };
-const FRESH_ENDING = '.tmp';
-/** A handful of processes that write at once need far fewer. All attempts together take about a second. */
+const TEMP_SUFFIX = '.tmp';
+/** Ample for a handful of concurrent writers. All attempts together take about a second. */
 const MAX_ATTEMPTS = 16;
-/** A write takes a few milliseconds; in this time a dozen others get through. */
+/** Enough for about a dozen other writes to finish. */
 const MAX_PAUSE_MS = 128;

@@ -14,19 +14,18 @@ export interface OpenFile {
   close(): Promise<void>;
 }
 
-/** Where a file is. */
 export interface FilePlace {
   readonly files: FileSystem;
-  /** Its absolute path. */
+  /** The directory's absolute path. */
   readonly folder: string;
   readonly name: string;
-  /** Whether a folder can be synced: not on Windows, where the file system sees to it itself. */
+  /** False on Windows, which cannot sync a directory. */
   readonly hasFolderSync: boolean;
 }
 
 /**
- * Where `path` is, in a process that has files; `null` elsewhere. The modules are asked for by name
- * while the program runs, so that no bundler sees an import that a browser does not have.
+ * Resolves `path`, or returns `null` if the runtime has no file system. Node's modules are loaded
+ * at run time to hide them from browser bundlers.
  */
 export function placeOf(path: string): FilePlace | null {
   const { process } = globalThis as { readonly process?: NodeProcess };
@@ -42,7 +41,6 @@ export function placeOf(path: string): FilePlace | null {
   };
 }
 
-/** Whether an error of a file system says that there is no such file or folder. */
 export function isMissing(error: unknown): boolean {
   return (error as { readonly code?: unknown } | null)?.code === 'ENOENT';
 }

@@ -1,5 +1,5 @@
 /**
- * What a voter remembers across restarts.
+ * Stores that persist voter state across restarts.
  *
  * @packageDocumentation
  */

@@ -4,27 +4,32 @@ import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';
 
-/** Options of {@link indexedDbStore}. */
+/** Options for {@link indexedDbStore}. */
 export interface IndexedDbStoreOptions {
-  /** Name of the database, which belongs to this store alone. @defaultValue `'doyen-store'` */
+  /** The database name. Do not use the database for anything else. @defaultValue `'doyen-store'` */
   readonly name?: string;
-  /** Where the database is. @defaultValue `globalThis.indexedDB`, looked for at the first use */
+  /** The IndexedDB implementation. @defaultValue `globalThis.indexedDB`, looked up lazily */
   readonly indexedDB?: IDBFactory;
 }
 
 /**
- * Records in the browser, shared by all tabs and workers of an origin, and there again after a
- * reload or a crash. A write is one transaction with `durability: 'strict'`: it has reached the disk
- * when it resolves. A private window keeps its records until it closes.
+ * Creates a store in IndexedDB, shared by all tabs and workers of an origin. Writes use
+ * `durability: 'strict'`, so they are on disk when they resolve. A private window keeps its records
+ * only until it closes.
  *
- * A browser may clear what a site has stored when the disk is nearly full, and after weeks without a
- * visit; this node is a new voter then. `await navigator.storage.persist()` in a page makes that
- * less likely. Doyen does not call it, since some browsers ask the user.
+ * Browsers may evict site data when the disk is nearly full or after weeks without a visit, which
+ * makes the node a new voter. `navigator.storage.persist()` reduces that risk. Doyen does not call
+ * it, because some browsers prompt the user.
  *
- * Where there is no IndexedDB, or none that knows strict durability (Firefox before 126), the first
- * use rejects with a DoyenError `unsupported`. Where it is refused (storage blocked by the user, a
- * sandboxed frame, no space left), it rejects with `storage-failed` and the browser's error as
- * `cause`; the next use tries again.
+ * Reads and writes reject with DoyenError `unsupported` without IndexedDB or strict durability
+ * (Firefox before 126). They reject with `storage-failed` if storage is blocked or full, with the
+ * browser's error as `cause`. The next call tries again.
+ *
+ * @param options - The database name and IndexedDB implementation.
+ * @returns The store. The database is not opened until it is used.
+ * @throws TypeError if an option is unknown or invalid.
+ * @example
+ * const store = indexedDbStore({ name: 'orders-voter' });
  */
 export function indexedDbStore(options: IndexedDbStoreOptions = {}): Store {
   checkOptions(RULES, options, 'indexedDbStore()');
@@ -33,9 +38,9 @@ export function indexedDbStore(options: IndexedDbStoreOptions = {}): Store {
 }
 
 /**
- * The database is opened for each use and closed after it. That takes a few milliseconds, once a
- * term; in return there is no connection that could be lost while the page sleeps, that blocks the
- * deletion of the database, or that keeps the page out of the back/forward cache.
+ * Opens the database for each operation, which costs a few milliseconds per term. A long-lived
+ * connection could be lost while the page sleeps, block database deletion, or keep the page out of
+ * the back/forward cache.
  */
 class IndexedDbMedium implements Medium {
   readonly #name: string;
@@ -56,7 +61,7 @@ class IndexedDbMedium implements Medium {
   replace(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean> {
     return this.#transact('readwrite', (records, answer) => {
       const request = records.get(key);
-      // Within one transaction, which no other of this store overlaps.
+      // The comparison and the write are atomic because they share a transaction.
       request.onsuccess = () => {
         const stored: unknown = request.result ?? null;
         const isExpected = isSameRecord(stored, previous);
@@ -80,9 +85,9 @@ class IndexedDbMedium implements Medium {
     if (!factory) throw unsupported('IndexedDB');
     return new Promise((resolve, reject) => {
       const request = factory.open(this.#name, 1);
-      // Another page may hold up the deletion of the database, and with it every later `open()`, for ever.
+      // A deletion blocked by another page can stall `open()` indefinitely.
       const timer = setTimeout(() => {
-        reject(tooSlow());
+        reject(timeoutError());
         request.onsuccess = () => request.result.close();
       }, USE_TIMEOUT_MS);
       request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
@@ -98,15 +103,15 @@ class IndexedDbMedium implements Medium {
   }
 }
 
-/** Runs within a transaction, and gives its result to `answer`. */
+/** Runs inside a transaction and passes its result to `answer`. */
 type Work<T> = (records: IDBObjectStore, answer: (value: T) => void) => void;
 
-/** Gives the answer of `work` once the transaction is complete. */
+/** Resolves with the result of `work` after the commit. */
 function transact<T>(database: IDBDatabase, mode: IDBTransactionMode, work: Work<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const transaction = database.transaction(RECORDS, mode, { durability: 'strict' });
     if (transaction.durability !== 'strict') throw unsupported('strict durability');
-    const timer = setTimeout(() => reject(tooSlow()), USE_TIMEOUT_MS);
+    const timer = setTimeout(() => reject(timeoutError()), USE_TIMEOUT_MS);
     let answer: T;
     transaction.oncomplete = () => {
       clearTimeout(timer);
@@ -125,11 +130,11 @@ function transact<T>(database: IDBDatabase, mode: IDBTransactionMode, work: Work
 function unsupported(what: string): DoyenError {
   return new DoyenError(
     'unsupported',
-    `indexedDbStore needs ${what}, which is missing here; nothing was stored.`,
+    `indexedDbStore() requires ${what}, which this runtime lacks. Use another store.`,
   );
 }
 
-function tooSlow(): Error {
+function timeoutError(): Error {
   return new Error(`IndexedDB did not answer within ${USE_TIMEOUT_MS} ms`);
 }
 
@@ -138,5 +143,5 @@ const RULES: Rules<IndexedDbStoreOptions> = {
   indexedDB: /* @__PURE__ */ withMethods('open'),
 };
 const RECORDS = 'records';
-/** A busy disk takes a second at worst: a database that takes longer than this hangs. */
+/** Even a busy disk responds in about a second, so treat anything this slow as hung. */
 const USE_TIMEOUT_MS = 10_000;

@@ -2,15 +2,15 @@ import { DoyenError } from '../base/error.ts';
 import { isBytes, isRecord, MAX_RECORD_BYTES } from './record.ts';
 import type { Store } from './store.ts';
 
-/** A place for records. {@link storeOn} makes a store of it, which checks what it reads and writes. */
+/** A storage backend. {@link storeOn} turns it into a {@link Store}. */
 export interface Medium {
-  /** The stored value, of whatever type; `null` when there is none. */
+  /** Returns the unvalidated stored value, or `null` if there is none. */
   read(key: string): Promise<unknown>;
-  /** Replaces `previous` by `next`, all or nothing; gives `false` when another value is stored. */
+  /** Atomically replaces `previous` with `next`. Returns `false` if another value is stored. */
   replace(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean>;
 }
 
-/** A store that checks and copies all records, and does one read or write at a time. */
+/** Wraps a backend so that records are validated and copied, and operations are serialized. */
 export function storeOn(medium: Medium): Store {
   return new MediumStore(medium);
 }
@@ -26,13 +26,13 @@ class MediumStore implements Store {
 
   async read(key: string): Promise<Uint8Array | null> {
     checkKey(key);
-    const found = await this.#inTurn(`${named(key)} cannot be read`, () => this.#medium.read(key));
+    const found = await this.#enqueue(`${named(key)} cannot be read`, () => this.#medium.read(key));
     if (found === null) return null;
     if (isRecord(found)) return copyOf(found);
     const expected = `1 to ${MAX_RECORD_BYTES} bytes`;
     throw new DoyenError(
       'storage-corrupt',
-      `${named(key)} must be ${expected}, got ${sizeOf(found)}; it was left as it is.`,
+      `${named(key)} must be ${expected}, got ${sizeOf(found)}; it was left untouched.`,
     );
   }
 
@@ -40,19 +40,19 @@ class MediumStore implements Store {
     checkKey(key);
     checkRecord('next', next);
     if (previous !== null) checkRecord('previous', previous);
-    // Copied before anything is awaited: the caller's bytes are the caller's again at once.
+    // Copy before the first await, so that the caller can reuse its buffers immediately.
     const [put, expected] = [copyOf(next), previous && copyOf(previous)];
     const failure = `${named(key)} cannot be written, and may hold the old or the new bytes`;
-    if (await this.#inTurn(failure, () => this.#medium.replace(key, put, expected))) return;
+    if (await this.#enqueue(failure, () => this.#medium.replace(key, put, expected))) return;
     throw new DoyenError(
       'storage-conflict',
-      `${named(key)} holds something else than was expected, so another node writes it too; ` +
-        'nothing was overwritten.',
+      `${named(key)} was changed by another writer and was not overwritten. ` +
+        'Give each node its own id or store.',
     );
   }
 
-  /** Reads and writes run one after the other, so that each write sees the record that the last one left. */
-  async #inTurn<T>(failure: string, act: () => Promise<T>): Promise<T> {
+  /** Serializes operations, so that each one sees the previous write. */
+  async #enqueue<T>(failure: string, act: () => Promise<T>): Promise<T> {
     if (this.#waitingCount >= MAX_WAITING) {
       throw new DoyenError(
         'storage-failed',
@@ -71,7 +71,7 @@ class MediumStore implements Store {
   }
 }
 
-/** Not `slice()`: that of a Node `Buffer` shares its memory. */
+/** Avoids `slice()`, which does not copy a Node `Buffer`. */
 function copyOf(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
 }
@@ -96,7 +96,7 @@ function named(key: string): string {
   return `The record ${JSON.stringify(key.slice(0, 64))}`;
 }
 
-/** Several times as long as the longest key of Doyen, which holds two names of 128 bytes. */
+/** Well above Doyen's longest key, which contains two 128-byte names. */
 const MAX_KEY_LENGTH = 1024;
-/** A voter waits for each write before the next; more than this is a loop that does not wait. */
+/** A voter awaits each write, so a longer queue indicates a runaway loop. */
 const MAX_WAITING = 64;

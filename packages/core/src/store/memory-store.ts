@@ -3,8 +3,12 @@ import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';
 
 /**
- * A store that lasts as long as this object: for tests and simulations, and for voters that need not keep their
- * vote across a restart. A node that restarts with a new store is a new voter, so it cannot vote twice.
+ * Creates an in-memory store, for tests and for voters that need not survive a restart. A node that
+ * restarts with an empty store is a new voter, so it cannot vote twice.
+ *
+ * @returns An empty store.
+ * @example
+ * const store = memoryStore();
  */
 export function memoryStore(): Store {
   return storeOn(new MemoryMedium());
@@ -28,5 +32,5 @@ class MemoryMedium implements Medium {
   }
 }
 
-/** One a cluster and node: far more than one process has, and 64 MiB at worst. */
+/** Caps memory at 64 MiB. A process needs only one record per cluster and node. */
 const MAX_RECORDS = 1024;

@@ -1,23 +1,26 @@
 /**
- * Keeps one small record for each key across restarts. A voter counts only what is stored: it
- * answers no other node before `write` has resolved.
+ * Persists one small record per key. A voter waits for `write()` to resolve before replying to
+ * other nodes, as Raft requires for its persistent state (Raft paper, Figure 2).
  *
- * A record is 1 byte to 64 KiB, a key 1 to 1024 characters; anything else rejects with a
- * `TypeError` or `RangeError`, and nothing has changed. Bytes are copied on their way in and out.
+ * Records must be 1 byte to 64 KiB, and keys 1 to 1024 characters. Other values reject with a
+ * `TypeError` or `RangeError`. Bytes are copied on both read and write.
  */
 export interface Store {
   /**
-   * What the last `write` of this key left, `null` when nothing was ever written.
-   * @throws DoyenError `storage-failed` when it cannot be read, `storage-corrupt` when what is there
-   * is no record. Nothing changed then.
+   * Returns the last record written to `key`, or `null` if there is none.
+   *
+   * @throws DoyenError `storage-failed` if the read fails, or `storage-corrupt` if the stored value
+   * is not a valid record.
    */
   read(key: string): Promise<Uint8Array | null>;
 
   /**
-   * Replaces `previous` by `next`, atomically; durable when it resolves.
-   * @throws DoyenError `storage-conflict` when something else than `previous` is stored (two nodes
-   * share this record): nothing changed. `storage-failed` when it cannot be written: either of both
-   * may be stored then.
+   * Atomically replaces `previous` with `next` (compare-and-swap). Resolves once the write is
+   * durable.
+   *
+   * @throws DoyenError `storage-conflict` if the stored record is not `previous`, which means that
+   * two nodes share it. Nothing is changed.
+   * @throws DoyenError `storage-failed` if the write fails. Either record may then be stored.
    */
   write(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<void>;
 }

@@ -177,7 +177,7 @@ describe('indexedDbFence in Chromium', () => {
     expect(outcomes).toEqual([
       'storage-failed',
       'storage-failed',
-      expect.stringMatching(/^TypeError: database must have been upgraded/),
+      expect.stringMatching(/^TypeError: indexedDbFence\(\): database has no fence store/),
     ]);
   });
 

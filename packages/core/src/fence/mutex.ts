@@ -1,11 +1,11 @@
 import { DoyenError } from '../base/error.ts';
 
-/** Lets one piece of work run at a time, in the order in which they came; the first at once. */
-export class Section {
+/** A FIFO mutex. Uncontended work starts synchronously. */
+export class Mutex {
   readonly #waiting: (() => void)[] = [];
   #isHeld = false;
 
-  /** @throws DoyenError `busy` when too many wait; the work was not begun. */
+  /** @throws DoyenError `busy`, without starting the work, if the queue is full. */
   async run<Result>(work: () => Result | PromiseLike<Result>): Promise<Result> {
     if (this.#isHeld) await this.#turn();
     this.#isHeld = true;
@@ -20,13 +20,13 @@ export class Section {
 
   #turn(): Promise<void> {
     if (this.#waiting.length >= MAX_EFFECTS_WAITING) {
-      const message = `${MAX_EFFECTS_WAITING} effects wait for this resource; nothing changed`;
+      const message = `${MAX_EFFECTS_WAITING} effects are already queued for this resource; nothing changed`;
       throw new DoyenError('busy', message);
     }
-    // The section stays held until this work has its turn, so no later work gets in before it.
+    // The lock passes directly to the next waiter, so later work cannot jump the queue.
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 }
 
-// More than any leader has in flight; each effect that waits may hold the body of a request.
+// Bounds memory, since each queued effect may hold a request body.
 const MAX_EFFECTS_WAITING = 1024;
