@@ -8,24 +8,24 @@ import {
   simulate,
 } from '../packages/core/src/testing/simulator/simulate.ts';
 
-/** A simulated cluster under `oldestNode()`, unless told otherwise. */
+/** Creates a simulated cluster, by default with three nodes and `oldestNode()`. */
 export function cluster(options: Partial<SimulateOptions> = {}): Simulation {
   return simulate({ seed: 1, nodes: 3, election: () => oldestNode(), ...options });
 }
 
-/** A cluster whose nodes all follow `leader`. */
+/** Creates a cluster and runs it until every node follows `leader`. */
 export async function settled(
   options: Partial<SimulateOptions> = {},
   leader = 'n1',
 ): Promise<Simulation> {
   const sim = cluster(options);
   await sim.runUntil(() => follows(sim, leader), { withinMs: 10_000 });
-  // One round of pings more, so that everybody knows that it is followed.
+  // One more round of pings, so that every node knows whom the others follow.
   await sim.run(2500);
   return sim;
 }
 
-/** Whether every running node (or each of `ids`) has `leader` at one and the same epoch. */
+/** Whether all of `ids` follow `leader` in the same epoch. */
 export function follows(
   sim: Simulation,
   leader: string | null,
@@ -44,13 +44,12 @@ export function knowsAll(sim: Simulation, ids: readonly string[] = sim.running):
   });
 }
 
-/** What the test knows better than the node: its own options of `quorum()`, and those of the rest. */
 export interface VotingOptions extends Partial<SimulateOptions> {
-  /** Of `quorum()`; voters are n1 to n3 unless given. */
+  /** Options for `quorum()`. The voters default to `n1`, `n2` and `n3`. */
   readonly vote?: Partial<QuorumOptions>;
 }
 
-/** A simulated cluster whose voters decide, not yet begun. */
+/** Creates a simulated cluster with a quorum election. */
 export function voting({ vote, ...options }: VotingOptions = {}): Simulation {
   const voters = ['n1', 'n2', 'n3'];
   return simulate({
@@ -61,7 +60,7 @@ export function voting({ vote, ...options }: VotingOptions = {}): Simulation {
   });
 }
 
-/** The same, led by whoever was elected, and everybody has heard of it. */
+/** Creates a quorum cluster and runs it until every node follows one leader. */
 export async function led(options: VotingOptions = {}): Promise<Simulation> {
   const sim = voting(options);
   await sim.runUntil(() => isLed(sim), { withinMs: 20_000 });
@@ -69,7 +68,7 @@ export async function led(options: VotingOptions = {}): Promise<Simulation> {
   return sim;
 }
 
-/** Whether all that run, or `ids`, follow one leader at one epoch, and it says that it leads. */
+/** Whether one of `ids` claims leadership and the rest follow it in the same epoch. */
 export function isLed(sim: Simulation, ids: readonly string[] = sim.running): boolean {
   const leader = leaderOf(sim, ids);
   if (leader === null) return false;
@@ -80,12 +79,12 @@ export function isLed(sim: Simulation, ids: readonly string[] = sim.running): bo
   });
 }
 
-/** Whoever of `ids` says that it leads; `null` when nobody does. */
+/** Returns the first of `ids` that claims leadership, or `null`. */
 export function leaderOf(sim: Simulation, ids: readonly string[] = sim.running): string | null {
   return ids.find((id) => sim.node(id).leadership.isSelf) ?? null;
 }
 
-/** Waits until one node leads and the others follow it; gives its id. */
+/** Runs until the nodes agree on a leader, and returns its id. */
 export async function nextLeader(
   sim: Simulation,
   ids?: readonly string[],
@@ -95,12 +94,12 @@ export async function nextLeader(
   return leaderOf(sim, ids) as string;
 }
 
-/** All but `ids`, among those that run. */
+/** Returns the running nodes other than `ids`. */
 export function others(sim: Simulation, ...ids: readonly string[]): string[] {
   return sim.running.filter((id) => !ids.includes(id));
 }
 
-/** The term of a node that leads, or will; its work ends with it. */
+/** Runs until the node leads, and returns its term. */
 export async function termOf(sim: Simulation, id: string): Promise<Term> {
   let term: Term | undefined;
   const work = (given: Term) => {
@@ -115,7 +114,7 @@ export async function termOf(sim: Simulation, id: string): Promise<Term> {
   return term as Term;
 }
 
-/** How a promise ended: `done`, the rule or the code of its error; `null` while it is open. */
+/** Tracks a promise: `null` while pending, then `done` or the error's rule, code or name. */
 export function outcomeOf(promise: Promise<unknown>): { readonly value: string | null } {
   const outcome: { value: string | null } = { value: null };
   promise.then(
@@ -129,7 +128,7 @@ export function outcomeOf(promise: Promise<unknown>): { readonly value: string |
   return outcome;
 }
 
-/** Lets time pass until a promise has ended; gives how, as in `outcomeOf`. */
+/** Runs until a promise settles, and returns the result as in {@link outcomeOf}. */
 export async function settle(
   sim: Simulation,
   promise: Promise<unknown>,
@@ -150,7 +149,7 @@ export function votersOf(node: SimNode): string {
   return node.voters.config?.voters.map(({ id }) => id).join(' ') ?? 'unknown';
 }
 
-/** Lets time pass while nobody but at most one node holds a lease: by a perfect observer. */
+/** Advances time, and throws if two nodes ever hold a lease simultaneously. */
 export async function runWatched(sim: Simulation, ms: number): Promise<void> {
   const until = sim.now + ms;
   const isOverlapping = () => leadersOf(sim).length > 1;
@@ -164,7 +163,7 @@ export async function runWatched(sim: Simulation, ms: number): Promise<void> {
   );
 }
 
-/** All that say that they lead, also while they stand still. */
+/** Returns all nodes that claim leadership, including paused ones. */
 export function leadersOf(sim: Simulation): string[] {
   return sim.running.filter((id) => sim.node(id).leadership.isSelf);
 }

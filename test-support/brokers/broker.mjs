@@ -4,7 +4,7 @@ import path from 'node:path';
 import { startNats } from './nats.mjs';
 import { startRedis } from './redis.mjs';
 
-/** A real broker for what the instances of a signaling server tell each other. */
+/** A real message broker for the signaling backplane. */
 export class Broker {
   #folder = mkdtempSync(path.join(tmpdir(), 'doyen-broker-'));
   #name;
@@ -15,7 +15,7 @@ export class Broker {
     this.#name = name;
   }
 
-  /** Where its clients find it, also after it was killed: a socket of Redis, or a port of NATS. */
+  /** The Redis socket path or the NATS port. It stays the same across restarts. */
   get at() {
     return this.#server?.at ?? '';
   }

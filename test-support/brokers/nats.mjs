@@ -6,7 +6,7 @@ export const nats = new ServerProgram({
   ready: /Listening for client connections on/,
 });
 
-/** Starts a NATS server on a port of this machine; -1: any free one. */
+/** Starts a NATS server on loopback. Port -1 picks a free one. */
 export async function startNats(port = -1) {
   const { line, kill } = await nats.start(['--addr', '127.0.0.1', '--port', String(port)]);
   return { port: Number(line.split(':').at(-1)), kill };

@@ -8,9 +8,9 @@ export const redis = new ServerProgram({
 });
 
 /**
- * Starts a Redis that listens on a socket in `folder`, where it also keeps what it stores.
+ * Starts a Redis server with its socket and data in `folder`.
  *
- * @param {{ folder: string, isDurable?: boolean }} options `isDurable`: keeps every write.
+ * @param {{ folder: string, isDurable?: boolean }} options `isDurable` syncs every write to disk.
  */
 export async function startRedis({ folder, isDurable = false }) {
   const socket = path.join(folder, 'redis.sock');

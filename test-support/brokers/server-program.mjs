@@ -3,14 +3,17 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Program } from '../../scripts/program.mjs';
 
-/** The programs start in some 30 ms; a busy machine may need long. */
+/** Startup usually takes about 30 ms, but much longer on a busy machine. */
 const START_LIMIT_MS = 20_000;
 
-/** A program that serves tests, such as a database. */
+/** An external server that tests need, such as a database. */
 export class ServerProgram extends Program {
   #ready;
 
-  /** @param {{ name: string, variable: string, packages?: string[], ready: RegExp }} options the line that tells it is `ready` */
+  /**
+   * @param {{ name: string, variable: string, packages?: string[], ready: RegExp }} options
+   * `ready` matches the line that the server prints once it has started.
+   */
   constructor({ ready, ...options }) {
     super(options);
     this.#ready = ready;
@@ -33,7 +36,7 @@ export class ServerProgram extends Program {
     const line = await this.#isReady(child);
     return {
       line,
-      /** Ends the program as a crash would: it flushes nothing and tells no client. */
+      /** Kills the server without letting it flush data or notify clients. */
       async kill() {
         end();
         await exited;
@@ -41,10 +44,7 @@ export class ServerProgram extends Program {
     };
   }
 
-  /**
-   * Resolves with the ready line. Reads on afterwards, as the program would stop when nobody empties its
-   * pipes.
-   */
+  /** Resolves with the ready line. Keeps reading afterward so that full pipes never block it. */
   #isReady(child) {
     return new Promise((resolve, reject) => {
       const printed = [];

@@ -4,7 +4,7 @@ import { launchChromium, type Tab } from './lifecycle-chromium.ts';
 
 export async function launch(): Promise<TestBrowser<Tab>> {
   const chromium = await launchChromium({ throttleAfterS: 600 });
-  /** All others are opened beside it: a tab by itself would have a profile of its own. */
+  /** Later tabs open next to this one so that they share its profile. */
   let first: Promise<Tab> | undefined;
   return {
     open: async (url) => {

@@ -6,8 +6,8 @@ import type { TestBrowser, TestTab } from './browser.ts';
 import { ProcessGroup } from './process-group.ts';
 
 /**
- * Firefox over WebDriver BiDi. It is not Puppeteer that starts it: that would show all tabs in one
- * process, which no user has.
+ * Firefox over WebDriver BiDi. It is launched directly, because Puppeteer's launcher would put all
+ * tabs in one process, unlike a real installation.
  */
 class Firefox implements TestBrowser {
   readonly #group: ProcessGroup;
@@ -96,7 +96,7 @@ async function startFirefox(profile: string, arg: string): Promise<ProcessGroup>
   return new ProcessGroup(file, ['--headless', '--no-remote', '--profile', profile, arg]);
 }
 
-/** What a new profile shows and fetches by itself would only take time. */
+/** Disables first-run pages and background downloads, which slow down tests. */
 const PREFERENCES = {
   'app.normandy.enabled': false,
   'browser.aboutwelcome.enabled': false,

@@ -7,14 +7,14 @@ import { chromiumOptions } from '../../scripts/chromium-options.mjs';
 /** A browser with a profile on disk, whose process can be killed. */
 export interface KillableBrowser {
   readonly browser: Browser;
-  /** Kills it and all its processes, as the system would; resolves when it is gone. */
+  /** Kills all of the browser's processes and waits for it to exit. */
   kill(): Promise<void>;
 }
 
 export async function launchKillable(profile: string): Promise<KillableBrowser> {
   const own = ['--headless=new', '--remote-debugging-port=0', `--user-data-dir=${profile}`];
   const { executablePath, args } = chromiumOptions(...own, 'about:blank');
-  // A group of its own, so that all of its processes can be killed at once.
+  // A separate process group lets one signal kill all of its processes.
   const child = spawn(executablePath, args, {
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -33,7 +33,7 @@ export async function launchKillable(profile: string): Promise<KillableBrowser> 
   }
 }
 
-/** The browser says on its error output where it listens. */
+/** Reads the DevTools endpoint from the browser's stderr. */
 async function endpoint(child: ChildProcess): Promise<string> {
   const lines = createInterface({ input: child.stderr as NodeJS.ReadableStream });
   for await (const line of lines) {

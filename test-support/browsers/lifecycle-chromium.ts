@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import puppeteer, { type Browser, type BrowserContext, type Page } from 'puppeteer-core';
 import { chromiumOptions } from '../../scripts/chromium-options.mjs';
 
-/** When a timer of the page last came. */
+/** When the page's timer last fired. */
 declare const tickedAtMs: number;
 
 /**
- * A browser whose tabs can be hidden, throttled, frozen, stopped and killed. Under Playwright every
- * page stays visible, whatever is in front of it.
+ * Chromium with tabs that can be hidden, throttled, frozen, stopped and killed. It uses Puppeteer,
+ * because Playwright keeps every page visible.
  */
 export class Chromium {
-  /** What was thrown in pages and caught by nobody. */
+  /** Uncaught errors from all pages. */
   readonly pageErrors: string[] = [];
   readonly #browser: Browser;
   readonly #contexts: BrowserContext[] = [];
@@ -20,7 +20,7 @@ export class Chromium {
     this.#browser = browser;
   }
 
-  /** A tab in a profile and a window of its own, or in front of `beside`, in its window. */
+  /** Opens a tab in a new profile and window, or in front of `beside` in the same window. */
   async open(url: string, beside?: Tab): Promise<Tab> {
     const context = beside?.page.browserContext() ?? (await this.#browser.createBrowserContext());
     if (!beside) this.#contexts.push(context);
@@ -42,7 +42,7 @@ export class Chromium {
   }
 }
 
-/** One tab. What it does to the renderer happens to all tabs that share it: those it has opened. */
+/** A tab. Stopping or killing it also affects the tabs it opened, which share its renderer. */
 export class Tab {
   readonly page: Page;
   #stoppedPid: number | undefined;
@@ -51,7 +51,7 @@ export class Tab {
     this.page = page;
   }
 
-  /** Runs something in the page, also in a frozen one. */
+  /** Runs a function in the page, even if the page is frozen. */
   evaluate<Given, Result>(
     run: (given: Given) => Result | Promise<Result>,
     given?: Given,
@@ -83,7 +83,7 @@ export class Tab {
     await this.until(() => !document.hidden);
   }
 
-  /** Lets timers follow from one another, as in any page that does something. */
+  /** Starts a chain of timers, as an active page would have. */
   async tick(): Promise<void> {
     await this.page.evaluate(() => {
       const tick = () => {
@@ -95,8 +95,8 @@ export class Tab {
   }
 
   /**
-   * Until the timers of a hidden page that ticks come once a minute. When it was hidden just after it
-   * had been loaded, Chromium sometimes leaves it at one a second for good: it is hidden anew then.
+   * Waits until a hidden, ticking page is throttled to one timer per minute. If it was hidden right
+   * after loading, Chromium sometimes stays at one per second, so this hides it again.
    */
   async untilThrottled(): Promise<void> {
     for (let attempt = 1; attempt < MAX_THROTTLE_ATTEMPTS; attempt += 1) {
@@ -108,7 +108,7 @@ export class Tab {
     throw new Error(`Not throttled, though hidden ${MAX_THROTTLE_ATTEMPTS} times`);
   }
 
-  /** As browsers freeze a hidden tab: the event, then nothing runs, and what comes in waits. */
+  /** Freezes a hidden tab. It receives `freeze`, and then its tasks are suspended. */
   async freeze(): Promise<void> {
     if (!(await this.page.evaluate(() => document.hidden)))
       throw new Error('A visible tab is not frozen: hide it first.');
@@ -119,19 +119,19 @@ export class Tab {
     await this.#setLifecycle('active');
   }
 
-  /** Stops the process without a word to the page, as a machine that is out of breath does. */
+  /** Suspends the renderer without notifying the page, as on an overloaded machine. */
   async stop(): Promise<void> {
     this.#stoppedPid = await this.#rendererPid();
     process.kill(this.#stoppedPid, 'SIGSTOP');
   }
 
-  /** Ends a stop; without one, nothing happens. */
+  /** Resumes the renderer if it was stopped. */
   resume(): void {
     if (this.#stoppedPid !== undefined) process.kill(this.#stoppedPid, 'SIGCONT');
     this.#stoppedPid = undefined;
   }
 
-  /** Ends the process: no event, no goodbye. */
+  /** Kills the renderer without firing any events. */
   async kill(): Promise<void> {
     const pid = await this.#rendererPid();
     const crashed = new Promise((resolve) => this.page.once('error', resolve));
@@ -139,7 +139,9 @@ export class Tab {
     await crashed;
   }
 
-  /** Waits until `isMet` holds in the page. Asked from outside: a hidden page has no timers for it. */
+  /**
+   * Waits until `isMet` holds in the page. Polls from outside, since hidden pages are throttled.
+   */
   async until(
     isMet: (...args: string[]) => boolean,
     { withinMs = 30_000, args = [] }: { withinMs?: number; args?: string[] } = {},
@@ -164,7 +166,7 @@ export class Tab {
     await session.detach();
   }
 
-  /** The browser tells which process shows which frame at the beginning of a trace only. */
+  /** Chromium reveals the process of each frame only at the start of a trace. */
   async #rendererPid(): Promise<number> {
     const session = await this.page.createCDPSession();
     const pids: number[] = [];
@@ -184,14 +186,14 @@ export class Tab {
   }
 }
 
-/** Timers of a tab that was hidden for `throttleAfterS` come once a minute, unless it has a link. */
+/** Tabs without a WebRTC link get one timer per minute once hidden for `throttleAfterS`. */
 export async function launchChromium({ throttleAfterS = 2 } = {}): Promise<Chromium> {
   const browser = await puppeteer.launch({
     ...chromiumOptions(
       `--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/${throttleAfterS}`,
       '--intensive-wake-up-throttling-policy=1',
     ),
-    // With these a hidden page would be as good as a visible one.
+    // These defaults would make hidden pages behave like visible ones.
     ignoreDefaultArgs: [
       '--disable-background-timer-throttling',
       '--disable-backgrounding-occluded-windows',
@@ -212,5 +214,5 @@ interface TraceEvent {
 const TIMELINE = 'disabled-by-default-devtools.timeline';
 const POLL_MS = 20;
 const MAX_THROTTLE_ATTEMPTS = 3;
-/** Ten seconds are usual: the time to throttle, some slow timers, and the gap that shows it. */
+/** Typically 10 s: the grace period, a few slow timers, and the gap that reveals throttling. */
 const THROTTLED_WITHIN_MS = 20_000;

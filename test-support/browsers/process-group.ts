@@ -5,13 +5,13 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import type { Killable } from './browser.ts';
 
-/** A program with all that it starts. */
+/** A process and all of its descendants. */
 export class ProcessGroup implements Killable {
   readonly #file: string;
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
 
-  /** `env` is added to that of this process. */
+  /** `env` extends the current environment. */
   constructor(file: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
     this.#file = file;
     this.#child = spawn('sh', ['-c', RUN, 'sh', file, ...args], {
@@ -20,11 +20,11 @@ export class ProcessGroup implements Killable {
       stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
     });
     this.#exited = once(this.#child, 'exit');
-    // What nobody reads would stop it one day.
+    // Drain the pipes, or the process would eventually block.
     for (const output of this.#child.stdio.slice(2)) (output as Readable).resume();
   }
 
-  /** What the first line from now on that matches says: on its error output, or on descriptor 3. */
+  /** Waits for a matching line on stderr or descriptor 3, and returns its first capture group. */
   async said(pattern: RegExp, descriptor: 2 | 3 = 2): Promise<string> {
     const output = this.#child.stdio[descriptor] as Readable;
     for await (const line of createInterface({ input: output })) {
@@ -44,13 +44,13 @@ export class ProcessGroup implements Killable {
   }
 
   /**
-   * Kills the process that shows a page: the one that grows when the page does. Browsers do not tell
-   * which it is.
+   * Kills a page's process. Browsers do not expose its pid, so this allocates memory in the page
+   * and looks for the process that grows.
    */
   async killGrowing(evaluate: (grow: () => void) => Promise<unknown>): Promise<void> {
     const before = this.#sizes();
     await evaluate(grow);
-    // One that was not there before only starts.
+    // Ignore new processes, which grow because they are starting.
     const grown = [...this.#sizes()].filter(
       ([pid, bytes]) => bytes - (before.get(pid) ?? bytes) > GROWTH_BYTES / 2,
     );
@@ -59,7 +59,7 @@ export class ProcessGroup implements Killable {
     process.kill(pid, 'SIGKILL');
   }
 
-  /** What each process of the group has in memory. */
+  /** Returns the resident memory of each process in the group. */
   #sizes(): Map<number, number> {
     const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
     return new Map(pids.flatMap((pid) => this.#sizeOf(Number(pid))));
@@ -68,19 +68,19 @@ export class ProcessGroup implements Killable {
   #sizeOf(pid: number): [pid: number, bytes: number][] {
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-      // Behind the name, which may have spaces: state, parent, group, …
+      // The name may contain spaces. It is followed by state, parent, group, …
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       return Number(fields[2]) === this.#child.pid ? [[pid, Number(fields[21]) * PAGE_BYTES]] : [];
     } catch {
-      // It has ended meanwhile.
+      // The process has exited.
       return [];
     }
   }
 }
 
 /**
- * The input of this shell ends with the process of the tests, however that ends: then the whole group
- * is killed. Otherwise browsers would outlive an interrupted run.
+ * Kills the group when stdin closes, which happens however the test process exits. Otherwise
+ * browsers would outlive an interrupted run.
  */
 const RUN = '"$@" & exec 2>&- 3>&-; read -r _; kill -s KILL 0';
 
@@ -89,6 +89,6 @@ function grow(): void {
   Object.assign(globalThis, { ballast: new Uint8Array(256 * 1024 * 1024).fill(1) });
 }
 
-/** More than a process takes while it starts. */
+/** More than a process allocates during startup. */
 const GROWTH_BYTES = 256 * 1024 * 1024;
 const PAGE_BYTES = 4096;

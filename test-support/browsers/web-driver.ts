@@ -15,7 +15,7 @@ export class WebDriverSession {
     this.#url = url;
   }
 
-  /** Starts a driver that takes `--port`, and with it a browser of these capabilities. */
+  /** Starts a driver that accepts `--port`, and a browser with the given capabilities. */
   static async start(options: {
     file: string;
     env: Readonly<Record<string, string>>;
@@ -37,7 +37,7 @@ export class WebDriverSession {
     }
   }
 
-  /** Sends commands to one window, while no others are sent. */
+  /** Sends commands to one window, with exclusive use of the session. */
   in<Result>(handle: string, run: (send: Send) => Promise<Result>): Promise<Result> {
     const send: Send = (command, body) => request(`${this.#url}/${command}`, body);
     const result = this.#last.then(async () => {
@@ -54,7 +54,7 @@ export class WebDriverSession {
   }
 }
 
-/** A command with a body is a POST; `null` stands for DELETE, none for GET. */
+/** Uses POST with a body, DELETE with `null`, and GET otherwise. */
 export type Send = <Result>(command: string, body?: object | null) => Promise<Result>;
 
 async function request<Result>(url: string, body?: object | null): Promise<Result> {
@@ -73,7 +73,7 @@ async function untilReady(url: string): Promise<void> {
   }
 }
 
-/** The driver does not tell which port it has taken, so it has to be given one. */
+/** The driver does not report its port, so one must be chosen for it. */
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

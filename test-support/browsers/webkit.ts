@@ -6,7 +6,7 @@ import type { TestBrowser, TestTab } from './browser.ts';
 import { ProcessGroup } from './process-group.ts';
 import { WebDriverSession } from './web-driver.ts';
 
-/** WebKitGTK's small browser. It has no mode without a screen, so it gets one in memory. */
+/** WebKitGTK's MiniBrowser. It has no headless mode, so it runs on a virtual display. */
 class WebKit implements TestBrowser {
   readonly #screen: Screen;
   readonly #home: string;
@@ -32,7 +32,7 @@ class WebKit implements TestBrowser {
 
   async closeTabs(): Promise<void> {
     const tabs = this.#tabs.splice(0).filter(({ state }) => state !== 'closed');
-    // The session ends with the first process of a page that dies.
+    // The session ends as soon as any page's process dies.
     if (tabs.some(({ state }) => state === 'killed')) await this.#end();
     else await Promise.all(tabs.map((tab) => tab.close()));
   }
@@ -43,7 +43,7 @@ class WebKit implements TestBrowser {
     await rm(this.#home, { recursive: true, force: true, maxRetries: 5 });
   }
 
-  /** Without a driver, as a browser that is driven keeps nothing. */
+  /** Runs without a driver, because automated sessions do not persist data. */
   async start({ url, profile }: { url: string; profile: string }): Promise<ProcessGroup> {
     return new ProcessGroup(miniBrowser(), [url], this.#env(profile));
   }
@@ -125,7 +125,7 @@ class WebKitTab implements TestTab {
 
 interface Session {
   readonly driver: WebDriverSession;
-  /** Stays open, as only out of an open window another one can be opened. */
+  /** Stays open, because a new window can only be opened from an existing one. */
   readonly first: string;
 }
 
@@ -142,7 +142,7 @@ export async function launch(): Promise<TestBrowser> {
   return new WebKit({ screen: { group, display }, home });
 }
 
-/** Debian keeps it in a folder that is named after the processor. */
+/** Debian installs it in an architecture-specific directory. */
 function miniBrowser(): string {
   const places = readdirSync('/usr/lib').map(
     (folder) => `/usr/lib/${folder}/webkit2gtk-4.1/MiniBrowser`,

@@ -7,21 +7,21 @@ import {
 /** Options of {@link faultSchedule}. */
 export interface FaultScheduleOptions {
   readonly seed: number;
-  /** How many nodes there are in the beginning. */
+  /** The initial number of nodes. */
   readonly nodes: number;
-  /** How long faults go on, in virtual milliseconds. */
+  /** How long to inject faults, in virtual milliseconds. */
   readonly forMs: number;
   /** Average time between two faults. @defaultValue drawn from 0.8, 2.5 and 6 s by the seed */
   readonly everyMs?: number;
   /** Kinds of faults to leave out. @defaultValue none */
   readonly without?: readonly Fault[];
-  /** Voters decide, all nodes being voters in the beginning; their stores fail too. */
+  /** Uses a quorum election with every initial node as a voter, and adds storage faults. */
   readonly voting?: boolean;
-  /** The nodes are tabs of one browser; their locks are stolen, and their counter fails. */
+  /** Simulates browser tabs, with stolen locks and counter faults. */
   readonly tabs?: boolean;
 }
 
-/** Something that happens, or the end of it; `reload` is a restart of a node that runs. */
+/** A fault or a recovery from one. `reload` restarts a running node. */
 export type Fault =
   | (typeof FAULTS)[number]
   | (typeof RANK_FAULTS)[number]
@@ -29,8 +29,8 @@ export type Fault =
   | (typeof TABS_FAULTS)[number];
 
 /**
- * A random story of faults; in the end all of them are over, and what is left of the cluster must
- * settle. Equal options give equal stories.
+ * Generates a random fault script. It ends by clearing all faults and requiring the remaining nodes
+ * to converge. The same options produce the same script.
  */
 export function faultSchedule(options: FaultScheduleOptions): string[] {
   const { seed, nodes, forMs, without = [], voting = false, tabs = false } = options;
@@ -45,7 +45,7 @@ export function faultSchedule(options: FaultScheduleOptions): string[] {
   return author.lines;
 }
 
-/** What can happen, the likelier more often. */
+/** Returns the applicable faults. Repeated entries are more likely to be picked. */
 export function knownFaults({
   voting,
   tabs,
@@ -57,7 +57,7 @@ export function knownFaults({
   return voting ? [...FAULTS, ...VOTING_FAULTS] : [...FAULTS, ...RANK_FAULTS];
 }
 
-/** Writes a story, and knows what state it has brought each node into. */
+/** Builds a script while tracking the state of each node. */
 class Author {
   readonly lines: string[] = [];
   readonly #random: Random;
@@ -66,7 +66,7 @@ class Author {
   readonly #isVoting: boolean;
   #isOfTabs = false;
   readonly #founders: readonly string[];
-  /** Whether one voter may lose what it has stored; else voters may be removed. */
+  /** Whether one voter may lose its store. Schedules do either this or remove voters. */
   #mayForget: boolean;
   #hasForgotten = false;
   readonly #states = new Map<string, NodeCondition>();
@@ -75,7 +75,7 @@ class Author {
   constructor(random: Random, nodes: number, isVoting: boolean) {
     this.#random = random;
     this.#isVoting = isVoting;
-    // A majority without its memory ends every quorum for good, and so may one of two voters.
+    // A quorum never recovers if a majority loses its state, or possibly if one of two voters does.
     this.#mayForget = isVoting && nodes > 2 && random() < 0.5;
     this.#ids = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.#maxIds = nodes + 1 + Math.ceil(nodes / 4);
@@ -83,7 +83,7 @@ class Author {
     for (const id of this.#ids) this.#states.set(id, 'up');
   }
 
-  /** Most clusters start alike; in the others clocks are wrong and starts are given. */
+  /** Most clusters start uniformly. The rest get skewed clocks and explicit start times. */
   start(seed: number): void {
     const isMixed = this.#random() < 0.4;
     const nodes = this.#ids.map((id) => `${id}${isMixed ? this.#mark() : ''}`);
@@ -94,7 +94,7 @@ class Author {
     );
   }
 
-  /** Tabs of one browser, which orders some events in its own way. */
+  /** Picks a browser at random, since they order some events differently. */
   startTabs(seed: number): void {
     this.#isOfTabs = true;
     const browser = this.#pick(['chromium', 'webkit']);
@@ -102,12 +102,12 @@ class Author {
     this.lines.push(`start seed=${seed} ${how} ${this.#ids.join(' ')}`);
   }
 
-  /** A storm of faults, several in one suspicion window, or one at a time. */
+  /** Picks the mean interval between faults, from overlapping bursts to isolated faults. */
   pace(): number {
     return this.#pick([800, 2_500, 2_500, 6_000]);
   }
 
-  /** Lets some time pass, then does something; gives how much time. */
+  /** Adds a delay and a fault. Returns the delay. */
   next(everyMs: number, faults: readonly Fault[]): number {
     const ms = 1 + Math.floor(this.#random() * 2 * everyMs);
     this.lines.push(`run ${ms}`);
@@ -137,7 +137,7 @@ class Author {
     this.#change('restart', 'up', 'up');
   }
 
-  /** A new node, or one that has ended and starts under other options. */
+  /** Adds a new node, or restarts a stopped one with different options. */
   add(): void {
     const ended = this.#in('ended');
     const isNew = this.#ids.length < this.#maxIds && (ended.length === 0 || this.#random() < 0.5);
@@ -167,14 +167,14 @@ class Author {
     this.#end('thaw', 'frozen');
   }
 
-  /** The end of its page: what is left of the node goes with it. */
+  /** Closes a node's page, which releases its liveness lock. */
   proof(): void {
     const id = this.#pick(this.#ids);
     this.lines.push(`proof ${id}`);
     this.#states.set(id, 'ended');
   }
 
-  /** A fault of the node that leads at that moment: such faults hurt most. */
+  /** Targets the current leader, where faults do the most damage. */
   strike(): void {
     const verb = this.#pick(['crash', 'leave', 'pause', 'pause', 'freeze', 'freeze', 'throttle']);
     this.lines.push(`${verb} leader${verb === 'throttle' ? ' 1000' : ''}`);
@@ -270,13 +270,13 @@ class Author {
     this.lines.push(`${this.#pick(['duplicate', 'reorder'])} ${this.#pick([0, 0.1])}`);
   }
 
-  /** Foreign code takes the lock of the leader, or of the tab that is next. */
+  /** Steals the lock of the leader or of the next tab in line. */
   steal(): void {
     const lock = this.#pick(['leader', 'next']);
     this.lines.push(`steal ${lock} ${this.#pick([0, 100, 1_000, 10_000])}`);
   }
 
-  /** The timers of a page that is covered by another one are slow. */
+  /** Hides and throttles a page, or shows it again. */
   cover(): void {
     const fitting = this.#in('up');
     if (fitting.length === 0) return;
@@ -293,7 +293,7 @@ class Author {
     this.lines.push(`counter ${this.#pick(['full', 'refused', 'slow', 'ok', 'ok', 'ok'])}`);
   }
 
-  /** A node that has ended starts without what it had stored. */
+  /** Restarts a stopped node with an empty store. */
   amnesia(): void {
     const ended = this.#in('ended').filter((id) => this.#founders.includes(id));
     if (ended.length === 0 || !this.#mayForget) return;
@@ -324,7 +324,7 @@ class Author {
     else this.#states.set(id, to);
   }
 
-  /** Any node may stand still, since `strike` stops the leader, whose id this author does not know. */
+  /** Any node may be paused, because `strike` targets a leader that is unknown until run time. */
   #end(verb: string, from: NodeCondition): void {
     const fitting = this.#in(from);
     const id = this.#pick(fitting.length > 0 && this.#random() < 0.7 ? fitting : this.#ids);
@@ -332,7 +332,7 @@ class Author {
     if (this.#states.get(id) === from) this.#states.set(id, 'up');
   }
 
-  /** A new instance: what its application told the old one is forgotten. */
+  /** Tracks a new instance, whose candidacy is reset. */
   #begin(id: string): void {
     this.#states.set(id, 'up');
     this.#unwilling.delete(id);
@@ -351,7 +351,7 @@ class Author {
     return this.#pick(['', `@${this.#stamp()}`, `~${this.#jump()}`]);
   }
 
-  /** Unstamped, of long ago, or about when simulations begin. */
+  /** Picks a `startedAt` that is unset, ancient, or close to the start of the simulation. */
   #stamp(): number {
     return this.#pick([0, this.#whole(1, 9), 1_800_000_000_000 + this.#whole(-60_000, 60_000)]);
   }
@@ -371,7 +371,7 @@ class Author {
 
 type NodeCondition = 'up' | 'ended' | 'paused' | 'frozen';
 
-/** Ends of faults are as likely as their beginnings, so that the cluster is not mostly dead. */
+/** Recoveries are as likely as faults, so that the cluster is not down most of the time. */
 const FAULTS = [
   'crash',
   'leave',
@@ -411,7 +411,7 @@ const RANK_FAULTS = [
   'hint',
 ] as const satisfies readonly (keyof Author)[];
 
-/** What can happen besides where voters decide. */
+/** Additional faults for quorum elections. */
 const VOTING_FAULTS = [
   'amnesia',
   'store',
@@ -420,7 +420,7 @@ const VOTING_FAULTS = [
   'voters',
 ] as const satisfies readonly (keyof Author)[];
 
-/** What can happen to the tabs of one browser. */
+/** Faults for browser tabs. */
 const TABS_FAULTS = [
   'crash',
   'leave',

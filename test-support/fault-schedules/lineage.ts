@@ -2,7 +2,7 @@ import type { ChangeReason } from '../../packages/core/src/base/reasons.ts';
 import type { Candidate, Strategy } from '../../packages/core/src/machine/election/strategy.ts';
 import type { SimNode } from '../../packages/core/src/testing/simulator/sim-node.ts';
 
-/** One claim, as its leader's own events tell of it. */
+/** A leadership claim, as reported by the leader's own events. */
 interface Claimed {
   readonly instance: string;
   readonly reason: ChangeReason;
@@ -10,8 +10,8 @@ interface Claimed {
 }
 
 /**
- * Knows from public events alone who led, and how. Says against which candidates a leader may keep its lead (E7),
- * and whether a candidate has taken a lead that should have held.
+ * Reconstructs leadership history from public events to check preemption (E7): whether a leader may
+ * stay despite a higher-ranked candidate, and whether one was preempted wrongly.
  */
 export class Lineage {
   readonly #byEpoch = new Map<number, Claimed[]>();
@@ -24,14 +24,14 @@ export class Lineage {
     this.#strategy = strategy;
   }
 
-  /** Listens to a node from its start on. */
+  /** Observes a node. Call this as soon as it starts. */
   follow({ instance, leadership }: SimNode): void {
     leadership.addEventListener('change', ({ leader, epoch, previous, reason }) => {
       if (leader?.instance === instance) {
         const claims = this.#byEpoch.get(epoch) ?? [];
         this.#byEpoch.set(epoch, [...claims, { instance, reason, rank: leader }]);
         if (reason !== 'preempted' || !previous || previous.instance === instance) return;
-        // A claim is made one above the highest that its leader has seen.
+        // A claim's epoch is one above the highest that the claimant has seen.
         if (!this.#mayBeTaken(epoch - 1, previous.instance, leader))
           this.#complaint ??= `E7: ${leader.id} takes the lead of ${previous.id} in epoch ${epoch}`;
       } else if (
@@ -43,18 +43,18 @@ export class Lineage {
     });
   }
 
-  /** E7: the first lead that a candidate took although it should have held, in words. */
+  /** E7: describes the first wrongful preemption, if any. */
   get complaint(): string | null {
     return this.#complaint;
   }
 
-  /** Whether a living leader may keep its lead although this candidate ranks above it. */
+  /** Whether a live leader may keep leadership despite this candidate. */
   mayHold(epoch: number, leader: string, against: Candidate & { readonly instance: string }) {
     if (!this.#strategy.preempts || this.#yielded.has(against.instance)) return true;
     return !this.#mayBeTaken(epoch, leader, against);
   }
 
-  /** A candidate takes no lead that its leader was given. */
+  /** Leadership that was transferred cannot be preempted. */
   #mayBeTaken(epoch: number, leader: string, by: Candidate): boolean {
     const claim = this.#byEpoch.get(epoch)?.find(({ instance }) => instance === leader);
     if (!claim) return true;
@@ -62,5 +62,5 @@ export class Lineage {
   }
 }
 
-/** Reasons of a change by which the leader goes to the end of the queue. */
+/** Change reasons that send the previous leader to the back of the queue. */
 const GIVEN_UP: readonly ChangeReason[] = ['resigned', 'vacated', 'transferred'];

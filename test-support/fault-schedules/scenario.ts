@@ -2,13 +2,14 @@ import { views } from './script.ts';
 import { Story } from './story.ts';
 
 /**
- * Plays a scenario, and gives its text with what really happened.
+ * Runs a scenario and returns its text with the actual output filled in.
  *
- * A scenario is a story: comment lines that begin with `#`, the first of which is its title, and
- * blocks with a blank line between them. A block is commands, a line `----`, and what they made
- * happen. `forget` leaves out what has happened so far; `show` prints what each node believes; the other commands are those of a `Story`, the
- * first being `start`. Messages take 10 ms each, and nothing is random unless it says so, so that
- * times can be checked in the head.
+ * A scenario starts with `#` comments, the first of which is its title. Blocks follow, separated by
+ * blank lines. Each has commands, a `----` line, and the resulting events.
+ *
+ * `forget` discards the events so far, and `show` prints each node's view. Other commands go to a
+ * `ScriptRunner`, beginning with `start`. By default messages take 10 ms and there is no jitter, so
+ * timings are easy to verify by hand.
  */
 export async function playScenario(text: string): Promise<string> {
   const [header = '', ...blocks] = text.trim().split(/\n\n+/);
@@ -35,7 +36,7 @@ class Player {
     return [commands.trim(), '----', ...shown, ...this.#news()].join('\n');
   }
 
-  /** What happened to nodes since it was asked last. */
+  /** Returns the node events since the previous call. */
   #news(): string[] {
     const lines = this.#story?.sim.trace().trimEnd().split('\n') ?? [];
     const news = lines.slice(this.#seenCount);

@@ -1,2 +1,2 @@
-/** How many times as many random schedules tests run as they name: more of them find more. */
+/** Multiplies the number of random schedules that each test runs. */
 export const SCHEDULES = Number(process.env['DOYEN_SCHEDULES'] ?? 1);

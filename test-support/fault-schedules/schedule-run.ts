@@ -7,32 +7,32 @@ import { AGREEMENT_MS, Story } from './story.ts';
 export interface ScheduleRunOptions {
   readonly seed: number;
   readonly nodes: number;
-  /** How long faults go on, in virtual milliseconds. */
+  /** How long to inject faults, in virtual milliseconds. */
   readonly forMs: number;
   readonly trace?: 'events' | 'messages';
   /** Kinds of faults to leave out. @defaultValue none */
   readonly without?: readonly Fault[];
-  /** Voters decide. @defaultValue false */
+  /** Uses a quorum election. @defaultValue false */
   readonly voting?: boolean;
   /** The nodes are tabs of one browser. @defaultValue false */
   readonly tabs?: boolean;
-  /** How soon they must agree once faults are over, in virtual milliseconds. @defaultValue 30 000 */
+  /** The time allowed to converge after the last fault, in virtual ms. @defaultValue 30,000 */
   readonly withinMs?: number;
-  /** Another story than the random one: what is left of it when a failure is narrowed down. */
+  /** Replaces the generated script. Used when shrinking a failure. */
   readonly script?: readonly string[];
 }
 
-/** How a run went. */
+/** The result of {@link runSchedule}. */
 export interface ScheduleRun {
   readonly script: readonly string[];
-  /** A violated rule, or that the nodes did not agree in the end; `null` when all was well. */
+  /** An invariant violation or a failure to converge. `null` if the run passed. */
   readonly error: SimulationError | null;
   readonly trace: string;
   readonly views: readonly string[];
   readonly summary: string;
 }
 
-/** Runs a cluster through random faults, with all checkers on; once they are over it must settle. */
+/** Runs a cluster through random faults with all checkers on, then requires it to converge. */
 export async function runSchedule(options: ScheduleRunOptions): Promise<ScheduleRun> {
   const { trace = 'events' } = options;
   const replay = commandOf(options);
@@ -71,8 +71,8 @@ function isOwn(withinMs: number | undefined): withinMs is number {
 }
 
 /**
- * Leaves out nodes and lines of a failing story as long as it fails in the same way, so that what
- * matters remains. Its first line and its last, without which no cluster could settle, stay.
+ * Shrinks a failing script by removing nodes and lines for as long as it fails the same way. The
+ * first and last lines, `start` and `settle`, are always kept.
  */
 export async function shrinkSchedule(
   failing: ScheduleRunOptions,
@@ -98,7 +98,7 @@ export async function shrinkSchedule(
   return best;
 }
 
-/** A story as a scenario file, which the tests replay. */
+/** Formats a run as a scenario file that tests can replay. */
 export function scenarioOf({ script, error }: ScheduleRun): string {
   const [what = 'all is well'] = error?.message.split('\n') ?? [];
   return `# ${what}\n# Found by random faults; what matters of them.\n\n${script.join('\n')}\nshow\n----\n`;
@@ -108,7 +108,7 @@ function idsOf([first = '']: readonly string[]): string[] {
   return first.split(' ').flatMap((word) => /^n\d+/.exec(word)?.[0] ?? []);
 }
 
-/** The story of a cluster in which there never was a node of this id. */
+/** Removes every mention of a node from a script. */
 function withoutNode(script: readonly string[], id: string): string[] {
   const isOther = (word: string) => !new RegExp(`^${id}(?!\\d)`).test(word);
   const [first = '', ...lines] = script;
@@ -119,7 +119,7 @@ function withoutNode(script: readonly string[], id: string): string[] {
   return [first.split(' ').filter(isOther).join(' '), ...rest];
 }
 
-/** The rule that was violated, or the wait that was in vain, without names and times. */
+/** Classifies a failure by its rule id or timeout, ignoring the details. */
 function kindOf(error: SimulationError | null): string | undefined {
   return /^(?:[A-Z]\d+:|not met within \d+ ms)/.exec(error?.message ?? '')?.[0];
 }

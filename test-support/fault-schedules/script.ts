@@ -11,9 +11,9 @@ import type { Simulation } from '../../packages/core/src/testing/simulator/simul
 import type { Hint } from '../../packages/core/src/transport/transport.ts';
 
 /**
- * Does what one line of a script says: a verb, then its words and `name=value` pairs. The verbs are
- * the methods of a simulation and of its network, and `expect`, which waits for agreement.
- * @throws TypeError for a line that makes no sense, SimulationError for what fails.
+ * Executes one script line: a command followed by arguments and `name=value` pairs. Commands mirror
+ * the methods of the simulation and its network, plus `expect`, which waits for agreement.
+ * @throws TypeError if the line is invalid, or SimulationError if the simulation fails.
  */
 export async function perform(sim: Simulation, line: string): Promise<void> {
   const [verb = '', ...rest] = line.trim().split(/\s+/);
@@ -25,10 +25,7 @@ export async function perform(sim: Simulation, line: string): Promise<void> {
   await command(sim, words, values);
 }
 
-/**
- * Whether all running nodes know exactly each other, and name the same one of them as the leader, in the
- * same epoch, and that node says so too.
- */
+/** Whether all running nodes agree on the members, the epoch, and a leader that confirms it. */
 export function agrees(sim: Simulation): boolean {
   const nodes = sim.running.map((id) => sim.node(id));
   const [first] = nodes;
@@ -50,7 +47,7 @@ function instances(list: readonly { readonly instance: string }[]): string {
     .join();
 }
 
-/** What each running node believes, one line a node. */
+/** Describes each running node's view of the cluster, one line per node. */
 export function views(sim: Simulation): string[] {
   return sim.running.map((id) => {
     const { leadership, members, state } = sim.node(id);
@@ -119,8 +116,8 @@ type NodeCommand = (
 ) => unknown;
 
 /**
- * Acts on the node that the first word names; `leader` is the first node that says it leads. Does nothing
- * when there is no such node, or when it has ended.
+ * Applies a command to the node named by its first argument, where `leader` means the first node
+ * that claims leadership. Does nothing if there is no leader or the node has stopped.
  */
 function toRunning(act: NodeCommand): Command {
   return (sim, [name = '', ...words], values) => {
@@ -130,7 +127,7 @@ function toRunning(act: NodeCommand): Command {
   };
 }
 
-/** Acts as an application does, which can do nothing while its node stands still. */
+/** Like `toRunning`, but skips paused nodes, which cannot run application code. */
 function toAwake(act: NodeCommand): Command {
   return toRunning((sim, id, words, values) => {
     return sim.awake.includes(id) ? act(sim, id, words, values) : undefined;
@@ -145,7 +142,7 @@ async function expectAgreement(sim: Simulation, words: readonly string[], values
   await sim.runUntil(isMet, { withinMs: Number(values.get('within') ?? 30_000) });
 }
 
-/** Adds a node. If one of the same id is still about to leave, that one crashes first. */
+/** Adds a node, first crashing any instance with the same id that is still leaving. */
 function add(sim: Simulation, [id = '']: readonly string[], values: Values): void {
   if (sim.running.includes(id)) sim.crash(id);
   sim.add(id, nodeOptions(values));
@@ -198,21 +195,19 @@ function calmNetwork(net: SimNet): void {
   net.latency([5, 30]);
 }
 
-/** `voters leader add n4`: what comes of it shows in the trace. */
+/** `voters leader add n4`. The outcome appears in the trace. */
 function changeVoters(sim: Simulation, id: string, [verb, other = '']: readonly string[]): void {
   const { voters } = sim.node(id);
   if (verb !== 'add' && verb !== 'remove') throw new TypeError(`no such change: ${verb}`);
   void voters[verb](other).catch(ignore);
 }
 
-/** @throws TypeError for a word that is no fault of a store. */
 function storeFailureOf(word = ''): StoreFailure {
   if (word === 'ok') return null;
   if (word === 'read' || word === 'write' || word === 'torn') return word;
   throw new TypeError(`a store fails by read, write or torn, or is ok, got ${word}`);
 }
 
-/** @throws TypeError for a word that is no fault of a counter. */
 function counterFailureOf(word = ''): CounterFailure {
   if (word === 'ok') return null;
   if (word === 'full' || word === 'refused' || word === 'slow') return word;
@@ -234,7 +229,7 @@ function nodeOptions(values: Values): SimNodeOptions {
   };
 }
 
-/** @throws TypeError for a name that is none. */
+/** @throws TypeError if the strategy is unknown. */
 export function strategyOf(name: string): () => Strategy {
   const found = [oldestNode, highestId].find((make) => make().name === name);
   if (found === undefined) throw new TypeError(`no such strategy: ${name}`);

@@ -14,25 +14,28 @@ import { Lineage } from './lineage.ts';
 import { agrees, perform, strategyOf } from './script.ts';
 
 /**
- * A simulated cluster, told line by line. The first line is `start`: nodes (`n1@200` names its
- * `startedAt`, `n1~-60000` has a wall clock that is so wrong), and `name=value` pairs: `seed`,
- * `latency=5-30`, `strategy=highest-id`, `quorum=n1,n2,n3` (who votes first), with `preVote=off`,
- * `engine=tabs`, with `browser=webkit`, `jitter=on`, and `fence=on`, with which each node works on a
- * fence while it leads. `write n1` does so in its latest term, over or not. `settle` ends a story of
- * faults, and fails when the nodes do not agree in time (`within=5000`); everything else is as in
- * `perform`.
+ * Drives a simulated cluster from a script. The first line is `start`, followed by:
+ *
+ * - Nodes: `n1`, `n1@200` (with a `startedAt`), or `n1~-60000` (with wall-clock skew).
+ * - `seed=1`, `latency=5-30`, `strategy=highest-id` and `jitter=on`.
+ * - `quorum=n1,n2,n3` (the initial voters), optionally with `preVote=off`.
+ * - `engine=tabs`, optionally with `browser=webkit`.
+ * - `fence=on`, which makes each leader write to a fenced resource.
+ *
+ * `write n1` writes with the node's latest token, even if that term has ended. `settle` clears all
+ * faults and fails unless the nodes converge in time (`within=5000`). See `perform` for the rest.
  */
 export class Story {
   readonly sim: Simulation;
   readonly #lineage: Lineage;
-  /** The first voters in an election by votes; empty in others. */
+  /** The initial voters. Empty without a quorum. */
   readonly #founders: readonly string[];
-  /** Instances whose applications do not want them to lead. */
+  /** Instances that have withdrawn their candidacy. */
   readonly #unwilling = new Set<string>();
   /** The latest term of each node that works on a fence. */
   readonly #terms = new Map<string, Term>();
 
-  /** @throws TypeError when the line is no `start`. */
+  /** @throws TypeError if the line is not a `start` command. */
   constructor(line: string, options: Pick<SimulateOptions, 'trace' | 'replay'> = {}) {
     const [verb, ...words] = line.trim().split(/\s+/);
     if (verb !== 'start') throw new TypeError(`a story must begin with start, got ${line}`);
@@ -78,16 +81,15 @@ export class Story {
     else this.#unwilling.add(instance);
   }
 
-  /** Acts on the fence, as an application does that does not ask whether its term is valid. */
+  /** Writes to the fence like an application that does not check whether its term is valid. */
   #write(id: string): void {
     const term = this.#terms.get(id);
     if (term) this.sim.fence('work').admit(term.token);
   }
 
   /**
-   * Ends all faults. Then the nodes must agree in time, on who leads and on every member, and see each
-   * other directly. Once also the nodes that stood back have come forward, the leader must be the right
-   * one, and then no leader may change any more (E10).
+   * Clears all faults, then requires the nodes to agree on the leader and members over direct
+   * links. Once former leaders are eligible again, the leader must be correct and stable (E10).
    */
   async #settle(withinMs: number): Promise<void> {
     const { sim } = this;
@@ -98,7 +100,7 @@ export class Story {
     const isAgreed = () => agrees(sim) && isWhole(sim);
     await sim.runUntil(isAgreed, { withinMs });
     await sim.run(STANDING_BACK_MS);
-    // Messages that were queued in a pause may still have told of a node that has ended meanwhile.
+    // Messages queued during a pause may have mentioned a node that has since stopped.
     await sim.runUntil(isAgreed, { withinMs });
     this.#fail(this.#lineage.complaint ?? this.#complaint());
     const counts = changeCounts(sim);
@@ -111,7 +113,7 @@ export class Story {
     if (complaint !== null) throw new SimulationError(`${complaint}\n${this.sim.where()}`);
   }
 
-  /** Restarts the voters that have ended, each with its store, since a majority must be there. */
+  /** Restarts stopped voters with their stores intact, so that a majority is available. */
   async #reviveVoters(): Promise<void> {
     const { sim } = this;
     if (this.#founders.length === 0) return;
@@ -136,7 +138,7 @@ export class Story {
     if (first !== undefined && !isAble) await this.tell(`candidacy ${first.id} on`);
   }
 
-  /** E1, E7, E13: says so when no node leads, or one that should not. */
+  /** E1, E7, E13: describes the violation if there is no leader, or the wrong one. */
   #complaint(): string | null {
     const [first] = this.sim.running.map((id) => this.sim.node(id));
     if (first === undefined) return null;
@@ -145,7 +147,7 @@ export class Story {
     if (leader === undefined) return 'E1: nobody leads';
     const able = members.filter(({ instance }) => !this.#unwilling.has(instance));
     if (!able.includes(leader)) return `E13: ${leader.id} leads, but is no candidate`;
-    // Voters, and the tabs of one browser, keep a leader until it fails, so its rank matters only in other clusters.
+    // Quorum and tab elections keep a leader until it fails, regardless of rank.
     if (this.#founders.length > 0 || this.sim.isOfTabs) return null;
     const { epoch } = leadership;
     const better = able.find((one) => !this.#lineage.mayHold(epoch, leader.instance, one));
@@ -159,7 +161,7 @@ function browserOf(values: ReadonlyMap<string, string>): 'chromium' | 'webkit' {
   return values.get('browser') === 'webkit' ? 'webkit' : 'chromium';
 }
 
-/** Work of a leader: while its term is valid, it does something at a resource, five times a second. */
+/** Makes a node write to a fenced resource five times per second while its term is valid. */
 function employ(node: SimNode, sim: Simulation, terms: Map<string, Term>): void {
   let latest: Term | null = null;
   node.leadership.addEventListener('change', (told) => {
@@ -176,11 +178,11 @@ function employ(node: SimNode, sim: Simulation, terms: Map<string, Term>): void 
       await sim.sleep(WORK_MS, { signal, node: node.id });
     }
   };
-  // The work ends with its node, however that ends.
+  // The work stops with the node, and the reason does not matter here.
   void node.leadership.lead(work).catch(() => undefined);
 }
 
-/** Whether every node sees all others alive, each over its own link, and as they see themselves. */
+/** Whether all nodes have identical rosters, with every member alive and directly linked. */
 function isWhole(sim: Simulation): boolean {
   const rosters = sim.running.map((id) => {
     const { members } = sim.node(id);
@@ -204,12 +206,12 @@ function startOf(word: string): { readonly id: string } & SimNodeOptions {
   return mark === '@' ? { id, startedAt: Number(value) } : { id, clock: { jumpMs: Number(value) } };
 }
 
-/** A node that was about to leave has done so by then. */
+/** Long enough for a pending `leave()` to finish. */
 const LEAVE_MS = 1_500;
-/** A suspicion window of 20 s, and time to hear of each other again. */
+/** The 20 s suspicion window, plus time to reconnect. */
 export const AGREEMENT_MS = 30_000;
-/** A node that has lost the lead stands back for up to 20 s (E8), on a clock that may be slow by a tenth. */
+/** A former leader is ineligible for up to 20 s (E8), on a clock that may run 10% slow. */
 const STANDING_BACK_MS = 23_000;
-/** Longer than everything that could still be on its way. */
+/** Longer than any message can stay in flight. */
 const CALM_MS = 10_000;
 const WORK_MS = 200;

@@ -1,9 +1,9 @@
-/** What a page has of the platform, counted; in a page that counts it is called `baseline`. */
+/** Counts a page's live platform resources to detect leaks. Exposed as `globalThis.baseline`. */
 export interface Baseline {
   counts(): Promise<Readonly<Record<string, number>>>;
 }
 
-/** From now on counts what the page makes and does not undo. */
+/** Starts tracking the resources that the page acquires and releases. */
 export function countPlatform(): void {
   const made = {
     timers: countTimers('setTimeout', 'clearTimeout'),

@@ -4,7 +4,7 @@ import {
   indexedDbFence,
 } from '../../packages/core/src/fence/index.ts';
 
-/** Runs in a page: writes something that only the leader may write; gives what came of it. */
+/** Attempts a fenced IndexedDB write in a page. Returns the verdict and the epoch. */
 export async function writeGuarded(token: FencingToken): Promise<string> {
   const { cluster, epoch } = token;
   const opening = indexedDB.open(`guarded/${cluster}`, 1);

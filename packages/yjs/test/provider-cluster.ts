@@ -17,7 +17,7 @@ export interface Tab {
   readonly faults: ProviderFault[];
 }
 
-/** Somebody who is connected by plain y-websocket. */
+/** A plain y-websocket client. */
 export interface Outsider {
   readonly doc: Y.Doc;
   readonly provider: WebsocketProvider;
@@ -25,7 +25,7 @@ export interface Outsider {
 }
 
 export interface ProviderClusterOptions extends Omit<SimulateOptions, 'started'> {
-  /** Without one, tabs are peers only. @defaultValue true */
+  /** If `false`, tabs sync only with each other. @defaultValue true */
   readonly hasServer?: boolean;
   /** @defaultValue true */
   readonly hasGate?: boolean;
@@ -37,7 +37,7 @@ export class ProviderCluster {
   readonly sim: Simulation;
   readonly gate: Gate | null;
   readonly wires: Wires;
-  /** Of nodes that run or have crashed, by id; the last one started. */
+  /** The latest tab for each id, including crashed ones. */
   readonly tabs = new Map<string, Tab>();
   readonly #options: ProviderClusterOptions;
   readonly #room = `room-${randomUUID()}`;
@@ -57,14 +57,14 @@ export class ProviderCluster {
       ...simulation,
       started: (node) => {
         own(node);
-        // The application of a page comes to it once the page has loaded.
+        // Application code runs only after the page has loaded.
         queueMicrotask(() => this.#open(node.id));
       },
     });
     enter(this.sim);
   }
 
-  /** The user of a tab does something. */
+  /** Runs a user action in a tab. */
   act(id: string, what: (tab: Tab) => void): void {
     runAs(id, () => what(this.tab(id)));
   }
@@ -75,7 +75,6 @@ export class ProviderCluster {
     return tab;
   }
 
-  /** Tabs whose nodes run. */
   get running(): Tab[] {
     return this.sim.running.map((id) => this.tab(id));
   }
@@ -88,14 +87,13 @@ export class ProviderCluster {
     return this.running.filter(({ id }) => !this.sim.node(id).leadership.isSelf);
   }
 
-  /** The document at the server. */
   get serverDoc(): Y.Doc & { awareness: DoyenProvider['awareness'] } {
     const doc = docs.get(this.#room);
     if (!doc) throw new Error('nobody has connected yet');
     return doc;
   }
 
-  /** Connects somebody who knows nothing of Doyen. */
+  /** Connects a plain y-websocket client. */
   enter(): Outsider {
     const doc = new Y.Doc();
     const provider = new WebsocketProvider('ws://server', this.#room, doc, {
@@ -110,24 +108,23 @@ export class ProviderCluster {
     return { doc, provider, close };
   }
 
-  /** What a tab that will start brings with it. */
+  /** Sets the initial content for a tab that has not started yet. */
   prepare(id: string, fill: (doc: Y.Doc) => void): void {
     this.#contents.set(id, fill);
   }
 
-  /** The process of a tab is killed. */
   crash(id: string): void {
     this.sim.crash(id);
     for (const wire of this.wires.of(id)) wire.cut();
   }
 
-  /** A tab stands still without a word. */
+  /** Pauses a tab without notifying it. */
   pause(id: string): void {
     this.sim.pause(id);
     for (const wire of this.wires.of(id)) wire.hold();
   }
 
-  /** The browser freezes a tab, which is told so. */
+  /** Pauses a tab after sending it the `freeze` event. */
   freeze(id: string): void {
     this.sim.freeze(id);
     for (const wire of this.wires.of(id)) wire.hold();
@@ -138,7 +135,7 @@ export class ProviderCluster {
     for (const wire of this.wires.of(id)) wire.release();
   }
 
-  /** Everybody loses the server. */
+  /** Disconnects all clients and makes the server unreachable. */
   stopServer(): void {
     this.wires.isReachable = () => false;
     for (const wire of [...this.wires.all]) wire.server.terminate();
@@ -148,7 +145,7 @@ export class ProviderCluster {
     this.wires.isReachable = (id) => id === 'outsider' || this.sim.running.includes(id);
   }
 
-  /** Whether all documents, that of the server included, are the same. */
+  /** Whether all documents, including the server's, are equal. */
   get isConverged(): boolean {
     const all = this.running.map(({ doc }) => doc);
     if (this.#options.hasServer !== false) all.push(this.serverDoc);
@@ -162,7 +159,7 @@ export class ProviderCluster {
     return all.join('\n');
   }
 
-  /** Ends everything, crashed tabs included: their timers would run on. */
+  /** Destroys everything, including crashed tabs, whose timers would otherwise keep running. */
   close(): void {
     for (const { provider, doc } of this.#opened) {
       provider.destroy();
@@ -178,7 +175,7 @@ export class ProviderCluster {
   #open(id: string): void {
     if (!this.sim.running.includes(id)) return;
     const doc = new Y.Doc();
-    // A seed is to repeat everything, and Yjs orders what is written at once by client.
+    // Yjs orders concurrent edits by client id, so derive it from the seed for reproducibility.
     doc.clientID = 1 + ((this.#opened.length * 2_654_435_761 + this.sim.seed) % 2 ** 31);
     this.#contents.get(id)?.(doc);
     const { hasServer = true, fallback = false } = this.#options;
@@ -197,7 +194,7 @@ export class ProviderCluster {
   }
 }
 
-/** Everything that a test puts into a document. */
+/** Serializes the shared types that tests write to. */
 export function shown(doc: Y.Doc): string {
   return JSON.stringify({
     text: doc.getText('text').toString(),

@@ -11,30 +11,40 @@ import type {
   TransportStartOptions,
 } from '../transport/transport.ts';
 
-/** A transport that can be made to fail, for demonstrations and tests. See {@link faults}. */
+/** A transport with fault injection, for tests and demos. See {@link faults}. */
 export interface FaultyTransport extends Transport {
   /** `crashed` is final; `frozen` ends with `thaw()`. */
   readonly condition: 'running' | 'frozen' | 'crashed';
-  /** From now on nothing goes out and nothing comes in; the others are told nothing. Final. */
+  /** Permanently drops all traffic in both directions, without notifying peers. */
   crash(): void;
   /**
-   * Drops, silently, what goes to a member and what comes from it, as a dead link does. Links that
-   * are made later to the same member are cut too. `member`: its id, or the key of one link.
-   * With `oneWay`, only what goes to it is dropped.
+   * Silently drops traffic to and from a member, including on links that are created later.
+   *
+   * @param member - A member id, or the key of a single link.
+   * @param options - With `oneWay`, only outgoing traffic is dropped.
    */
   cut(member: string, options?: { readonly oneWay?: boolean }): void;
-  /** Takes back a cut; what was dropped stays lost. */
+  /** Undoes `cut()`. Dropped messages are not redelivered. */
   join(member: string): void;
   /**
-   * Behaves as a page that the browser freezes: the node is told `freeze`, and what it sends in
-   * answer still goes out; then what comes in and what goes out is held until `thaw()`.
+   * Simulates a frozen page. The node receives `freeze` and can still send in response. After that,
+   * traffic in both directions is buffered until `thaw()`.
    */
   freeze(): void;
-  /** The node is told `resume`, then gets what was held, in order; then its own held sends go. */
+  /** Reports `resume` to the node, then flushes incoming and outgoing traffic, in that order. */
   thaw(): void;
 }
 
-/** Wraps a transport so that it can be crashed, cut and frozen. Without a fault it changes nothing. */
+/**
+ * Adds fault injection to a transport.
+ *
+ * @param transport - The transport to wrap.
+ * @returns A transport that behaves like the original until it is crashed, cut or frozen.
+ * @example
+ * const transport = faults(memory());
+ * const node = join({ cluster: 'test', transport });
+ * transport.crash();
+ */
 export function faults(transport: Transport): FaultyTransport {
   return new Faulty(transport);
 }
@@ -69,7 +79,7 @@ class Faulty implements FaultyTransport, TransportHandler {
   }
 
   send(peer: string, bytes: Uint8Array, lane: Lane): SendResult {
-    // The sender of a lost message learns nothing: neither a dead host nor a dead link says so.
+    // As on a real network, the sender cannot tell that the message was lost.
     if (this.#condition === 'crashed' || this.#cutOf(peer) !== undefined) return 'sent';
     if (this.#condition === 'running') return this.#inner.send(peer, bytes, lane);
     if (!this.#hasRoom(bytes)) return 'dropped';
@@ -114,7 +124,7 @@ class Faulty implements FaultyTransport, TransportHandler {
     }
   }
 
-  // What the wrapped transport reports.
+  // TransportHandler, called by the wrapped transport.
 
   linkUp(peer: string, info?: LinkInfo): void {
     if (info?.id !== undefined) this.#members.set(peer, info.id);
@@ -129,7 +139,7 @@ class Faulty implements FaultyTransport, TransportHandler {
   }
 
   message(peer: string, bytes: Uint8Array): void {
-    // A cut counts when the message arrives, not when it is released.
+    // Cuts apply when a message arrives, not when it leaves the buffer.
     if (this.#cutOf(peer) === 'bothWays') return;
     if (this.#condition === 'frozen' && !this.#hasRoom(bytes)) return;
     this.#report(() => this.#handler?.message(peer, bytes));
@@ -179,7 +189,7 @@ class Faulty implements FaultyTransport, TransportHandler {
   }
 }
 
-/** A frozen minute of a busy cluster; more is lost, as it is in a browser's own buffers. */
+/** About a minute of traffic in a busy cluster. The excess is dropped, as in a browser. */
 const MAX_HELD_COUNT = 16_384;
 /** Four of the largest messages. */
 const MAX_HELD_BYTES = 64 * 1024 * 1024;

@@ -8,11 +8,11 @@ import { type FaultyTransport, faults } from '../../src/testing/faults.ts';
 import { MemoryNetwork, memory } from '../../src/transport/memory.ts';
 import { VirtualHost } from './virtual-host.ts';
 
-/** A node, and what a test needs to act on it. */
+/** A node with controls for injecting faults. */
 export interface TestNode {
   readonly node: MeshNode;
   readonly transport: FaultyTransport;
-  /** The page of this node reports its lifecycle. */
+  /** Emits a page lifecycle event. */
   report(kind: Lifecycle): void;
 }
 
@@ -42,7 +42,7 @@ export class MemoryCluster {
     return this.host.pass(ms);
   }
 
-  /** Starts nodes one second after another, so that the first is the oldest, and lets them meet. */
+  /** Starts nodes one second apart, oldest first, and waits for them to connect. */
   async of(...ids: string[]): Promise<TestNode[]> {
     const testNodes: TestNode[] = [];
     for (const id of ids) {

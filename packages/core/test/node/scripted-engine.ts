@@ -6,22 +6,21 @@ import type { SendResult, Transport, TransportHandler } from '../../src/transpor
 import { ScriptedMachine } from './scripted-machine.ts';
 import { VirtualHost } from './virtual-host.ts';
 
-/** The handles and the engine of the mesh around a scripted machine. */
+/** A mesh engine and its public handles, backed by a scripted state machine. */
 export interface ScriptedEngine {
   readonly host: VirtualHost;
   readonly script: ScriptedMachine;
   readonly engine: MeshEngine;
-  /** What the transport reports to. */
   readonly handler: TransportHandler;
   readonly leadership: Leadership;
   readonly channels: Channels;
-  /** What happened, oldest first: `send hello`, `event change`, and what tests add. */
+  /** Entries such as `send hello` and `event change`, oldest first. Tests may add their own. */
   readonly log: string[];
-  /** What the transport answers to the next sends. */
+  /** The value that the transport's `send` returns. */
   sendResult: SendResult;
   /** Called by the transport inside `send`. */
   onSend: () => void;
-  /** The machine emits what `act` tells it to, in one drain. */
+  /** Runs `act` as the machine's response to one input, then drains its output. */
   input(act: (script: ScriptedMachine) => void): void;
 }
 
@@ -56,7 +55,7 @@ export function scriptedEngine(): ScriptedEngine {
     log.push(event.type === 'fault' ? `fault ${event.code}` : `event ${event.type}`);
     if (event.type === 'change') leadership.handle(event);
   });
-  // The machine's part in an input is what the test says.
+  // Any input will do, since the script decides the response.
   const input = (act: (script: ScriptedMachine) => void): void => {
     script.act = act;
     handler.discovery(0);

@@ -10,11 +10,11 @@ import {
 
 export type { CallContext };
 
-/** All that is said of services holds over both. */
+/** Services must behave the same on both engines. */
 export const ENGINES = ['tabs', 'mesh'] as const;
 export type EngineName = (typeof ENGINES)[number];
 
-/** What a test's service can do, and where it runs. */
+/** The argument passed to a test's service factory. */
 export interface FactoryContext {
   readonly id: string;
   readonly term: Term;
@@ -43,7 +43,7 @@ export function simulateService<M extends object>(
   return { sim, db: (id: string) => services.get(id) as Service<M> };
 }
 
-/** What has become of a promise: `pending`, what it gave, or the code or name of its error. */
+/** Tracks a promise: `pending`, then its value or its error's code or name. */
 export function watch(promise: Promise<unknown>): () => unknown {
   let outcome: unknown = 'pending';
   promise.then(

@@ -9,7 +9,7 @@ import {
 import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 
-/** A simulated browser without any node, and a log of what its pages are told. */
+/** A simulated browser without nodes, which logs its pages' lock events. */
 export class BrowserHarness {
   readonly scheduler: Scheduler;
   readonly browser: SimBrowser;
@@ -37,7 +37,7 @@ export class BrowserHarness {
     return this.browser.page(id, { scheduler: this.scheduler, clock, random, startAt, ran });
   }
 
-  /** Asks for a lock, and keeps it until what it gives is called. The log has what the page hears. */
+  /** Requests a lock and logs the outcome. Returns a function that releases it. */
   hold(page: SimPage, name: string, options: LockOptions = {}): () => void {
     const { promise: released, resolve: release } = withResolvers<void>();
     const held = (lock: Lock | null) => {
@@ -51,12 +51,12 @@ export class BrowserHarness {
     return release;
   }
 
-  /** What the pages were told since it was asked last. */
+  /** Returns the log and clears it. */
   takeLog(): string[] {
     return this.log.splice(0);
   }
 
-  /** Lets virtual time pass, and promises settle after each task. */
+  /** Advances virtual time, draining microtasks after each task. */
   async run(ms: number): Promise<void> {
     const until = this.scheduler.now + ms;
     const settling = new Settling();

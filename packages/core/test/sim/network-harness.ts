@@ -5,12 +5,12 @@ import { SimHost } from '../../src/testing/simulator/sim-host.ts';
 import { SimNetwork, type SimTransport } from '../../src/testing/simulator/sim-network.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 
-/** A simulated transport with what it has reported, and no node on top of it. */
+/** A bare simulated transport and its recorded events. */
 export interface Station {
   readonly host: SimHost;
   readonly transport: SimTransport;
   readonly recorder: Recorder;
-  /** First bytes of the messages that came. */
+  /** Returns the first byte of each received message. */
   received(): number[];
   /** Sends one byte over the newest link. */
   send(value: number, lane?: 'control' | 'data'): string;
@@ -58,7 +58,7 @@ export class NetworkHarness {
     };
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time. */
   run(ms: number): void {
     const until = this.scheduler.now + ms;
     for (let task = this.scheduler.take(until); task !== null; task = this.scheduler.take(until)) {

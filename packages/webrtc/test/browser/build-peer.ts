@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { build as bundle } from 'esbuild';
 
-/** The Node peer as one file, in a place from which it finds its native modules. */
+/** Bundles the Node peer into a directory from which its native modules resolve. */
 export async function buildPeer(): Promise<string> {
   const outfile = fileURLToPath(new URL('../../node_modules/.cache/peer.mjs', import.meta.url));
   await bundle({

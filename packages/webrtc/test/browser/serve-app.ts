@@ -20,7 +20,7 @@ export async function serveApp(network?: Network): Promise<Site> {
   return site;
 }
 
-/** Nothing but the condition under which this workspace names its sources: no shims, no aliases. */
+/** No shims or aliases: only the export condition that resolves workspace sources. */
 export const APP: InlineConfig = {
   configFile: false,
   root: fileURLToPath(new URL('app', import.meta.url)),

@@ -1,7 +1,7 @@
 import { bundleApp } from '../../../../test-support/site.ts';
 import { type RealServer, serve } from '../real-server.ts';
 
-/** A y-websocket server, and under its address the page of the tests, a file and another page. */
+/** Serves the test app and a y-websocket server from the same origin. */
 export async function serveApp(): Promise<RealServer> {
   const app = await bundleApp(new URL('app/main.ts', import.meta.url), {
     esbuild: { format: 'iife' },
@@ -11,9 +11,9 @@ export async function serveApp(): Promise<RealServer> {
   return serve(app);
 }
 
-/** A page where nothing of the tests is. */
+/** A page without the test app. */
 export const AWAY = '/away';
-/** Something that browsers load down, whether the link says so or only the answer. */
+/** A download triggered by its response header. */
 const FILE = '/file';
 const PAGE = `<!doctype html><title>Yjs</title><script src="/main.js"></script>
 <a id="download" href="/" download="page">Download</a> <a id="attachment" href="${FILE}">File</a>`;

@@ -4,7 +4,7 @@ export interface ContractSuite {
   it(title: string, body: () => Promise<void>, timeoutMs?: number): void;
 }
 
-/** The `describe` and `it` that a test runner has put into the global scope. */
+/** Returns the test runner's global `describe` and `it`. */
 export function globalSuite(contract: string): ContractSuite {
   const { describe, it } = globalThis as Partial<ContractSuite>;
   if (describe === undefined || it === undefined) {

@@ -5,53 +5,62 @@ import { FencedError } from '../../fence/fenced-error.ts';
 import type { FenceRefusal } from '../../fence/verdict.ts';
 import { type ContractSuite, check, equal, globalSuite } from './contract-suite.ts';
 
-/** What `fenceContract` needs to know of a fence. */
+/** Options for {@link fenceContract}. */
 export interface FenceContractOptions<B extends FenceHarness> {
   /**
-   * The functions of the test runner, as for `transportContract`.
+   * The test runner's `describe` and `it`.
    * @defaultValue the global `describe` and `it`
    */
   readonly suite?: ContractSuite;
-  /** Called before each test: a fresh resource on which nobody has acted. */
+  /** Creates a harness with a fresh resource before each test. */
   setup(): B | Promise<B>;
   /** Called after each test. */
   teardown?(bench: B): void | Promise<void>;
   readonly capabilities?: FenceCapabilities;
 }
 
-/** The one resource of a test: a list of texts, to which every effect appends one. */
+/** The resource for one test: a list to which every effect appends a string. */
 export interface FenceHarness {
-  /** A client of the resource, as another process would have it, or else the same one again. */
+  /** Returns a client of the resource, ideally as independent as one in another process. */
   client(): FenceClient | Promise<FenceClient>;
-  /** The texts in the resource, oldest first. */
+  /** Returns the appended strings, oldest first. */
   effects(): Promise<readonly string[]>;
-  /** Ends whatever keeps the resource, as hard as it can, and starts it anew with all it has kept. */
+  /** Stops the backend as abruptly as possible, then restarts it from its persisted state. */
   restart?(): Promise<void>;
 }
 
-/** A fence under test, and the effects that its kind admits. */
+/** The fence under test and the effects that it guards. */
 export interface FenceClient {
   readonly fence: Fence;
   /** Admits an effect that appends `text`. */
   append(token: FencingToken, text: string): Promise<unknown>;
-  /** Admits an effect that appends `text` and then fails, if there is such a thing. */
+  /** Admits an effect that appends `text` and then fails. Omit it if effects cannot fail. */
   appendAndFail?(token: FencingToken, text: string): Promise<unknown>;
 }
 
-/** What may differ between fences. */
+/** Adapts the contract to a particular fence. */
 export interface FenceCapabilities {
   /** How long a test may take, in milliseconds. @defaultValue 20000 */
   readonly timeoutMs?: number;
   /**
-   * Whether marks outlive a restart; then a bench must have `restart()`. What does not outlive its
-   * resource needs no more. @defaultValue true
+   * Whether the high-water mark survives a restart. If so, the harness must implement `restart()`.
+   * A fence only needs to be as durable as the resource it guards.
+   * @defaultValue true
    */
   readonly isDurable?: boolean;
 }
 
 /**
- * Registers the tests that every fence must pass, those of your own included. Needs no particular
- * test runner; each test makes its own bench.
+ * Registers the conformance tests for a fence. Works with any runner that has `describe` and `it`.
+ *
+ * @param options - How to set up the fence. It must belong to the cluster `'contract'`.
+ * @throws TypeError if `suite` is omitted and there are no global `describe` and `it`.
+ * @example
+ * fenceContract({
+ *   suite: { describe, it },
+ *   setup: () => createMyFenceHarness(),
+ *   teardown: (harness) => harness.close(),
+ * });
  */
 export function fenceContract<B extends FenceHarness>(options: FenceContractOptions<B>): void {
   const { describe, it } = options.suite ?? globalSuite('fenceContract');
@@ -72,7 +81,7 @@ export function fenceContract<B extends FenceHarness>(options: FenceContractOpti
 type Test = (title: string, body: (bench: FenceHarness) => Promise<void>) => void;
 
 function orderTests(it: Test): void {
-  it('X1: before the first token the mark is 0, then it is the highest epoch admitted', async (bench) => {
+  it("X1: the high-water mark starts at 0 and tracks the highest admitted epoch", async (bench) => {
     const client = await bench.client();
     equal(await client.fence.highestEpoch(), 0, 'mark at first');
     for (const epoch of [3, 3, 9]) {
@@ -82,7 +91,7 @@ function orderTests(it: Test): void {
     await happened(bench, '3', '3', '9');
   });
 
-  it('X1: a lower epoch is stale, is told the mark, and changes nothing', async (bench) => {
+  it("X1: rejects a lower epoch as stale, reports the high-water mark, and changes nothing", async (bench) => {
     const [older, newer] = [await bench.client(), await bench.client()];
     await older.append(token(33), '33');
     await newer.append(token(34, 'y'), '34');
@@ -92,13 +101,13 @@ function orderTests(it: Test): void {
     await happened(bench, '33', '34');
   });
 
-  it('X1: the newest holder may try again, however often', async (bench) => {
+  it("X1: admits the newest holder any number of times", async (bench) => {
     const [one, again] = [await bench.client(), await bench.client()];
     for (const client of [one, one, again]) await client.append(token(34), '34');
     await happened(bench, '34', '34', '34');
   });
 
-  it('X1: another holder of the same epoch is a conflict, and changes nothing', async (bench) => {
+  it("X1: rejects a second holder of the same epoch as a conflict", async (bench) => {
     const [one, two] = [await bench.client(), await bench.client()];
     await one.append(token(5), 'x');
     await refused(two.append(token(5, 'y'), 'y'), 'conflict', 5);
@@ -108,7 +117,7 @@ function orderTests(it: Test): void {
     await happened(bench, 'x', 'x', 'y');
   });
 
-  it('X1: another cluster is foreign, whatever its epoch, and changes nothing', async (bench) => {
+  it("X1: rejects a token from another cluster as foreign, whatever its epoch", async (bench) => {
     const client = await bench.client();
     await client.append(token(5), '5');
     for (const epoch of [4, 5, 6]) {
@@ -122,7 +131,7 @@ function orderTests(it: Test): void {
 }
 
 function openTests(it: Test): void {
-  it('X2: opening shuts out the older token before the first effect of the newer', async (bench) => {
+  it("X2: open() fences off older tokens before the first effect", async (bench) => {
     const [older, newer] = [await bench.client(), await bench.client()];
     await older.fence.open(token(33));
     await older.append(token(33), '33');
@@ -133,7 +142,7 @@ function openTests(it: Test): void {
     await happened(bench, '33', '34');
   });
 
-  it('X2: opening again changes nothing, opening for an older token is refused', async (bench) => {
+  it("X2: open() is idempotent and rejects an older token", async (bench) => {
     const { fence } = await bench.client();
     for (const epoch of [7, 7]) await fence.open(token(epoch));
     await refused(fence.open(token(6)), 'stale', 7);
@@ -143,7 +152,7 @@ function openTests(it: Test): void {
 }
 
 function contentionTests(it: Test): void {
-  it('X1: of two holders of one epoch exactly one is ever admitted', async (bench) => {
+  it("X1: admits exactly one of two concurrent holders of an epoch", async (bench) => {
     const clients = [await bench.client(), await bench.client()];
     for (let epoch = 1; epoch <= ROUNDS; epoch += 1) {
       const attempts = clients.flatMap((client, index) =>
@@ -160,12 +169,12 @@ function contentionTests(it: Test): void {
     inOrder(await bench.effects(), ROUNDS * 3);
   });
 
-  it('X1: however tokens compete, nothing older happens after something newer', async (bench) => {
+  it("X1: applies concurrent effects in epoch order", async (bench) => {
     const clients = [await bench.client(), await bench.client(), await bench.client()];
     const acts: Promise<unknown>[] = [];
     for (let index = 0; index < ROUNDS * 5; index += 1) {
       const client = clients[index % 3] as FenceClient;
-      // Falls and rises, so that old tokens meet new ones.
+      // Epochs rise and fall so that old tokens race with new ones.
       const epoch = 1 + ((index * 7) % 11) + Math.floor(index / 11);
       const holder = `h${index % 2}`;
       acts.push(
@@ -186,7 +195,7 @@ function contentionTests(it: Test): void {
 }
 
 function atomicityTests(it: Test): void {
-  it('X1: an effect that fails leaves nothing behind that the mark does not cover', async (bench) => {
+  it("X1: a failed effect leaves no write above the high-water mark", async (bench) => {
     const client = await bench.client();
     await client.append(token(1), '1 x');
     if (!client.appendAndFail) return;
@@ -199,7 +208,7 @@ function atomicityTests(it: Test): void {
 }
 
 function tokenTests(it: Test): void {
-  it('X1: a token that names no term is refused with a code, and changes nothing', async (bench) => {
+  it("X1: rejects a malformed token with bad-token and changes nothing", async (bench) => {
     const client = await bench.client();
     await client.append(token(5), '5');
     const poisoned: unknown[] = [
@@ -233,7 +242,7 @@ function tokenTests(it: Test): void {
 }
 
 function restartTests(it: Test): void {
-  it('X1: the mark and its holder survive a restart', async (bench) => {
+  it("X1: the high-water mark and its holder survive a restart", async (bench) => {
     await (await bench.client()).append(token(34), '34');
     await restart(bench);
     const client = await bench.client();
@@ -244,7 +253,7 @@ function restartTests(it: Test): void {
     await happened(bench, '34', '34 again');
   });
 
-  it('X2: a mark that was only opened survives a restart', async (bench) => {
+  it("X2: a high-water mark set only by open() survives a restart", async (bench) => {
     await (await bench.client()).fence.open(token(34));
     await restart(bench);
     const client = await bench.client();
@@ -252,7 +261,7 @@ function restartTests(it: Test): void {
     equal(await client.fence.highestEpoch(), 34, 'mark');
   });
 
-  it('X1: a restart in the middle of effects loses none that was confirmed, and leaves none above the mark', async (bench) => {
+  it("X1: a restart under load loses no confirmed effect and leaves none above the high-water mark", async (bench) => {
     const client = await bench.client();
     const confirmed: string[] = [];
     const { promise: isBusy, resolve } = withResolvers<void>();
@@ -300,7 +309,7 @@ async function restart(bench: FenceHarness): Promise<void> {
   return bench.restart();
 }
 
-/** What a promise rejected with. */
+/** Returns the rejection reason, or `undefined` if the promise resolves. */
 function settled(promise: Promise<unknown>): Promise<unknown> {
   return promise.then(
     () => undefined,
@@ -324,7 +333,7 @@ async function happened(bench: FenceHarness, ...expected: readonly string[]): Pr
   equal((await bench.effects()).join(), expected.join(), 'effects');
 }
 
-/** Effects named by epoch and holder: no epoch after a higher one, no two holders of one epoch. */
+/** Asserts that epochs never decrease and that each epoch has a single holder. */
 function inOrder(effects: readonly string[], count: number): void {
   equal(effects.length, count, 'number of effects');
   effects.reduce((before, effect) => {
@@ -344,6 +353,6 @@ function epochOf(effect: string): number {
   return Number(effect.split(' ')[0]);
 }
 
-/** Enough for a race that is lost one time in three to be lost nearly always. */
+/** Enough rounds to almost always catch a race that occurs one time in three. */
 const ROUNDS = 20;
 const IN_FLIGHT = 4;

@@ -5,7 +5,7 @@ import type {
   TransportHandler,
 } from '../../transport/transport.ts';
 
-/** One report of a transport, as it came. */
+/** One call from a transport to its handler. */
 export type Report =
   | { readonly type: 'linkUp'; readonly peer: string; readonly id: string | undefined }
   | { readonly type: 'linkDown'; readonly peer: string; readonly why: LinkDownReason }
@@ -15,7 +15,7 @@ export type Report =
   | { readonly type: 'lifecycle'; readonly kind: Lifecycle }
   | { readonly type: 'fault'; readonly code: string; readonly message: string };
 
-/** A transport handler that writes down what it is told, and lets a test wait for it. */
+/** A transport handler that records its calls and lets a test wait for them. */
 export class Recorder implements TransportHandler {
   readonly reports: Report[] = [];
   readonly #waiting = new Set<() => void>();
@@ -65,7 +65,7 @@ export class Recorder implements TransportHandler {
     });
   }
 
-  /** Resolves once `met()` is true; rejects after `withinMs`, saying what was waited for. */
+  /** Resolves once `met()` is true. Rejects after `withinMs` with an error that names `what`. */
   async until(what: string, met: () => boolean, withinMs: number): Promise<void> {
     if (met()) return;
     await new Promise<void>((resolve, reject) => {

@@ -2,38 +2,48 @@ import { isSameRecord, MAX_RECORD_BYTES } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 import { type ContractSuite, check, equal, globalSuite } from './contract-suite.ts';
 
-/** What `storeContract` needs to know of a store. */
+/** Options for {@link storeContract}. */
 export interface StoreContractOptions<B extends StoreHarness> {
   /**
-   * The functions of the test runner, as for `transportContract`.
+   * The test runner's `describe` and `it`.
    * @defaultValue the global `describe` and `it`
    */
   readonly suite?: ContractSuite;
-  /** Called before each test: a fresh place in which nothing is stored. */
+  /** Creates a harness with empty storage before each test. */
   setup(): B | Promise<B>;
   /** Called after each test. */
   teardown?(bench: B): void | Promise<void>;
   readonly capabilities?: StoreCapabilities;
 }
 
-/** Makes the stores of one test. */
+/** Creates the stores for one test. */
 export interface StoreHarness {
-  /** A store as a process that has just started would open it: all of one bench share what is kept. */
+  /** Opens a store as a new process would. All stores from one harness share their data. */
   open(): Store | Promise<Store>;
 }
 
-/** What may differ between stores. */
+/** Adapts the contract to a particular store. */
 export interface StoreCapabilities {
-  /** Whether each key is a record of its own; else there is one record. @defaultValue true */
+  /** `false` if the store ignores keys and holds a single record. @defaultValue true */
   readonly hasKeys?: boolean;
   /** How long a test may take, in milliseconds. @defaultValue 20000 */
   readonly timeoutMs?: number;
 }
 
 /**
- * Registers the tests that every store must pass, those of your own included. Needs no particular
- * test runner; each test makes its own bench. Whether a record outlives a power cut no such test
- * can tell.
+ * Registers the conformance tests for a store. Works with any runner that has `describe` and `it`.
+ * The tests cannot verify that records survive a power failure.
+ *
+ * @param options - How to set up the store, and what it supports.
+ * @throws TypeError if `suite` is omitted and there are no global `describe` and `it`.
+ * @example
+ * storeContract({
+ *   suite: { describe, it },
+ *   setup: () => {
+ *     const table = crypto.randomUUID();
+ *     return { open: () => myStore(table) };
+ *   },
+ * });
  */
 export function storeContract<B extends StoreHarness>(options: StoreContractOptions<B>): void {
   const { describe, it } = options.suite ?? globalSuite('storeContract');
@@ -54,13 +64,13 @@ export function storeContract<B extends StoreHarness>(options: StoreContractOpti
 type Test = (title: string, body: (bench: StoreHarness) => Promise<void>) => void;
 
 function recordTests(it: Test): void {
-  it('there is nothing before the first write', async (bench) => {
+  it("reads null before the first write", async (bench) => {
     const store = await bench.open();
     await holds(store, null);
     await holds(store, null);
   });
 
-  it('what was written is read, byte by byte, whatever its length', async (bench) => {
+  it("reads back the exact bytes written, at any length", async (bench) => {
     const store = await bench.open();
     let previous: Uint8Array | null = null;
     for (const length of [256, 1, 4096, 2, MAX_RECORD_BYTES, 255]) {
@@ -71,7 +81,7 @@ function recordTests(it: Test): void {
     }
   });
 
-  it('what was written is there after reopening, and can be replaced then', async (bench) => {
+  it("keeps a record across reopening and can then replace it", async (bench) => {
     await (await bench.open()).write(KEY, record(1), null);
     const again = await bench.open();
     await holds(again, record(1));
@@ -81,7 +91,7 @@ function recordTests(it: Test): void {
 }
 
 function exchangeTests(it: Test): void {
-  it('a first write is refused when there is a record already', async (bench) => {
+  it("rejects a first write if a record already exists", async (bench) => {
     const store = await bench.open();
     await store.write(KEY, record(1), null);
     await rejects(store.write(KEY, record(2), null), 'storage-conflict');
@@ -89,13 +99,13 @@ function exchangeTests(it: Test): void {
     await holds(store, record(1));
   });
 
-  it('a write that expects a record is refused when there is none', async (bench) => {
+  it("rejects a write that expects a record if none exists", async (bench) => {
     const store = await bench.open();
     await rejects(store.write(KEY, record(2), record(1)), 'storage-conflict');
     await holds(store, null);
   });
 
-  it('a write that expects another record is refused, and leaves the record as it is', async (bench) => {
+  it("rejects a write that expects a different record, and keeps the stored one", async (bench) => {
     const store = await bench.open();
     const stored = Uint8Array.of(1, 2, 3);
     await store.write(KEY, stored, null);
@@ -106,7 +116,7 @@ function exchangeTests(it: Test): void {
     await holds(await bench.open(), stored);
   });
 
-  it('a refused write does no harm to the next', async (bench) => {
+  it("accepts a write after a rejected one", async (bench) => {
     const store = await bench.open();
     await store.write(KEY, record(1), null);
     await rejects(store.write(KEY, record(2), record(3)), 'storage-conflict');
@@ -123,7 +133,7 @@ function exchangeTests(it: Test): void {
 }
 
 function competitionTests(it: Test): void {
-  it('of two that write at once exactly one wins, and the other is told', async (bench) => {
+  it("accepts exactly one of two concurrent writers and reports a conflict to the other", async (bench) => {
     const [one, two] = [await bench.open(), await bench.open()];
     let previous: Uint8Array | null = null;
     for (let round = 0; round < ROUNDS; round += 1) {
@@ -142,7 +152,7 @@ function competitionTests(it: Test): void {
     }
   });
 
-  it('writes that are asked for at once are done one after the other', async (bench) => {
+  it("applies overlapping writes in call order", async (bench) => {
     const store = await bench.open();
     const records = [1, 2, 3, 4, 5].map((number) => record(number));
     await Promise.all(
@@ -151,7 +161,7 @@ function competitionTests(it: Test): void {
     await holds(store, record(5));
   });
 
-  it('who reads beside a writer finds one record or the other, whole', async (bench) => {
+  it("never returns a partial record during a write", async (bench) => {
     const [writer, reader] = [await bench.open(), await bench.open()];
     const [ones, twos] = [1, 2].map((byte) => new Uint8Array(MAX_RECORD_BYTES).fill(byte));
     let previous: Uint8Array | null = null;
@@ -178,7 +188,7 @@ function competitionTests(it: Test): void {
 }
 
 function copyTests(it: Test): void {
-  it('bytes that change after they were handed over change nothing', async (bench) => {
+  it("is unaffected by mutating the arguments of write()", async (bench) => {
     const store = await bench.open();
     const [first, second] = [record(1), record(2)];
     const writing = store.write(KEY, first, null);
@@ -193,7 +203,7 @@ function copyTests(it: Test): void {
     await holds(store, record(2));
   });
 
-  it('bytes that were read belong to the reader', async (bench) => {
+  it("is unaffected by mutating the result of read()", async (bench) => {
     const store = await bench.open();
     await store.write(KEY, record(1), null);
     (await store.read(KEY))?.fill(0);
@@ -201,7 +211,7 @@ function copyTests(it: Test): void {
     await store.write(KEY, record(2), record(1));
   });
 
-  it('of bytes that are a view, only what is in view is stored', async (bench) => {
+  it("stores only the viewed part of a larger buffer", async (bench) => {
     const store = await bench.open();
     const buffer = Uint8Array.of(9, 1, 2, 3, 9);
     await store.write(KEY, buffer.subarray(1, 4), null);
@@ -211,7 +221,7 @@ function copyTests(it: Test): void {
     await store.write(KEY, record(2), buffer.subarray(1, 4));
   });
 
-  it('bytes whose slice shares memory, as that of a Node Buffer, are copied too', async (bench) => {
+  it("copies arrays whose slice() shares memory, such as a Node Buffer", async (bench) => {
     const store = await bench.open();
     const bytes = Sharing.from(record(1));
     const writing = store.write(KEY, bytes, null);
@@ -222,7 +232,7 @@ function copyTests(it: Test): void {
 }
 
 function boundTests(it: Test): void {
-  it('a record of none or of more than 64 KiB is refused, and changes nothing', async (bench) => {
+  it("rejects a record that is empty or larger than 64 KiB", async (bench) => {
     const store = await bench.open();
     for (const length of [0, MAX_RECORD_BYTES + 1]) {
       await rejects(store.write(KEY, new Uint8Array(length), null), 'RangeError');
@@ -233,7 +243,7 @@ function boundTests(it: Test): void {
     await holds(store, record(1));
   });
 
-  it('what is no record is refused, and to say nothing of the previous one is not to say that there is none', async (bench) => {
+  it("rejects a record that is not a Uint8Array, and an undefined previous record", async (bench) => {
     const store = await bench.open();
     const nothing = undefined as unknown as null;
     await rejects(store.write(KEY, record(1), nothing), 'TypeError');
@@ -243,7 +253,7 @@ function boundTests(it: Test): void {
     await holds(store, null);
   });
 
-  it('a key must be a text of 1 to 1024 characters', async (bench) => {
+  it("requires a key to be a string of 1 to 1024 characters", async (bench) => {
     const store = await bench.open();
     for (const key of ['', 'k'.repeat(1025)]) {
       await rejects(store.read(key), 'RangeError');
@@ -255,7 +265,7 @@ function boundTests(it: Test): void {
 }
 
 function keyTests(it: Test): void {
-  it('each key is a record of its own', async (bench) => {
+  it("keeps a separate record for each key", async (bench) => {
     const store = await bench.open();
     const accents = ['\u00e9', 'e\u0301'];
     const keys = ['a', 'A', 'a ', 'b', 'a/b', '../a', '__proto__', '0', '00', '\u0000', ...accents];
@@ -281,7 +291,7 @@ async function onBench<B extends StoreHarness>(
   }
 }
 
-/** Bytes that differ for other numbers. */
+/** Returns a record that is unique to `numbers`. */
 function record(...numbers: number[]): Uint8Array {
   return Uint8Array.of(7, ...numbers, 7);
 }
@@ -314,5 +324,5 @@ class Sharing extends Uint8Array<ArrayBuffer> {
 }
 
 const KEY = 'contract';
-/** Enough for a race that is lost one time in three to be lost nearly always. */
+/** Enough rounds to almost always catch a race that occurs one time in three. */
 const ROUNDS = 20;

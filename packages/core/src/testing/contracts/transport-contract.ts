@@ -2,22 +2,21 @@ import type { Lane, Transport } from '../../transport/transport.ts';
 import { type ContractSuite, check, equal, globalSuite, same } from './contract-suite.ts';
 import { Recorder } from './recorder.ts';
 
-/** What `transportContract` needs to know of a transport. */
+/** Options for {@link transportContract}. */
 export interface TransportContractOptions<B extends TransportHarness> {
   /**
-   * The functions of the test runner: `transportContract({ suite: { describe, it }, … })` with
-   * those of vitest, node:test, jest or mocha.
+   * The `describe` and `it` of Vitest, `node:test`, Jest or Mocha.
    * @defaultValue the global `describe` and `it`
    */
   readonly suite?: ContractSuite;
-  /** Called before each test: a fresh place in which transports can meet. */
+  /** Creates a harness with a fresh network before each test. */
   setup(): B | Promise<B>;
   /** Called after each test, when all its transports are closed. */
   teardown?(bench: B): void | Promise<void>;
   readonly capabilities: TransportCapabilities;
 }
 
-/** Makes the transports of one test, all of which can meet. */
+/** Creates the transports for one test. They must be able to reach each other. */
 export interface TransportHarness {
   /** A new transport, not yet started, for the node `id`. */
   transport(id: string): Transport;
@@ -25,19 +24,28 @@ export interface TransportHarness {
   readonly cluster?: string;
 }
 
-/** What may differ between transports. */
+/** Adapts the contract to a particular transport. */
 export interface TransportCapabilities {
   /** Largest message that the transport carries, at least 64 KiB. */
   readonly maxBytes: number;
   /** How long a link may take to come up, or a message to arrive. @defaultValue 5000 */
   readonly timeoutMs?: number;
-  /** How long to watch before saying that nothing more comes. @defaultValue 50 */
+  /** How long to wait before concluding that no more events will arrive. @defaultValue 50 */
   readonly quietMs?: number;
 }
 
 /**
- * Registers the tests that every transport must pass. Needs no particular test runner; each test
- * makes its own bench.
+ * Registers the conformance tests for a transport. Works with any runner that has `describe` and
+ * `it`.
+ *
+ * @param options - How to create transports, and their limits.
+ * @throws TypeError if `suite` is omitted and there are no global `describe` and `it`.
+ * @example
+ * transportContract({
+ *   suite: { describe, it },
+ *   setup: () => ({ transport: () => myTransport() }),
+ *   capabilities: { maxBytes: 64 * 1024 },
+ * });
  */
 export function transportContract<B extends TransportHarness>(
   options: TransportContractOptions<B>,
@@ -59,7 +67,7 @@ export function transportContract<B extends TransportHarness>(
 type Test = (title: string, body: (stage: Stage) => Promise<void>) => void;
 
 function linkTests(it: Test): void {
-  it('two transports of one cluster get a link, each told who is behind it if it is told', async (stage) => {
+  it("links two transports in a cluster, and any peer id it reports is correct", async (stage) => {
     const [one, two] = await stage.pair();
     for (const [end, otherId] of [
       [one, 'b'],
@@ -70,7 +78,7 @@ function linkTests(it: Test): void {
     }
   });
 
-  it('two simultaneous starts give exactly one link', async (stage) => {
+  it("creates exactly one link when both ends start simultaneously", async (stage) => {
     const [one, two] = [stage.start('a'), stage.start('b')];
     await stage.linked(one, two);
     await stage.quiet();
@@ -78,7 +86,7 @@ function linkTests(it: Test): void {
     equal(two.recorder.links.length, 1, 'links of the second');
   });
 
-  it('discovery is reported to a transport that is alone, and to one that is not', async (stage) => {
+  it("reports the end of discovery, with or without peers", async (stage) => {
     const one = stage.start('a');
     await stage.until(one, 'discovery 0', () => discovered(one));
     equal(one.recorder.links.length, 0, 'links of a lone transport');
@@ -87,7 +95,7 @@ function linkTests(it: Test): void {
     await stage.until(two, 'discovery 0', () => discovered(two));
   });
 
-  it('a new link to the same node has a new key, and the late close of the old one leaves it up', async (stage) => {
+  it("gives a replacement link a new key and keeps it up when the old link closes", async (stage) => {
     const [one, two] = await stage.pair();
     const oldKey = stage.onlyLink(one);
     const again = stage.start('b');
@@ -113,19 +121,19 @@ function messageTests(it: Test): void {
     }
   });
 
-  it('an empty message arrives as an empty message or not at all, and does no harm', async (stage) => {
+  it("keeps working after an empty message", async (stage) => {
     const [one, two] = await stage.pair();
     one.transport.send(stage.onlyLink(one), new Uint8Array(0), 'control');
     await stage.delivers(one, two, 'control');
   });
 
-  it('order is kept within a lane', async (stage) => {
+  it("preserves order within a lane", async (stage) => {
     const [one, two] = await stage.pair();
     const key = stage.onlyLink(one);
     const sent: Record<Lane, number[]> = { control: [], data: [] };
     for (let index = 0; index < 200; index += 1) {
       const lane: Lane = index % 3 === 0 ? 'data' : 'control';
-      // Sizes differ, so that a transport that sends large ones another way is found out.
+      // Varying sizes exposes a transport that sends large messages by a separate path.
       const bytes = new Uint8Array(index % 5 === 0 ? 20_000 : 3);
       bytes.set([lane === 'data' ? 1 : 0, index >> 8, index & 255]);
       if (one.transport.send(key, bytes, lane) !== 'dropped') sent[lane].push(index);
@@ -150,7 +158,7 @@ function sizeTests(it: Test): void {
     });
   });
 
-  it('a message that is larger than any buffer is refused, not thrown', async (stage) => {
+  it("keeps working without throwing when its buffers overflow", async (stage) => {
     const [one, two] = await stage.pair();
     const key = stage.onlyLink(one);
     const part = new Uint8Array(Math.min(stage.capabilities.maxBytes, 8 * 1024 * 1024));
@@ -158,7 +166,7 @@ function sizeTests(it: Test): void {
     await stage.delivers(one, two, 'control');
   });
 
-  it('send to a link that does not exist says dropped', async (stage) => {
+  it("send() returns dropped for an unknown link", async (stage) => {
     const [one] = await stage.pair();
     equal(one.transport.send('no such link', Uint8Array.of(1), 'control'), 'dropped', 'result');
     const idle = stage.idle('c');
@@ -167,7 +175,7 @@ function sizeTests(it: Test): void {
 }
 
 function closeTests(it: Test): void {
-  it('a clean close shows at the other end as such, after the messages', async (stage) => {
+  it("reports a clean close to the peer after any pending messages", async (stage) => {
     const [one, two] = await stage.pair();
     const farKey = stage.onlyLink(two);
     one.transport.send(stage.onlyLink(one), Uint8Array.of(42), 'control');
@@ -181,7 +189,7 @@ function closeTests(it: Test): void {
     equal(two.recorder.of('linkDown')[0]?.why, 'closed', 'why the link went down');
   });
 
-  it('nothing is reported after close, send says dropped, and close can be repeated', async (stage) => {
+  it("after close(), reports nothing, drops sends, and allows closing again", async (stage) => {
     const [one, two] = await stage.pair();
     const key = stage.onlyLink(one);
     two.transport.send(stage.onlyLink(two), Uint8Array.of(7), 'control');
@@ -197,7 +205,7 @@ function closeTests(it: Test): void {
 }
 
 function abortTests(it: Test): void {
-  it('aborting the signal closes', async (stage) => {
+  it("closes when its signal aborts", async (stage) => {
     const [one, two] = await stage.pair();
     const [key, farKey] = [stage.onlyLink(one), stage.onlyLink(two)];
     one.abort();
@@ -306,7 +314,7 @@ class Stage {
     return actor.recorder.until(what, met, this.capabilities.timeoutMs ?? 5_000);
   }
 
-  /** Absence has no event: this is the one place that must wait for time to pass. */
+  /** Waits for a fixed time, which is the only way to observe that nothing happens. */
   quiet(): Promise<void> {
     return new Promise((resolve) => setTimeout(resolve, this.capabilities.quietMs ?? 50));
   }

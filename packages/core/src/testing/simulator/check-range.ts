@@ -1,6 +1,6 @@
 import { checkValue, formatValue, type Rule } from '../../base/validation.ts';
 
-/** @throws TypeError or RangeError that names the argument. */
+/** @throws TypeError or RangeError unless `value` is a number from `low` to `high`. */
 export function checkNumber(name: string, value: number, low: number, high: number): void {
   if (typeof value !== 'number')
     throw new TypeError(`${name} must be a number, got ${formatValue(value)}`);
@@ -8,7 +8,7 @@ export function checkNumber(name: string, value: number, low: number, high: numb
   throw new RangeError(`${name} must be from ${low} to ${high}, got ${value}`);
 }
 
-/** @throws TypeError or RangeError that names the argument. */
+/** @throws TypeError or RangeError unless `range` is an ordered pair of non-negative numbers. */
 export function checkRange(name: string, range: readonly [number, number]): void {
   checkValue(name, range, RANGE);
   const [low, high] = range;

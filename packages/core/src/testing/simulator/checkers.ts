@@ -1,13 +1,12 @@
 import type { ChangeReason, LeaveReason } from '../../base/reasons.ts';
 import type { FenceEntry } from './sim-fence.ts';
 
-/** A member as the checkers know it. */
 export interface Identity {
   readonly id: string;
   readonly instance: string;
 }
 
-/** What the simulator saw happen. `at` is virtual time, `local` the monotonic clock of `node`. */
+/** An input to the checkers. `at` is virtual time, and `local` is the node's monotonic time. */
 export type Observation =
   | {
       readonly type: 'change';
@@ -26,14 +25,14 @@ export type Observation =
       readonly reason: LeaveReason;
       readonly local: number;
     }
-  /** A message of `from` reached `node`. */
+  /** A message from `from` reached `node`. */
   | {
       readonly type: 'heard';
       readonly node: Identity;
       readonly from: Identity;
       readonly local: number;
     }
-  /** What a node's handle reads after something happened to the node. */
+  /** A snapshot of a node's public state, taken after it ran. */
   | {
       readonly type: 'read';
       readonly node: Identity;
@@ -44,9 +43,9 @@ export type Observation =
       readonly isOver: boolean;
       readonly memberCount: number;
     }
-  /** An application has said whether its node may lead. */
+  /** The application set the node's candidacy. */
   | { readonly type: 'candidacy'; readonly node: Identity; readonly isCandidate: boolean }
-  /** A `change` is told to an application whose latest term was that of `epoch`. */
+  /** A `change` event reached an application whose latest term had this `epoch`. */
   | {
       readonly type: 'term';
       readonly node: Identity;
@@ -54,48 +53,47 @@ export type Observation =
       readonly isAborted: boolean;
       readonly told: { readonly leader: Identity | null; readonly epoch: number };
     }
-  /** A node runs again after it stood still for `stalledMs` of its own time. */
+  /** A node resumed after a pause of `stalledMs` on its own clock. */
   | {
       readonly type: 'stalled';
       readonly node: Identity;
       readonly isSelf: boolean;
       readonly stalledMs: number;
     }
-  /** A node has been told that its page freezes, or is about to be told that it runs again. */
+  /** A node has just received `freeze`, or is about to receive `resume`. */
   | { readonly type: 'frozen'; readonly node: Identity; readonly isSelf: boolean }
-  /** A node ended: it said so (`left`), its links closed (`closed`), or it just stopped. */
+  /** A node left, closed its links, or crashed. */
   | { readonly type: 'ended'; readonly node: Identity; readonly how: 'left' | 'closed' | 'crashed' }
   /** The signaling server has reported that it lost a node. */
   | { readonly type: 'away'; readonly node: Identity }
   | { readonly type: 'started'; readonly node: Identity }
   | { readonly type: 'failed'; readonly node: Identity; readonly code: string | undefined }
   | { readonly type: 'fence'; readonly name: string; readonly entry: FenceEntry }
-  /** The nodes that say at one instant that they lead, in an election by votes. */
+  /** The nodes that claim a quorum lease at the same instant. */
   | { readonly type: 'leases'; readonly holders: readonly Identity[] }
-  /** The running tabs that say that they lead. */
+  /** The running tabs that claim leadership. */
   | {
       readonly type: 'claims';
       readonly claims: readonly { readonly node: Identity; readonly epoch: number }[];
       readonly at: number;
     }
-  /** The counter of a browser failed: once all tabs are closed, this epoch may come again. */
+  /** The browser's counter failed, so this epoch may be reused after all tabs close. */
   | { readonly type: 'unstored'; readonly epoch: number }
   | { readonly type: 'queue'; readonly what: string; readonly count: number; readonly max: number };
 
-/** Looks at everything that happens, and says what is wrong with it, if anything. */
+/** Checks an invariant. Returns a description of the violation, or `null`. */
 export type Checker = (observed: Observation) => string | null;
 
-/** What the checkers need to know of the cluster. */
 export interface CheckerOptions {
   readonly suspicionMs: number;
   readonly minLeaderSuspicionMs: number;
-  /** Whether an epoch has one author at most at all times: not so without votes (E3). */
+  /** Whether each epoch has at most one leader. Rank-based elections do not ensure this (E3). */
   readonly exclusiveEpochs: boolean;
-  /** Whether a node that is no candidate may have to lead: so in elections by votes (Q3). */
+  /** Whether a non-candidate may lead as a last resort, as in quorum elections (Q3). */
   readonly hasLastResort?: boolean;
 }
 
-/** All checkers in one, which gives the first complaint. */
+/** Combines all checkers into one that returns the first violation. */
 export function allCheckers(options: CheckerOptions): Checker {
   const [epochs, evictions] = [epochChecker(), evictionChecker(options)];
   const departures = [departureChecker(), duplicateChecker()];
@@ -104,7 +102,7 @@ export function allCheckers(options: CheckerOptions): Checker {
   const stalls = stallChecker(options.minLeaderSuspicionMs);
   const roster = rosterChecker();
   const [rivals, self, size] = [rivalChecker(), selfChecker(options.hasLastResort), sizeChecker()];
-  // Most of what happens is messages: each checker sees only what it looks at.
+  // Most observations are messages, so dispatch by type instead of running every checker.
   const checkers: Record<Observation['type'], readonly Checker[]> = {
     change: [epochs, self, evictions, changes, authors],
     memberjoin: [roster, size],
@@ -149,7 +147,7 @@ export function epochChecker(): Checker {
   };
 }
 
-/** E4: where one leader follows another, the epoch has risen. */
+/** E4: the epoch increases whenever the leader changes. */
 export function changeChecker(): Checker {
   const latest = new Map<string, { readonly leader: Identity; readonly epoch: number }>();
   const unstored = new Set<number>();
@@ -165,7 +163,7 @@ export function changeChecker(): Checker {
   };
 }
 
-/** E3: an epoch is claimed by its leader before others follow it, and once by one instance. */
+/** E3: a leader claims an epoch before others follow it, and never claims it twice. */
 export function authorChecker(exclusive: boolean): Checker {
   const authors = new Map<number, Set<string>>();
   const claimed = new Map<string, number>();
@@ -189,9 +187,9 @@ export function authorChecker(exclusive: boolean): Checker {
 }
 
 /**
- * E5, E8, E13: a node that says that it leads also names itself as the leader, may lead, has not ended,
- * and has not lost the lead of this epoch before: by its own word, or by a freeze. In elections by votes
- * a node that is no candidate may have to lead, when it alone knows the newest state (Q3).
+ * E5, E8, E13: a node that claims leadership names itself as leader, is a candidate, is still
+ * running, and has not already stepped down or been frozen in this epoch. With a quorum, a
+ * non-candidate may lead if it alone has the newest state (Q3).
  */
 export function selfChecker(hasLastResort = false): Checker {
   const unwilling = new Set<string>();
@@ -226,11 +224,11 @@ export function selfChecker(hasLastResort = false): Checker {
 }
 
 /**
- * E6: two nodes that say they lead in one epoch, and hear each other, come to a decision. Both may say so
- * as long as no message passes between them (E3), and a node that stood still gets all queued messages at
- * once. So this checker waits until messages have gone both ways for long enough. Every ping tells of the
- * claim: after thirty messages in each direction, in eight seconds, each node has heard of the other's
- * claim many times, though some of the messages are of other kinds.
+ * E6: two leaders of the same epoch resolve the conflict once they can communicate.
+ *
+ * Both may lead while partitioned (E3), and a paused node receives its queued messages in a burst.
+ * The checker therefore waits for both 30 messages in each direction and 8 seconds. Every ping
+ * carries the claim, so by then each node has seen the other's many times.
  */
 export function rivalChecker(): Checker {
   const leading = new Map<string, number>();
@@ -257,7 +255,7 @@ export function rivalChecker(): Checker {
   };
 }
 
-/** Q7: the signal of a term has aborted before a change is told that ends it. */
+/** Q7: a term's signal aborts before the `change` event that ends the term. */
 export function termChecker(): Checker {
   return (observed) => {
     if (observed.type !== 'term' || observed.isAborted) return null;
@@ -283,7 +281,7 @@ export function sizeChecker(): Checker {
   };
 }
 
-/** E8: a node that is frozen, or stood still for too long, does not say that it leads at any read. */
+/** E8: a node never claims leadership while frozen or after a long pause. */
 export function stallChecker(minLeaderSuspicionMs: number): Checker {
   return (observed) => {
     if (observed.type === 'frozen' && observed.isSelf) {
@@ -297,8 +295,8 @@ export function stallChecker(minLeaderSuspicionMs: number): Checker {
 }
 
 /**
- * M1, M7: each member that joins has left before, one instance of an id is in a roster at a time, and
- * one that has left by its own word or was replaced never comes back.
+ * M1, M7: joins and leaves alternate, a roster holds one instance per id, and an instance that left
+ * voluntarily or was replaced never returns.
  */
 export function rosterChecker(): Checker {
   const rosters = new Map<string, { present: Map<string, string>; final: Set<string> }>();
@@ -324,9 +322,9 @@ export function rosterChecker(): Checker {
 }
 
 /**
- * M5: no node evicts a member that it has heard within the suspicion window, and none gives up a leader for
- * its silence sooner than the shortest suspicion of a quiet one. Silence is counted in the judging node's
- * own time, from the last message that reached it.
+ * M5: a node neither evicts a member within the suspicion window nor abandons a silent leader
+ * before the minimum timeout. Silence is measured on the observer's clock, from the last message it
+ * received.
  */
 export function evictionChecker(
   options: Pick<CheckerOptions, 'suspicionMs' | 'minLeaderSuspicionMs'>,
@@ -336,7 +334,7 @@ export function evictionChecker(
   const away = new Set<string>();
   const judge = (what: string, of: Identity, by: Identity, local: number, minMs: number) => {
     const silence = local - (heard.get(by.instance)?.get(of.instance) ?? -Infinity);
-    // Half a millisecond for the arithmetic of clock rates.
+    // Allow half a millisecond for rounding errors from clock rates.
     if (silence >= minMs - 0.5) return null;
     return `M5: ${by.id} ${what} ${of.id} after ${Math.round(silence)} ms of silence`;
   };
@@ -359,7 +357,7 @@ export function evictionChecker(
   };
 }
 
-/** M5, M7: `leave` needs that the member left, and `gone` that it ended. */
+/** M5, M7: `leave` is reported only for a member that left, and `gone` for one that ended. */
 export function departureChecker(): Checker {
   const ended = new Map<string, 'left' | 'closed' | 'crashed'>();
   return (observed) => {
@@ -397,7 +395,7 @@ export function duplicateChecker(): Checker {
   };
 }
 
-/** X1: a fence admits rising epochs only, and one holder an epoch. */
+/** X1: a fence never admits a lower epoch, and admits one holder per epoch. */
 export function fenceChecker(): Checker {
   const latest = new Map<string, FenceEntry>();
   return (observed) => {
@@ -420,8 +418,8 @@ export function leaseChecker(): Checker {
 }
 
 /**
- * B5: a tab that leads in an older epoch than another one hears so within moments. Until then both may say
- * that they lead, as the newer leader has taken the lock from a tab that runs.
+ * B5: a tab steps down promptly once another leads in a newer epoch. The two may overlap briefly,
+ * because the lock can be stolen from a running tab.
  */
 export function claimChecker(): Checker {
   let newest = 0;
@@ -451,12 +449,12 @@ export function boundChecker(): Checker {
   };
 }
 
-/** Pings and pongs of a quarter of a minute, or of half of it when both ends ping. */
+/** About 15 seconds of pings and pongs, or half that when both ends ping. */
 const UNDECIDED_MESSAGES = 30;
 const UNDECIDED_MS = 8_000;
-/** Within so long a tab that runs hears that its lock was stolen. */
+/** How long a running tab may take to notice that its lock was stolen. */
 const ROBBED_MS = 50;
-/** Without a byte for so long a member can be suspected. */
+/** The silence after which a member can be suspected. */
 const QUIET_MS = 1_500;
 /** The shorter silence that suffices for a leader that the signaling server has lost (M17). */
 const AWAY_QUIET_MS = 1_000;

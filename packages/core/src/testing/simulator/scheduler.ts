@@ -1,4 +1,4 @@
-/** Something that happens at one instant of virtual time. */
+/** A callback scheduled in virtual time. */
 export interface Task {
   readonly at: number;
   /** Ties are broken by the order of scheduling, so that the same run repeats exactly. */
@@ -19,7 +19,7 @@ export class Scheduler {
     return this.#now;
   }
 
-  /** How many tasks wait, cancelled ones included until their time has come. */
+  /** The number of queued tasks. Canceled tasks count until they are due. */
   get size(): number {
     return this.#heap.length;
   }
@@ -43,7 +43,7 @@ export class Scheduler {
     return null;
   }
 
-  /** Moves the clock on when nothing more is due by then. */
+  /** Advances the clock. No task may be due before `at`. */
   advanceTo(at: number): void {
     this.#now = Math.max(this.#now, at);
   }

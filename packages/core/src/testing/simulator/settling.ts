@@ -1,7 +1,6 @@
 /**
- * Lets promises settle between two events of a simulation, however long the chains of promises are.
- * A turn of the platform's task queue does that, and so does a tick of Node's, which runs when no
- * microtask is left and costs a fifth.
+ * Drains the microtask queue between simulation events, however long the promise chains are. Uses
+ * `process.nextTick` where available, which costs a fifth as much as an event loop turn.
  */
 export class Settling {
   readonly #channel = new MessageChannel();

@@ -14,22 +14,22 @@ import { between, type Random } from './sim-random.ts';
 export interface SimBrowserParts {
   readonly scheduler: Scheduler;
   readonly random: Random;
-  /** Shortest and longest time of a message between a page and the browser, or another page. */
+  /** The latency range between a page and the browser process or another page. */
   readonly latencyMs: readonly [number, number];
-  /** Tells of thefts as WebKit does: see {@link SimPageLocks}. @defaultValue false */
+  /** Reports stolen locks late, like WebKit. See {@link SimPageLocks}. @defaultValue false */
   readonly isWebKit?: boolean;
   readonly watcher: SimBrowserWatcher;
 }
 
-/** Who is told what happens in a simulated browser. */
+/** Observes a simulated browser. */
 export interface SimBrowserWatcher {
-  /** For the trace: a page gets or loses a lock, or `sim` has done something. */
+  /** Adds a lock change or an injected fault to the trace. */
   told(id: string, what: string): void;
   /** A message reaches a page. */
   delivered(to: SimPage, from: SimPage, data: unknown): void;
 }
 
-/** One simulated browser: what its pages share, and how that fails. */
+/** A simulated browser: the locks, channels and counter that its pages share. */
 export class SimBrowser {
   /** @internal */
   readonly counter: SimCounter;
@@ -56,15 +56,17 @@ export class SimBrowser {
     });
   }
 
-  /** From now on the durable counter of the pages fails like this; `null` repairs it. */
+  /** Sets how the durable epoch counter fails. Pass `null` to repair it. */
   failCounter(failure: CounterFailure): void {
     this.#watcher.told('sim', `counter ${failure ?? 'ok'}`);
     this.counter.failure = failure;
   }
 
   /**
-   * Foreign code of the origin steals every held lock whose name ends like this, and keeps it for so
-   * many milliseconds.
+   * Simulates unrelated same-origin code that steals locks.
+   *
+   * @param ending - Every held lock whose name has this suffix is stolen.
+   * @param holdMs - How long the stolen locks are held.
    */
   steal(ending: string, holdMs = 0): void {
     this.#watcher.told('sim', `steal ${ending} for ${holdMs} ms`);
@@ -94,12 +96,12 @@ export class SimBrowser {
   }
 }
 
-/** Pages of one id, one after the other, are different clients. */
+/** Strips the prefix that distinguishes successive pages with the same id. */
 function idOf(clientId: string): string {
   return clientId.slice(clientId.indexOf('/') + 1);
 }
 
-/** One page of a simulated browser, or one worker of it. */
+/** A page or worker in a simulated browser. */
 export class SimPage extends SimHost implements Browser, ChannelPage {
   readonly id: string;
   readonly locks: SimPageLocks;
@@ -110,7 +112,7 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
   readonly #toBrowser: SimPipe;
   #listener: (event: PageEvent) => void = () => undefined;
   #isHidden = false;
-  /** After a hang the tasks from this source wait until then. */
+  /** After a hang, tasks from `source` are delayed until `until`. */
   #late: { readonly source: Source; readonly until: number } | null = null;
 
   /** @internal */
@@ -154,7 +156,7 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     });
   }
 
-  /** As `performance.now()`, which knows nothing of the wall clock. */
+  /** Like `performance.now()`, this ignores the wall clock. */
   override now(): number {
     return this.clock.now();
   }
@@ -194,7 +196,7 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     super.resume(first);
   }
 
-  /** The page is gone: its locks are free. */
+  /** Destroys the page and releases its locks. */
   override stop(): void {
     if (this.isStopped) return;
     super.stop();
@@ -212,7 +214,7 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     });
   }
 
-  /** Within one source tasks keep their order; no browser promises one between locks and channels. */
+  /** Tasks are ordered within a source, but browsers do not order locks relative to channels. */
   #arriveFrom(source: Source, happen: () => void): void {
     this.arrive(() => {
       const { scheduler } = this.#browser.timing;
@@ -223,12 +225,12 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
   }
 }
 
-/** As the shipped worker does. */
+/** Matches the real worker timer. */
 const TICK_MS = 500;
 
 type Source = 'locks' | 'channels';
 
 /** Which source is late after a hang; half of the time none is. */
 const SOURCES: readonly (Source | null)[] = ['locks', 'channels', null, null];
-/** Long enough for all that has waited from the other source. */
+/** Long enough for the other source's backlog to run first. */
 const LATE_MS = 1;

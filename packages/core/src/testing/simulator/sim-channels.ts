@@ -1,10 +1,10 @@
 import type { TabChannel } from '../../tabs/browser.ts';
 import { SimPipe, type SimPipeTiming } from './sim-pipe.ts';
 
-/** A page, as far as messages need to know it. */
+/** The part of a page that channels use. */
 export interface ChannelPage {
   readonly isStopped: boolean;
-  /** Runs a task of the page, now or when the page goes on. */
+  /** Runs a task in the page, immediately or when the page resumes. */
   arriveMessage(happen: () => void): void;
 }
 
@@ -13,7 +13,7 @@ export class SimChannels<Page extends ChannelPage> {
   readonly #timing: SimPipeTiming;
   readonly #delivered: (to: Page, from: Page, data: unknown) => void;
   readonly #open = new Set<SimChannel<Page>>();
-  /** What a page sends to another one arrives in order, whatever the channels. */
+  /** Messages between two pages are ordered, even across channels. */
   readonly #pipes = new WeakMap<Page, WeakMap<Page, SimPipe>>();
 
   constructor(timing: SimPipeTiming, delivered: (to: Page, from: Page, data: unknown) => void) {
@@ -38,7 +38,7 @@ export class SimChannels<Page extends ChannelPage> {
 
   /** @throws when the value cannot be copied. */
   post(from: SimChannel<Page>, message: unknown): void {
-    // Copied at once: the sender may change it right after.
+    // Clone immediately, since the sender may mutate the message afterward.
     const copy = structuredClone(message);
     if (from.page.isStopped) return;
     for (const to of this.#open) {

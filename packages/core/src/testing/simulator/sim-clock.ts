@@ -1,23 +1,23 @@
 import type { Scheduler } from './scheduler.ts';
 
-/** How the clocks of a node are wrong. */
+/** Clock skew and drift for a node. */
 export interface SimClockFault {
-  /** How far the wall clock jumps, in milliseconds; negative is back. @defaultValue 0 */
+  /** How far the wall clock jumps, in milliseconds. May be negative. @defaultValue 0 */
   readonly jumpMs?: number;
-  /** How fast its monotonic clock and its timers run from now on; 1 is right. */
+  /** The speed of the node's monotonic clock and timers, where 1 is accurate. */
   readonly rate?: number;
 }
 
 /**
- * The two clocks of one simulated node: a monotonic one, which does not begin at zero, and a wall
- * clock, which can jump. Both run at `rate`. Before `startAt` both stand still.
+ * A node's monotonic clock, which has an arbitrary origin, and its wall clock, which can jump. Both
+ * start at `startAt` and run at `rate`.
  */
 export class SimClock {
   readonly #scheduler: Scheduler;
   #rate = 1;
   /** How far the wall clock is ahead of the monotonic one. */
   #wallOffsetMs: number;
-  /** Where the monotonic clock stood when its rate was last set. */
+  /** The monotonic clock's reading when its rate was last set. */
   #anchor: { readonly at: number; readonly local: number };
 
   constructor(scheduler: Scheduler, startAt: number, offsetMs: number) {
@@ -60,5 +60,5 @@ export class SimClock {
   }
 }
 
-/** When simulations begin: any date that is plausible and easy to recognise, here 2027-01-15. */
+/** The wall-clock start of every simulation: 2027-01-15, a plausible and recognizable value. */
 const WALL_EPOCH_MS = 1_800_000_000_000;

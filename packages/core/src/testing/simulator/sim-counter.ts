@@ -1,12 +1,12 @@
 import type { Scheduler } from './scheduler.ts';
 import { between, type Random } from './sim-random.ts';
 
-/** How the counter fails; `slow`: it takes seconds; `null`: it works. */
+/** A counter's failure mode. `slow` takes seconds per write, and `null` means healthy. */
 export type CounterFailure = 'full' | 'refused' | 'slow' | null;
 
 /**
- * The durable number of one simulated browser. It survives everything, one count comes after the
- * other, and what a page has asked for is done even if that page is no more.
+ * A simulated browser's durable counter. Increments are serialized, and complete even if the
+ * requesting page has closed.
  */
 export class SimCounter {
   readonly #scheduler: Scheduler;
@@ -20,7 +20,7 @@ export class SimCounter {
     this.#random = random;
   }
 
-  /** `answer` gets the number, or why there is none. */
+  /** Increments the counter past `above`, then passes the new value or an error to `answer`. */
   count(above: number, answer: (outcome: number | DOMException) => void): void {
     const takesMs = between(this.#random, this.failure === 'slow' ? SLOW_MS : WRITE_MS);
     this.#freeAt = Math.max(this.#freeAt, this.#scheduler.now) + takesMs;
@@ -37,5 +37,5 @@ export class SimCounter {
 
 /** A durable write of a small record, on flash. */
 const WRITE_MS = [1, 8] as const;
-/** As on a disk that something else keeps busy. */
+/** A write on a heavily loaded disk. */
 const SLOW_MS = [1_000, 4_000] as const;

@@ -4,35 +4,35 @@ import type { Identity } from './checkers.ts';
 import type { SimHost, SimHostParts } from './sim-host.ts';
 import type { SimNodeOptions } from './sim-node.ts';
 
-/** What the nodes of a simulation run on and have between them: a network, or one browser. */
+/** What simulated nodes run in: a network of computers, or a single browser. */
 export interface SimEnvironment {
-  /** A computer or a page, for one start of a node. */
+  /** Creates a computer or page for one node instance. */
   place(id: string, host: SimHostParts): SimPlace;
-  /** Some host runs again after it stood still, and has got what was queued. */
+  /** Called after any host resumes from a pause. */
   resumed(): void;
 }
 
-/** Where one started node runs. */
+/** Where one node instance runs. */
 export interface SimPlace {
   readonly host: SimHost;
-  /** Starts the shipped runtime. */
+  /** Starts the production runtime. */
   start(options: SimNodeOptions): MeshNode;
-  /** The host has stopped without a word. */
+  /** Called after the host crashes. */
   crashed(): void;
-  /** The host runs again after it stood still. */
+  /** Called when the host resumes from a pause. */
   resumed(): void;
   /** Delivers a hint about this node to every node that has a link to it. */
   hintOthers(kind: Hint): void;
 }
 
-/** Who is told what passes between the nodes. */
+/** Observes traffic between nodes. */
 export interface SimEnvironmentWatcher {
-  /** A message has arrived; `what` it was, for the trace. */
+  /** A message arrived. `what` describes it for the trace. */
   heard(to: Identity, from: Identity, local: number, what: () => string): void;
-  /** All that connected the node with others is closed. */
+  /** All of the node's links have closed. */
   closed(node: Identity): void;
   /** A tab leads in an epoch that could not be stored. */
   unstored(epoch: number): void;
-  /** Something else that the trace shows. */
+  /** Adds a line to the trace. */
   told(id: string, what: string): void;
 }

@@ -22,7 +22,7 @@ export class SimFence {
     this.#record = record;
   }
 
-  /** Everything that was asked of the fence, oldest first. */
+  /** Every admission attempt, oldest first. */
   get log(): readonly FenceEntry[] {
     return this.#log;
   }
@@ -32,7 +32,7 @@ export class SimFence {
     return this.#mark.epoch;
   }
 
-  /** Judges a token; an admitted one raises the mark in the same step. */
+  /** Returns the verdict on a token. Admitting it atomically raises the high-water mark. */
   admit(token: FencingToken): FenceVerdict {
     const verdict = verdictOn(token, this.#mark);
     if (verdict === 'admitted') this.#mark = token;

@@ -5,19 +5,18 @@ import { checkNumber } from './check-range.ts';
 import type { Scheduler, Task } from './scheduler.ts';
 import type { SimClock, SimClockFault } from './sim-clock.ts';
 
-/** What a simulated host is made of. */
 export interface SimHostParts {
   readonly scheduler: Scheduler;
   readonly clock: SimClock;
   readonly random: () => number;
   readonly startAt: number;
-  /** Called whenever code of the host is about to run. */
+  /** Called just before code runs on the host. */
   readonly ran: () => void;
 }
 
 /**
- * The computer, or the page, that one started node runs on: its clocks, its timers, and whether it
- * runs at all. While it is paused, what happens to it is queued.
+ * The computer or page that runs one node instance, with its clocks and timers. Events are queued
+ * while it is paused.
  */
 export class SimHost implements Host {
   readonly clock: SimClock;
@@ -30,7 +29,7 @@ export class SimHost implements Host {
   #now: (() => number) | null = null;
   #condition: 'running' | 'paused' | 'stopped' = 'running';
   #held: (() => void)[] = [];
-  /** How many of the queued tasks have still to run. */
+  /** The number of tasks from the last pause that have yet to run. */
   #releasingCount = 0;
   #throttleMs = 0;
   #phaseMs = 0;
@@ -47,7 +46,7 @@ export class SimHost implements Host {
     return this.#condition;
   }
 
-  /** As the shipped clock reads the two: a wall clock that jumps ahead is taken for sleep. */
+  /** Like the production clock, treats a forward jump of the wall clock as system sleep. */
   now(): number {
     this.#now ??= sleepAwareClock(
       () => this.clock.now(),
@@ -85,7 +84,7 @@ export class SimHost implements Host {
     for (const listener of [...this.#listeners]) listener(kind);
   }
 
-  /** Something comes from outside: it happens now, when the host resumes, or never. */
+  /** Runs an external event. It is queued if the host is paused, and dropped if it has stopped. */
   arrive(happen: () => void): void {
     if (this.#condition === 'running') {
       this.#ran();
@@ -99,7 +98,7 @@ export class SimHost implements Host {
     return this.#held.length;
   }
 
-  /** It runs, and all that came while it was paused has happened. */
+  /** Whether the host is running and has drained the backlog from its last pause. */
   get isCaughtUp(): boolean {
     return this.#condition === 'running' && this.#releasingCount === 0;
   }
@@ -108,7 +107,7 @@ export class SimHost implements Host {
     if (this.#condition === 'running') this.#condition = 'paused';
   }
 
-  /** After `first`, what was queued happens, each in its own task; then the overdue timers fire. */
+  /** Runs `first`, then each queued event in its own task, then any overdue timers. */
   resume(first: () => void): void {
     if (this.#condition !== 'paused') return;
     this.#condition = 'running';
@@ -126,7 +125,7 @@ export class SimHost implements Host {
     this.#resetTimers();
   }
 
-  /** Final. */
+  /** Stops the host permanently. */
   stop(): void {
     this.#condition = 'stopped';
     this.#held = [];
@@ -134,14 +133,14 @@ export class SimHost implements Host {
     for (const timer of [...this.#timers]) this.#clear(timer);
   }
 
-  /** From now on timers fire on a grid of so many milliseconds only; 0 ends it. */
+  /** Aligns timers to multiples of `intervalMs`. Pass 0 to stop throttling. */
   throttle(intervalMs: number, phaseMs = 0): void {
     this.#throttleMs = intervalMs;
     this.#phaseMs = phaseMs;
     this.#resetTimers();
   }
 
-  /** @throws TypeError or RangeError that names what is wrong. */
+  /** @throws TypeError or RangeError if `jumpMs` or `rate` is invalid. */
   setClock({ jumpMs = 0, rate }: SimClockFault): void {
     checkNumber('jumpMs', jumpMs, -Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
     if (rate !== undefined) checkNumber('rate', rate, 1e-3, 1e3);

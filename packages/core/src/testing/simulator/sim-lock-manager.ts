@@ -1,24 +1,21 @@
-/** What a page asks of the lock manager, and holds once that grants it. */
+/** A pending or granted lock request. */
 export interface LockClaim {
   readonly name: string;
   readonly mode: LockMode;
   readonly clientId: string;
   readonly how: 'wait' | 'steal' | 'ifAvailable';
-  /** `isHeld` is false when the lock is not free, and the page did not want to wait. */
+  /** `isHeld` is false if an `ifAvailable` request found the lock taken. */
   answered(isHeld: boolean): void;
   stolen(): void;
 }
 
-/**
- * The Web Locks of one simulated browser, as its own process keeps them: it knows at once who holds
- * what. The pages hear of it later.
- */
+/** The authoritative Web Locks state in the browser process. Pages learn of changes later. */
 export class SimLockManager {
   readonly #told: (clientId: string, what: string) => void;
   #held: LockClaim[] = [];
   #waiting: LockClaim[] = [];
 
-  /** `told`: who gets or loses which lock, for the trace. */
+  /** @param trace - Records each grant and steal. */
   constructor(told: (clientId: string, what: string) => void) {
     this.#told = told;
   }
@@ -35,12 +32,12 @@ export class SimLockManager {
     this.#grant();
   }
 
-  /** Gives the lock back, or the place in its queue. Nothing, when it was stolen meanwhile. */
+  /** Releases a lock or cancels a pending request. Does nothing if the lock was stolen. */
   giveBack(claim: LockClaim): void {
     this.#keep((other) => other !== claim);
   }
 
-  /** Gives back all locks of a page that has ended. */
+  /** Releases all locks of a closed page. */
   ended(clientId: string): void {
     this.#keep((claim) => claim.clientId !== clientId);
   }
@@ -64,7 +61,7 @@ export class SimLockManager {
     }
   }
 
-  /** Grants locks in the order of the requests: a shared one overtakes no exclusive one that waits. */
+  /** Grants locks in request order, so a shared request never overtakes an exclusive one. */
   #grant(): void {
     const passed: LockClaim[] = [];
     const granted: LockClaim[] = [];

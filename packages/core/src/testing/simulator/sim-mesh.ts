@@ -10,7 +10,7 @@ import { between, type Random, seededRandom } from './sim-random.ts';
 import { SimStore } from './sim-store.ts';
 import { describeBytes } from './trace.ts';
 
-/** Computers with a network between them, and a durable store each. */
+/** Networked computers, each with a durable store. */
 export class SimMesh implements SimEnvironment {
   readonly net: SimNet;
   readonly network: SimNetwork;
@@ -67,12 +67,12 @@ export class SimMesh implements SimEnvironment {
     };
   }
 
-  /** A host runs again: links that could not be made are tried anew. */
+  /** Retries the links that could not be established during a pause. */
   resumed(): void {
     this.network.redial();
   }
 
-  /** The durable store of a node: it survives its crashes. */
+  /** Returns a node's store, which survives crashes. */
   store(id: string): SimStore {
     const known = this.#stores.get(id);
     if (known !== undefined) return known;
@@ -87,7 +87,7 @@ export class SimMesh implements SimEnvironment {
     return store;
   }
 
-  /** What the node had stored is gone. */
+  /** Erases a node's store. */
   forget(id: string): void {
     this.#stores.delete(id);
   }
@@ -95,5 +95,5 @@ export class SimMesh implements SimEnvironment {
 
 /** A durable write of a small record, on flash. */
 const DISK_MS = [1, 8] as const;
-/** Its own stream of the seed: how often a disk is asked shall not change what the network does. */
+/** A separate random stream, so that disk activity does not affect the network. */
 const DISK_STREAM = 2 ** 31;

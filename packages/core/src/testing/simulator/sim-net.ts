@@ -2,7 +2,7 @@ import { BOOLEAN, checkOptions, integer } from '../../base/validation.ts';
 import { checkNumber, checkRange } from './check-range.ts';
 import type { SimNetwork } from './sim-network.ts';
 
-/** The faults of a simulated network. Nodes are not notified, except by `reconnect()`. */
+/** Injects network faults. Nodes are not notified, except by `reconnect()`. */
 export class SimNet {
   readonly #network: SimNetwork;
   readonly #ids: () => readonly string[];
@@ -15,7 +15,7 @@ export class SimNet {
     this.#act = act;
   }
 
-  /** Nothing passes between two nodes; with `oneWay`, nothing from the first to the second. */
+  /** Drops all traffic between two nodes or, with `oneWay`, from the first to the second. */
   cut(from: string, to: string, options: { readonly oneWay?: boolean } = {}): void {
     checkOptions({ oneWay: BOOLEAN }, options, 'sim.net.cut()');
     const { oneWay = false } = options;
@@ -24,7 +24,7 @@ export class SimNet {
     this.#network.cut(from, to, oneWay);
   }
 
-  /** Takes back the cuts between two nodes, in both directions. */
+  /** Removes the cuts between two nodes, in both directions. */
   join(one: string, two: string): void {
     this.#check(one, two);
     this.#act(`join ${one} -- ${two}`);
@@ -32,8 +32,8 @@ export class SimNet {
   }
 
   /**
-   * Nothing passes between nodes of different groups, and nothing else is cut. The nodes that are in none of
-   * these groups form one more. Nodes that are added later hear all others.
+   * Partitions the network into groups, replacing any earlier cuts. Unlisted nodes form one more
+   * group. Nodes added later can reach every node.
    */
   partition(groups: readonly (readonly string[])[]): void {
     this.#check(...groups.flat());
@@ -89,7 +89,7 @@ export class SimNet {
     this.#network.lossRate = rate;
   }
 
-  /** From now on messages take from `low` to `high` milliseconds. */
+  /** Sets the range of message latency, in milliseconds. */
   latency(range: readonly [low: number, high: number]): void {
     checkRange('latency', range);
     this.#act(`latency ${range.join('-')}`);

@@ -10,17 +10,17 @@ import type { Scheduler } from './scheduler.ts';
 import type { SimHost } from './sim-host.ts';
 import { between, type Random } from './sim-random.ts';
 
-/** What the network has carried for one node; sizes are of payloads, without any framing. */
+/** A node's traffic totals. Sizes count payloads only, without framing. */
 export interface SimStats {
   readonly messagesSent: number;
   readonly bytesSent: number;
   readonly messagesReceived: number;
   readonly bytesReceived: number;
-  /** Messages that this node sent and that cuts, loss or dead hosts swallowed. */
+  /** Messages from this node that were lost to cuts, packet loss or crashed hosts. */
   readonly messagesLost: number;
 }
 
-/** Who watches the network, for the trace and the checkers. */
+/** Observes the network for the trace and the checkers. */
 export interface SimNetworkWatcher {
   delivered(to: SimTransport, from: SimTransport, lane: Lane, bytes: Uint8Array): void;
   closed(transport: SimTransport): void;
@@ -38,7 +38,7 @@ export class SimNetwork {
   lossRate = 0;
   duplicateRate = 0;
   reorderRate = 0;
-  /** By the id of a sender: the nodes that do not hear it. */
+  /** The receivers that each sender cannot reach, by id. */
   readonly #cuts = new Map<string, Set<string>>();
   /** Buffer capacity of each stalled direction, by sender id and then by receiver id. */
   readonly #stalls = new Map<string, Map<string, number>>();
@@ -132,12 +132,12 @@ export class SimNetwork {
     return 'queued';
   }
 
-  /** Links that could not be made before are tried again: a cut has ended, or a host has resumed. */
+  /** Retries pending links after a cut ends or a host resumes. */
   redial(): void {
     for (const transport of this.#present.values()) transport.redial();
   }
 
-  /** A started transport can be found from here on, and finds the others one latency later. */
+  /** Makes a transport discoverable. It discovers the others after one network delay. */
   announce(transport: SimTransport): void {
     this.#present.set(transport.id, transport);
     this.scheduler.schedule(this.scheduler.now + this.latency(), () => {
@@ -147,13 +147,13 @@ export class SimNetwork {
     });
   }
 
-  /** From now on no node finds the transport, or waits for a link to it. */
+  /** Removes a transport from discovery and cancels pending links to it. */
   forget(transport: SimTransport): void {
     if (this.#present.get(transport.id) === transport) this.#present.delete(transport.id);
     for (const other of this.#present.values()) other.giveUp(transport);
   }
 
-  /** Both ends learn of the link in the same instant; an older link to the same node ends. */
+  /** Opens a link at both ends simultaneously, replacing any older link between the nodes. */
   link(one: SimTransport, two: SimTransport): void {
     this.#linkCount += 1;
     const near = new LinkEnd(`${two.id}#${this.#linkCount}`, one);
@@ -172,7 +172,7 @@ export class SimNetwork {
       stats.messagesLost += 1;
       return;
     }
-    // A copy: two nodes must not see each other's memory.
+    // Copy the bytes so that nodes never share memory.
     this.#carry(from, bytes.slice(), lane);
     if (this.duplicateRate > 0 && this.random() < this.duplicateRate) {
       this.#carry(from, bytes.slice(), lane);
@@ -192,7 +192,7 @@ export class SimNetwork {
 
   #arrive(from: LinkEnd, bytes: Uint8Array, lane: Lane): void {
     const to = from.remote as LinkEnd;
-    // A cut also swallows what is on its way.
+    // A cut also drops messages in flight.
     if (this.isCut(from.owner.id, to.owner.id) || to.owner.host.condition === 'stopped') {
       this.stats(from.owner.id).messagesLost += 1;
       return;
@@ -207,7 +207,7 @@ export class SimNetwork {
     });
   }
 
-  /** A clean close travels behind everything that was sent before it. */
+  /** Delivers a clean close after all messages sent before it. */
   closeLink(end: LinkEnd): void {
     const remote = end.remote as LinkEnd;
     const { control, data } = end.arrivesAt;
@@ -219,7 +219,7 @@ export class SimNetwork {
   }
 }
 
-/** The transport of one started node. */
+/** The transport of one node instance. */
 export class SimTransport implements Transport {
   readonly id: string;
   readonly host: SimHost;
@@ -280,7 +280,7 @@ export class SimTransport implements Transport {
     this.#links.clear();
   }
 
-  /** The host stops without a word: links stay up at their other ends. */
+  /** Stops silently, so peers still see their links as up. */
   crash(): void {
     this.#handler = null;
     this.#network.forget(this);
@@ -354,7 +354,7 @@ export class SimTransport implements Transport {
     const network = this.#network;
     network.scheduler.schedule(network.scheduler.now + network.latency(), () => {
       if (!this.#pending.has(other)) return;
-      // Both ends must run and hear each other to make a link; otherwise it waits for a redial.
+      // A link needs both ends running and mutually reachable. Otherwise, wait for a redial.
       if (!this.#isRunning() || !other.#isRunning()) return;
       if (network.isCut(this.id, other.id) || network.isCut(other.id, this.id)) return;
       network.link(this, other);
@@ -380,7 +380,7 @@ class LinkEnd {
   readonly owner: SimTransport;
   remote: LinkEnd | null = null;
   isUp = true;
-  /** When the latest message of each lane arrives at the other end: none overtakes it. */
+  /** The arrival time of each lane's latest message, which keeps the lane in order. */
   readonly arrivesAt: Record<Lane, number> = { control: 0, data: 0 };
   /** Messages waiting for a stall to end. */
   readonly buffered: Record<Lane, Uint8Array[]> = { control: [], data: [] };

@@ -13,46 +13,46 @@ export interface SimEvent {
   /** Virtual milliseconds. */
   readonly at: number;
   readonly type: string;
-  /** Of `change`: id of the leader, `null` for nobody. */
+  /** For `change`: the leader's id, or `null` if there is no leader. */
   readonly leader?: string | null;
   readonly previous?: string | null;
   readonly epoch?: number;
-  /** Of events about a member: its id. */
+  /** For member events: the member's id. */
   readonly member?: string;
   readonly reason?: string;
-  /** Of `statechange`. */
+  /** For `statechange`: the new state. */
   readonly state?: string;
-  /** Of `violation`: the rule; of `fault`: the code. */
+  /** The rule of a `violation`, or the code of a `fault`. */
   readonly code?: string;
 }
 
-/** A node in a simulation: the public node, and what it has reported so far. */
+/** A regular node that also records its events. */
 export type SimNode = MeshNode & {
   /** Public events of the node and of its leadership, oldest first. */
   readonly events: readonly SimEvent[];
 };
 
-/** Options of one simulated node; those of the simulation unless given. */
+/** Options for one simulated node. They override those of the simulation. */
 export interface SimNodeOptions
   extends Partial<Omit<JoinOptions, 'cluster' | 'transport' | 'id' | 'election' | 'signal'>> {
   readonly election?: () => Strategy | Quorum;
   readonly detection?: Partial<Detection>;
   /** As in `join()` from `@doyen/core/tabs`. Only for `engine: 'tabs'`. */
   readonly hangTimeoutMs?: number;
-  /** `false`: it has no store, so that it only observes where voters decide. */
+  /** If `false`, the node has no store and only observes quorum elections. */
   readonly voter?: boolean;
-  /** How its clocks are wrong from the beginning on, as in `sim.clock()`. */
+  /** Initial clock skew and drift, as in `sim.clock()`. */
   readonly clock?: SimClockFault;
 }
 
-/** Who is told what happens to a node. */
+/** Observes a node. */
 export interface SimNodeWatcher {
   recorded(event: SimEvent): void;
   observed(observation: Observation): void;
   now(): number;
 }
 
-/** Records what the node reports, and tells the watcher what the checkers want to know. */
+/** Records a node's events and forwards observations for the checkers to `watcher`. */
 export function watchNode(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): SimNode {
   const events: SimEvent[] = [];
   record(node, (event) => {
@@ -64,12 +64,11 @@ export function watchNode(node: MeshNode, host: SimHost, watcher: SimNodeWatcher
   return Object.defineProperty(node, 'events', { value: events, enumerable: true }) as SimNode;
 }
 
-/** How the leader is found: by votes, or by rank. */
 export function electionMode(election: JoinOptions['election']): 'quorum' | 'rank' {
   return election && 'elect' in election ? 'quorum' : 'rank';
 }
 
-/** What the checkers may read of a node after something happened to it. */
+/** Takes a snapshot of a node's public state for the checkers. */
 export function readOf(node: MeshNode): Observation {
   const { isSelf, epoch, current } = node.leadership;
   return {
@@ -114,7 +113,7 @@ function recordVoters(node: MeshNode, add: (event: Omit<SimEvent, 'at'>) => void
 function observe(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): void {
   watcher.observed({ type: 'started', node });
   const leave = node.leave.bind(node);
-  // The test, the node's own code and its signal all call this function. No simulated page goes for good.
+  // Every departure goes through leave(), because simulated pages never unload.
   node.leave = () => {
     watcher.observed({ type: 'ended', node, how: 'left' });
     return leave();

@@ -13,39 +13,41 @@ import type { Quorum } from '../../mesh/quorum.ts';
 import { checkNumber, checkRange } from './check-range.ts';
 import type { SimNodeOptions } from './sim-node.ts';
 
-/** Options of {@link simulate}; what is not named here goes to every node as in `join()`. */
+/** The options of `simulate()` that do not refer to the simulation itself. */
 export interface SimSettings extends SimNodeOptions {
-  /** A whole number from 0: equal seeds and equal calls give equal runs, to the byte. */
+  /** An unsigned 32-bit integer. The same seed and calls reproduce a run exactly. */
   readonly seed: number;
-  /** How many nodes (`n1`, `n2`, …), or which. @defaultValue 3 */
+  /** A node count (named `n1`, `n2`, …), or a list of nodes. @defaultValue 3 */
   readonly nodes?: number | readonly (string | ({ readonly id: string } & SimNodeOptions))[];
   /**
-   * `mesh`: computers with a network between them. `tabs`: the tabs of one browser, as `join()` of
-   * `@doyen/core/tabs` has them. @defaultValue `'mesh'`
+   * `mesh` simulates networked computers. `tabs` simulates the tabs of one browser, running
+   * `join()` from `@doyen/core/tabs`.
+   * @defaultValue `'mesh'`
    */
   readonly engine?: 'mesh' | 'tabs';
-  /** Of tabs: WebKit tells late of stolen locks. @defaultValue `'chromium'` */
+  /** For `engine: 'tabs'`. WebKit reports stolen locks late. @defaultValue `'chromium'` */
   readonly browser?: 'chromium' | 'webkit';
-  /** Makes the election of one node. @defaultValue `() => oldestNode()` */
+  /** Creates each node's election strategy. @defaultValue `() => oldestNode()` */
   readonly election?: () => Strategy | Quorum;
-  /** Shortest and longest time of a message on its way. @defaultValue `[5, 30]`, of tabs `[1, 4]` */
+  /** Minimum and maximum message latency. @defaultValue `[5, 30]`, or `[1, 4]` for tabs */
   readonly latencyMs?: readonly [number, number];
-  /** Nodes start at random within so many milliseconds. @defaultValue 0: all at once */
+  /** Nodes start at random times within this many milliseconds. @defaultValue 0 */
   readonly startSpreadMs?: number;
   /** @defaultValue `'sim'` */
   readonly cluster?: string;
   /**
-   * Whether nodes draw at random when they time what they do. Without it, times can be computed in
-   * the head, and do not hang on how often something is drawn. @defaultValue true
+   * Whether nodes randomize their timers. Turn it off for timings that are easy to calculate and do
+   * not depend on how many random numbers were drawn.
+   * @defaultValue true
    */
   readonly jitter?: boolean;
   /** `messages`: the trace also has a line for each message that arrives. @defaultValue `'events'` */
   readonly trace?: 'events' | 'messages';
-  /** Command that repeats the run, for error messages. @defaultValue says what the seed is */
+  /** A command that reproduces the run, shown in errors. By default they show only the seed. */
   readonly replay?: string;
 }
 
-/** The options that go to every node. */
+/** Extracts the options that apply to every node. */
 export function nodeOptionsOf(
   options: SimSettings & { readonly started?: unknown },
 ): SimNodeOptions {
@@ -66,7 +68,10 @@ export function nodeOptionsOf(
   return nodeOptions;
 }
 
-/** Leaves out the options of nodes, which are checked when nodes start. @throws TypeError or RangeError. */
+/**
+ * Validates the simulation's own options. Node options are validated when each node starts.
+ * @throws TypeError or RangeError naming the invalid option.
+ */
 export function checkSimulateOptions(options: SimSettings): void {
   if (typeof options !== 'object' || options === null)
     throw new TypeError(`options must be an object, got ${formatValue(options)}`);

@@ -1,31 +1,29 @@
 import type { LockClaim, SimLockManager } from './sim-lock-manager.ts';
 import type { SimPipe } from './sim-pipe.ts';
 
-/** What the locks of a page need of their surroundings. */
 export interface PageLocksParts {
   readonly manager: SimLockManager;
   readonly clientId: string;
   readonly toPage: SimPipe;
-  /** Runs something in the browser's own process, in order; nothing, once the page is no more. */
+  /** Runs a task in the browser process, in order. Does nothing once the page has closed. */
   tell(happen: () => void): void;
-  /** Runs a task of the page, now or when the page goes on. */
+  /** Runs a task in the page, immediately or when the page resumes. */
   arrive(happen: () => void): void;
-  /** Runs something after all tasks that the page has to catch up with. */
+  /** Runs a task after the page has drained its backlog. */
   afterwards(happen: () => void): void;
-  /** As WebKit does it: see {@link SimPageLocks}. */
+  /** Reports stolen locks late. See {@link SimPageLocks}. */
   readonly isWebKit: boolean;
 }
 
 /**
- * `navigator.locks` of one simulated page. Grants and thefts come in the order in which they
- * happened, so that a page that hung is called back for a lock that it has lost meanwhile. WebKit
- * rejects the promise of a stolen lock in no task of its own: the page hears of the theft only once the
- * next callback has begun.
+ * A simulated page's `navigator.locks`. Grants and steals arrive in order, so a page that hung may
+ * get a callback for a lock it has already lost. WebKit does not reject a stolen lock's promise in
+ * a separate task, so there the page learns of it only after the next callback starts.
  */
 export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
   readonly request: LockManager['request'];
   readonly #parts: PageLocksParts;
-  /** Thefts that WebKit still has to tell of. */
+  /** Steals that WebKit has yet to report. */
   #untold: (() => void)[] = [];
 
   constructor(parts: PageLocksParts) {
@@ -58,7 +56,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
     const { manager, clientId, tell, toPage, arrive } = this.#parts;
     return new Promise((resolve, reject) => {
       const giveBack = () => tell(() => manager.giveBack(claim));
-      // Also after the grant, as long as the callback has not been called.
+      // Aborting works even after the grant, until the callback is invoked.
       const abort = () => {
         giveBack();
         reject(signal?.reason);
@@ -99,7 +97,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
   }
 }
 
-/** Why the platform refuses a request; `null` when it does not. */
+/** Returns why the platform would reject the request, or `null` if it is valid. */
 function problemOf(name: string, options: LockOptions): string | null {
   const { signal, mode, steal, ifAvailable } = options;
   if (name.startsWith('-')) return 'names must not begin with -';

@@ -8,7 +8,7 @@ export interface SimPipeTiming {
   latencyMs: readonly [number, number];
 }
 
-/** Messages from one process to another: each takes a moment, and none overtakes another. */
+/** An ordered, one-way channel between two processes, with latency. */
 export class SimPipe {
   readonly #timing: SimPipeTiming;
   #lastAt = 0;

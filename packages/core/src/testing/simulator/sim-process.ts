@@ -3,10 +3,10 @@ import type { SimPlace } from './sim-environment.ts';
 import type { SimHost } from './sim-host.ts';
 import { type SimNode, type SimNodeOptions, type SimNodeWatcher, watchNode } from './sim-node.ts';
 
-/** One start of a node: the node, and what it runs on. */
+/** One node instance and its host. */
 export class SimProcess {
   readonly id: string;
-  /** Its own options, with which it is started again. */
+  /** The node's own options, which are reused on restart. */
   readonly options: SimNodeOptions;
   readonly host: SimHost;
   readonly place: SimPlace;
@@ -18,7 +18,7 @@ export class SimProcess {
   constructor(parts: {
     readonly id: string;
     readonly options: SimNodeOptions;
-    /** Options of all nodes; its own take precedence. */
+    /** Options shared by all nodes. `options` overrides them. */
     readonly common: SimNodeOptions;
     readonly place: SimPlace;
     readonly watcher: SimNodeWatcher;
@@ -37,12 +37,12 @@ export class SimProcess {
     }
   }
 
-  /** Whether it has neither crashed nor left nor failed; also while it is paused. */
+  /** Whether the node has not crashed, left or failed. A paused node is still up. */
   get isUp(): boolean {
     return this.host.condition !== 'stopped' && !this.node.isOver;
   }
 
-  /** Final, and without a word. */
+  /** Stops the node permanently, without notifying its peers. */
   crash(): void {
     this.host.stop();
     this.place.crashed();
@@ -63,16 +63,16 @@ export class SimProcess {
     this.#isFrozen = true;
   }
 
-  /** Its page is covered, or shown again. */
+  /** Sets the page's visibility. */
   show(isVisible: boolean): void {
     this.host.arrive(() => this.host.lifecycle(isVisible ? 'visible' : 'hidden'));
   }
 
-  /** Ends a pause or a freeze, as it began. */
+  /** Ends a pause or a freeze. */
   resume(): void {
     if (this.host.condition !== 'paused') return;
     const { node, host } = this;
-    // Read before anything of the node has run: it must know by itself that time has passed.
+    // Read before any of the node's tasks run: the getter itself must detect the elapsed time.
     const { isSelf } = node.leadership;
     this.#observe({ type: 'stalled', node, isSelf, stalledMs: host.now() - this.#stalledAt });
     const wasFrozen = this.#isFrozen;

@@ -2,21 +2,17 @@ import { DoyenError } from '../../base/error.ts';
 import { isSameRecord } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 
-/** How a simulated store fails; `null`: it works. `torn`: a write stops in the middle. */
+/** A store's failure mode. `torn` interrupts writes halfway, and `null` means healthy. */
 export type StoreFailure = 'read' | 'write' | 'torn' | null;
 
-/** What a simulated disk needs of its surroundings. */
 export interface SimDisk {
-  /** Tells the trace. */
+  /** Adds a line to the trace. */
   act(what: string): void;
-  /** Runs `happen` when the disk has done its work, whatever became of the node meanwhile. */
+  /** Runs a callback after the disk's latency, even if the node has crashed by then. */
   later(happen: () => void): void;
 }
 
-/**
- * The durable store of one simulated node: it survives crashes, and a write under way when the node
- * crashes still comes through.
- */
+/** A node's durable store. It survives crashes, and writes in progress still complete. */
 export class SimStore {
   readonly #disk: SimDisk;
   readonly #records = new Map<string, Uint8Array>();
@@ -28,7 +24,7 @@ export class SimStore {
     this.#disk = disk;
   }
 
-  /** How the store fails at present. */
+  /** The current failure mode. */
   get failure(): StoreFailure {
     return this.#failure;
   }
@@ -38,13 +34,13 @@ export class SimStore {
     return this.#writeCount;
   }
 
-  /** From now on it fails like this; `null` repairs it. */
+  /** Sets the failure mode. Pass `null` to repair the store. */
   fail(failure: StoreFailure): void {
     this.#disk.act(`${failure === null ? 'works' : `fails: ${failure}`}`);
     this.#failure = failure;
   }
 
-  /** @internal The store as one start of the node has it: it hears of nothing when it stands still. */
+  /** @internal Returns a view for one node instance. Results are deferred while it is paused. */
   for(arrive: (happen: () => void) => void): Store {
     const answer = <T>(work: () => T) =>
       new Promise<T>((resolve, reject) => {

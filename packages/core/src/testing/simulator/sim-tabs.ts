@@ -8,7 +8,7 @@ import type { SimHostParts } from './sim-host.ts';
 import type { SimNodeOptions } from './sim-node.ts';
 import { seededRandom } from './sim-random.ts';
 
-/** Tabs of one browser, with nothing else between them. */
+/** The tabs of one browser, with no network. */
 export class SimTabs implements SimEnvironment {
   readonly browser: SimBrowser;
   readonly #cluster: string;
@@ -53,7 +53,7 @@ export class SimTabs implements SimEnvironment {
         });
         return node;
       },
-      // The page gives back its locks by itself, which is all the proof that there is.
+      // A page's locks are released automatically, and tabs need no other failure signal.
       crashed: () => undefined,
       resumed: () => undefined,
       hintOthers: () => undefined,
@@ -67,7 +67,6 @@ export class SimTabs implements SimEnvironment {
   #start(id: string, page: SimPage, options: SimNodeOptions): MeshNode {
     const { election: _election, voter: _voter, clock: _clock, ...own } = options;
     const node = createTabsNode({ ...own, cluster: this.#cluster, id }, page);
-    // No tab votes.
     return Object.defineProperty(node, 'voters', {
       get: () => {
         throw new RangeError('voters are for simulations of a mesh, this one is of tabs');

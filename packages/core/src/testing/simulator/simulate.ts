@@ -23,22 +23,30 @@ import { describeEvent, Trace } from './trace.ts';
 
 /** Options for {@link simulate}. Node options apply to every node, as in `join()`. */
 export interface SimulateOptions extends SimSettings {
-  /** Called with each node that starts, restarts included: where an application sets its node up. */
+  /** Called whenever a node starts or restarts. Set up your application here. */
   readonly started?: (node: SimNode, sim: Simulation) => void;
 }
 
 /**
- * Starts a cluster in virtual time. It runs the shipped runtime, machine and codec on simulated
- * hosts and a simulated network, deterministically, with checkers of the rules after every event.
- * Nothing happens before the first `run` or `runUntil`.
- * @throws TypeError or RangeError that names a wrong option.
+ * Creates a deterministic simulation of a cluster in virtual time.
+ *
+ * The production runtime, state machine and codec run on simulated hosts and a simulated network.
+ * Invariants are checked after every event.
+ *
+ * @param options - The seed, the nodes, and the options they share.
+ * @returns A simulation that is idle until you call `run()` or `runUntil()`.
+ * @throws TypeError or RangeError naming an invalid option.
+ * @example
+ * const sim = simulate({ seed: 1, nodes: 3 });
+ * await sim.runUntil(() => sim.node('n1').leadership.isSelf);
+ * sim.crash('n1');
+ * await sim.runUntil(() => sim.node('n2').leadership.isSelf);
  */
 export function simulate(options: SimulateOptions): Simulation {
-  // Virtual time does not wait for modules.
   return new Simulation(options);
 }
 
-/** A violated rule, or something that should have happened and did not. */
+/** Thrown when an invariant is violated or an expected condition is not met in time. */
 export class SimulationError extends Error {
   static {
     SimulationError.prototype.name = 'SimulationError';
@@ -59,7 +67,7 @@ export class Simulation {
   readonly #mode: ReturnType<typeof electionMode> | 'tabs';
   readonly #processes = new Map<string, SimProcess>();
   readonly #fences = new Map<string, SimFence>();
-  /** Nodes to which something happened since the checkers last looked. */
+  /** Nodes that have run since the last check. */
   readonly #touched = new Set<SimProcess>();
   #violation: string | null = null;
   #isRunning = false;
@@ -95,18 +103,18 @@ export class Simulation {
       this.#start(id, own, between(this.#random, [0, startSpreadMs]));
   }
 
-  /** The network and its faults. @throws RangeError in a simulation of tabs. */
+  /** Injects network faults. @throws RangeError with `engine: 'tabs'`. */
   get net(): SimNet {
     return this.#mesh.net;
   }
 
-  /** What the tabs share, and its faults. @throws RangeError in a simulation of a mesh. */
+  /** Injects browser faults. @throws RangeError with `engine: 'mesh'`. */
   get browser(): SimBrowser {
     if (this.#environment instanceof SimTabs) return this.#environment.browser;
     throw new RangeError("a browser is for simulations with engine: 'tabs'");
   }
 
-  /** Whether its nodes are the tabs of one browser. */
+  /** Whether the simulation uses `engine: 'tabs'`. */
   get isOfTabs(): boolean {
     return this.#environment instanceof SimTabs;
   }
@@ -126,30 +134,30 @@ export class Simulation {
     return this.ids.filter((id) => this.#process(id).isUp);
   }
 
-  /**
-   * Ids of the nodes that run and stand still neither in a pause nor in a freeze: only there can an
-   * application do something.
-   */
+  /** Ids of the running nodes that are not paused or frozen, and so can run application code. */
   get awake(): readonly string[] {
     return this.running.filter((id) => this.#process(id).host.condition === 'running');
   }
 
-  /** The node that was started last under this id, also when it has crashed or left since. */
+  /** Returns the latest instance with this id, even if it has crashed or left. */
   node(id: string): SimNode {
     return this.#process(id).node;
   }
 
-  /** Lets virtual time pass. Rejects with a {@link SimulationError} when a rule is violated. */
+  /** Advances virtual time. Rejects with a {@link SimulationError} if an invariant is violated. */
   async run(ms: number): Promise<void> {
     checkNumber('ms', ms, 0, Number.MAX_SAFE_INTEGER);
     await this.#loop(this.now + ms, () => false);
   }
 
   /**
-   * Lets virtual time pass until `isMet()`, which is asked after every event.
-   * @returns how many virtual milliseconds that took.
-   * @throws SimulationError with the seed and the end of the trace when it is not met within
-   * `withinMs` (default 60 000), or when a rule is violated.
+   * Advances virtual time until a condition holds.
+   *
+   * @param isMet - The condition, evaluated after every event.
+   * @param options - `withinMs` is the timeout in virtual time, 60,000 by default.
+   * @returns The elapsed virtual milliseconds.
+   * @throws {@link SimulationError} on a timeout or a violated invariant. The message includes the
+   * seed and the end of the trace.
    */
   async runUntil(
     isMet: () => boolean,
@@ -164,9 +172,8 @@ export class Simulation {
   }
 
   /**
-   * Resolves after so many virtual milliseconds: what `setTimeout` is to real code. With `node`, to
-   * code that runs there: its clock counts, and nothing happens while it stands still or after it
-   * has ended.
+   * Resolves after `ms` virtual milliseconds. Use it in place of `setTimeout`. With `node`, the
+   * timer uses that node's clock and does not fire while the node is paused or after it crashes.
    */
   sleep(
     ms: number,
@@ -197,7 +204,7 @@ export class Simulation {
     return this.#start(id, options, this.now);
   }
 
-  /** The node leaves, as `node.leave()` says. */
+  /** Makes a node leave gracefully by calling `node.leave()`. */
   leave(id: string): void {
     const { node } = this.#upProcess(id);
     this.#act(`leave ${id}`);
@@ -205,7 +212,7 @@ export class Simulation {
     this.#touched.add(this.#process(id));
   }
 
-  /** The node stops without a word; its links stay up at their other ends. */
+  /** Crashes a node silently, so its peers still see their links as up. */
   crash(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`crash ${id}`);
@@ -213,8 +220,8 @@ export class Simulation {
   }
 
   /**
-   * Starts a new instance under the same id and options; one that still runs crashes first.
-   * `amnesia`: what it had stored is gone.
+   * Starts a new instance with the same id and options, crashing the old one if it is still
+   * running. With `amnesia`, the node's store is erased.
    */
   restart(id: string, options: { readonly amnesia?: boolean } = {}): SimNode {
     checkOptions({ amnesia: BOOLEAN }, options, 'sim.restart()');
@@ -222,12 +229,11 @@ export class Simulation {
     const process = this.#process(id);
     this.#act(`restart ${id}${amnesia ? ' with amnesia' : ''}`);
     if (process.isUp) process.crash();
-    // The new instance gets an empty store.
     if (amnesia) this.#mesh.forget(id);
     return this.#start(id, process.options, this.now);
   }
 
-  /** A silent stall: nothing runs on the node's host, and what comes for it is queued. */
+  /** Pauses a node without warning. Nothing runs on its host, and incoming events are queued. */
   pause(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`pause ${id}`);
@@ -235,8 +241,8 @@ export class Simulation {
   }
 
   /**
-   * Ends a stall, and a freeze as `thaw` does: the node gets what was queued, then its overdue timers
-   * fire. Without one, nothing happens.
+   * Ends a pause or a freeze, if there is one. The node receives its queued events, and then its
+   * overdue timers fire.
    */
   resume(id: string): void {
     const process = this.#upProcess(id);
@@ -244,35 +250,35 @@ export class Simulation {
     this.#resume(process);
   }
 
-  /** As `pause`, and the node gets the browser's `freeze` event before it stops. */
+  /** Like `pause()`, but the node first receives the browser's `freeze` event. */
   freeze(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`freeze ${id}`);
     process.freeze();
   }
 
-  /** The node's page is covered by another one. */
+  /** Hides a node's page. */
   hide(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`hide ${id}`);
     process.show(false);
   }
 
-  /** The node's page can be seen again, as it can in the beginning. */
+  /** Makes a node's page visible again. Pages start out visible. */
   show(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`show ${id}`);
     process.show(true);
   }
 
-  /** Ends a freeze: the node gets the browser's `resume` event first, then all as in `resume`. */
+  /** Ends a freeze. The node receives the browser's `resume` event before its queued events. */
   thaw(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`thaw ${id}`);
     this.#resume(process);
   }
 
-  /** The node's clocks go wrong. */
+  /** Applies skew or drift to a node's clocks. */
   clock(id: string, fault: SimClockFault): void {
     const { host } = this.#upProcess(id);
     const { jumpMs = 0, rate } = fault;
@@ -281,8 +287,8 @@ export class Simulation {
   }
 
   /**
-   * The node's timers fire only on a grid of so many milliseconds, as in a hidden tab; 0 ends it. All
-   * nodes have the same grid, as tabs of one browser do, unless its `phaseMs` says otherwise.
+   * Aligns a node's timers to multiples of `intervalMs`, as in a hidden tab. Pass 0 to stop.
+   * Throttled nodes wake together, like tabs in one browser, unless `phaseMs` offsets them.
    */
   throttle(
     id: string,
@@ -297,8 +303,8 @@ export class Simulation {
   }
 
   /**
-   * The node's liveness lock is released: every node that has a link to it is told that it is gone.
-   * Only the end of a page releases its lock, so a node that still runs crashes first.
+   * Releases a node's liveness lock, which proves to its linked peers that it is gone. Only a
+   * closed page releases this lock, so a running node is crashed first.
    */
   proof(id: string): void {
     const process = this.#process(id);
@@ -315,7 +321,7 @@ export class Simulation {
     this.#scheduler.schedule(this.now, () => place.hintOthers(kind));
   }
 
-  /** A resource with a fence that nodes can act on with their `term.token`. */
+  /** Returns the named fenced resource, which nodes access with their `term.token`. */
   fence(name: string): SimFence {
     const known = this.#fences.get(name);
     if (known !== undefined) return known;
@@ -324,7 +330,7 @@ export class Simulation {
       const entry = { at: this.now, ...use };
       const { epoch, holder } = entry.token;
       const told = `fence ${name} ${entry.verdict} epoch=${epoch} holder=${holder}`;
-      // A leader at work repeats itself: the trace shows only a new actor or another verdict.
+      // Leaders write repeatedly, so trace only a change of token or verdict.
       if (told !== lastTold) this.#trace.add(this.now, 'sim', told);
       lastTold = told;
       this.#observe({ type: 'fence', name, entry });
@@ -340,12 +346,12 @@ export class Simulation {
     return this.#mesh.store(id);
   }
 
-  /** Everything that happened, one line an event; the same bytes for the same seed. */
+  /** Returns the trace, one line per event. The same seed produces identical text. */
   trace(): string {
     return this.#trace.text();
   }
 
-  /** What the network has carried for the nodes of this id so far. */
+  /** Returns the traffic totals for all instances with this id. */
   stats(id: string): SimStats {
     this.#process(id);
     return { ...this.#mesh.network.stats(id) };
@@ -358,7 +364,7 @@ export class Simulation {
     return `at ${this.now} ms, seed ${this.seed}; ${replay}\n${this.#trace.tail(TAIL_LINES)}`;
   }
 
-  /** @internal Tells the checkers what the simulator cannot see by itself. */
+  /** @internal Passes the checkers an observation that the simulator cannot make itself. */
   observe(observation: Observation): void {
     this.#observe(observation);
   }
@@ -375,7 +381,7 @@ export class Simulation {
     this.#startCount += 1;
     const seeded = seededRandom(this.seed, 1 + this.#startCount);
     const offsetMs = Math.floor(seeded() * MAX_CLOCK_OFFSET_MS);
-    // Instances are drawn first, and must differ from start to start, also without jitter.
+    // The instance id is drawn first, and must be unique even when jitter is off.
     let isNamed = false;
     const random = () => (isNamed && this.#options.jitter === false ? 0.5 : seeded());
     const clock = new SimClock(this.#scheduler, startAt, offsetMs);
@@ -404,7 +410,7 @@ export class Simulation {
     this.#touched.add(process);
   }
 
-  /** True when `isMet()` was, false when the time was up. */
+  /** Returns whether `isMet()` became true by `until`. */
   async #loop(until: number, isMet: () => boolean): Promise<boolean> {
     if (this.#isRunning) throw new TypeError('A simulation can run once at a time only.');
     this.#isRunning = true;
@@ -440,14 +446,14 @@ export class Simulation {
     if (this.#violation !== null) throw this.#error(this.#violation);
   }
 
-  /** Looks at all nodes at the same instant, also at those that stand still. */
+  /** Samples all nodes at the same instant, including paused ones. */
   #checkLeases(): void {
     const running = [...this.#processes.values()].filter(({ isUp }) => isUp);
     const holders = running.map(({ node }) => node).filter(({ leadership }) => leadership.isSelf);
     if (holders.length > 1) this.#observe({ type: 'leases', holders });
   }
 
-  /** A tab that stands still, or has just woken, cannot know yet that another one has taken its lock. */
+  /** Skips tabs that are paused or catching up, which cannot yet know of a stolen lock. */
   #checkClaims(): void {
     const awake = [...this.#processes.values()].filter(({ isUp, host }) => isUp && host.isCaughtUp);
     const leading = awake.map(({ node }) => node).filter(({ leadership }) => leadership.isSelf);
@@ -459,7 +465,7 @@ export class Simulation {
     if (count > MAX_QUEUE) this.#observe({ type: 'queue', what, count, max: MAX_QUEUE });
   }
 
-  /** Keeps a violation until the event is over: the platform, not the test, gets what a listener throws. */
+  /** Defers a violation until the event ends, since errors in listeners never reach the test. */
   #observe(observation: Observation): void {
     this.#violation ??= this.#checker(observation);
   }
@@ -514,9 +520,9 @@ export class Simulation {
   }
 }
 
-/** Monotonic clocks begin anywhere within a day, so that mixing up those of two nodes shows. */
+/** Monotonic clocks start up to a day apart, which exposes code that mixes up their readings. */
 const MAX_CLOCK_OFFSET_MS = 86_400_000;
-/** What any queue of a simulation may hold: far above what a healthy run needs. */
+/** The limit for any simulated queue, far above what a healthy run needs. */
 const MAX_QUEUE = 60_000;
-/** As much of the trace as fits an error message. */
+/** The number of trace lines in an error message. */
 const TAIL_LINES = 40;

@@ -1,6 +1,6 @@
 import type { SimEvent } from './sim-node.ts';
 
-/** What happened in a simulation: text, one line an event, equal for equal seeds. */
+/** A deterministic log of a simulation, with one line per event. */
 export class Trace {
   readonly #header: string;
   #lines: string[] = [];
@@ -42,7 +42,7 @@ export function describeEvent(event: SimEvent): string {
   return words.join(' ');
 }
 
-/** The bytes of a message, in hexadecimal; long ones by their beginning and length. */
+/** Formats a message as hexadecimal, truncating long ones. */
 export function describeBytes(bytes: Uint8Array): string {
   const shown = Array.from(bytes.subarray(0, 64), (byte) => byte.toString(16).padStart(2, '0'));
   return `${shown.join('')}${bytes.length > 64 ? `… ${bytes.length} bytes` : ''}`;
@@ -53,5 +53,5 @@ function formatTime(at: number): string {
   return String(Math.round(at * 1000) / 1000);
 }
 
-/** A trace keeps at least so many lines: some hours of a busy cluster, some tens of megabytes. */
+/** The minimum number of lines kept: hours of a busy cluster, or tens of megabytes. */
 const MAX_LINES = 200_000;

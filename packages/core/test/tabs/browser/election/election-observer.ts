@@ -2,12 +2,12 @@ import { LeaderLog } from '../../../../../../bench/tabs/leader-log.mjs';
 import type { TestBrowser, TestTab } from '../../../../../../test-support/browsers/browser.ts';
 import type { Report } from './page.ts';
 
-/** The tabs of one cluster, as their pages tell of themselves. */
+/** Opens the tabs of one cluster and follows the election through the reports they post. */
 export class ElectionObserver<Tab extends TestTab = TestTab> {
   readonly #browser: TestBrowser<Tab>;
   readonly #name: string;
   readonly #url: string;
-  /** By the member and the time at which its page was loaded; each report stands at its number. */
+  /** Reports keyed by member id and page load time, and indexed by sequence number. */
   readonly #pages = new Map<string, Report[]>();
   /** When tabs were closed or killed. */
   readonly #lostAtMs = new Map<string, number>();
@@ -19,12 +19,12 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     this.#url = `${parts.origin}/?cluster=${parts.name}`;
   }
 
-  /** The page that enters the cluster under this id; where it is empty, under one at random. */
+  /** Returns the URL of a page that joins as `id`, or with a random id if it is empty. */
   url(id: string): string {
     return `${this.#url}&id=${id}`;
   }
 
-  /** One more tab, once it is a member. */
+  /** Opens a tab and waits for it to join. */
   async open(id: string): Promise<Tab> {
     const count = this.ids.length;
     const tab = await this.#browser.open(this.url(id));
@@ -32,7 +32,7 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     return tab;
   }
 
-  /** Three tabs, each in front of those before it. The first one leads, in this epoch. */
+  /** Opens three tabs, each in front of the last. The first one leads in the returned epoch. */
   async openThree(): Promise<{ one: Tab; two: Tab; three: Tab; epoch: number }> {
     const one = await this.open('one');
     await this.led('one');
@@ -43,7 +43,7 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
   }
 
   record(report: Report): void {
-    // Pages that were closed may be heard late.
+    // Reports from an earlier test's pages may arrive late.
     if (report.cluster !== this.#name) return;
     // Pages that open together can be loaded in the same millisecond.
     const page = `${report.id} ${report.loadedAtMs}`;
@@ -53,12 +53,12 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     for (const look of this.#waiting) look();
   }
 
-  /** To be told before a tab is closed or killed, as nobody leads in its place earlier. */
+  /** Call this before closing or killing a tab, so that its term ends before the next begins. */
   lose(id: string): void {
     this.#lostAtMs.set(id, performance.timeOrigin + performance.now());
   }
 
-  /** Resolves once this tab leads, and all that are there name it; gives the epoch. */
+  /** Waits until all tabs follow `leader`, and returns the epoch. */
   async led(leader: string, among?: readonly string[]): Promise<number> {
     const epoch = () => this.view(leader)?.epoch;
     const follows = (id: string) => {
@@ -69,14 +69,14 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     return epoch() ?? 0;
   }
 
-  /** Resolves once some tab leads above `epoch`, and all of these name it: on a busy machine any may. */
+  /** Waits until `among` agree on a leader in a later epoch. On a busy machine any may win. */
   async ledAbove(epoch: number, among: readonly string[]): Promise<{ id: string; epoch: number }> {
     const id = () => this.view(among[0] ?? '')?.leader ?? '';
     await this.until(() => (this.view(id())?.epoch ?? 0) > epoch && among.includes(id()));
     return { id: id(), epoch: await this.led(id(), among) };
   }
 
-  /** Resolves once `isMet`, which is looked at with each report. */
+  /** Waits for `isMet`, which is evaluated after each report. */
   async until(isMet: () => boolean): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       const end = (settle: () => void) => {
@@ -92,23 +92,23 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     });
   }
 
-  /** Who has entered and was not lost. */
+  /** The tabs that have joined and have not been closed or killed. */
   get ids(): string[] {
     const ids = new Set(this.#reports.map(({ id }) => id));
     return [...ids].filter((id) => !this.#lostAtMs.has(id));
   }
 
-  /** What a tab has told last. */
+  /** Returns a tab's latest report. */
   view(id: string): Report | undefined {
     return this.log(id).at(-1);
   }
 
-  /** What happened in a tab, in order. */
+  /** Returns a tab's reports in order. */
   log(id: string): Report[] {
     return this.#reports.filter((report) => report.id === id);
   }
 
-  /** The most tabs that led at one instant. */
+  /** The maximum number of simultaneous leaders. */
   get maxLeaders(): number {
     const log = new LeaderLog();
     for (const { id, atMs, event } of this.#reports) {
@@ -119,7 +119,7 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     return log.most;
   }
 
-  /** What went wrong in pages. */
+  /** The faults and errors that pages reported. */
   get faults(): string[] {
     return this.#reports.map(({ event }) => event).filter((event) => /^(fault|error)/.test(event));
   }
@@ -131,7 +131,7 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     return reports.map(line).join('\n');
   }
 
-  /** Page by page, each up to the first report that is still on its way. */
+  /** Each page's reports, up to the first one that has not arrived yet. */
   get #reports(): Report[] {
     return [...this.#pages.values()].flatMap((reports) => {
       const missing = reports.findIndex((report) => !report);
@@ -140,7 +140,7 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
   }
 }
 
-/** The clocks of two pages are read to a millisecond or less, and set by different processes. */
+/** Tolerance for page clocks, which are coarse and set by different processes. */
 const CLOCKS_DIFFER_MS = 5;
-/** A guard against hanging; a busy machine is slow at times. */
+/** A generous timeout, which only guards against hanging. */
 const WITHIN_MS = 30_000;
