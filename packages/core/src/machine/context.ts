@@ -2,25 +2,25 @@ import { isPlausibleEpoch } from '../base/epoch.ts';
 import type { Effect } from './effect.ts';
 import type { NodeOptions } from './options.ts';
 
-/** The machine has this in place of a clock, timers and I/O. */
+/** Stands in for the clock, timers and I/O, which the machine does not have. */
 export interface Context {
   readonly options: NodeOptions;
-  /** The option `detection.heartbeatIntervalMs`, by which most rules count. */
+  /** `detection.heartbeatIntervalMs`, the unit of most timeouts. */
   readonly intervalMs: number;
-  /** The host carries these out after this input, in order. */
+  /** The host executes these in order after the current input. */
   readonly effects: Effect[];
   /** Time of the current input. */
   now: number;
-  /** When a part of the machine has something to do next. */
+  /** The earliest deadline of any component. */
   dueAt: number;
 }
 
-/** Makes the machine poll all its parts at `at` or sooner: at once, if no time is given. */
+/** Schedules a poll no later than `at`, which defaults to now. */
 export function wake(context: Context, at = context.now): void {
   context.dueAt = Math.min(context.dueAt, at);
 }
 
-/** Whether this time has come. If it has not, the machine polls again when it has. */
+/** Returns whether `at` has been reached, and schedules a poll for it if not. */
 export function isDue(context: Context, at: number): boolean {
   if (context.now < at) wake(context, at);
   return context.now >= at;
@@ -30,12 +30,12 @@ export function emit(context: Context, effect: Effect): void {
   context.effects.push(effect);
 }
 
-/** Reports that input over the link `peer` broke a rule. */
+/** Reports a protocol violation on the link `peer`. */
 export function violation(context: Context, peer: string, rule: string, detail: string): void {
   emit(context, { type: 'violation', peer, rule, detail });
 }
 
-/** Whether to believe an epoch or incarnation that comes from outside (E11). */
+/** Whether an untrusted epoch or incarnation is small enough to accept (E11). */
 export function isPlausible({ options, now }: Context, epoch: number): boolean {
   return isPlausibleEpoch(epoch, options.wallNow + now - options.now);
 }

@@ -27,16 +27,16 @@ import type { Message } from './wire/message.ts';
 import type { MemberRecord } from './wire/record.ts';
 
 export interface MachineOptions extends NodeOptions {
-  /** How the cluster agrees on its leader. */
   readonly elect: Elect;
-  /** Only `combine()` gives it, since members then may have several links. */
+  /** Set only by `combine()`, where a member can have several links. */
   readonly redeliver?: Redeliver | undefined;
 }
 
 /**
- * One node's membership and election, without clock, timers, randomness or I/O of its own. Each
- * input carries `now`; afterwards the host drains the effects and sets one timer for
- * `nextDeadline()`. Total: no remote input throws; it shows as a `violation` event.
+ * The deterministic state machine for one node's membership and leader election.
+ *
+ * Each input carries the current time. The host then drains the effects and sets a timer for
+ * `nextDeadline()`. Invalid remote input never throws; it produces a `violation` event.
  */
 export class Machine {
   readonly election: Election;
@@ -44,7 +44,7 @@ export class Machine {
   readonly #redelivery: Redelivery | undefined;
   #state: NodeState = 'joining';
   #isFrozen = false;
-  /** Discovery has answered, and all peers that it named are linked. */
+  /** Whether discovery has finished and every discovered peer is linked. */
   #isDiscovered = false;
 
   constructor(options: MachineOptions) {
@@ -53,9 +53,12 @@ export class Machine {
     this.election = options.elect(this.#view);
   }
 
-  // The story of one input.
+  // Input processing.
 
-  /** Every input comes through here: `act` calls the methods below. `lateMs`: how late it is, if it is a timer. */
+  /**
+   * Processes one input, which `act` applies by calling the methods below. For a timer, `lateMs` is
+   * its delay.
+   */
   input(now: number, act: (machine: this) => void, lateMs?: number): void {
     if (this.#hasEnded) return;
     const view = this.#view;
@@ -64,10 +67,10 @@ export class Machine {
     if (gapMs > 0) this.#stalled(gapMs);
     act(this);
     this.#report();
-    // Any answer may end the time after a stall in which nobody is judged (M9).
+    // Any reply may end the grace period after a stall (M9).
     if (isInGracePeriod(view)) wake(view);
     for (let turn = 0; now >= view.dueAt && !this.#hasEnded; turn++) {
-      // The machine does the rest a millisecond later, so that the event loop has a turn in between.
+      // Defer the remaining work so that the event loop gets a turn.
       if (turn === MAX_TURNS) view.dueAt = now + 1;
       else this.#poll(view);
     }
@@ -77,11 +80,11 @@ export class Machine {
     const view = this.#view;
     beginGracePeriod(view, gapMs);
     this.election.stalled(gapMs);
-    // Others may hold this node dead by now: it comes back as a new incarnation (M8).
+    // Other members may have evicted this node, so rejoin with a new incarnation (M8).
     if (gapMs > view.options.detection.suspicionMs) changeSelf(view, {});
   }
 
-  /** Hands the election what the members have found out. */
+  /** Passes new claims and roster changes to the election. */
   #report(): void {
     const view = this.#view;
     for (const claim of view.claims.splice(0)) this.election.claimed(...claim);
@@ -89,7 +92,7 @@ export class Machine {
     view.change = null;
   }
 
-  /** Lets every part do what is due, from the links up to the election. Each says when it is due next. */
+  /** Polls each layer, from links up to the election. Each schedules its own next deadline. */
   #poll(view: View): void {
     const { options, now } = view;
     view.dueAt = now + view.intervalMs;
@@ -104,14 +107,14 @@ export class Machine {
     this.#report();
     view.isSettled ||=
       (this.#isDiscovered && hasMetAll(view)) || isDue(view, options.now + options.joinGraceMs);
-    // Even a node that is cut off is `joined` first, which is what its application waits for.
+    // Even an isolated node passes through `joined`, because the application waits for that state.
     const isIsolated = view.isIsolated && this.#state !== 'joining';
     if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
     this.election.poll(now);
     if (pollLeave(view)) this.#enter('left');
   }
 
-  /** A node on the smaller side of those that refuse each other does not lead (M18, E12). */
+  /** When nodes reject each other, the smaller side is ineligible (M18, E12). */
   #pollRefusals(view: View): void {
     const isIneligible = isOutnumbered(view);
     this.election.setIneligible('outnumbered', isIneligible);
@@ -131,7 +134,10 @@ export class Machine {
     return this.#view.effects.splice(0);
   }
 
-  /** When the host must call `advance`; `Infinity` after the end, and in a frozen page that does not leave. */
+  /**
+   * When the host must call `advance()`. `Infinity` once the node has ended, or while it is frozen
+   * and not leaving.
+   */
   nextDeadline(): number {
     return this.#hasEnded || (this.#isFrozen && !this.#view.leave) ? Infinity : this.#view.dueAt;
   }
@@ -140,19 +146,19 @@ export class Machine {
     this.input(now, () => undefined, now - this.#view.dueAt);
   }
 
-  // Reports of the transport and the host.
+  // Inputs from the transport and the host.
 
   receive(peer: string, bytes: Uint8Array): void {
     const link = this.#view.links.get(peer);
     const arrival = link && open(this.#view, bytes, link);
-    // The sender may be a leader that this node had given up.
+    // The sender may be a lapsed leader that has just recovered.
     this.#report();
     if (arrival) this.#dispatch(this.#view, ...arrival);
   }
 
   #dispatch(view: View, message: Message, from: string, link: Link): void {
     const { type } = message;
-    // A node that is no member can only ping, and become one by its record (M8).
+    // A non-member can only ping, or join by sending its record (M8).
     const sender = entryOf(view, from);
     if (type === 'records') merge(view, message.records, from, link);
     else if (type === 'ping' || type === 'pong') {
@@ -170,7 +176,7 @@ export class Machine {
     if (links.size >= MAX_LINKS)
       return violation(view, peer, 'M11', `more than ${MAX_LINKS} links`);
     const link = createLink(peer, cost, now);
-    // Spread, so that many links that come up together are not pinged together for ever.
+    // Add jitter so that links opened together are not pinged in lockstep.
     link.pingAt += options.random() * view.intervalMs;
     closeLink(view, peer);
     links.set(peer, link);
@@ -187,7 +193,7 @@ export class Machine {
     wake(this.#view);
   }
 
-  /** Discovery has answered; `pending` of the peers that it named are still being linked. */
+  /** Reports a discovery result. `pending` discovered peers are still connecting. */
   discovery(pending: number): void {
     this.#isDiscovered = pending === 0;
     wake(this.#view);
@@ -198,21 +204,24 @@ export class Machine {
     else if (kind === 'hidden' || kind === 'visible') {
       if (kind !== this.#view.self.member.visibility) this.#describe({ hidden: kind === 'hidden' });
     } else if (kind === 'pagehide') {
-      // The page goes away for good: its goodbye goes out within this very task, and nothing after it.
+      // The page is unloading, so the leave must be sent in this task and cannot be retried.
       this.leave();
       this.#enter('left');
     } else {
       this.#isFrozen = kind === 'freeze';
-      // Even after a short pause, messages that came during it may still wait in the queue (M9).
+      // Even after a short pause, messages may still be queued (M9).
       if (!this.#isFrozen) this.#stalled(0);
       this.election.setIneligible('frozen', this.#isFrozen);
     }
     wake(this.#view);
   }
 
-  // Requests of the application, beside those that go to the election.
+  // Application requests not handled by the election.
 
-  /** Announces the leave; the state is `left` when all have acknowledged it, or after 1 s (M7). */
+  /**
+   * Starts a graceful leave. The state becomes `left` once all members acknowledge, or after 1 s
+   * (M7).
+   */
   leave(): void {
     if (this.#view.leave) return;
     this.election.leave();
@@ -228,12 +237,12 @@ export class Machine {
     announce(this.#view, this.#view.self.instance, 'memberupdate');
   }
 
-  /** False: no route. */
+  /** Returns false if there is no route. */
   channelSend(message: Outgoing): boolean {
     return sendData(this.#view, message, this.#redelivery);
   }
 
-  /** Whether a cluster can have reached an epoch from the application; if not, a fault says so (E11). */
+  /** Returns whether an epoch from the application is plausible, and emits a fault if not (E11). */
   checkEpoch(epoch: number, consequence: string): boolean {
     if (isPlausible(this.#view, epoch)) return true;
     const message = `no cluster can have reached epoch ${epoch}: ${consequence}`;
@@ -241,7 +250,7 @@ export class Machine {
     return false;
   }
 
-  // Reads.
+  // Queries.
 
   get state(): NodeState {
     return this.#state;
@@ -259,12 +268,15 @@ export class Machine {
     return epochOf(this.#view);
   }
 
-  /** Until when this node probably leads; 0 when it does not, also after a stall that no input has shown yet. */
+  /**
+   * When this node's leadership expires. Returns 0 if it is not the leader or has an unprocessed
+   * stall.
+   */
   validUntil(now: number): number {
     return this.#view.stall.isOverdue(now) ? 0 : this.election.validUntil(now);
   }
 
-  /** Round trip to a member in ms, when measured. */
+  /** The round-trip time to a member in milliseconds, if measured. */
   rtt(id: string): number | undefined {
     const entry = this.#view.alive.get(id);
     return entry && (bestLink(this.#view, entry.instance)?.rttMs ?? entry.indirect.rttMs);
@@ -277,5 +289,5 @@ export class Machine {
 
 /** No browser keeps more connections than this (Chromium stops at 500). */
 const MAX_LINKS = 512;
-/** After one input the machine polls its parts so often at most. */
+/** Maximum polls per input. */
 const MAX_TURNS = 8;

@@ -1,21 +1,21 @@
-/** How failure is detected; all in milliseconds. */
+/** Failure detector timings, in milliseconds. */
 export interface Detection {
-  /** Between two pings of one link. */
+  /** The interval between pings on a link. */
   readonly heartbeatIntervalMs: number;
-  /** From suspicion to eviction, and the longest that a silent leader keeps the lead. */
+  /** The time from suspicion to eviction. Also the longest that a suspect keeps leadership. */
   readonly suspicionMs: number;
-  /** From suspicion to loss of the lead when every expected watcher confirms. */
+  /** The time from suspicion to loss of leadership when enough members confirm the suspicion. */
   readonly minLeaderSuspicionMs: number;
 }
 
-/** What the host tells a machine about its node. */
+/** The node configuration that the host passes to the machine. */
 export interface NodeOptions {
   readonly cluster: string;
   readonly id: string;
   readonly instance: string;
   readonly startedAt: number;
   readonly meta?: unknown;
-  /** Name of the election; nodes that differ in it refuse each other (E12). */
+  /** Identifies the election. Nodes with different fingerprints reject each other (E12). */
   readonly fingerprint: string;
   readonly detection: Detection;
   readonly joinGraceMs: number;
@@ -25,6 +25,6 @@ export interface NodeOptions {
   readonly hasStore?: boolean;
   readonly random: () => number;
   readonly now: number;
-  /** Wall-clock milliseconds at `now`, by which this node judges whether an epoch is plausible (E11). */
+  /** The wall-clock time at `now`, used to check that epochs are plausible (E11). */
   readonly wallNow: number;
 }

@@ -3,24 +3,26 @@ import { type Entry, isSuspect } from '../members/entry.ts';
 import { changeSelf } from '../members/roster.ts';
 import type { View } from '../members/view.ts';
 
-/** Why a node may not lead now. */
+/** Why a node cannot currently become the leader. */
 export type IneligibilityReason =
   /** The application does not want this node to lead. */
   | 'unwilling'
   | 'frozen'
   | 'left'
-  /** This node has lost its lead by a stall, and has not been steady since (E8). */
+  /** This node stalled as leader and has not run steadily since (E8). */
   | 'stalled'
-  /** Most linked nodes refuse this one, so it must not lead beside their leader (M18, E12). */
+  /** Most linked nodes reject this one, so it must not compete with their leader (M18, E12). */
   | 'outnumbered'
-  /** This node does not know the epoch to start above yet, or cannot learn it (E14). */
+  /** The `minEpoch` option is pending or has failed (E14). */
   | 'minEpoch'
-  /** Another member should lead next: this node has resigned, or a fence has refused its side (E13, X4). */
+  /** This node resigned or a fence rejected its side, so another should lead next (E13, X4). */
   | 'yielding'
-  /** Voters decide, and this node is none of them (Q2). */
+  /** This node is not a voter in a quorum election (Q2). */
   | 'voteless';
 
-/** Until when each reason holds. A node without any may lead, and its record tells the others (`candidate`). */
+/**
+ * The expiry time of each active reason. The node's record has `candidate` set while this is empty.
+ */
 export type Ineligibility = Map<IneligibilityReason, number>;
 
 export function markIneligible(
@@ -45,7 +47,7 @@ export function clearIneligible(
 export function clearExpired(view: View, ineligibility: Ineligibility): void {
   for (const [reason, until] of ineligibility)
     if (isDue(view, until)) clearIneligible(view, ineligibility, reason);
-  // For a node that is alone, an unsteady leader is better than none.
+  // For a lone node, an unsteady leader is better than none.
   if (view.alive.size === 1) clearIneligible(view, ineligibility, 'stalled');
 }
 
@@ -54,10 +56,10 @@ function publishCandidacy(view: View, ineligibility: Ineligibility): void {
   if (candidate !== view.self.record.candidate) changeSelf(view, { candidate });
 }
 
-/** Whether a member may take the lead: a suspect may keep it, but not gain it (E1). */
+/** Whether a member can become the leader. A suspect can keep leadership but not gain it (E1). */
 export const isEligible = (entry: Entry): boolean => entry.record.candidate && !isSuspect(entry);
 
-/** How long a node that has resigned does not lead, unless another one has led since (E13). */
+/** How long a node stays ineligible after resigning, unless another leader takes over (E13). */
 export const RESIGNED_MS = 10_000;
-/** A node that has lost its lead by a stall must run for so long without another one (E8). */
+/** How long a stalled leader must run without stalling to become eligible again (E8). */
 export const STEADY_MS = 10_000;

@@ -1,39 +1,53 @@
 import { compareText } from '../wire/record.ts';
 
-/** A strategy knows this of each candidate. */
+/** The candidate properties available to a {@link Strategy}. */
 export interface Candidate {
   readonly id: string;
-  /** Wall-clock milliseconds of the start; 0 = unstamped. */
+  /** The node's start time in Unix milliseconds, or 0 if unknown. */
   readonly startedAt: number;
 }
 
-/** A rule by which all members order the living candidates alike: the first one leads next. */
+/** Ranks candidates for leadership. It must produce the same order on every member. */
 export interface Strategy {
-  /** Part of the fingerprint: nodes with different rules refuse each other (E12). */
+  /** Identifies the strategy. Nodes with different strategies reject each other (E12). */
   readonly name: string;
-  /** Negative when `a` ranks above `b`. A total order. */
+  /** Returns a negative number if `a` ranks above `b`. Must define a total order. */
   compare(a: Candidate, b: Candidate): number;
-  /** Whether a candidate takes the lead from a living leader that ranks below it. @defaultValue false */
+  /** Whether a candidate takes over from a live, lower-ranked leader. @defaultValue false */
   readonly preempts?: boolean;
 }
 
 /**
- * The longest-serving node leads: smallest `startedAt`, an unstamped one (0) last, ties to the
- * lowest id. The default.
+ * Elects the longest-running node. This is the default strategy.
+ *
+ * The smallest `startedAt` wins, and ties go to the lowest id. An unknown start time (0) ranks
+ * last.
+ *
+ * @returns A strategy that never preempts a live leader.
+ * @example
+ * const node = await join({ cluster: 'app', transport, election: oldestNode() });
  */
 export function oldestNode(): Strategy {
   return { name: 'oldest-node', compare: (a, b) => age(a) - age(b) || compareText(a.id, b.id) };
 }
 
 /**
- * The node with the largest id leads; ids are compared by code units. A leader that was given its lead by
- * `transfer()` keeps it.
+ * Elects the node with the highest id, like the bully algorithm. Ids are compared by UTF-16 code
+ * unit.
+ *
+ * @returns A strategy that preempts a lower-ranked leader, unless that leader was chosen by
+ * `transfer()`.
+ * @example
+ * const node = await join({ cluster: 'app', id: 'worker-2', transport, election: highestId() });
  */
 export function highestId(): Strategy {
   return { name: 'highest-id', preempts: true, compare: (a, b) => compareText(b.id, a.id) };
 }
 
-/** Negative when `a` leads before `b`: by the epoch in which each last gave up a lead, then by rank (E1). */
+/**
+ * Negative if `a` is ahead of `b`. Orders by the epoch in which each last stepped down, then by
+ * rank (E1).
+ */
 export function compareInQueue(a: Queued, b: Queued, strategy: Strategy): number {
   return a.yielded - b.yielded || strategy.compare(a, b);
 }

@@ -2,9 +2,12 @@ import { emit, isDue, wake } from '../context.ts';
 import { post } from '../members/router.ts';
 import { epochOf, type View } from '../members/view.ts';
 
-/** The leader's offer of its lead to another member, repeated until that one leads (E13, Q10). */
+/**
+ * Repeats an offer of leadership until the target takes over or time runs out (E13, Q10). Compare
+ * Ongaro's dissertation, section 3.10.
+ */
 export class Transfer {
-  /** Instance of the member that is to take over. */
+  /** The target's instance. */
   to: string | null = null;
   readonly #view: View;
   readonly #timeoutMs: number;
@@ -16,7 +19,7 @@ export class Transfer {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** An offer that replaces an open one keeps the end of that one. */
+  /** Replacing a pending offer keeps its deadline. */
   begin(instance: string): void {
     this.#sendAt = this.#view.now;
     if (!this.to) this.#until = this.#sendAt + this.#timeoutMs;
@@ -29,7 +32,7 @@ export class Transfer {
     this.to = null;
   }
 
-  /** Repeats the offer when that is due. True when the target has not taken over in time: the transfer has failed. */
+  /** Resends the offer when due. Returns true if the transfer just timed out. */
   poll(): boolean {
     const view = this.#view;
     if (!this.to) return false;

@@ -1,34 +1,37 @@
 import { MAX_MISSES, type Pings } from './pings.ts';
 
-/** A way to another node: a connection of the transport, or the detour over other members. */
+/** A route to another node: a transport connection, or an indirect route through other members. */
 export interface Link extends Pings {
-  /** Names the connection. For a detour: the one over which the last relayed message of the member came. */
+  /**
+   * The connection's key. For an indirect route, the connection that last relayed a message from
+   * the member.
+   */
   peer: string;
-  /** The router prefers the cheapest of the links to one node. A detour costs `Infinity`. */
+  /** The router prefers the cheapest link to a node. An indirect route costs `Infinity`. */
   readonly cost: number;
-  /** The instance that the other end names in its first hello; '' until then. */
+  /** The instance from the peer's first hello, or '' until then. */
   instance: string;
-  /** The other end has had this node's hello. */
+  /** Whether the peer has received this node's hello. */
   known: boolean;
-  /** Why this node does not take the other end as a member. The two then exchange only hellos. */
+  /** Why the peer is rejected as a member. A refused link carries only hellos. */
   refused: Refusal | null;
   helloAt: number;
-  /** When the last message came over this link. */
+  /** When this link last received a message. */
   heardAt: number;
-  /** When this node may send records again to correct the other end. */
+  /** The earliest time for the next roster reconciliation with this peer. */
   recordsAt: number;
-  /** How many times in a row this node has sent records because the other end had another roster. */
+  /** Consecutive reconciliations caused by a digest mismatch. */
   mismatches: number;
 }
 
 /** Why the two ends of a link cannot be members of one cluster. */
 export interface Refusal {
   readonly code: 'duplicate-id' | 'election-mismatch';
-  /** When both sides have equally many nodes, the other side may lead and this one may not. */
+  /** Whether the peer's side wins if both sides are the same size. */
   readonly isAhead: boolean;
 }
 
-/** The connections of this node, by key and by the instance behind them. */
+/** This node's connections, indexed by key and by remote instance. */
 export interface Links {
   readonly links: Map<string, Link>;
   readonly linksByInstance: Map<string, readonly Link[]>;
@@ -54,13 +57,13 @@ export function createLink(peer: string, cost: number, now: number, instance = '
   };
 }
 
-/** The other end of a link has said who it is. */
+/** Associates a link with the instance named in its hello. */
 export function bindLink(all: Links, link: Link, instance: string): void {
   link.instance = instance;
   all.linksByInstance.set(instance, [...linksOf(all, instance), link]);
 }
 
-/** Gives the instance behind the link; '' for none. */
+/** Removes a link and returns its remote instance, or '' if unknown. */
 export function closeLink(all: Links, peer: string): string {
   const instance = all.links.get(peer)?.instance ?? '';
   const rest = linksOf(all, instance).filter((link) => link.peer !== peer);
@@ -74,7 +77,7 @@ export function linksOf(all: Links, instance: string): readonly Link[] {
   return all.linksByInstance.get(instance) ?? [];
 }
 
-/** The fastest of the cheapest links to an instance whose other end answers (M4). */
+/** Returns the cheapest usable link to an instance, breaking ties by round-trip time (M4). */
 export function bestLink(all: Links, instance: string): Link | undefined {
   let best: Link | undefined;
   for (const link of linksOf(all, instance)) {
@@ -86,8 +89,8 @@ export function bestLink(all: Links, instance: string): Link | undefined {
 
 export const isIndirect = (link: Link): boolean => link.cost === Infinity;
 
-/** Whether the other end has introduced itself, and is not refused. */
+/** Whether the peer has sent a hello and was not refused. */
 export const isAccepted = (link: Link): boolean => link.instance !== '' && !link.refused;
 
-/** Whether a link can carry messages: its other end also answers pings. */
+/** Whether the peer is accepted and answers pings. */
 export const isUsable = (link: Link): boolean => isAccepted(link) && link.misses < MAX_MISSES;

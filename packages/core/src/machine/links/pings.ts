@@ -1,43 +1,43 @@
-/** After so many misses in a row this node counts a link as quiet (M5). */
+/** Consecutive missed pings that make a link unusable (M5). */
 export const MAX_MISSES = 3;
-/** Answers to older pings than the last few do not count, as they say too little about the present. */
+/** Replies to older pings are ignored, because they say little about the link's current state. */
 const MAX_AWAITED = 8;
-/** With a shorter time-out, a busy event loop in a browser would look like loss. */
+/** With a shorter timeout, a busy event loop would look like packet loss. */
 const MIN_TIMEOUT_MS = 250;
-/** With a longer time-out, this node would suspect a silent member later than M5 says (1.5 s). */
+/** A longer timeout would delay suspicion beyond the 1.5 s in M5. */
 export const MAX_TIMEOUT_MS = 1500;
-/** Before the first answer: generous for a mobile network. */
+/** Assumed until the first reply. Generous enough for a mobile network. */
 const RTT_INITIAL_MS = 250;
-/** Pings that follow each other faster would be lost in the same burst. */
+/** Pings sent closer together would be lost in the same burst. */
 const MIN_BURST_SPACING_MS = 200;
 
-/** This node's pings over one link: when to send the next one, and how the last ones were answered. */
+/** The ping schedule and statistics of one link. */
 export interface Pings {
-  /** Answers missed in a row. */
+  /** Consecutive missed replies. */
   misses: number;
   /** Send time of the last ping that was answered. */
   answeredAt: number;
-  /** Smoothed round trip, `undefined` before the first answer. */
+  /** Smoothed round-trip time, or `undefined` before the first reply. */
   rttMs: number | undefined;
   pingAt: number;
-  /** The last ping while its answer is awaited. */
+  /** The latest ping, until it is answered or times out. */
   pending: Ping | null;
-  /** Pings whose answers may still come. A late answer counts too, and shows how long answers take. */
+  /** Unanswered pings. A late reply still counts and updates the round-trip time. */
   sent: Ping[];
 }
 
 type Ping = { readonly sequence: number; readonly at: number };
 
-/** When `isPingDue` has something to do. */
+/** Returns the next deadline for `isPingDue()`. */
 export function dueAtOf(pings: Pings): number {
   return pings.pending ? pings.pending.at + timeoutOf(pings) : pings.pingAt;
 }
 
-/** Counts the ping under way as missed once its time is up. True when the caller should send a ping now. */
+/** Counts a timed-out ping as missed, and returns whether to send the next one now. */
 export function isPingDue(pings: Pings, now: number): boolean {
   if (pings.pending && now >= dueAtOf(pings)) {
     pings.pending = null;
-    // After a miss this node pings sooner, to tell loss from silence in one second instead of three.
+    // Retry sooner after a miss, to distinguish loss from failure in one second instead of three.
     const spacingMs = Math.max(MIN_BURST_SPACING_MS, timeoutOf(pings) / 2);
     if (++pings.misses < MAX_MISSES) expedite(pings, now + spacingMs);
   }
@@ -50,7 +50,7 @@ export function notePing(pings: Pings, ping: Ping, intervalMs: number): void {
   pings.pingAt = ping.at + intervalMs;
 }
 
-/** Takes an answer, unless none of the last pings has its number. */
+/** Records a reply if it matches a recent ping. */
 export function notePong(pings: Pings, sequence: number, now: number): void {
   const index = pings.sent.findIndex((ping) => ping.sequence === sequence);
   const ping = pings.sent.splice(0, index + 1).pop();
@@ -62,7 +62,7 @@ export function notePong(pings: Pings, sequence: number, now: number): void {
   if (pings.pending === ping) pings.pending = null;
 }
 
-/** Forgets all misses and open pings; the next ping is due at once. */
+/** Clears misses and outstanding pings, and schedules a ping immediately. */
 export function restartPings(pings: Pings, now: number): void {
   pings.pending = null;
   pings.sent = [];
@@ -70,12 +70,12 @@ export function restartPings(pings: Pings, now: number): void {
   pings.pingAt = now;
 }
 
-/** Makes the next ping due at `at` at the latest, or as soon as the ping under way is answered or missed. */
+/** Moves the next ping up to `at`. A pending ping must still be answered or time out first. */
 export function expedite(pings: Pings, at: number): void {
   pings.pingAt = Math.min(pings.pingAt, at);
 }
 
-/** How long an answer may take: three round trips, inside fixed bounds. */
+/** The ping timeout: three round trips, clamped. */
 export function timeoutOf({ rttMs = RTT_INITIAL_MS }: Pings): number {
   return Math.min(Math.max(3 * rttMs, MIN_TIMEOUT_MS), MAX_TIMEOUT_MS);
 }

@@ -1,5 +1,5 @@
-// Application messages: in order and at most once for each sender, receiver and channel. A loss shows as a gap in
-// the numbers. This node refuses a message whose stamp is older than the epoch that it knows.
+// Delivers application messages in order and at most once per sender, receiver and channel. Loss
+// appears as a gap in sequence numbers. Messages stamped with an outdated epoch are dropped.
 import { emit, violation } from '../context.ts';
 import type { Link } from '../links/links.ts';
 import { asMessage, encode, type Message } from '../wire/message.ts';
@@ -14,7 +14,7 @@ export type Outgoing = Omit<Message<'channel'>, 'type' | 'base' | 'sequence'> & 
   to: string | null;
 };
 
-/** False when this node knows no way to any of the receivers. */
+/** Returns false if no recipient has a route. */
 export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery): boolean {
   const { channel, to, data, epoch } = outgoing;
   let isSent = false;
@@ -51,10 +51,10 @@ export function handleData(
   if (missed > 0) emit(view, { type: 'gap', channel, from, missed });
   const newerLeader = epoch > 0 && epoch < epochOf(view) && leaderRecord(view);
   if (!newerLeader) return emit(view, { type: 'message', channel, from, data, epoch });
-  // The sender learns who leads now (X1).
+  // Inform the stale sender of the current leader (X1).
   post(view, sender.instance, asMessage(newerLeader));
   emit(view, { type: 'stale', channel, from, epoch });
 }
 
-/** This node takes messages of one member on so many channels at most (M11). */
+/** Maximum incoming channels per member (M11). */
 const MAX_CHANNELS = 256;

@@ -1,5 +1,6 @@
-// Spreads what members know of each other, until all have the same roster. It begins with the hellos on a link:
-// each end says who it is, by which rules it elects, and what it knows.
+// Spreads member records until rosters converge. Each link starts with a hello that carries the
+// sender's identity, election fingerprint and recent records. Where SWIM piggybacks updates on
+// pings, Doyen broadcasts them and repairs losses by comparing roster digests.
 import { violation, wake } from '../context.ts';
 import { bindLink, type Link } from '../links/links.ts';
 import * as wire from '../wire/message.ts';
@@ -10,12 +11,12 @@ import { announce, changeSelf, digestOf, leaderRecord, markAlive, recordOf } fro
 import { broadcast, send } from './router.ts';
 import type { View } from './view.ts';
 
-/** Repeats the hello until the other end has had it. */
+/** Resends the hello until the peer acknowledges it. */
 export function pollHello(view: View, link: Link): void {
   if (link.known) return;
   if (view.now >= link.helloAt) {
     link.helloAt = view.now + view.intervalMs;
-    // A refused link is not pinged, so its hellos count as missed until anything comes.
+    // A refused link is not pinged, so count unanswered hellos instead.
     if (link.refused) link.misses++;
     sendHello(view, link);
   }
@@ -42,19 +43,25 @@ export function handleHello(view: View, hello: wire.Message<'hello'>, link: Link
   if (!known || isFirst) sendHello(view, link);
 }
 
-/** Whether this node knows the node behind each link. One that is new sends its record a moment after its hello. */
+/**
+ * Whether every linked peer is known or refused. A new node sends its record shortly after its
+ * hello.
+ */
 export function hasMetAll(view: View): boolean {
   return [...view.links.values()].every((link) => link.refused || recordOf(view, link.instance));
 }
 
-/** Tells all members of a change of this node's own record. */
+/** Broadcasts this node's record if it has changed. */
 export function pollSelfUpdate(view: View): void {
   if (!view.isSelfDirty || view.self.record.birth === 0) return;
   view.isSelfDirty = false;
   broadcast(view, wire.asMessage(view.self.record));
 }
 
-/** Sends a peer with another roster the records that changed last, and more of them in each interval (M13). */
+/**
+ * Anti-entropy: on a digest mismatch, sends the most recently changed records, more with each
+ * attempt (M13).
+ */
 export function reconcile(view: View, digest: number, link: Link): void {
   if (digest === digestOf(view)) link.mismatches = 0;
   else if (view.now >= link.recordsAt && view.reconciled.take(view.now, view.intervalMs)) {
@@ -64,7 +71,10 @@ export function reconcile(view: View, digest: number, link: Link): void {
   }
 }
 
-/** So many records that changed last, that of the last leader, and this node's own, as a peer may hold it dead. */
+/**
+ * Returns the last `count` changed records, the leader's, and this node's own in case the peer
+ * evicted it.
+ */
 function recentRecords(view: View, count: number): MemberRecord[] {
   const own = view.self.record;
   const newest = [...view.known.values()].slice(-count).map(({ record }) => record);
@@ -78,7 +88,9 @@ function sendHello(view: View, link: Link): void {
   send(view, link, { type: 'hello', fingerprint, known, self: view.self.record, records });
 }
 
-/** At a tie the side that has a leader goes on, then the one whose election has the lower name (E12). */
+/**
+ * Between equal sides, the one with a leader wins, then the one with the lower fingerprint (E12).
+ */
 function refuseElection(view: View, hello: wire.Message<'hello'>, link: Link): void {
   const own = view.options.fingerprint;
   const isOtherLed = isLed([...hello.records, hello.self]);
@@ -87,7 +99,10 @@ function refuseElection(view: View, hello: wire.Message<'hello'>, link: Link): v
   refuse(view, link, { code: 'election-mismatch', isAhead }, message);
 }
 
-/** This node has met its first peer (M18). In a cluster that is led it counts as the youngest, whatever its clock says (E2). */
+/**
+ * Assigns `birth` on meeting the first peer (M18). A node joining a cluster with a leader ranks
+ * youngest, regardless of its clock (E2).
+ */
 function setBirth(view: View, elders: readonly MemberRecord[]): void {
   const { startedAt } = view.self.record;
   const newest = Math.max(...elders.map((elder) => elder.startedAt + 1), startedAt);
@@ -97,10 +112,10 @@ function setBirth(view: View, elders: readonly MemberRecord[]): void {
   });
 }
 
-/** Whether one of these members has claimed the lead of its cluster. */
+/** Whether any of these members has ever claimed leadership. */
 const isLed = (records: readonly MemberRecord[]) => records.some(({ claimed }) => claimed > 0);
 
-/** A peer gets so many records first, and so many times as many when its roster still differs after an interval. */
+/** The size of the first reconciliation batch, and its growth factor while digests still differ. */
 const NEWEST_FACTOR = 8;
-/** A hello holds the whole roster of a small cluster; in a large one that would make joining quadratic. */
+/** Covers a small cluster's whole roster. Without a cap, joining a large one would be quadratic. */
 const MAX_HELLO_RECORDS = 32;

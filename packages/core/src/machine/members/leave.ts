@@ -1,4 +1,5 @@
-// A node that leaves sends all members its record with the status `left`, until each has sent that back (M7).
+// Graceful leave: a node resends its record with the status `left` until every member echoes it
+// (M7).
 import { isDue, wake } from '../context.ts';
 import { asMessage } from '../wire/message.ts';
 import { others } from './roster.ts';
@@ -7,13 +8,15 @@ import type { View } from './view.ts';
 
 export function beginLeave(view: View): void {
   view.leave = { until: view.now + LEAVE_MS, at: view.now, ackedBy: new Set() };
-  // The leave carries all news of this node.
+  // The leave message includes any pending changes to the record.
   view.isSelfDirty = false;
   pollLeave(view);
   wake(view);
 }
 
-/** Repeats the leave when that is due. True when all members have acknowledged it, or the time is up. */
+/**
+ * Resends the leave when due. Returns true once all members have acknowledged it or it times out.
+ */
 export function pollLeave(view: View): boolean {
   const { leave } = view;
   if (!leave) return false;
@@ -27,6 +30,6 @@ export function pollLeave(view: View): boolean {
   );
 }
 
-/** After so long this node has left, also when some members have not acknowledged it. */
+/** Timeout for leave acknowledgments. */
 const LEAVE_MS = 1000;
 const RETRY_MS = 250;

@@ -1,4 +1,4 @@
-// This node takes in the records that others send: any record, in any order, any number of times (M2).
+// Merges remote records into the roster, tolerating reordering and duplicates (M2).
 import { isPlausible, violation, wake } from '../context.ts';
 import { bestLink, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
@@ -10,23 +10,24 @@ import * as roster from './roster.ts';
 import { post, send } from './router.ts';
 import { epochOf, observeEpoch, type View } from './view.ts';
 
-/** Takes in records that the instance `from` has sent over `link`. */
+/** Merges records that the instance `from` sent over `link`. */
 export function merge(view: View, records: readonly MemberRecord[], from: string, link: Link) {
-  // The newest claim first, so that the application hears of no leader before it.
+  // Process the newest claim first, so that the application never sees a superseded leader.
   for (const record of [...records].sort((a, b) => b.claimed - a.claimed)) {
     const { instance, birth, claimed } = record;
-    // The subject of a record without a birth has met nobody yet.
+    // A birth of 0 means that the node has not met a peer yet.
     if (birth === 0 || !checkPlausible(view, record, link)) continue;
     if (instance === view.self.instance) refute(view, record, from, link);
     else if (instance === from && record.status === 'left') handleLeave(view, record, link);
     else mergeRecord(view, record, from, link);
-    // This node may know nothing of the member, as another one uses that id, but it must not know better.
+    // Report the claim unless the stored record contradicts it. A duplicate id may have no stored
+    // record.
     const known = roster.recordOf(view, instance) ?? record;
     if (claimed > 0 && known.claimed === claimed) view.claims.push([known, link]);
   }
 }
 
-/** A node believes only numbers above which there is room, so that they can be outbid (E11, M3). */
+/** Accepts only numbers that leave room for a higher one to refute them (E11, M3). */
 function checkPlausible(
   view: View,
   { id, claimed, incarnation }: MemberRecord,
@@ -37,13 +38,13 @@ function checkPlausible(
   return false;
 }
 
-/** Outbids what others say of this node, if it is newer than what the node has said itself (M3). */
+/** Refutes a newer record about this node by raising its incarnation (M3; SWIM, section 4.2). */
 function refute(view: View, record: MemberRecord, from: string, link: Link): void {
   const { incarnation, claimed, status } = record;
   const own = view.self.record;
   const isLeader = view.claim?.instance === own.instance && own.yielded < epochOf(view);
-  // Members may follow a claim that was forged in this node's name. A leader then makes a higher one; any other
-  // node says that it has given that lead up (E3).
+  // Members may follow a claim forged in this node's name. A leader responds with a higher claim,
+  // and any other node yields the forged epoch (E3).
   observeEpoch(view, claimed);
   if (status === 'replaced') {
     if (!link.refused && !isIndirect(link)) refuseDuplicate(view, link, own.id, true);
@@ -55,7 +56,10 @@ function refute(view: View, record: MemberRecord, from: string, link: Link): voi
   } else if (compareRecords(record, own) > 0) roster.changeSelf(view, { incarnation });
 }
 
-/** While another link to the member answers, this node waits for its end: the sender may be an impostor (M7). */
+/**
+ * If another link to the member still works, waits for it to close: the sender may be an impostor
+ * (M7).
+ */
 function handleLeave(view: View, record: MemberRecord, link: Link): void {
   const { instance } = record;
   const entry = roster.entryOf(view, instance);
@@ -66,11 +70,11 @@ function handleLeave(view: View, record: MemberRecord, link: Link): void {
 }
 
 function mergeRecord(view: View, record: MemberRecord, from: string, link: Link): void {
-  // Another node uses this node's id: the other members find out which of the two stays.
+  // Another node is using this node's id. The other members decide which one stays.
   if (record.id === view.options.id) return;
   const known = roster.recordOf(view, record.instance);
   const entry = roster.entryOf(view, record.instance);
-  // That an instance is replaced is final only if this node has judged it, too; else it counts as a death.
+  // `replaced` is final only as a local verdict. From another node, it counts as `dead`.
   const isFinal = known?.status === 'replaced';
   const isAlive = record.status === 'alive';
   const status = isFinal ? 'replaced' : record.status === 'left' ? 'left' : 'dead';
@@ -89,7 +93,7 @@ function update(view: View, entry: Entry, record: MemberRecord, from: string): v
   if (isLeave || (record.status === 'replaced' && isSuspect(entry))) {
     return roster.removeMember(view, record, isLeave ? 'leave' : 'replaced');
   }
-  // If this node has a link to the member, it believes only what the member says of itself.
+  // For a directly linked member, trust only the member's own reports.
   const isDisputed = record.status !== 'alive' || (instance !== from && bestLink(view, instance));
   if (isDisputed && from === view.claim?.instance) awaitSuccessor(view, record);
   if (isDisputed) return accuse(view, entry, record, from);
@@ -111,7 +115,7 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
   const sameId = view.alive.get(record.id);
   if (sameId) {
     if (record.instance === from) handleRival(view, sameId, record);
-    // The new instance may be dead as well; if it lives it outbids that, and then speaks for itself.
+    // The new instance may be dead too. If not, it refutes this record directly.
     else if (isSuspect(sameId)) roster.store(view, { ...record, status: 'dead' });
     else vouch(view, sameId, record);
   } else if (view.alive.size < MAX_MEMBERS) roster.addMember(view, record);

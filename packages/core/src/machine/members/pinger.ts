@@ -1,4 +1,5 @@
-// Pings the other members, over their links and over each other, and knows who has answered.
+// Probes members directly and indirectly (SWIM, section 3.1). Instead of SWIM's random targets,
+// each member has a fixed set of watchers on a ring.
 import { wake } from '../context.ts';
 import { isAccepted, type Link, linksOf } from '../links/links.ts';
 import { dueAtOf, expedite, isPingDue, notePing, restartPings } from '../links/pings.ts';
@@ -7,7 +8,7 @@ import { announce, digestOf, entryOf, others } from './roster.ts';
 import { send } from './router.ts';
 import type { View } from './view.ts';
 
-/** Pings the other end of a link when that is due. */
+/** Sends a ping on a link when due. */
 export function pollPing(view: View, link: Link): void {
   if (!isAccepted(link)) return;
   if (view.now >= dueAtOf(link)) {
@@ -21,20 +22,20 @@ export function pollPing(view: View, link: Link): void {
   wake(view, dueAtOf(link));
 }
 
-/** Pings a member over other members as soon as its direct links begin to miss. */
+/** Pings a member through others once its direct links start failing, like SWIM's ping-req. */
 export function pollIndirectProbe(view: View, { instance, indirect }: Entry): void {
   const isAnswered = linksOf(view, instance).some(({ misses }) => misses < INDIRECT_PROBE_MISSES);
   if (isAnswered) restartPings(indirect, view.now);
   else pollPing(view, indirect);
 }
 
-/** Makes a ping due at once: on every way to one member, or on all links. */
+/** Schedules an immediate ping on every route to `entry`, or on all links if it is omitted. */
 export function pingNow(view: View, entry?: Entry): void {
   for (const link of entry ? routesTo(view, entry) : view.links.values()) expedite(link, view.now);
   wake(view);
 }
 
-/** When this node sent the latest ping that a member has answered, over any way. */
+/** The send time of the latest ping that a member answered, over any route. */
 export function answeredAt(view: View, entry: Entry): number {
   return Math.max(...routesTo(view, entry).map((link) => link.answeredAt));
 }
@@ -43,7 +44,7 @@ export function routesTo(view: View, { instance, indirect }: Entry): Link[] {
   return [...linksOf(view, instance), indirect];
 }
 
-/** Whether this node is one of a member's watchers, which tell all others when they suspect it (M13). */
+/** Whether this node is one of the member's watchers, which broadcast their suspicions (M13). */
 export function watches(view: View, entry: Entry): boolean {
   const isLeader = entry.instance === view.claim?.instance;
   return others(view).indexOf(entry) < (isLeader ? MAX_LEADER_WATCHERS : MAX_WATCHERS);
@@ -52,20 +53,23 @@ export function watches(view: View, entry: Entry): boolean {
 function intervalOf(view: View, entry: Entry | undefined): number {
   if (!entry) return DEAD_PING_INTERVAL_MS;
   if (entry.hint === 'away' && !isSuspect(entry)) return AWAY_PING_INTERVAL_MS;
-  // If any node suspects the member, all watch it, since each one judges for itself.
+  // Everyone watches an accused member, because each node reaches its own verdict.
   const isWatched = isSuspect(entry) || entry.accusers.size > 0 || watches(view, entry);
   return isWatched ? view.intervalMs : UNWATCHED_PING_INTERVAL_MS;
 }
 
-/** After so many direct misses this node pings over others, too: in time for an answer before it suspects. */
+/** Direct misses before indirect probing starts, leaving time for a reply before suspicion. */
 const INDIRECT_PROBE_MISSES = 2;
-/** So many members watch each one. Up to one more than this, everybody watches everybody. */
+/** Watchers per member. In smaller clusters, everyone watches everyone. */
 const MAX_WATCHERS = 8;
-/** Users wait while the leader is silent, so more members watch it; still more would only load the leader. */
+/** The leader has more watchers for faster failover. The cap limits its load. */
 const MAX_LEADER_WATCHERS = 32;
-/** A member that the signaling server has lost gets four chances to answer within its second (M17). */
+/** Gives a member that the signaling server has lost four chances to reply in one second (M17). */
 const AWAY_PING_INTERVAL_MS = 250;
-/** This node also pings instances that it holds dead, so a partition heals within this and a round trip (M8). */
+/**
+ * Evicted instances are still pinged, so a partition heals within this interval plus a round trip
+ * (M8).
+ */
 const DEAD_PING_INTERVAL_MS = 2000;
-/** This node also pings members that only others watch, so that it does not rely on a dead link for long. */
+/** Unwatched members are pinged occasionally to detect dead links. */
 const UNWATCHED_PING_INTERVAL_MS = 10_000;

@@ -7,41 +7,39 @@ import { digestOf, entryOf } from './roster.ts';
 import { routeTo, sendVia } from './router.ts';
 import type { View } from './view.ts';
 
-/** Makes the {@link Redelivery} of one machine. */
+/** Creates the {@link Redelivery} for a machine. */
 export type Redeliver = (view: View) => Redelivery;
 
-/** The messages to one member that may not have arrived. */
+/** Unacknowledged messages to one member. */
 interface Backlog {
-  /** Keys of the links over which this node has sent them all. */
+  /** The keys of the links that the backlog was last sent on. */
   route: string;
-  /** In the order in which they were sent. */
+  /** In send order. */
   messages: { readonly number: number; readonly bytes: Uint8Array }[];
   sizeBytes: number;
-  /** When to ask next whether they have arrived. */
+  /** When to send the next delivery probe. */
   probeAt: number;
-  /** Since when this node awaits the answer to that; `Infinity` when it awaits none. */
+  /** When the oldest unanswered probe was sent, or `Infinity` if there is none. */
   awaitedSince: number;
 }
 
 /**
- * Keeps messages of the application until they have arrived. When this node changes to another link of the
- * member, it sends them again over that one, before any newer message, and the receiver drops those that it
- * already has (M14).
+ * Buffers application messages until they are acknowledged. When the route to a member changes,
+ * they are resent ahead of newer messages, and the receiver drops duplicates (M14).
  *
- * To learn whether they have arrived, this node sends a ping behind them in the same lane, since every node
- * answers pings.
+ * A ping follows the messages in the same lane, so its pong acts as a cumulative acknowledgment.
  */
 export class Redelivery {
   readonly #view: View;
   readonly #backlogs = new Map<Entry, Backlog>();
-  /** Numbers the messages to all members, so that no late answer counts for a later message. */
+  /** Shared by all backlogs, so that a late pong never acknowledges a newer message. */
   #count = MIN_SEQUENCE;
 
   constructor(view: View) {
     this.#view = view;
   }
 
-  /** This node is about to send a message over these links. */
+  /** Buffers a message that is about to be sent over `links`. */
   keep(bytes: Uint8Array, entry: Entry, links: Link[]): void {
     const backlog = this.#backlogs.get(entry) ?? begin(this.#view);
     this.#backlogs.set(entry, backlog);
@@ -52,7 +50,7 @@ export class Redelivery {
     backlog.sizeBytes += bytes.length;
   }
 
-  /** The transport did not take a message. The application is told so, and may send it again itself. */
+  /** Drops a message that the transport rejected. The application is notified and may retry. */
   refused(bytes: Uint8Array): void {
     for (const backlog of this.#backlogs.values()) {
       if (backlog.messages.at(-1)?.bytes !== bytes) continue;
@@ -61,7 +59,7 @@ export class Redelivery {
     }
   }
 
-  /** A member has answered a ping, either one of this class or a heartbeat. */
+  /** Handles a pong. Replies to ordinary heartbeats are ignored. */
   answered(sequence: number, entry: Entry): void {
     const backlog = this.#backlogs.get(entry);
     if (!backlog || sequence < MIN_SEQUENCE) return;
@@ -72,7 +70,7 @@ export class Redelivery {
 
   poll(): void {
     const view = this.#view;
-    // After so long a pause the others have evicted this node (M5).
+    // After a pause this long, the other members have evicted this node (M5).
     if (view.stall.gapMs > view.options.detection.suspicionMs) this.#backlogs.clear();
     for (const [entry, backlog] of this.#backlogs) {
       const isDone = backlog.messages.length === 0 || entryOf(view, entry.instance) !== entry;
@@ -103,9 +101,9 @@ function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number)
 }
 
 /**
- * If the member has another link, this node leaves one that does not answer in time, until it answers a
- * heartbeat. Otherwise three heartbeats would have to be missed first. With many bytes under way the node
- * does wait for that, since the answer comes only after those bytes.
+ * Switches to another link after one late probe instead of three missed heartbeats. The slow link
+ * becomes usable again when it answers a heartbeat. Large backlogs are exempt, because they delay
+ * the probe themselves.
  */
 function abandonSlowLink(view: View, to: string, { awaitedSince, sizeBytes }: Backlog): void {
   const link = bestLink(view, to);
@@ -117,7 +115,7 @@ function abandonSlowLink(view: View, to: string, { awaitedSince, sizeBytes }: Ba
   wake(view);
 }
 
-/** Sends all kept messages over these links, unless this node has done so already. */
+/** Resends the backlog if the route has changed. */
 function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
   const route = links.map(({ peer }) => peer).join();
   if (backlog.route === route) return;
@@ -126,13 +124,13 @@ function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
   for (const { bytes } of backlog.messages) sendVia(view, bytes, to, links, 'data');
 }
 
-/** These pings have numbers from here on; heartbeats count from 1, and never get so far. */
+/** Probe sequence numbers start here, beyond the reach of heartbeats, which start at 1. */
 const MIN_SEQUENCE = 2 ** 40;
-/** Ten small messages a second, while the application sends any. */
+/** Probes are sent only while a backlog exists. */
 const PROBE_INTERVAL_MS = 100;
-/** For each member: room for the largest message and its header. As much fits into an idle link. */
+/** Per member. Fits the largest message with its header, as an idle link does. */
 const MAX_KEPT_BYTES = MAX_DATA_BYTES + 1024;
 /** Bounds the memory when messages are tiny. */
 const MAX_KEPT = 65_536;
-/** If the link was only slow, this node sends so much twice for nothing: half a second at 1 Mbit/s. */
+/** Limits the wasted retransmission if a link was merely slow: half a second at 1 Mbit/s. */
 const MAX_FAST_FAILOVER_BYTES = 64 * 1024;

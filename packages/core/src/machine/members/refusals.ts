@@ -1,6 +1,6 @@
-// Nodes that cannot be members of one cluster: those with the same id (M18), and those that elect in another way
-// (E12). Each end of such a link refuses the other, and goes on. The smaller side does not lead as long as it
-// hears the other, so a single node cannot keep others from leading.
+// Handles incompatible nodes: duplicate ids (M18) and mismatched elections (E12). Both ends refuse
+// the link and keep running. The smaller side is ineligible while it can hear the larger one, so a
+// single node cannot block a cluster.
 import { emit, wake } from '../context.ts';
 import { isUsable, type Link, linksOf, type Refusal } from '../links/links.ts';
 import { timeoutOf } from '../links/pings.ts';
@@ -18,7 +18,7 @@ export function refuse(view: View, link: Link, refusal: Refusal, message: string
   const isFirst = count(view, ({ refused }) => refused?.code === code) === 0;
   if (isFirst) emit(view, { type: 'fault', code, message });
   link.refused = refusal;
-  // This node goes on greeting the other end, to hear whether that side has a leader by now.
+  // Keep exchanging hellos to learn whether the other side has elected a leader.
   link.known = false;
   wake(view);
 }
@@ -28,8 +28,8 @@ export function refuseDuplicate(view: View, link: Link, id: string, isAhead: boo
 }
 
 /**
- * Another instance says that it has the id of a member, so this node asks the member whether it lives. The other one
- * goes on saying so if it lives itself; its first word may have waited in a queue.
+ * Handles an instance that claims a member's id by probing that member. The rival must repeat its
+ * claim to prove that it is alive, because its first message may have been delayed.
  */
 export function handleRival(view: View, member: Entry, rival: MemberRecord): void {
   // On a slow network the member gets more time.
@@ -39,17 +39,17 @@ export function handleRival(view: View, member: Entry, rival: MemberRecord): voi
     member.rival = { instance: rival.instance, at: view.now };
     pingNow(view, member);
   } else if (answeredAt(view, member) >= member.rival.at) {
-    // Both live. The rival names its birth itself, so with an earlier one this node waits for `vouch()`.
+    // Both are alive. The rival's birth is self-reported, so an earlier one needs `vouch()`.
     const isLate = view.now >= member.rival.at + view.options.detection.suspicionMs;
     if (isLate || compareDuplicates(member.record, rival) < 0) refuseInstance(view, rival);
     else member.duplicate = rival.instance;
   } else if (view.now >= silentAt) replace(view, member.record, rival);
 }
 
-/** A third node has the rival of a member in its roster. If both live, the one with the earlier birth stays. */
+/** Handles a third node listing a member's rival. If both are alive, the earlier birth wins. */
 export function vouch(view: View, member: Entry, rival: MemberRecord): void {
   if (member.duplicate !== rival.instance) {
-    // If the rival lives it outbids this, and so speaks for itself.
+    // A live rival refutes this, which makes it contact this node directly.
     return post(view, rival.instance, accusationOf(rival));
   }
   replace(view, member.record, rival);
@@ -70,7 +70,7 @@ export function isDuplicate(view: View): boolean {
   return duplicates > 1 && count(view, isUsable) === 0;
 }
 
-/** This instance is never a member here again, and is told so. */
+/** Permanently rejects an instance and notifies it. */
 function refuseInstance(view: View, record: MemberRecord): void {
   const refused = store(view, { ...record, status: 'replaced' });
   for (const link of linksOf(view, record.instance)) {
@@ -84,13 +84,13 @@ function replace(view: View, member: MemberRecord, rival: MemberRecord): void {
   addMember(view, rival);
 }
 
-/** How many nodes that this one still hears are behind such links. */
+/** Counts the responsive nodes that have a matching link. */
 function count(view: View, matches: (link: Link) => unknown): number {
   const counts = (link: Link) => link.misses < SILENT_HELLOS && matches(link);
   return [...view.linksByInstance.values()].filter((links) => links.some(counts)).length;
 }
 
-/** A refused node that has been silent during so many hellos has probably crashed, and counts no more. */
+/** A refused node is presumed crashed after this many unanswered hellos. */
 const SILENT_HELLOS = 10;
-/** A new instance replaces an old one that has been silent for so long (M1). */
+/** A new instance replaces one that has been silent for this long (M1). */
 const REPLACE_AFTER_MS = 1000;

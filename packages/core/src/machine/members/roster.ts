@@ -1,4 +1,4 @@
-// The members of the cluster, and the former ones: one entry an instance, one living instance an id.
+// Current and former members. Each instance has one entry, and each id at most one live instance.
 
 import type { MemberChange } from '../../base/cluster-event.ts';
 import type { Member } from '../../base/member.ts';
@@ -10,27 +10,31 @@ import { compareText, hashClaim, hashRecord, type MemberRecord } from '../wire/r
 import { createEntry, type Entry, isSuspect, memberOf } from './entry.ts';
 import type { View } from './view.ts';
 
-/** The entry of an instance that is a member. */
+/** Returns an instance's entry if it is a current member. */
 export function entryOf(view: View, instance = ''): Entry | undefined {
   const entry = view.known.get(instance);
   return entry?.record.status === 'alive' ? entry : undefined;
 }
 
-/** The newest record of an instance, also of one that has ended. */
+/** Returns an instance's newest record, which may be a tombstone. */
 export function recordOf(view: View, instance: string): MemberRecord | undefined {
   return view.known.get(instance)?.record;
 }
 
-/** The newest record of the last leader, also when that has gone, or so long ago that this node has forgotten it. */
+/** Returns the latest leader's record, even if it has left or its tombstone was dropped. */
 export function leaderRecord(view: View): MemberRecord | null {
   const { claim } = view;
   if (!claim) return null;
   const record = recordOf(view, claim.instance) ?? { ...claim, status: 'dead' };
-  // If a later record denies the claim, that was forged. It must spread all the same, so that it is outbid (E3).
+  // A claim that a later record denies was forged. It must still spread so that it gets refuted
+  // (E3).
   return record.claimed < claim.claimed ? { ...record, claimed: claim.claimed } : record;
 }
 
-/** All members, this node included; sorted, frozen, the same array until something changes. */
+/**
+ * All members including this node, sorted by id. The frozen array is reused until something
+ * changes.
+ */
 export function membersOf({ cache, alive }: View): readonly Member[] {
   cache.members ??= Object.freeze(
     [...alive.values()].map(({ member }) => member).sort((a, b) => compareText(a.id, b.id)),
@@ -38,7 +42,7 @@ export function membersOf({ cache, alive }: View): readonly Member[] {
   return cache.members;
 }
 
-/** All members but this node, in the order in which they follow it on the ring of all instances. */
+/** All other members in ring order, starting after this node. */
 export function others({ cache, alive, self }: View): readonly Entry[] {
   const isBefore = (entry: Entry) => Number(entry.instance < self.instance);
   cache.others ??= [...alive.values()]
@@ -47,21 +51,21 @@ export function others({ cache, alive, self }: View): readonly Entry[] {
   return cache.others;
 }
 
-/** The other members that this node does not suspect: they can confirm its suspicion of one. */
+/** The other members that are not suspects, and can therefore confirm a suspicion. */
 export function unsuspected(view: View): Entry[] {
   return others(view).filter((entry) => !isSuspect(entry));
 }
 
-/** Equal where two nodes know the same living members, and the same newest claim. */
+/** A hash of the live members and the newest claim, for comparing rosters. */
 export function digestOf({ cache, alive, claim }: View): number {
   const add = (bits: number, { record }: Entry) => bits ^ hashRecord(record);
   cache.digest ||= [...alive.values()].reduce(add, claim ? hashClaim(claim) : 0);
   return cache.digest;
 }
 
-/** Changes this node's own record: a new incarnation, told to all (M3). */
+/** Updates this node's record under a new incarnation and schedules a broadcast (M3). */
 export function changeSelf(view: View, patch: Partial<MemberRecord>): void {
-  // The leave is this node's last word, so that no late record revives it (M7).
+  // The leave record must be the last, or a later one would revive this node (M7).
   if (view.leave) return;
   const { record } = view.self;
   const seen = Math.max(record.incarnation, patch.incarnation ?? 0);
@@ -81,12 +85,12 @@ export function addMember(view: View, record: MemberRecord): void {
   emit(view, { type: 'memberjoin', member: store(view, record).member });
   view.change ??= 'update';
   for (const link of linksOf(view, record.instance)) {
-    // This node held it dead, and so pinged it less often. The times differ, so that not all ping it together.
+    // Evicted instances are pinged less often. Return to the normal rate, with jitter.
     if (dueAtOf(link) > now + intervalMs) expedite(link, now + options.random() * intervalMs);
   }
 }
 
-/** Removes a member, and remembers its last record, so that no stale one revives it. */
+/** Removes a member, leaving a tombstone so that stale records cannot revive it. */
 export function removeMember(view: View, last: MemberRecord, reason: LeaveReason): void {
   const status = reason === 'leave' ? 'left' : reason === 'replaced' ? 'replaced' : 'dead';
   emit(view, { type: 'memberleave', member: store(view, { ...last, status }).member, reason });
@@ -94,7 +98,7 @@ export function removeMember(view: View, last: MemberRecord, reason: LeaveReason
   view.change ??= 'update';
 }
 
-/** Keeps the newest record of an instance, which is a member while its status is `alive`. */
+/** Stores an instance's newest record. The instance is a member while its status is `alive`. */
 export function store(view: View, record: MemberRecord): Entry {
   const { known, alive } = view;
   const { id, instance, status } = record;
@@ -121,7 +125,9 @@ export function store(view: View, record: MemberRecord): Entry {
   return entry;
 }
 
-/** This node has heard a member, directly or over others: any byte shows that the member lives (M12). */
+/**
+ * Clears suspicion. Any message from a member, direct or relayed, proves that it is alive (M12).
+ */
 export function markAlive(view: View, instance: string): void {
   const entry = entryOf(view, instance);
   if (!entry) return;
@@ -134,7 +140,10 @@ export function markAlive(view: View, instance: string): void {
   announce(view, instance, 'memberalive');
 }
 
-/** Tells the application and the election of a `change` of a member, and whether it is reached in another way now. */
+/**
+ * Reports `change` to the application and the election, and emits `linkchange` if the route
+ * changed.
+ */
 export function announce(view: View, instance: string, change?: MemberChange): void {
   const entry = entryOf(view, instance);
   if (!entry) return;
@@ -156,5 +165,5 @@ function reachOf(view: View, entry: Entry): Member['link'] {
   return linksOf(view, entry.instance).some(isUsable) ? 'direct' : 'relayed';
 }
 
-/** This node remembers so many ended instances, so that no late record revives them (M8). */
+/** Tombstones keep late records from reviving former members (M8). */
 const MAX_TOMBSTONES = 1024;

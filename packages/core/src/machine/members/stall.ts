@@ -1,19 +1,19 @@
-/** Shorter gaps are ordinary scheduling, and no stall (M9). */
+/** Shorter gaps are ordinary scheduling delays (M9). */
 const MIN_LIMIT_MS = 1000;
-/** After a longer gap something may wait in the queue. Timers of hidden tabs come once a second. */
+/** After a longer gap, messages may be queued. Timers in hidden tabs fire once per second. */
 const PAUSE_MS = 1200;
-/** After a gap the event loop hands over all queued messages within this time. */
+/** The time allowed for queued messages to be delivered after a gap. */
 const DRAIN_MS = 250;
-/** A timer that is later than this was throttled by the browser; a busy page delays it less. */
+/** A timer delayed by more than this is considered throttled. */
 const LATE_MS = 250;
-/** When all peers of a hidden page are on such grids too, gaps fill more than this share of its time. */
+/** When a hidden page and all its peers are throttled, gaps exceed this fraction of its time. */
 const QUIET_SHARE = 0.9;
-/** Chained timers on a grid may skip one slot by alignment; half a slot more is measured slack. */
+/** Tolerance for timer alignment, as a multiple of the throttling period. */
 const GRID_SLACK = 1.5;
 
 /**
- * Notices when this node itself stood still: a gap between two inputs of any kind is longer than the grid of
- * its timers allows. The others were not silent then; this node did not run (M9, M19).
+ * Detects local stalls: gaps between inputs that timer throttling cannot explain. Silence during a
+ * stall says nothing about other members (M9, M19).
  */
 export class Stall {
   readonly #limitMs: number;
@@ -21,12 +21,12 @@ export class Stall {
   #timerAt: number;
   /** Length of the gap before the latest input. */
   gapMs = 0;
-  /** Until then, messages that came during the last pause may still be queued. */
+  /** Messages received during the last pause may be queued until this time. */
   drainedAt = -Infinity;
   /** Since the last timer: the longest gap, and the sum of all gaps above `#limitMs`. */
   #widestMs = 0;
   #quietMs = 0;
-  /** For each of the last timers the longest gap before it; 0 when the timer shows no grid. */
+  /** The longest gap before each recent timer, or 0 if that timer was not throttled. */
   #spacingsMs = [0, 0, 0];
 
   constructor(heartbeatIntervalMs: number, now: number) {
@@ -35,20 +35,20 @@ export class Stall {
     this.#timerAt = now;
   }
 
-  /** Whether this node has stood still until `now`, and no input has shown that yet. */
+  /** Whether the time since the last input amounts to a stall. */
   isOverdue(now: number): boolean {
     const gapMs = now - this.#inputAt;
     return gapMs > this.#limitMs && gapMs > GRID_SLACK * this.gridMs;
   }
 
-  /** The spacing that the last timers all kept to: one late timer alone is no grid. 0 when one came in time. */
+  /** The observed throttling period, or 0 unless all recent timers were throttled. */
   get gridMs(): number {
     return Math.min(...this.#spacingsMs);
   }
 
   /**
-   * Notes an input; `lateMs`: it is a timer, which came so long after it was due. Gives the length of the gap before
-   * it when that was a stall, else 0.
+   * Records an input. For a timer, `lateMs` is its delay. Returns the length of the preceding
+   * stall, or 0.
    */
   input(now: number, lateMs?: number): number {
     const gapMs = now - this.#inputAt;
@@ -63,9 +63,8 @@ export class Stall {
   }
 
   /**
-   * Browsers let the timers of hidden tabs come on a coarse grid, and a gap that fits this grid is no stall. The
-   * grid is as wide as the longest gap between two timers in which no message came either. If messages came during
-   * much of that time, the rest of it was a stall, which says nothing about the grid.
+   * Estimates the throttling period as the longest gap without any input between two timers. If
+   * messages arrived for much of that time, the remaining gap was a stall and is not used.
    */
   #learnGrid(now: number, lateMs: number): void {
     const spacingMs = now - this.#timerAt;

@@ -9,7 +9,7 @@ export function leaderLapsesAt(view: View, leader: Entry): number {
   return Math.min(startedAt + leaderSuspicionMs(view, leader), evictedAt);
 }
 
-/** How long this node suspects a leader before it gives it up: the shorter, the more members confirm it (M16). */
+/** How long a suspected leader keeps leadership. Each confirmation shortens the timeout (M16). */
 function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
   if (hint === 'away') return 0;
   const { suspicionMs, minLeaderSuspicionMs } = view.options.detection;
@@ -22,13 +22,16 @@ function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
   return suspicionWindow(given, expected, minLeaderSuspicionMs, suspicionMs);
 }
 
-/** From `maxMs` without any confirmation down to `minMs` with all expected (Lifeguard, Dadgar et al. 2018, §IV-B). */
+/**
+ * Decays from `maxMs` with no confirmations to `minMs` with all (Lifeguard, Dadgar et al. 2018,
+ * §IV-B).
+ */
 export function suspicionWindow(given: number, expected: number, minMs: number, maxMs: number) {
   const share = Math.log(given + 1) / Math.log(expected + 1);
   return Math.max(minMs, Math.floor(maxMs - (maxMs - minMs) * share));
 }
 
-/** More confirmations than this do not make a suspicion surer: their errors are correlated. */
+/** Further confirmations add little confidence, because their errors are correlated. */
 const MAX_CONFIRMATIONS = 3;
-/** For so long this node suspects a leader before it gives it up, when no other member can confirm. */
+/** The leader's suspicion timeout when no other member can confirm. */
 const UNCONFIRMED_MS = 5000;

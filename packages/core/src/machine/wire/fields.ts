@@ -1,7 +1,7 @@
-/** The writer keeps a buffer of this size for the next message. */
+/** The largest write buffer that is reused between messages. */
 const KEPT_BYTES = 64 * 1024;
 
-/** Thrown for bytes that are no message of this version. Never leaves the machine. */
+/** Thrown for malformed input. The machine always catches it. */
 export class CodecError extends Error {}
 
 /** Thrown for a message that starts with another version byte. */
@@ -14,22 +14,21 @@ export class VersionError extends CodecError {
   }
 }
 
-/** How values of one type travel: one description for both ways. */
+/** The encoder and decoder for one type. */
 export interface Field<T> {
   write(value: T): void;
-  /** Throws `CodecError` for anything but what `write` can have made. */
+  /** Throws `CodecError` on malformed input. */
   read(): T;
 }
 
 type Fields<T> = { readonly [Name in keyof T]: Field<T[Name]> };
-/** The object that has a value for each of these fields. */
+/** The object type that a set of fields decodes to. */
 export type Values<F> = { readonly [Name in keyof F]: F[Name] extends Field<infer T> ? T : never };
 
 // All messages share one cursor, since no function here is asynchronous.
 let bytes: Uint8Array = new Uint8Array(512);
 let at = 0;
 
-/** The bytes of a value. */
 export function toBytes<T>(field: Field<T>, value: T): Uint8Array {
   at = 0;
   field.write(value);
@@ -39,7 +38,7 @@ export function toBytes<T>(field: Field<T>, value: T): Uint8Array {
   return written;
 }
 
-/** Throws `CodecError` for anything but exactly one value; reads nothing outside of `from`. */
+/** Decodes exactly one value, or throws `CodecError`. Never reads outside `from`. */
 export function fromBytes<T>(field: Field<T>, from: Uint8Array): T {
   const scratch = bytes;
   bytes = from;
@@ -55,7 +54,7 @@ export function fromBytes<T>(field: Field<T>, from: Uint8Array): T {
   }
 }
 
-/** Makes room for so many bytes; gives the place of the first. */
+/** Reserves `count` bytes, growing the buffer if needed, and returns their offset. */
 function reserve(count: number): number {
   if (at + count > bytes.length) {
     const larger = new Uint8Array(2 * bytes.length + count);
@@ -65,7 +64,7 @@ function reserve(count: number): number {
   return skip(count);
 }
 
-/** Goes past so many bytes; gives the place of the first. */
+/** Advances the cursor by `count` bytes and returns its previous offset. */
 function skip(count: number): number {
   if (at + count > bytes.length) throw new CodecError('truncated');
   at += count;
@@ -80,7 +79,7 @@ export const byte: Field<number> = {
   read: () => bytes[skip(1)] as number,
 };
 
-/** A whole number, seven bits a byte, the lowest first. */
+/** An unsigned LEB128 integer. */
 export function uint(max = 2 ** 53 - 1): Field<number> {
   return {
     write: (value) => {
@@ -100,7 +99,7 @@ export function uint(max = 2 ** 53 - 1): Field<number> {
   };
 }
 
-/** Bytes after their count. They are read as a view of the message, not as a copy. */
+/** Length-prefixed bytes. Decoding returns a view into the message, not a copy. */
 export function data(maxBytes: number): Field<Uint8Array> {
   const size = uint(maxBytes);
   return {
@@ -143,11 +142,11 @@ export function text(maxBytes: number, check = (_text: string): unknown => true)
   };
 }
 
-/** JSON that is kept as text; '' is none. */
+/** Validated JSON text, or '' for no value. */
 export const json = (maxBytes: number): Field<string> =>
   text(maxBytes, (value) => value === '' || [JSON.parse(value)]);
 
-/** One of these values, by its place: only ever append. */
+/** An enum encoded by index, so `values` is append-only. */
 export function oneOf<const T>(values: readonly T[], what = 'value'): Field<T> {
   return {
     write: (value) => byte.write(values.indexOf(value)),
@@ -172,7 +171,7 @@ export function list<T>(field: Field<T>, maxCount: number): Field<readonly T[]> 
   };
 }
 
-/** An object whose fields travel in this order. */
+/** An object whose fields are encoded in declaration order. */
 export function fields<T>(parts: Fields<T>): Field<T> {
   const names = Object.keys(parts) as (keyof T)[];
   return {
@@ -187,7 +186,7 @@ export function fields<T>(parts: Fields<T>): Field<T> {
   };
 }
 
-/** Messages told apart by `type`, each with a version before it. */
+/** A union discriminated by `type` and prefixed with a version byte. */
 export function messages<M extends { readonly type: string }>(
   version: number,
   kinds: { readonly [One in M as One['type']]: Fields<Omit<One, 'type'>> },

@@ -1,7 +1,7 @@
 import type { AckMessage } from './ballot-message.ts';
 import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
 
-/** The part of an acknowledgement that the leader keeps. */
+/** The fields of an acknowledgment that the leader retains. */
 export type AckFields = Pick<
   AckMessage,
   'voter' | 'round' | 'configEpoch' | 'configVersion' | 'evidence'
@@ -9,17 +9,19 @@ export type AckFields = Pick<
 
 interface Ack extends AckFields {
   readonly at: number;
-  /** When the leader has sent the beat. */
+  /** When the acknowledged heartbeat was sent. */
   readonly sentAt: number;
-  /** How many beats in a row the node has acknowledged with this config stored. */
+  /** Consecutive acknowledgments from this node with this config stored. */
   readonly count: number;
 }
 
-/** The last answer of each node to the beats of this leader: its lease, and all that it knows of the voters. */
+/** Tracks each node's latest heartbeat acknowledgment, from which the leader derives its lease. */
 export class AckTracker {
   readonly #leaseMs: number;
   readonly #last = new Map<string, Ack>();
-  /** When each round was sent, oldest first. A round that is older than the lease is long cannot renew it. */
+  /**
+   * Send time by round, oldest first. Rounds older than one lease cannot renew it and are dropped.
+   */
   readonly #sentAt = new Map<number, number>();
   #round = 0;
   #since = 0;
@@ -28,22 +30,21 @@ export class AckTracker {
     this.#leaseMs = leaseMs;
   }
 
-  /** The last answer of the node with this id, whatever its storage is. */
+  /** Returns the latest acknowledgment from `id`, regardless of its storage id. */
   of(id: string): Ack | undefined {
     return this.#last.get(id);
   }
 
-  /** Only answers to beats that are sent from now on count for the lease. */
+  /** Excludes heartbeats sent before `now` from the lease. */
   countFrom(now: number): void {
     this.#since = now;
   }
 
-  /** The node with this id gets no more beats. */
   forget(id: string): void {
     this.#last.delete(id);
   }
 
-  /** A round goes out to all voters; gives its number. */
+  /** Starts a heartbeat round and returns its number. */
   send(now: number): number {
     this.#round += 1;
     this.#sentAt.set(this.#round, now);
@@ -64,13 +65,13 @@ export class AckTracker {
     this.#last.set(voter.id, { ...ack, at: now, sentAt, count: isSame ? before.count + 1 : 1 });
   }
 
-  /** Whether the node with this id has stored a config. */
+  /** Whether node `id` has stored `config`. */
   holds(id: string, config: VoterConfig): boolean {
     const answer = this.of(id);
     return answer !== undefined && hasStored(answer, config);
   }
 
-  /** Whether an answer acknowledges a heartbeat sent within one lease, and since the last stall. */
+  /** Whether the acknowledged heartbeat was sent within one lease and after the last stall. */
   isRecent({ sentAt }: Ack, now: number): boolean {
     return sentAt >= this.#since && now < sentAt + this.#leaseMs;
   }
@@ -80,14 +81,14 @@ export class AckTracker {
     return this.#ofVoter(voter)?.evidence ?? '';
   }
 
-  /** When a voter has answered last; `-Infinity` for never. */
+  /** When a voter last replied, or `-Infinity` if it never has. */
   heardAt(voter: Voter): number {
     return this.#ofVoter(voter)?.at ?? NEVER;
   }
 
   /**
-   * When the leader sent the last beat that counts, and that a majority of these voters has acknowledged with
-   * their config stored; `-Infinity` without one (Q6).
+   * Returns the send time of the latest heartbeat that a majority acknowledged with `config`
+   * stored, or `-Infinity` if there is none (Q6).
    */
   majoritySentAt(config: VoterConfig): number {
     const sentAt = config.voters.map((voter) => {
@@ -98,7 +99,7 @@ export class AckTracker {
     return sentAt.sort((a, b) => b - a)[majorityOf(sentAt.length) - 1] ?? NEVER;
   }
 
-  /** A node with another storage is another voter (Q2). */
+  /** The same id with different storage is a different voter (Q2). */
   #ofVoter(voter: Voter): Ack | undefined {
     const answer = this.of(voter.id);
     return answer && isSameVoter(answer.voter, voter) ? answer : undefined;

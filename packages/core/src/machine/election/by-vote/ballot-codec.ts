@@ -19,25 +19,25 @@ import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
 import { MAX_VOTERS, type Voter, type VoterConfig } from './voter-config.ts';
 import type { CandidateId } from './voter-record.ts';
 
-/** One message of voters as bytes: version, type, fields in the order of docs/internals/PROTOCOL.md. */
+/** Encodes a voter message. See docs/internals/PROTOCOL.md for the layout. */
 export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESSAGE, message);
 
-/** Throws `CodecError` for anything but exactly one message; reads nothing outside of `bytes`. */
+/** Decodes exactly one voter message, or throws `CodecError`. */
 export function decodeBallot(bytes: Uint8Array): BallotMessage {
   if (bytes.length > MAX_BALLOT_BYTES) throw new CodecError(`above ${MAX_BALLOT_BYTES} bytes`);
   return fromBytes(MESSAGE, bytes);
 }
 
 /**
- * Ballots have a version of their own, so that a node that cannot read those of a newer voter can still
- * follow it.
+ * Voter messages are versioned separately, so a node can follow a leader whose ballots it cannot
+ * read.
  */
 const VERSION = 1;
 
-/** Room for a position or a count of each kind of data; the state itself stays with the application. */
+/** Enough for a log position or a few counters. Evidence never contains the state itself. */
 export const MAX_EVIDENCE_BYTES = 512;
 
-/** A version grows by one with every change of the voters. */
+/** Each reconfiguration increments the version. */
 export const MAX_CONFIG_VERSION = 2 ** 32;
 
 export const epoch = /* @__PURE__ */ uint(MAX_EPOCH);
@@ -55,7 +55,7 @@ export const config = /* @__PURE__ */ fields<VoterConfig>({
   voters: inOrder(list(voter, MAX_VOTERS), ({ id }) => id, 1),
 });
 
-/** Uid of a founding; '' before it. */
+/** The id assigned at bootstrap, or '' before it. */
 const group = /* @__PURE__ */ text(MAX_NAME_BYTES);
 const count = /* @__PURE__ */ uint();
 const evidence = /* @__PURE__ */ json(MAX_EVIDENCE_BYTES);
@@ -69,7 +69,7 @@ const denial = /* @__PURE__ */ oneOf<Denial>([
   'not-a-voter',
 ]);
 
-/** A type's number is its place here: only ever append. */
+/** Append only: a type's position is its wire tag. */
 const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
   'request-vote': {
     group,
@@ -117,7 +117,7 @@ export function optional<T>(field: Field<T>): Field<T | null> {
   };
 }
 
-/** Refuses a list whose ids are not in strict order: a voter listed twice would count twice (Q8). */
+/** Requires strictly ascending ids, because a voter listed twice would count twice (Q8). */
 function inOrder<T>(
   field: Field<readonly T[]>,
   idOf: (value: T) => string,

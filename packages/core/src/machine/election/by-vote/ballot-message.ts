@@ -1,7 +1,7 @@
 import type { Voter, VoterConfig } from './voter-config.ts';
 import type { CandidateId } from './voter-record.ts';
 
-/** The messages of voters to each other. `group` tells the voters of one founding from all others. */
+/** A message between voters. `group` distinguishes independently bootstrapped voter sets. */
 export type BallotMessage =
   | RequestVoteMessage
   | VoteMessage
@@ -10,7 +10,7 @@ export type BallotMessage =
   | IntroduceMessage
   | ConfigMessage;
 
-/** A candidate asks a voter for its vote or, in a trial, whether it would get the vote (Q4). */
+/** Raft's RequestVote. A pre-vote only asks whether the vote would be granted (Q4). */
 export interface RequestVoteMessage {
   readonly type: 'request-vote';
   readonly group: string;
@@ -20,7 +20,7 @@ export interface RequestVoteMessage {
   readonly config: VoterConfig;
   /** JSON of the application's evidence; '' for none (Q3). */
   readonly evidence: string;
-  /** The leader of this epoch and instance has asked the candidate to take over (Q10). */
+  /** Identifies the leader that is transferring leadership to the candidate (Q10). */
   readonly permit: Permit | null;
 }
 
@@ -29,7 +29,7 @@ export interface Permit {
   readonly instance: string;
 }
 
-/** Why a vote is refused. */
+/** Why a vote was denied. */
 export type Denial =
   | 'epoch'
   | 'voted'
@@ -43,35 +43,37 @@ export interface VoteMessage {
   readonly type: 'vote';
   readonly group: string;
   readonly isPreVote: boolean;
-  /** The epoch in the candidate's question. */
+  /** The epoch from the request. */
   readonly epoch: number;
-  /** Instance of the candidate that asked. */
+  /** The candidate's instance. */
   readonly candidate: string;
   readonly voter: Voter;
-  /** `null`: granted. */
+  /** `null` if the vote is granted. */
   readonly denial: Denial | null;
-  /** The epoch that the voter has reached. */
+  /** The voter's current epoch. */
   readonly reached: number;
   readonly evidence: string;
-  /** The voter's config, where it is newer than the candidate's. */
+  /** The voter's config, if it is newer than the candidate's. */
   readonly config: VoterConfig | null;
 }
 
-/** The leader's proof of life to a voter. Once a majority has acknowledged it, the lease is renewed (Q6). */
+/**
+ * The equivalent of Raft's empty AppendEntries. Acknowledgment by a majority renews the lease (Q6).
+ */
 export interface HeartbeatMessage {
   readonly type: 'heartbeat';
   readonly group: string;
   readonly epoch: number;
   readonly leader: CandidateId;
   readonly round: number;
-  /** `null` once the voter has said that it has stored this config. */
+  /** `null` once the voter has acknowledged the current config. */
   readonly config: VoterConfig | null;
 }
 
 export interface AckMessage {
   readonly type: 'ack';
   readonly group: string;
-  /** The epoch that the voter has reached; if it is above the leader's, the leader's term ends. */
+  /** The voter's current epoch. The leader steps down if it is higher than its own. */
   readonly epoch: number;
   readonly round: number;
   readonly voter: Voter;
@@ -82,19 +84,19 @@ export interface AckMessage {
 }
 
 /**
- * A node names its storage, to found the voters or to be added to them (Q0). With `wantsAnswer` it asks the
- * receiver to name its own.
+ * Announces a node's storage id during bootstrap (Q0). `wantsAnswer` requests the receiver's in
+ * return.
  */
 export interface IntroduceMessage {
   readonly type: 'introduce';
   readonly voter: Voter;
-  /** Ids of the founders in the sender's options; empty when the sender does not found the voters. */
+  /** The sender's configured initial voters. Empty if it is not one of them. */
   readonly founders: readonly string[];
   readonly wantsAnswer: boolean;
 }
 
 /**
- * The config that the sender has stored. `isComplete`: the sender knows that every founder has stored the
+ * Announces the sender's stored config. `isComplete` means that every initial voter has stored the
  * first config (Q0).
  */
 export interface ConfigMessage {

@@ -16,13 +16,13 @@ interface BootstrapParts {
 }
 
 /**
- * How the first voters begin (Q0). The founder with the lowest id waits until all founders have said that
- * they have no config, and then writes the first one. No founder votes before it knows that all have stored
- * it. A founder that misses others waits for them, and never begins without them.
+ * Creates the first voter config (Q0). Once all initial voters report that they have no config, the
+ * one with the lowest id writes it. Nobody votes until all have stored it, so bootstrap needs every
+ * initial voter.
  */
 export class Bootstrap {
   readonly #parts: BootstrapParts;
-  /** The last message of each other founder, and the instance that sent it, by the founder's id. */
+  /** The latest message from each other initial voter and its sending instance, by id. */
   readonly #lastMessages = new Map<
     string,
     [message: IntroduceMessage | ConfigMessage, from: string]
@@ -34,13 +34,13 @@ export class Bootstrap {
     this.#parts = parts;
   }
 
-  /** The roster has changed, or the store has answered: this node sends its founding messages again at once. */
+  /** Resends bootstrap messages immediately, after a roster change or a completed write. */
   expedite(): void {
     this.#sentAt = -Infinity;
     wake(this.#parts.view);
   }
 
-  /** Tells all members which config this node has stored: most of them get no beats. */
+  /** Announces the stored config to all members, because observers get no heartbeats. */
   broadcast(): void {
     const { durable, messages } = this.#parts;
     if (durable.voterState) messages.broadcast(this.#message(durable.voterState, false));
@@ -49,8 +49,7 @@ export class Bootstrap {
   receive(message: IntroduceMessage | ConfigMessage, from: string): void {
     const { durable, messages, settings } = this.#parts;
     const { voterState } = durable;
-    // While this node still writes its config it does not answer, as a crash could lose the config; the
-    // founder asks again.
+    // Do not reply during a write: a crash could still lose the config. The sender retries.
     if (!voterState || voterState.isStoring) return;
     if (message.wantsAnswer) messages.send(from, this.#message(voterState, false));
     const { id } = message.voter;
@@ -61,7 +60,7 @@ export class Bootstrap {
     this.#lastMessages.set(id, [message, from]);
   }
 
-  /** Whether another founder was told of the same founders; an observer names none. */
+  /** Whether the sender is configured with the same initial voters. An observer lists none. */
   #agrees({ voter, founders }: IntroduceMessage): boolean {
     const own = this.#parts.settings.voters;
     if (founders.length === 0 || founders.join('\n') === own.join('\n')) return true;
@@ -70,7 +69,10 @@ export class Bootstrap {
     return false;
   }
 
-  /** Does the next step, once all other founders have taken the one before; else asks them again. */
+  /**
+   * Advances once all initial voters have completed the previous step, and otherwise asks them
+   * again.
+   */
   poll(now: number): void {
     const { durable, settings, view, messages } = this.#parts;
     const { voterState, role } = durable;
@@ -81,7 +83,8 @@ export class Bootstrap {
     const isAlone = config !== null || this.#isAlone(now);
     if (isAlone && voters.every((voter) => voter !== null)) {
       if (config) durable.markBootstrapped();
-      // The founder with the lowest id writes the config; but all ask, as any may have lost its storage.
+      // Only the lowest id writes the config. All voters ask, because any of them may have lost its
+      // storage.
       else if (ids[0] === voterState.self.id) this.#writeInitialConfig(voters);
       return;
     }
@@ -94,7 +97,10 @@ export class Bootstrap {
     wake(view, this.#sentAt + RETRY_MS);
   }
 
-  /** A founder that has taken the last step; `null` for one that has not, or is not there to take the next. */
+  /**
+   * Returns an initial voter if it has completed the previous step and can take the next, or
+   * `null`.
+   */
   #voterOf(id: string, { self, record }: VoterState): Voter | null {
     if (id === self.id) return self;
     const [message, from] = this.#lastMessages.get(id) ?? [];
@@ -107,19 +113,19 @@ export class Bootstrap {
     return message.type === 'introduce' && isThere ? voter : null;
   }
 
-  /** Writes the first config. The founders are in the order of their ids. */
+  /** `founders` must be sorted by id. */
   #writeInitialConfig(founders: readonly Voter[]): void {
     const { view, durable } = this.#parts;
     const { random } = view.options;
-    // This name tells the founding from every other one.
+    // Distinguishes this voter group from any bootstrapped separately.
     const group = `${random()} ${random()}`;
     const voters = founders.map(({ id, storageId }) => ({ id, storageId }));
     durable.adoptConfig(group, { epoch: 0, version: 1, voters });
   }
 
   /**
-   * Whether no member knows of earlier voters. If a node has led, there were voters, and this founder has
-   * lost its storage: it asks all members, and gives them time to answer.
+   * Whether it is safe to assume that no config exists. An earlier leader suggests that this node
+   * lost its storage, so members get time to report their config.
    */
   #isAlone(now: number): boolean {
     if (!this.#parts.view.claim) return true;
@@ -127,7 +133,7 @@ export class Bootstrap {
     return now >= this.#askedSince + ANSWER_MS;
   }
 
-  /** Says which config this node has stored or, without one, that it has a storage. */
+  /** Builds a message with the stored config, or just the storage id if there is no config. */
   #message({ self, record }: VoterState, wantsAnswer: boolean): IntroduceMessage | ConfigMessage {
     const { durable, settings } = this.#parts;
     const { group, config } = record;
@@ -140,7 +146,7 @@ export class Bootstrap {
   }
 }
 
-/** Founders start at different times, and questions get lost. */
+/** Requests are repeated because voters start at different times and messages can be lost. */
 const RETRY_MS = 500;
-/** Members admit and answer a node that starts again under its id within some two seconds. */
+/** Members admit and answer a restarted node within about two seconds. */
 const ANSWER_MS = 3000;

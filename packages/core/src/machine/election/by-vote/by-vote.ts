@@ -34,9 +34,11 @@ import {
 import type { ChangeDone, StorageProblem, VoterRole, VotersChange, Voting } from './voting.ts';
 
 /**
- * An election by votes: a node leads in an epoch that a majority of the voters has granted it, for as long as
- * a majority acknowledges its beats. The ballot decides about votes, epochs and configs. The parts around it
- * know the time and the other members, and tell the application.
+ * Raft-style leader election. A node leads after a majority of voters grants it an epoch, and for
+ * as long as a majority acknowledges its heartbeats.
+ *
+ * voter-state.ts makes the safety decisions about votes, epochs and configs. This class and the
+ * roles add timing, membership and events.
  */
 export class QuorumElection extends Election implements Voting {
   readonly #settings: QuorumSettings;
@@ -47,7 +49,7 @@ export class QuorumElection extends Election implements Voting {
   readonly #asFollower: FollowerRole;
   readonly #asCandidate: CandidateRole;
   readonly #asLeader: LeaderRole;
-  /** The voters, and this node's role among them, as the application was told last. */
+  /** The config and role that were last reported to the application. */
   #emitted: { readonly config: VoterConfig | null; readonly role: VoterRole };
   /** When this node's last long stall ended. */
   #resumedAt = -Infinity;
@@ -99,7 +101,7 @@ export class QuorumElection extends Election implements Voting {
     return validUntil > now ? validUntil : 0;
   }
 
-  // Requests of the application.
+  // Application requests.
 
   fenced(highestEpoch: number): void {
     observeEpoch(this.view, highestEpoch);
@@ -118,11 +120,11 @@ export class QuorumElection extends Election implements Voting {
     return this.#asLeader.acknowledgedAt >= since;
   }
 
-  // What the machine tells this election.
+  // Inputs from the machine.
 
   restore(bytes: Uint8Array | null, freshId: string): void {
     this.#durable.restore(bytes, freshId);
-    // A voter that has had a record before may have promised something.
+    // A restarted voter may have acknowledged a lease that is still running.
     if (bytes) this.#asFollower.renewLease(null);
     this.#bootstrap.expedite();
   }
@@ -139,7 +141,8 @@ export class QuorumElection extends Election implements Voting {
   }
 
   stalled(gapMs: number): void {
-    // The clock may have jumped, and this voter would vote against a leader sooner than it has promised (Q6).
+    // Restart the lease: after a clock jump, this voter could otherwise vote earlier than it
+    // promised (Q6).
     this.#asFollower.renewLease(this.#asFollower.leader);
     const { view, ineligibility } = this;
     if (gapMs <= view.options.detection.minLeaderSuspicionMs) return;
@@ -155,7 +158,7 @@ export class QuorumElection extends Election implements Voting {
   override rosterChanged(change: LeaveReason | 'update'): void {
     super.rosterChanged(change);
     const { claim } = this.view;
-    // A leader that leaves gives up its lease. One that is only thought dead may still hold it.
+    // A leader that leaves releases its lease. One that is only presumed dead may still hold it.
     const isReleased = isYielded(this.view) || change === 'leave';
     if (claim && isReleased) this.#asFollower.released(claim.instance);
     this.#bootstrap.expedite();
@@ -171,7 +174,7 @@ export class QuorumElection extends Election implements Voting {
     this.#asCandidate.poll(now);
   }
 
-  // Messages of other nodes.
+  // Messages from other nodes.
 
   receive(own: ElectionMessage, sender: MemberRecord, link: Link): void {
     const from = sender.instance;
@@ -208,7 +211,7 @@ export class QuorumElection extends Election implements Voting {
   #handleRequestVote(request: RequestVoteMessage): void {
     const { voterState } = this.#durable;
     if (!voterState) return;
-    // A voter stands only when it knows that all founders have stored the first config.
+    // Voters only campaign after bootstrap, so a request proves that it is complete.
     if (request.group === voterState.record.group) this.#durable.markBootstrapped();
     const own = this.#evidence.read();
     const role = this.#asLeader.isActive ? this.#asLeader : this.#asFollower;
@@ -236,17 +239,17 @@ export class QuorumElection extends Election implements Voting {
     this.#asCandidate.end();
   }
 
-  /** The leader permits this node to stand at once (Q10). */
+  /** Campaigns immediately at the leader's request, like Raft's TimeoutNow (Q10). */
   #handleTransfer(epoch: number, from: string, link: Link): void {
     const { reached } = this.#durable;
-    // The leader repeats its offer; once this node has stood, the offer is of an earlier epoch.
+    // Ignore repeats of an offer that already started a campaign.
     if (epoch < reached) return;
     if (epoch === reached && from === this.#asFollower.leader)
       return this.#asCandidate.permitted({ epoch, instance: from });
     violation(this.view, link.peer, 'Q10', 'an offer of a node that does not lead');
   }
 
-  // Steps that the methods above share.
+  // Shared helpers.
 
   #execute(effect: ElectionEffect): void {
     switch (effect.type) {
@@ -261,11 +264,10 @@ export class QuorumElection extends Election implements Voting {
     }
   }
 
-  /** This node's term, its candidacy, or its way from one to the other is over. */
+  /** Returns to the follower role from any stage of a campaign or term. */
   #endTerm(reason: TermEndReason): void {
     const { isAnnounced, acknowledgedAt } = this.#asLeader;
-    // A leader that stood still, and has heard of no majority since, does not stand at once: another
-    // voter should lead next (E8).
+    // A stalled leader that has not heard from a majority since lets another voter go first (E8).
     if (isAnnounced && !Number.isFinite(acknowledgedAt)) {
       markIneligible(this.view, this.ineligibility, 'stalled', STEADY_MS);
     }
@@ -276,19 +278,19 @@ export class QuorumElection extends Election implements Voting {
       emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
       this.current.relinquish(reason);
     }
-    // The other voters have time to stand first.
+    // Give the other voters time to campaign first.
     this.#asFollower.open(this.#settings.electionTimeoutMs[0]);
   }
 
   protected override adopt(claim: MemberRecord): void {
-    // A node that has won a later epoch goes on.
+    // Keep leading if this node has won a later epoch.
     if (claim.claimed > this.#durable.reached) this.relinquish('higher-epoch');
     super.adopt(claim);
     this.offer.end(this.offer.to === claim.instance);
   }
 
   protected relinquish(reason: TermEndReason): void {
-    // A node that may not lead any more also ends its candidacy.
+    // Becoming ineligible also ends a campaign.
     if (this.#asLeader.isActive || this.ineligibility.has(reason as IneligibilityReason))
       this.#endTerm(reason);
   }
@@ -297,7 +299,7 @@ export class QuorumElection extends Election implements Voting {
     violation(this.view, link.peer, 'Q8', `two leaders of epoch ${claimed}`);
   }
 
-  /** Tells the application, once, when the voters or this node's role among them have changed. */
+  /** Emits `voterschange` if the config or this node's role changed. */
   #emitRoleChange(): void {
     const { config, role } = this;
     const before = this.#emitted;
@@ -305,7 +307,7 @@ export class QuorumElection extends Election implements Voting {
     this.#emitted = { config, role };
     if (role === 'voter') clearIneligible(this.view, this.ineligibility, 'voteless');
     else markIneligible(this.view, this.ineligibility, 'voteless');
-    // All founders have stored the first config: there may be votes.
+    // Bootstrap is complete, so elections can start.
     if (before.role === 'founding' && this.#asFollower.leader === null) this.#asFollower.open();
     emit(this.view, { type: 'voterschange' });
   }

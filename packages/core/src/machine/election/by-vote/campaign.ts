@@ -1,12 +1,12 @@
 import type { RequestVoteMessage, VoteMessage } from './ballot-message.ts';
 import { hasVoter, majorityOf, type Voter } from './voter-config.ts';
 
-/** One candidacy: this node asks the voters for their votes or, in a trial, whether it would get them. */
+/** One round of requesting votes or pre-votes. */
 export class Campaign {
   readonly request: RequestVoteMessage;
   readonly until: number;
   #sentAt = -Infinity;
-  /** The last answer of each other voter, by its id. */
+  /** The latest response from each other voter, by id. */
   readonly #votes = new Map<string, VoteMessage>();
 
   constructor(request: RequestVoteMessage, now: number) {
@@ -14,7 +14,7 @@ export class Campaign {
     this.until = now + CAMPAIGN_MS;
   }
 
-  /** Counts an answer if it is one to this question. */
+  /** Counts a response if it matches this request. */
   count(vote: VoteMessage): void {
     const { isPreVote, epoch, candidate, config } = this.request;
     const isOurs = vote.candidate === candidate.instance && vote.epoch === epoch;
@@ -23,7 +23,7 @@ export class Campaign {
     }
   }
 
-  /** Evidence of the voters that have granted this candidacy, this node's own first (Q11). */
+  /** The evidence of the voters that granted their vote, starting with this node's (Q11). */
   get evidence(): readonly string[] {
     const granted = [...this.#votes.values()].filter(({ denial }) => denial === null);
     return [this.request, ...granted].map(({ evidence }) => evidence);
@@ -37,20 +37,23 @@ export class Campaign {
     return deniedCount > length - majorityOf(length) ? 'lost' : 'open';
   }
 
-  /** The voters to ask now: those that have not granted yet, or none when the last question is too recent. */
+  /** Returns the voters that have not granted their vote, at most once per retry interval. */
   due(now: number): readonly Voter[] {
     if (now < this.#sentAt + RETRY_MS) return [];
     this.#sentAt = now;
     return this.request.config.voters.filter(({ id }) => this.#votes.get(id)?.denial !== null);
   }
 
-  /** When to poll this candidacy again. */
+  /** Returns the next deadline. */
   poll(): number {
     return Math.min(this.until, this.#sentAt + RETRY_MS);
   }
 }
 
-/** Room for a question, a durable write and an answer, twice over; also on timers of a second. */
+/**
+ * Allows two attempts of request, durable write and response, even with timers throttled to one
+ * second.
+ */
 const CAMPAIGN_MS = 1500;
-/** Questions get lost, so this node repeats them. */
+/** Interval for resending vote requests. */
 const RETRY_MS = 300;

@@ -25,7 +25,10 @@ interface CandidateParts {
   readonly asFollower: FollowerRole;
 }
 
-/** This node while it stands for election: when, after which trial, and how long it asks (Q4, Q5). */
+/**
+ * Decides when to campaign, then runs the pre-vote (Ongaro's dissertation, section 9.6) and the
+ * vote (Q4, Q5).
+ */
 export class CandidateRole {
   readonly #parts: CandidateParts;
   readonly #probe = new TimerProbe();
@@ -35,7 +38,7 @@ export class CandidateRole {
     this.#parts = parts;
   }
 
-  /** Ends the candidacy; gives the evidence of the voters that have granted it. */
+  /** Ends the campaign and returns the evidence from the granted votes. */
   end(): readonly string[] {
     const evidence = this.#campaign?.evidence ?? [];
     this.#campaign = null;
@@ -47,7 +50,7 @@ export class CandidateRole {
     this.#parts.durable.step((voterState) => receiveVote(voterState, vote));
   }
 
-  /** Stands at once, with the leader's permit (Q10). */
+  /** Campaigns immediately with the leader's permit, skipping pre-vote (Q10). */
   permitted(permit: Permit): void {
     if (this.#mayCampaign) this.#requestVotes(false, permit);
   }
@@ -63,7 +66,8 @@ export class CandidateRole {
   #pollElectionTimeout(voterState: VoterState): void {
     if (voterState.role !== 'follower' || !this.#mayCampaign) return;
     const { settings, asFollower, view } = this.#parts;
-    // A voter that has missed its time has coarse timers. One that ranks before it may just have woken it.
+    // A missed deadline implies throttled timers. A higher-ranked voter's request may have just
+    // woken this node.
     const isLate = view.now > asFollower.campaignsAt(this.#rank, false) + LATE_MS;
     const isThrottled =
       isLate || this.#probe.isThrottled || view.self.record.hidden || view.stall.gridMs > 0;
@@ -85,7 +89,6 @@ export class CandidateRole {
     wake(view, campaign.poll());
   }
 
-  /** Asks for votes or, in a trial, whether there would be some. */
   #requestVotes(isPreVote: boolean, permit: Permit | null = null): void {
     const { durable, evidence, view } = this.#parts;
     const { epochSeen } = view;
@@ -106,13 +109,14 @@ export class CandidateRole {
     const { view, ineligibility, durable, asFollower } = this.#parts;
     if (durable.role !== 'voter' || durable.isStoring) return false;
     if (isInGracePeriod(view) || !view.isSettled) return false;
-    // A voter that does not want to lead, or keeps stalling, stands as a last resort, if the others know less (Q3).
+    // An unwilling or stalling voter campaigns as a last resort if the candidates have older
+    // evidence (Q3).
     return [...ineligibility.keys()].every(
       (reason) => asFollower.hasNewerEvidence && (reason === 'unwilling' || reason === 'stalled'),
     );
   }
 
-  /** How many living voters that want to lead come before this one (Q5): all, if it does not want to itself. */
+  /** The number of eligible voters ahead of this one. An unwilling voter ranks last (Q5). */
   get #rank(): number {
     const { view, settings, ineligibility } = this.#parts;
     const { self } = view;
@@ -125,5 +129,5 @@ export class CandidateRole {
   }
 }
 
-/** A timer that is not throttled comes within this time. */
+/** An unthrottled timer fires within this delay. */
 const LATE_MS = 30;

@@ -15,25 +15,25 @@ import {
 } from './voter-state.ts';
 import type { StorageProblem, VoterRole } from './voting.ts';
 
-/** Effects of the ballot that the rest of the election carries out. */
+/** The voter effects that the election executes. */
 export type ElectionEffect = Exclude<VoterEffect, { readonly type: 'store' }>;
 
 /**
- * Keeps this node's ballot in the store. While the host writes the record, new messages wait, and so do the
- * answers that rest on it. A node without a store has no ballot, and only observes (Q2).
+ * Persists the voter state. During a write, it defers incoming messages and withholds replies that
+ * depend on the write. A node without a store has no voter state and is an observer (Q2).
  */
 export class DurableVoter {
   readonly #context: Context;
   readonly #settings: QuorumSettings;
   readonly #execute: (effect: ElectionEffect) => void;
   #voterState: VoterState | null = null;
-  /** Whether this voter still waits for the host to give it the stored record. */
+  /** Whether the stored record is still loading. */
   #isPending: boolean;
   #isBootstrapped = false;
   #ticket = 0;
   /** Inputs that wait until the host has written the record. */
   #deferred: (() => void)[] = [];
-  /** The newest config that this node has heard of, for an observer without a storage. */
+  /** The newest config seen, for an observer without a store. */
   #knownConfig: VoterConfig | null = null;
 
   constructor(
@@ -55,7 +55,7 @@ export class DurableVoter {
     return this.#voterState?.isStoring ?? false;
   }
 
-  /** The epoch that this voter has reached. */
+  /** This voter's current epoch. */
   get reached(): number {
     return this.#voterState?.record.epoch ?? 0;
   }
@@ -64,7 +64,7 @@ export class DurableVoter {
     return this.#voterState?.record.config ?? this.#knownConfig;
   }
 
-  /** Whether every founder is known to have stored the first config (Q0). */
+  /** Whether every initial voter is known to have stored the first config (Q0). */
   get isBootstrapped(): boolean {
     return this.#isBootstrapped || this.reached > 0;
   }
@@ -83,7 +83,7 @@ export class DurableVoter {
     this.#isBootstrapped = true;
   }
 
-  /** Takes what the store held (Q1). */
+  /** Loads the stored record, or creates one if the store was empty (Q1). */
   restore(bytes: Uint8Array | null, freshId: string): void {
     if (!this.#isPending) return;
     const { id, instance } = this.#context.options;
@@ -105,7 +105,7 @@ export class DurableVoter {
     throw new CodecError(`no cluster can have reached epoch ${reached}`);
   }
 
-  /** The store does not work, so this node only observes from now on (Q2). */
+  /** Permanently demotes this node to an observer after a storage failure (Q2). */
   fail(problem: StorageProblem, message: string): void {
     if (!this.#isPending && !this.#voterState) return;
     this.#isPending = false;
@@ -122,13 +122,13 @@ export class DurableVoter {
     for (const input of this.#deferred.splice(0)) this.whenStored(input);
   }
 
-  /** Runs `input` now or, while the host writes the record, later; drops it when too many wait already. */
+  /** Runs `input` as soon as no write is pending. Drops it if the queue is full. */
   whenStored(input: () => void): void {
     if (!this.isStoring) input();
     else if (this.#deferred.length < MAX_DEFERRED) this.#deferred.push(input);
   }
 
-  /** Takes a step of the ballot, and carries out its effects. A node without a ballot does nothing. */
+  /** Applies a transition and executes its effects. Does nothing without voter state. */
   step(step: (voterState: VoterState) => VoterStep): void {
     if (!this.#voterState) return;
     const { voterState, effects } = step(this.#voterState);
@@ -143,7 +143,7 @@ export class DurableVoter {
     if (this.#voterState) this.#voterState = stepDown(this.#voterState);
   }
 
-  /** Takes a config that is newer; an observer without a storage only keeps it in mind. */
+  /** Adopts a newer config. An observer without a store keeps it in memory only. */
   adoptConfig(group: string, config: VoterConfig): void {
     this.step((voterState) => receiveConfig(voterState, group, config));
     const known = this.#knownConfig;
@@ -157,5 +157,5 @@ export class DurableVoter {
   }
 }
 
-/** A write takes milliseconds, in which the other voters send a handful of messages. */
+/** A write takes milliseconds, so only a few messages normally queue up. */
 const MAX_DEFERRED = 64;

@@ -1,7 +1,10 @@
 import { type Context, violation } from '../../context.ts';
 import type { QuorumSettings } from './settings.ts';
 
-/** How recent the application's state is at each voter (Q3), as JSON; '' is older than anything. */
+/**
+ * Reads and compares evidence: JSON that describes how up to date a voter's application state is
+ * (Q3). It replaces Raft's last log term and index. '' is older than any other value.
+ */
 export class Evidence {
   readonly #context: Context;
   readonly #settings: QuorumSettings;
@@ -17,7 +20,7 @@ export class Evidence {
     return this.#newest === '' ? undefined : JSON.parse(this.#newest);
   }
 
-  /** This node's own evidence, now; '' when the application gives none that can be sent. */
+  /** Returns this node's current evidence, or '' if it is missing or invalid. */
   read(): string {
     const { evidence } = this.#settings;
     if (!evidence) return '';
@@ -26,8 +29,8 @@ export class Evidence {
   }
 
   /**
-   * Negative when `a` is older than `b`. Evidence that the application cannot even compare with itself is
-   * older than evidence that it can.
+   * Negative if `a` is older than `b`. Evidence that cannot be compared with itself counts as
+   * oldest.
    */
   compare(a: string, b: string): number {
     if (a === b || !this.#settings.evidence) return 0;
@@ -35,7 +38,7 @@ export class Evidence {
     return isA && isB ? (this.#order(a, b) ?? -1) : Number(isA) - Number(isB);
   }
 
-  /** This node has won: its term bears the newest evidence of the voters that have granted it. */
+  /** Records the newest evidence among the votes that elected this node. */
   elected(granted: readonly string[]): void {
     this.#newest = this.newestOf(granted);
   }
@@ -50,14 +53,17 @@ export class Evidence {
     return json !== '' && this.#order(json, json) !== null;
   }
 
-  /** The result of the application's comparison; `null` when that is no number. */
+  /** Calls `compareEvidence`. Returns `null` unless the result is a number. */
   #order(a: string, b: string): number | null {
     const { compareEvidence } = this.#settings;
     const compare = () => compareEvidence(JSON.parse(a), JSON.parse(b));
     return this.#call('the comparison', compare, isNumber);
   }
 
-  /** Calls a function of the application. If it throws, or its result is of no use: a violation, and `null`. */
+  /**
+   * Calls an application callback. Reports a violation and returns `null` if it throws or its
+   * result is invalid.
+   */
   #call<T>(name: string, call: () => T, isUsable: (value: T) => boolean): T | null {
     let problem: string;
     try {
@@ -76,5 +82,5 @@ function isNumber(value: unknown): boolean {
   return typeof value === 'number' && !Number.isNaN(value);
 }
 
-/** Characters of JSON, at most three bytes each: enough for a position in a log. */
+/** In JSON characters, each at most three bytes. Enough for a log position. */
 const MAX_EVIDENCE_LENGTH = 160;

@@ -3,19 +3,22 @@ import type { RequestVoteMessage } from './ballot-message.ts';
 import type { QuorumSettings } from './settings.ts';
 
 /**
- * This node while it follows: after it has heard a leader it votes for no other for a while (Q4, Q6), and does
- * not stand itself for a little longer (Q5).
+ * Tracks the leader's lease and the election timeout. After a heartbeat, a follower denies votes to
+ * other candidates for `stickyMs` (Q4, Q6; Ongaro's dissertation, section 4.2.3). Unlike in Raft,
+ * timeouts are staggered by rank as well as randomized (Q5).
  */
 export class FollowerRole {
   readonly #context: Context;
   readonly #settings: QuorumSettings;
-  /** Since it has heard a leader, this voter has refused a candidate that knows less than it does (Q3). */
+  /**
+   * Whether this voter has denied a candidate with older evidence since the last heartbeat (Q3).
+   */
   hasNewerEvidence = false;
   #leader: string | null = null;
   #stickyUntil = -Infinity;
-  /** From when on the voter that ranks first may stand. */
+  /** The earliest time at which the top-ranked voter may campaign. */
   #openAt = -Infinity;
-  /** Which part of the random delay this voter waits. */
+  /** The fraction of the random delay that this voter waits. */
   #jitter: number;
   #failures = 0;
 
@@ -25,12 +28,15 @@ export class FollowerRole {
     this.#jitter = context.options.random();
   }
 
-  /** Instance of the leader that was heard last; `null` once that leader has given its lease up. */
+  /** The instance that sent the last heartbeat, or `null` once it has released its lease. */
   get leader(): string | null {
     return this.#leader;
   }
 
-  /** `null`: after a restart this voter may have forgotten that it has just heard a leader (Q6). */
+  /**
+   * Restarts the lease and election timeout. `leader` is `null` if unknown, as after a restart
+   * (Q6).
+   */
   renewLease(leader: string | null): void {
     const { stickyMs, electionTimeoutMs } = this.#settings;
     this.#leader = leader;
@@ -40,7 +46,7 @@ export class FollowerRole {
     this.hasNewerEvidence = false;
   }
 
-  /** A leader has given its lease up itself: nobody needs to wait for its end. */
+  /** Ends the lease early because its holder released it. */
   released(leader: string): void {
     if (leader !== this.#leader) return;
     this.#leader = null;
@@ -48,24 +54,27 @@ export class FollowerRole {
     this.open();
   }
 
-  /** The leader has very probably crashed: this voter waits only for as long as it has promised (M17). */
+  /**
+   * Shortens the election timeout to the end of the lease, because the leader has probably crashed
+   * (M17).
+   */
   expedite(): void {
     this.#openAt = Math.min(this.#openAt, Math.max(this.#context.now, this.#stickyUntil));
   }
 
-  /** The voter that ranks first may stand after `delayMs`, as there is no leader. */
+  /** Allows the top-ranked voter to campaign after `delayMs`. */
   open(delayMs = 0): void {
     this.#openAt = this.#context.now + delayMs;
   }
 
-  /** A candidacy of this voter came to nothing. */
+  /** Backs off after a failed campaign. */
   failed(): void {
     this.#failures += 1;
     this.#jitter = this.#context.options.random();
     this.open();
   }
 
-  /** When this voter stands if `rank` others come before it. */
+  /** Returns when to campaign, given `rank` voters ahead of this one. */
   campaignsAt(rank: number, isThrottled: boolean): number {
     const { electionTimeoutMs, rankStepMs, backoffFactor, maxBackoffMs } = this.#settings;
     const [shortest, longest] = electionTimeoutMs;
@@ -74,7 +83,9 @@ export class FollowerRole {
     return this.#openAt + rank * stepMs + this.#jitter * randomMs;
   }
 
-  /** Why this voter, which has reached the epoch `reached`, votes for no such candidate now. */
+  /**
+   * Returns the denial that a running lease requires, or `null`. `reached` is this voter's epoch.
+   */
   leaseDenial(
     { candidate, permit }: RequestVoteMessage,
     reached: number,
@@ -86,5 +97,5 @@ export class FollowerRole {
   }
 }
 
-/** The rank step where timers fire only once a second: two voters must not stand at the same tick. */
+/** Keeps two voters from campaigning on the same tick when timers fire only once per second. */
 const RANK_STEP_THROTTLED_MS = 1200;

@@ -18,14 +18,14 @@ import type { VoterMessages } from './voter-messages.ts';
 import { reconfigure, type VoterState } from './voter-state.ts';
 import type { ChangeDone, VotersChange } from './voting.ts';
 
-/** One term of this node: from winning to the end. */
+/** Leader state from winning an election until stepping down. */
 interface Term {
   readonly acks: AckTracker;
   readonly changes: VoterChanges;
-  /** A majority has acknowledged a beat, and this node has told its claim to all. */
+  /** Whether a majority has acknowledged a heartbeat and the claim has been broadcast. */
   isAnnounced: boolean;
   heartbeatAt: number;
-  /** The term ends then, unless a majority answers (Q4). */
+  /** When the leader steps down unless a majority replies (Q4). */
   endsAt: number;
 }
 
@@ -39,14 +39,20 @@ interface LeaderParts {
   readonly durable: DurableVoter;
   readonly bootstrap: Bootstrap;
   readonly offer: Transfer;
-  /** Offers the lead to a member; false if that may not lead, or this node does not. */
+  /**
+   * Starts a leadership transfer. Returns false if the target is ineligible or this node is not the
+   * leader.
+   */
   transfer(id: string): boolean;
   readonly asFollower: FollowerRole;
-  /** This node's term, or its way to one, is over. */
+  /** Steps down, whether or not the term was announced. */
   endTerm(reason: TermEndReason): void;
 }
 
-/** This node while it leads: it beats, and leads as long as a majority answers (Q4, Q6). */
+/**
+ * Sends heartbeats, holds the lease, and steps down without a responsive majority (Q4, Q6). See
+ * Ongaro's dissertation, sections 6.2 and 6.4.1.
+ */
 export class LeaderRole {
   readonly #parts: LeaderParts;
   #term: Term | null = null;
@@ -55,7 +61,7 @@ export class LeaderRole {
     this.#parts = parts;
   }
 
-  /** Whether this node has won its epoch, and has not lost it since. */
+  /** Whether this node won its epoch and has not stepped down. */
   get isActive(): boolean {
     return this.#term !== null;
   }
@@ -64,19 +70,21 @@ export class LeaderRole {
     return this.#term?.isAnnounced ?? false;
   }
 
-  /** Until when the term is valid; 0 when it is not. A leader that gives a permit gives up its lease (Q10). */
+  /** When the lease expires, or 0 without one. Starting a transfer releases the lease (Q10). */
   get validUntil(): number {
     return this.isAnnounced && this.#parts.offer.to === null ? Math.max(0, this.#leaseUntil) : 0;
   }
 
-  /** Until when no other voter can be elected: counted from when the acknowledged beat was sent (Q6). */
+  /**
+   * No other voter can win before this time. It is measured from when the heartbeat was sent (Q6).
+   */
   get #leaseUntil(): number {
     return this.acknowledgedAt + this.#parts.settings.leaseMs;
   }
 
   /**
-   * When this node sent the last beat that a majority has acknowledged; `-Infinity` when none has since the term
-   * began, or since this node stood still.
+   * The send time of the latest heartbeat acknowledged by a majority, or `-Infinity` if there is
+   * none since the term began or this node stalled.
    */
   get acknowledgedAt(): number {
     const { config } = this.#parts.durable;
@@ -84,7 +92,7 @@ export class LeaderRole {
     return sentAt ?? -Infinity;
   }
 
-  /** A leader votes for nobody but the member that it hands over to (Q4). */
+  /** A leader votes only for the target of its transfer (Q4). */
   leaseDenial({ candidate }: RequestVoteMessage): 'sticky' | null {
     return candidate.instance === this.#parts.offer.to ? null : 'sticky';
   }
@@ -100,11 +108,11 @@ export class LeaderRole {
     });
     const endsAt = now + settings.stickyMs;
     this.#term = { acks, changes, isAnnounced: false, heartbeatAt: now, endsAt };
-    // The voter to which this node has handed over an earlier term has not won.
+    // A transfer still pending from an earlier term has evidently failed.
     this.#parts.offer.end(false);
   }
 
-  /** Sends the next beat at once. */
+  /** Sends the next heartbeat immediately. */
   expedite(): void {
     const { view } = this.#parts;
     if (this.#term) this.#term.heartbeatAt = view.now;
@@ -112,8 +120,8 @@ export class LeaderRole {
   }
 
   /**
-   * This node stood still: only new answers show that the voters have elected no other leader. The term goes on
-   * for the length of a lease, to wait for them (E8, Q6).
+   * After a stall, only fresh acknowledgments prove that no other leader was elected. The term
+   * continues for one lease duration while waiting for them (E8, Q6).
    */
   invalidateLease(): void {
     if (!this.#term?.isAnnounced) return;
@@ -126,7 +134,7 @@ export class LeaderRole {
   end(isHandedOver: boolean): void {
     this.#term?.changes.end();
     this.#term = null;
-    // Whether the target has taken over shows when its claim comes.
+    // After a handover, the next claim decides whether the transfer succeeded.
     if (!isHandedOver) this.#parts.offer.end(false);
   }
 
@@ -146,14 +154,14 @@ export class LeaderRole {
   poll(now: number): void {
     const { durable, view, offer, settings } = this.#parts;
     if (offer.poll() && this.#term) {
-      // By its permit this node has lost its lease: to lead on, it must be elected anew (Q10).
+      // The failed transfer released the lease, so this node needs a new election (Q10).
       this.#parts.endTerm('lease-expired');
       this.#parts.asFollower.open();
     }
     const { voterState, config } = durable;
     const term = this.#term;
     if (!term || !voterState || !config) return;
-    // Had this node not paused, its beats might have been acknowledged in time.
+    // Without the pause, the heartbeats might have been acknowledged in time.
     const hasPaused = view.stall.gapMs > settings.leaseMs / 2;
     const isEnding = now + settings.heartbeatMs >= term.endsAt;
     if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.invalidateLease();
@@ -167,7 +175,7 @@ export class LeaderRole {
     wake(view, term.endsAt);
   }
 
-  /** Ids of all that get beats: the voters, and the node that is to become one. */
+  /** Returns the ids of the voters and the learner, if any. */
   #recipients({ changes }: Term): readonly string[] {
     const ids = (this.#parts.durable.config?.voters ?? []).map(({ id }) => id);
     return changes.learner === null ? ids : [...ids, changes.learner];
@@ -192,13 +200,13 @@ export class LeaderRole {
     term.endsAt = Math.max(term.endsAt, this.#leaseUntil);
   }
 
-  /** A majority has acknowledged this leader: from here on it leads. */
+  /** Starts the term publicly, once a majority has acknowledged a heartbeat. */
   #announce(voterState: VoterState, term: Term): void {
     term.isAnnounced = true;
     term.endsAt = this.#leaseUntil;
     const { current, view } = this.#parts;
     const { epoch } = voterState.record;
-    // This node may have answered a claim that was forged in its name by giving that very epoch up (E3).
+    // This node may have yielded this very epoch to refute a forged claim (E3).
     if (view.self.record.yielded >= epoch) changeSelf(view, { yielded: epoch - 1 });
     current.claim(epoch, 'elected');
     this.#parts.bootstrap.broadcast();

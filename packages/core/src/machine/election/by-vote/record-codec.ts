@@ -3,22 +3,22 @@ import { MAX_NAME_BYTES, name } from '../../wire/message.ts';
 import { candidateId, config, epoch, optional } from './ballot-codec.ts';
 import type { VoterRecord } from './voter-record.ts';
 
-/** Whose record it is: the node `id` of a cluster. */
+/** The node that a stored record belongs to. */
 export interface RecordOwner {
   readonly cluster: string;
   readonly id: string;
 }
 
-/** A record as it is stored: version, owner, fields in the order of docs/internals/PROTOCOL.md, checksum. */
+/** Encodes version, owner, record and checksum. See docs/internals/PROTOCOL.md for the layout. */
 export function encodeRecord(record: VoterRecord, { cluster, id }: RecordOwner): Uint8Array {
   const body = toBytes(LAYOUT, { version: VERSION, cluster, id, record });
   const checksum = checksumOf(body);
   return Uint8Array.of(...body, checksum, checksum >> 8, checksum >> 16, checksum >> 24);
 }
 
-/** Throws `CodecError` for anything but exactly what `encodeRecord` has made for this owner. */
+/** Decodes a record. Throws `CodecError` if it is corrupt or has a different version or owner. */
 export function decodeRecord(bytes: Uint8Array, owner: RecordOwner): VoterRecord {
-  // This check comes first, so that a damaged record is not taken for one of another version or owner.
+  // Check this first, so that corruption is not misreported as a different version or owner.
   if (checksumOf(bytes) !== INTACT) throw new CodecError('damaged, as its checksum is wrong');
   if (bytes[0] !== VERSION) throw new CodecError(`of version ${bytes[0]}, not ${VERSION}`);
   const { cluster, id, record } = fromBytes(LAYOUT, bytes.subarray(0, -4));
@@ -26,10 +26,10 @@ export function decodeRecord(bytes: Uint8Array, owner: RecordOwner): VoterRecord
   throw new CodecError(`that of ${id} in ${cluster}, not of ${owner.id} in ${owner.cluster}`);
 }
 
-/** Version of the layout between this byte and the checksum, which stay where they are in every version. */
+/** The layout version. Every version starts with this byte and ends with the checksum. */
 const VERSION = 1;
 
-/** The checksum of any bytes that end in the checksum of all before it. */
+/** The CRC-32 residue: the checksum of any data followed by its own checksum. */
 const INTACT = 0x2144df1c;
 
 const LAYOUT = /* @__PURE__ */ fields<RecordOwner & { version: number; record: VoterRecord }>({
@@ -46,10 +46,9 @@ const LAYOUT = /* @__PURE__ */ fields<RecordOwner & { version: number; record: V
 });
 
 /**
- * CRC-32 (IEEE 802.3), bit by bit: a table would not pay for so few bytes. It is against torn writes and
- * rotten sectors, of which it finds every change of up to three bits and every run of up to 32, and misses
- * one of 2^32 others. It does not protect against an attacker with access to the storage, who could as well
- * put back an older record; no signature would help against that either.
+ * CRC-32 (IEEE 802.3), computed bitwise because records are too small to justify a table. It
+ * detects torn writes and bit rot. It does not stop an attacker with access to the storage, who
+ * could restore an older record even if records were signed.
  */
 function checksumOf(bytes: Uint8Array): number {
   let crc = ~0;

@@ -16,20 +16,24 @@ interface ChangesParts {
 }
 
 interface Request extends VotersChange {
-  /** `null` for what the leader does by itself. */
+  /** `null` for an automatic change. */
   readonly done: ChangeDone | null;
   readonly until: number;
-  /** The config that carries the change out is written. */
+  /** Whether the new config has been written. */
   isWritten: boolean;
   /** The evidence that voters must reach. It is fixed, so continuous writes cannot starve the change. */
   target?: string;
 }
 
-/** How the leader of one term changes the voters, one at a time: for the application (Q9), or by itself (Q12). */
+/**
+ * Applies requested (Q9) and automatic (Q12) voter changes during one term. These are Raft's
+ * single-server changes (Ongaro's dissertation, section 4.1), except that configs travel in
+ * heartbeats instead of a log.
+ */
 export class VoterChanges {
   readonly #parts: ChangesParts;
   readonly #requests: Request[] = [];
-  /** Ids of voters that lost their storage. The leader adds them again with the new one. */
+  /** Ids of voters that lost their storage and will be added back with their new storage id. */
   readonly #returning = new Set<string>();
   readonly #begunAt: number;
   #changedAt: number;
@@ -42,7 +46,7 @@ export class VoterChanges {
     this.#changedAt = this.#begunAt;
   }
 
-  /** The term is over: this node can no longer say whether the changes that it was asked for come about. */
+  /** Fails pending requests when the term ends. Their outcome is unknown. */
   end(): void {
     for (const { done } of this.#requests.splice(0)) done?.('lost');
   }
@@ -55,7 +59,7 @@ export class VoterChanges {
     wake(view);
   }
 
-  /** Id of the node that gets the leader's beats besides the voters, because it is to become one. */
+  /** The id of the node being added, which gets heartbeats but cannot vote yet. */
   get learner(): string | null {
     const request = this.#requests[0];
     return request?.kind === 'add' && !request.isWritten ? request.id : null;
@@ -83,7 +87,7 @@ export class VoterChanges {
     wake(view);
   }
 
-  /** Does the next step; gives what keeps the change from being done, `null` once it is. */
+  /** Takes the next step. Returns what is blocking the change, or `null` once it has committed. */
   #advance(
     request: Request,
     voterState: VoterState,
@@ -98,14 +102,15 @@ export class VoterChanges {
     if (voters === null || typeof voters === 'string') return voters;
     const refusal = refusalOf(voterState, voters);
     if (refusal) return refusal;
-    // The leader waits for most of the new voters to answer: without them it could not undo the change.
+    // Wait for a responsive majority of the new config. Without one, the change could not be
+    // undone.
     if (this.#hasActiveQuorum(voters)) {
       const lag = this.#checkEvidence(request, voterState.self, config, voters);
       if (lag) return lag;
       this.#parts.reconfigure(voters);
       this.#changedAt = this.#parts.view.now;
       request.isWritten = true;
-      // An application that removes an id does not want it back with another storage.
+      // An explicit removal cancels the automatic re-add.
       if (kind === 'remove' && done) this.#returning.delete(id);
     }
     return 'config-quorum';
@@ -133,12 +138,15 @@ export class VoterChanges {
     return behind.length >= majorityOf(voters.length) ? 'voters-behind' : null;
   }
 
-  /** The voters and a new one, `null` if it is one already, or why it cannot be one yet. */
+  /**
+   * Returns the voters with `id` added, `null` if it already votes, or the reason it cannot be
+   * added.
+   */
   #with(id: string, config: VoterConfig): readonly Voter[] | ChangeRefusal | null {
     const { acks } = this.#parts;
     if (!this.#isReachable(id)) return 'not-a-member';
     const known = config.voters.find((voter) => voter.id === id);
-    // With another storage it is another voter: the old one has to be removed first (Q2).
+    // New storage makes it a different voter, so the old one must be removed first (Q2).
     if (known) return this.#isReplaced(known) ? 'one-at-a-time' : null;
     const answer = acks.of(id);
     if (!answer) return 'no-storage';
@@ -148,7 +156,7 @@ export class VoterChanges {
 
   #pollPolicy(config: VoterConfig, now: number): void {
     if (now >= this.#changedAt + SETTLE_MS) {
-      // Even if this change is refused at once, the leader waits before it tries the next one.
+      // Wait before the next attempt even if this one is refused immediately.
       this.#changedAt = now;
       const wanted = [...this.#wanted(config, now)];
       // Rotate, so that a change that keeps failing does not block the others.
@@ -160,7 +168,7 @@ export class VoterChanges {
 
   /** Yields the automatic changes that are due, most urgent first. */
   *#wanted({ voters }: VoterConfig, now: number): Generator<VotersChange> {
-    // Remove first, then add: the other way round the newcomer would be needed at once (Q9).
+    // Remove before adding. Otherwise the majority would immediately depend on the new voter (Q9).
     const replaced = voters.find((voter) => this.#isReplaced(voter));
     if (replaced) {
       this.#returning.add(replaced.id);
@@ -169,7 +177,7 @@ export class VoterChanges {
     for (const id of this.#returning) {
       if (id === replaced?.id) continue;
       if (voters.some((voter) => voter.id === id)) this.#returning.delete(id);
-      // The leader adds a newcomer that has gone again when it is back; until then it makes other changes.
+      // An unreachable node is added when it returns, and does not block other changes.
       else if (this.#isReachable(id)) yield { kind: 'add', id };
     }
     const { removeAfterMs, minVoters } = this.#parts.settings;
@@ -178,7 +186,7 @@ export class VoterChanges {
     if (gone && this.#hasActiveQuorum(voters)) yield { kind: 'remove', id: gone.id };
   }
 
-  /** Whether a node answers under this voter's id with another storage: the old one is gone for good. */
+  /** Whether this voter's id now replies with a different storage id. */
   #isReplaced(voter: Voter): boolean {
     const answer = this.#parts.acks.of(voter.id);
     return answer !== undefined && !isSameVoter(answer.voter, voter);
@@ -194,7 +202,7 @@ export class VoterChanges {
     return !view.alive.get(voter.id) && heardAt <= since;
   }
 
-  /** Whether a majority of these voters has answered of late. */
+  /** Whether a majority of `voters` replied recently. */
   #hasActiveQuorum(voters: readonly Voter[]): boolean {
     const { acks, view } = this.#parts;
     const alive = voters.filter((voter) => view.now < acks.heardAt(voter) + ACTIVE_MS);
@@ -202,30 +210,30 @@ export class VoterChanges {
   }
 }
 
-/** The voters that remain; `null` if the one to be removed is none. */
+/** Returns the voters without `id`, or `null` if it is not a voter. */
 function without(id: string, { voters }: VoterConfig): readonly Voter[] | null {
   const others = voters.filter((voter) => voter.id !== id);
   return others.length < voters.length ? others : null;
 }
 
-/** These pass once the nodes that a change needs have answered. */
+/** Refusals that clear once the nodes involved reply. */
 const TRANSIENT: readonly (ChangeRefusal | null)[] = [
   'no-storage',
   'not-following',
   'config-quorum',
 ];
-/** These pass once the application has replicated its state. */
+/** Refusals that clear once the application has replicated its state. */
 const BEHIND: readonly (ChangeRefusal | null)[] = ['learner-behind', 'voters-behind'];
-/** The leader refuses a change when they have not after so long. */
+/** Timeout for one change. */
 const CHANGE_MS = 10_000;
 const POLL_MS = 250;
-/** Between two changes that the leader makes by itself. */
+/** Minimum delay before an automatic change. */
 const SETTLE_MS = 6000;
 const MAX_REQUESTS = 8;
 /**
- * A newcomer becomes a voter once it has acknowledged so many beats, as a voter that cannot keep up could
- * cost the leader its majority.
+ * Heartbeats that a learner must acknowledge before promotion. An unreliable voter could cost the
+ * leader its majority.
  */
 const LEARNER_ROUNDS = 3;
-/** A voter that has acknowledged a beat within this time counts as living. */
+/** A voter counts as active for this long after an acknowledgment. */
 const ACTIVE_MS = 3000;

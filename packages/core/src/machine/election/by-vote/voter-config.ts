@@ -1,20 +1,20 @@
 import { compareText } from '../../wire/record.ts';
 
 /**
- * A voter is a node's id together with the storage that it votes with. A node that has lost its storage is
- * another voter (Q2).
+ * Identifies a voter by node id and storage id. A node that loses its storage has forgotten its
+ * votes, so it becomes a different voter (Q2).
  */
 export interface Voter {
   readonly id: string;
   readonly storageId: string;
 }
 
-/** The voters of a cluster, at one step of their history (Q9). */
+/** One version of a cluster's voter set (Q9). */
 export interface VoterConfig {
-  /** Epoch of the leader that wrote it; 0 at the founding. */
+  /** The epoch of the leader that wrote it, or 0 at bootstrap. */
   readonly epoch: number;
   readonly version: number;
-  /** Sorted by id; never empty, no id twice. */
+  /** Nonempty and sorted by id, without duplicates. */
   readonly voters: readonly Voter[];
 }
 
@@ -26,7 +26,7 @@ export function hasVoter(config: VoterConfig | null, voter: Voter): boolean {
   return config?.voters.some((one) => isSameVoter(one, voter)) ?? false;
 }
 
-/** Which one is newer: by epoch first, never by version alone (Q9). */
+/** Negative if `a` is older. The epoch comes first: comparing only versions is unsafe (Q9). */
 export function compareConfigs(
   a: Pick<VoterConfig, 'epoch' | 'version'>,
   b: Pick<VoterConfig, 'epoch' | 'version'>,
@@ -34,22 +34,20 @@ export function compareConfigs(
   return a.epoch - b.epoch || a.version - b.version;
 }
 
-/** Votes that make a majority of so many voters. */
 export function majorityOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
 
-/** How many voters are in only one of the two lists; a change may differ by one at most (Q9). */
+/** The size of the symmetric difference, which is at most 1 for a valid change (Q9). */
 export function differenceOf(a: readonly Voter[], b: readonly Voter[]): number {
   const only = (some: readonly Voter[], others: readonly Voter[]) =>
     some.filter((voter) => !others.some((other) => isSameVoter(voter, other))).length;
   return only(a, b) + only(b, a);
 }
 
-/** In the order of a config. */
 export function sortVoters(voters: readonly Voter[]): Voter[] {
   return [...voters].sort((a, b) => compareText(a.id, b.id));
 }
 
-/** More voters would add little safety, and make every majority slower (Q0). */
+/** More voters would add little fault tolerance and slow down every majority (Q0). */
 export const MAX_VOTERS = 15;

@@ -8,7 +8,7 @@ import type { BallotMessage } from './ballot-message.ts';
 import type { Voter, VoterConfig } from './voter-config.ts';
 import type { CandidateId } from './voter-record.ts';
 
-/** Carries the messages of voters to each other, and refuses what nobody can honestly have sent (Q8). */
+/** Sends voter messages and validates incoming ones (Q8). */
 export class VoterMessages {
   readonly #view: View;
 
@@ -20,7 +20,7 @@ export class VoterMessages {
     post(this.#view, instance, { type: 'ballot', payload: encodeBallot(message) });
   }
 
-  /** Does nothing when no member has this id, or it is this node's own. */
+  /** Does nothing if `id` is this node or not a member. */
   sendTo(id: string, message: BallotMessage): void {
     const entry = this.#view.alive.get(id);
     if (entry && entry !== this.#view.self) this.send(entry.instance, message);
@@ -31,8 +31,8 @@ export class VoterMessages {
   }
 
   /**
-   * A message that `sender` can honestly have sent to a voter of this founding; `null`, and a violation of
-   * `peer`, for anything else (Q8).
+   * Decodes a message and checks its sender, epoch and group. If it is invalid, reports a violation
+   * and returns `null` (Q8).
    */
   read(bytes: Uint8Array, sender: MemberRecord, group: string, peer: string): BallotMessage | null {
     try {
@@ -60,7 +60,7 @@ export class VoterMessages {
   }
 }
 
-/** A message claims these things of its sender. A vote names its voter, and the candidate by its instance. */
+/** The fields to validate. In a vote, `voter` is the sender and `candidate` is only an instance. */
 interface Claims {
   readonly voter?: Voter;
   readonly leader?: CandidateId;

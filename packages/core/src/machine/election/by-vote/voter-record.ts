@@ -1,18 +1,18 @@
 import type { Voter, VoterConfig } from './voter-config.ts';
 
-/** A candidate: one start of a voter. */
+/** Identifies one run of a voter. A restart changes `instance`. */
 export interface CandidateId extends Voter {
   readonly instance: string;
 }
 
-/** All that a voter must never forget, stored as one (Q1). */
+/** A voter's persistent state, written atomically (Q1). */
 export interface VoterRecord {
-  /** Random uid of the founding of these voters; '' before it. */
+  /** The random id assigned at bootstrap, or '' before it. */
   readonly group: string;
   readonly storageId: string;
-  /** The highest epoch that this voter has taken part in. */
+  /** The highest epoch that this voter has entered: Raft's `currentTerm`. */
   readonly epoch: number;
-  /** For whom it has voted in that epoch. */
+  /** The candidate that received its vote in that epoch. */
   readonly votedFor: CandidateId | null;
   readonly config: VoterConfig | null;
 }

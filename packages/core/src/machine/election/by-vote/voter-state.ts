@@ -19,22 +19,23 @@ import type { CandidateId, VoterRecord } from './voter-record.ts';
 import type { VotersRefusal } from './voting.ts';
 
 /**
- * One voter, without time: what it has stored, what it has promised, and whom it has heard since.
- * Plain data, so that a test can visit every state that there is.
+ * The state of one voter. It is plain data with no notion of time, so the model checker can explore
+ * every reachable state.
+ *
+ * Voting follows Raft (Ongaro and Ousterhout 2014, section 5.2), with epochs as Raft's terms. There
+ * is no log, so the election restriction (section 5.4.1) compares configs and application evidence
+ * instead.
  */
 export interface VoterState {
   readonly self: CandidateId;
-  /**
-   * What this voter has stored or, while `isStoring`, what the host is writing. Until it is written, this
-   * voter sends nothing that rests on it.
-   */
+  /** The persistent state. While `isStoring`, messages that depend on it are withheld. */
   readonly record: VoterRecord;
   readonly isStoring: boolean;
-  /** `elect`: has won, and stores its config under the new epoch before it acts. */
+  /** An `elect` has won, but must store its config under the new epoch before it leads. */
   readonly role: 'follower' | 'candidate' | 'elect' | 'leader';
-  /** Voters that have granted this candidacy. */
+  /** Voters that granted their vote in this campaign. */
   readonly grants: readonly Voter[];
-  /** Voters that have stored exactly this config, and said so in this epoch. */
+  /** Voters that acknowledged the current config in this epoch. */
   readonly holders: readonly Voter[];
   /** Effects that wait until the record is stored. */
   readonly withheld: readonly VoterEffect[];
@@ -44,17 +45,17 @@ export type VoterEffect =
   | { readonly type: 'store'; readonly record: VoterRecord }
   | {
       readonly type: 'reply';
-      /** Instance of the candidate, or of the leader. */
+      /** The instance of the candidate or leader. */
       readonly to: string;
       readonly message: VoteMessage | AckMessage;
     }
-  /** This voter has stored its vote for itself, and may ask the others now. */
+  /** The candidate's own vote is durable, so it may request the others. */
   | { readonly type: 'solicit' }
   /** A majority has granted this epoch. */
   | { readonly type: 'won'; readonly epoch: number }
-  /** This voter has won and stored its config, and may lead now. */
+  /** The winner has stored its config and may start leading. */
   | { readonly type: 'lead' }
-  /** Another voter has reached a higher epoch, or leads in this one: the candidacy or the term is over. */
+  /** The campaign or term ended because of a higher epoch or another leader. */
   | { readonly type: 'follow' };
 
 export interface VoterStep {
@@ -62,33 +63,36 @@ export interface VoterStep {
   readonly effects: readonly VoterEffect[];
 }
 
-/** What this voter's clock and its application say of a question. */
+/** The inputs to a vote that depend on the clock or the application. */
 export interface VoteContext {
-  /** Why this voter votes for no candidate now: it has just heard a leader, or has just started (Q4, Q6). */
+  /**
+   * Set while a lease may be running: after a heartbeat (`sticky`) or a restart (`silent`) (Q4,
+   * Q6).
+   */
   readonly leaseDenial: 'sticky' | 'silent' | null;
   /** Whether the candidate's evidence is at least as recent as this voter's (Q3). */
   readonly isRecent: boolean;
   readonly evidence: string;
 }
 
-/** The safety rules. Only tests replace one, to see that it is needed. */
+/** The safety rules. Tests disable them one at a time to show that they are necessary. */
 export interface SafetyRules {
   readonly compareConfigs: typeof compareConfigs;
-  /** Whether the winner writes its config anew under its epoch. */
+  /** Whether the winner rewrites its config under its own epoch. */
   readonly rewritesConfig: boolean;
   readonly hasVoter: typeof hasVoter;
   readonly majorityOf: typeof majorityOf;
-  /** Whether a voter that takes a config enters the epoch in which that config was written. */
+  /** Whether adopting a config advances the voter to the config's epoch. */
   readonly entersConfigEpoch: boolean;
   /** Whether a voter refuses a candidate whose config is older than its own. */
   readonly votesByConfig: boolean;
-  /** Whether a vote binds for the whole epoch. */
+  /** Whether a voter votes at most once per epoch. */
   readonly votesOnce: boolean;
-  /** Whether a change waits until a majority has stored the config before it. */
+  /** Whether a reconfiguration waits for the previous config to commit. */
   readonly needsHolders: boolean;
-  /** Whether a leader ignores acknowledgements of another epoch. */
+  /** Whether a leader ignores acknowledgments from other epochs. */
   readonly countsOwnEpoch: boolean;
-  /** Whether a leader that writes a new config forgets who has stored the one before. */
+  /** Whether a new config discards the acknowledgments of the previous one. */
   readonly clearsHolders: boolean;
   readonly maxDifference: number;
 }
@@ -107,7 +111,7 @@ export const SAFETY_RULES: SafetyRules = /* @__PURE__ */ Object.freeze({
   maxDifference: 1,
 });
 
-/** A voter that starts with what it has stored. */
+/** Creates a follower from a stored record. */
 export function createVoterState(id: string, instance: string, record: VoterRecord): VoterState {
   return {
     self: { id, storageId: record.storageId, instance },
@@ -120,7 +124,10 @@ export function createVoterState(id: string, instance: string, record: VoterReco
   };
 }
 
-/** Stands for an epoch above all that this voter knows; it stores its own vote before it asks others. */
+/**
+ * Starts a campaign above every known epoch. The candidate persists its own vote before requesting
+ * others.
+ */
 export function startCampaign(voterState: VoterState, epochSeen: number): VoterStep {
   const epoch = Math.max(voterState.record.epoch, epochSeen) + 1;
   const record = { ...voterState.record, epoch, votedFor: voterState.self };
@@ -129,7 +136,9 @@ export function startCampaign(voterState: VoterState, epochSeen: number): VoterS
   ]);
 }
 
-/** Why a vote would be refused; `null` when it would be granted. Changes nothing (Q4). */
+/**
+ * Returns why a vote would be denied, or `null`. It changes no state, so pre-vote uses it too (Q4).
+ */
 export function denialOf(
   { self, record }: VoterState,
   request: RequestVoteMessage,
@@ -149,7 +158,7 @@ export function denialOf(
   return isTaken && rules.votesOnce ? 'voted' : null;
 }
 
-/** Grants or refuses a vote (Q3). */
+/** Grants or denies a vote (Q3). */
 export function receiveRequestVote(
   voterState: VoterState,
   request: RequestVoteMessage,
@@ -175,7 +184,7 @@ export function receiveRequestVote(
   return store(follower(voterState), next, [...stepDownEffects(voterState), reply]);
 }
 
-/** Counts a vote for this candidacy; a majority of its own config wins. */
+/** Counts a vote. The candidate wins with a majority of its own config. */
 export function receiveVote(
   voterState: VoterState,
   vote: VoteMessage,
@@ -185,14 +194,14 @@ export function receiveVote(
   if (vote.reached > record.epoch) return enterEpoch(voterState, vote.reached, vote.config, rules);
   const hasNewerConfig = isNewer(vote.config, record.config, rules);
   if (hasNewerConfig && !hasWon(voterState)) return install(voterState, record, vote.config, rules);
-  // An answer to the trial before this candidacy names the same epoch, but is no vote (Q4).
+  // A late pre-vote response carries the same epoch but is not a vote (Q4).
   const isOurs =
     !vote.isPreVote && vote.epoch === record.epoch && vote.candidate === voterState.self.instance;
   if (role !== 'candidate' || !isOurs || vote.denial) return noEffects(voterState);
   return grant(voterState, vote.voter, rules);
 }
 
-/** Hears the leader of an epoch, takes its config, and says which one is stored here (Q9). */
+/** Follows the sender, adopts its config if newer, and acknowledges the stored config (Q9). */
 export function receiveHeartbeat(
   voterState: VoterState,
   heartbeat: HeartbeatMessage,
@@ -218,7 +227,7 @@ export function receiveHeartbeat(
   return store(after, next, effects);
 }
 
-/** Notes who has stored this leader's config; a higher epoch ends its term (Q8). */
+/** Records which voters stored the leader's config. Steps down on a higher epoch (Q8). */
 export function receiveAck(
   voterState: VoterState,
   ack: AckMessage,
@@ -238,7 +247,7 @@ export function receiveAck(
   return noEffects({ ...voterState, holders: withVoter(holders, ack.voter) });
 }
 
-/** Takes a newer config of another node; a leader does so only when it is of a higher epoch (Q9). */
+/** Adopts a newer config. A leader only adopts one from a higher epoch (Q9). */
 export function receiveConfig(
   voterState: VoterState,
   group: string,
@@ -252,7 +261,7 @@ export function receiveConfig(
   return install(voterState, { ...record, group }, config, rules);
 }
 
-/** Why this node cannot change the voters to these now; `null` when it can. */
+/** Returns why this node cannot reconfigure to `voters` now, or `null` if it can. */
 export function refusalOf(
   voterState: VoterState,
   voters: readonly Voter[],
@@ -262,14 +271,14 @@ export function refusalOf(
   if (voterState.role !== 'leader' || !config) return 'not-leader';
   if (voters.length === 0) return 'never-empty';
   if (differenceOf(config.voters, voters) > rules.maxDifference) return 'one-at-a-time';
-  // An id that is listed with two storages would have two votes (Q2).
+  // An id listed with two storage ids would get two votes (Q2).
   if (new Set(voters.map(({ id }) => id)).size < voters.length) return 'one-at-a-time';
   if (!voters.some((voter) => isSameVoter(voter, voterState.self))) return 'leader-stays';
   if (voterState.isStoring || !isConfigCommitted(voterState, rules)) return 'config-quorum';
   return null;
 }
 
-/** Whether a majority of the voters has stored the config in force, in this epoch. */
+/** Whether a majority has acknowledged the current config in this epoch. */
 export function isConfigCommitted(
   voterState: VoterState,
   rules: SafetyRules = SAFETY_RULES,
@@ -279,7 +288,7 @@ export function isConfigCommitted(
   return config !== null && voterState.holders.length >= rules.majorityOf(config.voters.length);
 }
 
-/** Changes the voters, if nothing forbids it. */
+/** Writes a new config unless `refusalOf()` forbids it. */
 export function reconfigure(
   voterState: VoterState,
   voters: readonly Voter[],
@@ -299,12 +308,12 @@ export function reconfigure(
   );
 }
 
-/** Gives a candidacy or a term up. This voter's vote in the epoch stays as it is. */
+/** Ends a campaign or term. The vote cast in this epoch remains binding. */
 export function stepDown(voterState: VoterState): VoterState {
   return follower(voterState);
 }
 
-/** The host has stored the record: gives the effects that have waited for that. */
+/** Handles a completed write and releases the withheld effects. */
 export function stored(voterState: VoterState, rules: SafetyRules = SAFETY_RULES): VoterStep {
   const done = { ...voterState, isStoring: false, withheld: [] };
   if (voterState.role === 'elect') {
@@ -327,7 +336,9 @@ export function stored(voterState: VoterState, rules: SafetyRules = SAFETY_RULES
   return { voterState: step.voterState, effects: [...voterState.withheld, ...step.effects] };
 }
 
-/** Counts a vote for this candidate. Even its own vote counts only if the config lists it as a voter (Q2). */
+/**
+ * Counts a vote if the config lists the voter. This also applies to the candidate's own vote (Q2).
+ */
 function grant(voterState: VoterState, voter: Voter, rules: SafetyRules): VoterStep {
   const { record } = voterState;
   const { config, epoch } = record;
@@ -352,7 +363,8 @@ function refuse(
   rules: SafetyRules,
 ): VoterStep {
   const { record } = voterState;
-  // A candidate that is no voter, or stands while the leader lives, does not raise this voter's epoch (Q4).
+  // A non-voter, or a candidate that challenges a live leader, must not raise this voter's epoch
+  // (Q4).
   const isKnown = rules.hasVoter(record.config, request.candidate);
   const isReached = isKnown && (denial === 'config' || denial === 'evidence');
   const isHigher = isReached && request.epoch > record.epoch;
@@ -365,7 +377,7 @@ function refuse(
   return store(follower(voterState), next, [...stepDownEffects(voterState), reply]);
 }
 
-/** Another voter has reached a higher epoch: this voter enters it too, and has not voted there yet. */
+/** Becomes a follower in a higher epoch, with no vote cast. */
 function enterEpoch(
   voterState: VoterState,
   epoch: number,
@@ -378,8 +390,8 @@ function enterEpoch(
 }
 
 /**
- * The epoch of a config has a winner already. So a voter that takes the config enters that epoch: otherwise
- * it could stand there as well, and win with voters that have not voted there, or were no voters yet (Q9).
+ * Adopts a config and advances to its epoch, which already has a winner. Otherwise this voter could
+ * win the same epoch with voters that did not take part in it (Q9).
  */
 function install(
   voterState: VoterState,
@@ -397,7 +409,7 @@ function store(
   record: VoterRecord,
   withheld: readonly VoterEffect[],
 ): VoterStep {
-  // The end of a term or candidacy does not rest on the record, so it need not wait for the store.
+  // Stepping down does not depend on the record, so it does not wait for the write.
   const now = withheld.filter(({ type }) => type === 'follow');
   const later = withheld.filter(({ type }) => type !== 'follow');
   const next = { ...voterState, record, isStoring: true, withheld: later };
@@ -413,7 +425,7 @@ function stepDownEffects(voterState: VoterState): readonly VoterEffect[] {
   return voterState.role === 'follower' ? [] : [{ type: 'follow' }];
 }
 
-/** Whether this voter has won its epoch, so that it alone may change the config. */
+/** Whether this voter won its epoch and therefore owns the config. */
 function hasWon(voterState: VoterState): boolean {
   return voterState.role === 'leader' || voterState.role === 'elect';
 }
@@ -442,7 +454,7 @@ function withVoter(voters: readonly Voter[], { id, storageId }: Voter): readonly
   return isIn ? voters : sortVoters([...voters, { id, storageId }]);
 }
 
-/** This voter's answer to a candidate. `record`: the record that the voter has stored when it sends the answer. */
+/** Builds a vote response from the record that will be durable when it is sent. */
 export function voteOf(
   { self }: VoterState,
   request: RequestVoteMessage,
@@ -451,7 +463,8 @@ export function voteOf(
   evidence: string,
 ): VoteMessage {
   const { id, storageId } = self;
-  // Only a refusal can bring a newer config: this voter grants no vote to a candidate whose config is older.
+  // Only a denial can carry a newer config, because a candidate with an older one never gets the
+  // vote.
   const hasNewerConfig =
     denial !== null && config !== null && compareConfigs(config, request.config) > 0;
   return {
