@@ -265,6 +265,9 @@ importers:
         specifier: 8.23.3
         version: 8.23.3
     devDependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../core
       '@nats-io/transport-node':
         specifier: 3.4.0
         version: 3.4.0

@@ -1,6 +1,6 @@
 # This can be built once @doyen/signaling is published on npm.
 FROM node:22-alpine
-# redis serves REDIS_URL, and is not needed without.
+# npm installs the @doyen/core peer dependency automatically. redis is only needed for REDIS_URL.
 RUN npm install --global @doyen/signaling@0.1.0 redis@5
 USER node
 ENV HOST=0.0.0.0

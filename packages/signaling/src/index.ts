@@ -2,7 +2,6 @@
  * Peer discovery for Doyen: the signaling client and protocol. Runs wherever WebSocket is
  * available.
  */
-export { Alarm } from './client/alarm.ts';
 export { SignalingClient, type SignalingState } from './client/client.ts';
 export { connectSignaling, type SignalingOptions } from './client/connect.ts';
 export {

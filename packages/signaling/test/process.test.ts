@@ -36,9 +36,10 @@ async function bundle(name: string, source: string, missing: string[] = []): Pro
     stdin: { contents: source, loader: 'ts', resolveDir: sourceFolder },
     bundle: true,
     alias: {
-      '@doyen/signaling/node': path.join(sourceFolder, 'node.ts'),
+      '@doyen/signaling/node': path.join(sourceFolder, 'node/server.ts'),
       '@doyen/signaling': path.join(sourceFolder, 'index.ts'),
     },
+    conditions: ['doyen-source'],
     external: missing,
     platform: 'node',
     format: 'cjs',
@@ -50,8 +51,7 @@ async function bundle(name: string, source: string, missing: string[] = []): Pro
 
 /** The command; `missing` packages are not installed beside it. */
 async function bundleCommand(missing: string[] = []): Promise<string> {
-  const source = await readFile(path.join(sourceFolder, 'cli.ts'), 'utf8');
-  return bundle(['cli', ...missing].join('-without-'), source, missing);
+  return bundle(['cli', ...missing].join('-without-'), "require('./node/cli.ts');", missing);
 }
 
 /** The first example of a document. */
@@ -140,7 +140,7 @@ test.each([
   [
     'ORIGINS',
     'https://app.example/',
-    `createSignalingServer(): origins must be '*' or an array of 'https://host[:port]', got ["https://app.example/"]`,
+    `createSignalingServer(): origins[0] must be 'https://host[:port]' with no path or trailing slash, got "https://app.example/"`,
   ],
 ])(
   'S16: the command says what is wrong with %s, and waits for no Redis',
@@ -246,7 +246,7 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
     'lifetime',
     `import { WebSocket } from 'ws';
      import { connectSignaling } from './index.ts';
-     import { createSignalingServer } from './node.ts';
+     import { createSignalingServer } from './node/server.ts';
      const server = createSignalingServer();
      server.listen().then(({ url }) => {
        const client = connectSignaling({ url, room: '${ROOM}', WebSocket });

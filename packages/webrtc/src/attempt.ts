@@ -1,4 +1,4 @@
-import { Alarm } from '@doyen/signaling';
+import { Alarm } from '@doyen/core/internal';
 import type { Link, LinkEvents, LinkSignal } from './link.ts';
 import { type Candidate, MAX_CANDIDATES, type Signal } from './signal.ts';
 

@@ -1,6 +1,5 @@
 import type { Lane, LinkDownReason, SendResult, TransportHandler } from '@doyen/core';
-import { Backoff, RateLimiter } from '@doyen/core/internal';
-import { Alarm } from '@doyen/signaling';
+import { Alarm, Backoff, RateLimiter } from '@doyen/core/internal';
 import { Attempt, mintNumber } from './attempt.ts';
 import type { Link, LinkEvents } from './link.ts';
 import type { Signal } from './signal.ts';

@@ -1,4 +1,4 @@
-import { Alarm } from '@doyen/signaling';
+import { Alarm } from '@doyen/core/internal';
 
 /** One-byte frames that a link handles itself. No message frame starts with these bytes. */
 export const PING = 4;

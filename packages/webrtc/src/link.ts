@@ -1,6 +1,6 @@
 import type { Lane, LinkDownReason, SendResult } from '@doyen/core';
+import { Alarm } from '@doyen/core/internal';
 import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
-import { Alarm } from '@doyen/signaling';
 import SimplePeer, { type PeerSignal } from 'simple-peer/simplepeer.min.js';
 import type { Binding } from './binding.ts';
 import { Heartbeat, PING, PONG } from './heartbeat.ts';

@@ -1,4 +1,3 @@
-import { count, parseJson, read } from '@doyen/signaling/schema';
 import * as v from 'valibot';
 
 /** The maximum number of candidates per signal. Larger batches are split. */
@@ -42,6 +41,7 @@ const candidate = v.union([
 /** An ICE candidate in the browser's JSON format. */
 export type Candidate = Readonly<v.InferOutput<typeof candidate>>;
 
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const header = { attempt: count, from: name, to: name, seq: count };
 
 const signal = v.variant('kind', [
@@ -62,6 +62,13 @@ const signal = v.variant('kind', [
  */
 export type Signal = Readonly<v.InferOutput<typeof signal>>;
 
+const envelope = v.pipe(
+  v.string(),
+  v.maxLength(MAX_SIGNAL_LENGTH),
+  v.parseJson(),
+  v.check((value) => Object(value).v === VERSION),
+);
+
 export function encodeSignal(message: Signal): string {
   return JSON.stringify({ v: VERSION, ...message });
 }
@@ -71,11 +78,14 @@ export function encodeSignal(message: Signal): string {
  * destroys a working connection on unexpected input.
  */
 export function parseSignal(data: unknown): Signal | null {
-  if (typeof data !== 'string' || data.length > MAX_SIGNAL_LENGTH) return null;
-  const value = parseJson(data);
-  return Object(value).v === VERSION ? (read(signal, value) ?? null) : null;
+  return parse(signal, parse(envelope, data));
 }
 
 export function parseCandidate(value: unknown): Candidate | null {
-  return read(candidate, value) ?? null;
+  return parse(candidate, value);
+}
+
+function parse<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T | null {
+  const result = v.safeParse(schema, value, { abortEarly: true });
+  return result.success ? result.output : null;
 }

@@ -121,7 +121,7 @@ export function integer(low: number, high = MAX_INTEGER): Rule {
   return ['number', `an integer, ${low} ${high < MAX_INTEGER ? `to ${high}` : 'or more'}`, is];
 }
 
-const OBJECT: Rule = [
+export const OBJECT: Rule = [
   '',
   'an object',
   (value) => typeof value === 'object' && value !== null && !Array.isArray(value),

@@ -1,6 +1,5 @@
-import { isText } from '../protocol/option-check.ts';
+import { Alarm, Backoff, byteLength } from '@doyen/core/internal';
 import {
-  byteLength,
   CLOSE,
   type IceServer,
   MAX_DATA_BYTES,
@@ -13,8 +12,6 @@ import {
   type ServerMessage,
   SUBPROTOCOL,
 } from '../protocol/protocol.ts';
-import { Alarm } from './alarm.ts';
-import { Backoff } from './backoff.ts';
 import {
   ReadyEvent,
   SignalEvent,
@@ -37,6 +34,7 @@ const UPTIME_RESET_MS = 10_000;
 // A room migration does not indicate overload, and a flapping broker causes one every few seconds
 // (S5).
 const DRAINED_UPTIME_RESET_MS = 2_000;
+const BACKOFF = { baseMs: 1_000, maxMs: 30_000 };
 const MIN_HEARTBEAT_MS = 1_000;
 const MAX_HEARTBEAT_MS = 60_000;
 // The server accepts 64 KiB per second, so a backlog this large means the network has stalled.
@@ -101,7 +99,7 @@ export class SignalingClient extends SignalingEventTarget {
   constructor(options: ClientOptions) {
     super();
     this.#options = options;
-    this.#backoff = new Backoff(options.random ?? Math.random);
+    this.#backoff = new Backoff({ ...BACKOFF, random: options.random });
     void this.#connect();
   }
 
@@ -191,9 +189,12 @@ export class SignalingClient extends SignalingEventTarget {
       // Deferred, so that the application can add listeners after the constructor returns.
       const token = await Promise.resolve().then(() => this.#options.token?.());
       if (attempt !== this.#attempt) return;
-      if (token !== undefined && !(isText(token) && byteLength(token) <= MAX_TOKEN_LENGTH))
+      if (
+        token !== undefined &&
+        !(typeof token === 'string' && byteLength(token) <= MAX_TOKEN_LENGTH)
+      )
         throw new TypeError(
-          `token must be at most ${MAX_TOKEN_LENGTH} bytes, got ${isText(token) ? 'more' : token}`,
+          `token must be at most ${MAX_TOKEN_LENGTH} bytes, got ${typeof token === 'string' ? 'more' : token}`,
         );
       this.#open(token);
     } catch (cause) {
@@ -210,7 +211,7 @@ export class SignalingClient extends SignalingEventTarget {
       const socket: WebSocketLike = new WebSocket(addressOf(this.#options), SUBPROTOCOL);
       this.#socket = socket;
       socket.addEventListener('message', ({ data }) => {
-        if (this.#socket === socket && isText(data)) this.#receive(data);
+        if (this.#socket === socket && typeof data === 'string') this.#receive(data);
       });
       socket.addEventListener('close', ({ code, reason }) => {
         if (this.#socket === socket) this.#closed(code ?? CLOSE.goingAway, reason);
@@ -322,7 +323,7 @@ export class SignalingClient extends SignalingEventTarget {
     const isSettled = performance.now() - this.#readyAtMs >= resetMs;
     if (this.#state === 'ready' && isSettled) this.#backoff.reset();
     this.#disconnect();
-    this.#after(this.#backoff.next(this.#spreadMs), () => void this.#connect());
+    this.#after(this.#backoff.nextDelayMs(this.#spreadMs), () => void this.#connect());
     this.#setState('waiting');
   }
 

@@ -1,11 +1,12 @@
 import {
-  checkOptions,
+  byteLength,
+  checkRequired,
   FUNCTION,
-  isFunction,
-  isText,
   type Rules,
-} from '../protocol/option-check.ts';
-import { byteLength, isRoomId, MAX_META_BYTES } from '../protocol/protocol.ts';
+  SIGNAL,
+  TEXT,
+} from '@doyen/core/internal';
+import { isRoomId, MAX_META_BYTES } from '../protocol/protocol.ts';
 import { type ClientOptions, SignalingClient } from './client.ts';
 
 /** Options for {@link connectSignaling}. */
@@ -18,18 +19,18 @@ const RULES: Rules<SignalingOptions> = {
   url: [
     'string',
     'a ws: or wss: address',
-    (url) => isText(url) && URL.canParse(url) && /^wss?:/i.test(url),
+    (url) => typeof url === 'string' && URL.canParse(url) && /^wss?:/i.test(url),
   ],
-  room: ['string', '22 to 64 characters of base64url', (room) => isText(room) && isRoomId(room)],
-  meta: ['string', 'a string', isText],
+  room: [
+    'string',
+    '22 to 64 characters of base64url',
+    (room) => typeof room === 'string' && isRoomId(room),
+  ],
+  meta: TEXT,
   token: FUNCTION,
-  WebSocket: ['function', 'a WebSocket class', isFunction],
+  WebSocket: ['function', 'a WebSocket class'],
   random: FUNCTION,
-  signal: [
-    'AbortSignal',
-    'an AbortSignal',
-    (signal) => isFunction(Object(signal).addEventListener),
-  ],
+  signal: SIGNAL,
 };
 
 /**
@@ -44,7 +45,7 @@ const RULES: Rules<SignalingOptions> = {
  * client.addEventListener('joined', ({ peer }) => client.send(peer, 'hello'));
  */
 export function connectSignaling(options: SignalingOptions): SignalingClient {
-  checkOptions(RULES, options, ['url', 'room'], 'connectSignaling()');
+  checkRequired(RULES, options, ['url', 'room'], 'connectSignaling()');
   const metaBytes = byteLength(options.meta ?? '');
   if (metaBytes > MAX_META_BYTES)
     throw new RangeError(`meta must be at most ${MAX_META_BYTES} bytes, got ${metaBytes}`);

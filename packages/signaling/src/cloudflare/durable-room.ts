@@ -1,13 +1,13 @@
+import { checkOptions, FUNCTION } from '@doyen/core/internal';
 import { ACCESS, type AccessOptions, addressOf, judge, note } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
-import { addressKey, isOriginAllowed } from '../hub/gate.ts';
+import { addressKey, checkOrigins, isOriginAllowed } from '../hub/gate.ts';
 import { type Effect, Hub, type HubMetrics, type HubState, LogEvent } from '../hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
 import { checkRemoval } from '../hub/permission.ts';
 import { base64url } from '../protocol/base64url.ts';
 import type { HelloMessage } from '../protocol/client-messages.ts';
 import { closing } from '../protocol/closing.ts';
-import { checkOptions, FUNCTION } from '../protocol/option-check.ts';
 import { CLOSE, isRoomId, PING, PONG, SUBPROTOCOL } from '../protocol/protocol.ts';
 import { sha256 } from '../protocol/sha256.ts';
 import type { AutoResponse, RoomContext, RoomSocket } from './types.ts';
@@ -59,9 +59,9 @@ export class DurableRoom implements SignalingRoom {
     checkOptions<SignalingRoomOptions>(
       { ...ACCESS, address: FUNCTION },
       options,
-      [],
       'signalingRoom()',
     );
+    checkOrigins(options.origins, 'signalingRoom()');
     this.#ctx = ctx;
     this.#options = options;
     this.#limits = resolveLimits(options.limits);

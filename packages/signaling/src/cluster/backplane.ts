@@ -1,4 +1,4 @@
-import { isText, type Rule } from '../protocol/option-check.ts';
+import type { Rule } from '@doyen/core/internal';
 
 /**
  * Publish/subscribe messaging between server instances. Messages may be lost or duplicated and need
@@ -30,8 +30,8 @@ export interface BackplaneOptions {
 
 export const DEFAULT_NAMESPACE = 'default';
 
-export const NAMESPACE: Rule = [
+export const NAMESPACE: Required<Rule> = [
   'string',
   '1 to 64 characters of A-Z a-z 0-9 _ -',
-  (name) => isText(name) && /^[A-Za-z0-9_-]{1,64}$/.test(name),
+  (name) => typeof name === 'string' && /^[A-Za-z0-9_-]{1,64}$/.test(name),
 ];

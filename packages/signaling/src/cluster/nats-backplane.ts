@@ -1,4 +1,4 @@
-import { checkOptions, withMethods } from '../protocol/option-check.ts';
+import { checkRequired, withMethods } from '@doyen/core/internal';
 import {
   type Backplane,
   type BackplaneOptions,
@@ -36,7 +36,7 @@ export interface NatsBackplaneOptions extends BackplaneOptions {
  */
 export function natsBackplane(options: NatsBackplaneOptions): Backplane {
   const rules = { connection: withMethods('publish', 'subscribe'), namespace: NAMESPACE };
-  checkOptions<NatsBackplaneOptions>(rules, options, ['connection'], 'natsBackplane()');
+  checkRequired<NatsBackplaneOptions>(rules, options, ['connection'], 'natsBackplane()');
   const { connection, namespace = DEFAULT_NAMESPACE } = options;
   return {
     namespace,

@@ -1,4 +1,4 @@
-import { checkOptions, withMethods } from '../protocol/option-check.ts';
+import { checkRequired, withMethods } from '@doyen/core/internal';
 import {
   type Backplane,
   type BackplaneOptions,
@@ -54,7 +54,7 @@ export interface RedisBackplaneOptions extends BackplaneOptions {
  */
 export function redisBackplane(options: RedisBackplaneOptions): Backplane {
   const client = withMethods('publish', 'duplicate');
-  checkOptions<RedisBackplaneOptions>(
+  checkRequired<RedisBackplaneOptions>(
     { client, namespace: NAMESPACE },
     options,
     ['client'],

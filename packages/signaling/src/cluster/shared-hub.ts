@@ -1,3 +1,4 @@
+import { byteLength } from '@doyen/core/internal';
 import {
   type Effect,
   Hub,
@@ -11,7 +12,7 @@ import { spreadMsOf } from '../hub/spread.ts';
 import { Traffic, UNSENT_RETRY_MS } from '../hub/traffic.ts';
 import { parseClientMessage, refOf } from '../protocol/client-messages.ts';
 import { closing } from '../protocol/closing.ts';
-import { byteLength, CLOSE } from '../protocol/protocol.ts';
+import { CLOSE } from '../protocol/protocol.ts';
 import type { Backplane } from './backplane.ts';
 import { Guests, nameOf } from './guests.ts';
 import { HERE, Instances, type Link } from './instances.ts';

@@ -1,15 +1,10 @@
-import {
-  FUNCTION,
-  formatValue,
-  isFunction,
-  isObject,
-  type Rules,
-} from '../protocol/option-check.ts';
+import { FUNCTION, formatValue, OBJECT, type Rules } from '@doyen/core/internal';
 import { type IceServer, iceServers, isIceServers } from '../protocol/protocol.ts';
 import { read } from '../protocol/schema.ts';
-import { isOrigins, type Origins } from './gate.ts';
-import type { LogEvent, Verdict } from './hub.ts';
+import type { Verdict } from './effect.ts';
+import type { Origins } from './gate.ts';
 import type { SignalingLimits } from './limits.ts';
+import type { LogEvent } from './log-event.ts';
 import { type Permission, readPermission } from './permission.ts';
 
 /** Describes a client that is asking to join a room. */
@@ -70,13 +65,18 @@ export interface AccessOptions {
 
 export const ACCESS: Rules<AccessOptions> = {
   authorize: FUNCTION,
-  origins: ['string', "'*' or an array of 'https://host[:port]'", isOrigins],
+  // `checkOrigins` checks each entry.
+  origins: [
+    'string',
+    "'*' or an array of 'https://host[:port]'",
+    (value) => value === '*' || Array.isArray(value),
+  ],
   // `resolveLimits` checks each limit.
-  limits: ['object', 'an object', isObject],
+  limits: OBJECT,
   iceServers: [
     'array',
     'an array of { urls } or a function',
-    (servers) => isFunction(servers) || isIceServers(servers),
+    (servers) => typeof servers === 'function' || isIceServers(servers),
   ],
   log: FUNCTION,
   onError: FUNCTION,

@@ -1,3 +1,4 @@
+import { checkValue, type Rule } from '@doyen/core/internal';
 import { isRoomId } from '../protocol/protocol.ts';
 
 /**
@@ -6,12 +7,17 @@ import { isRoomId } from '../protocol/protocol.ts';
  */
 export type Origins = readonly string[] | '*';
 
-/** Whether `value` is `'*'` or a list of origins such as `https://app.example`. */
-export function isOrigins(value: unknown): value is Origins {
-  if (value === '*') return true;
-  const isOrigin = (text: unknown) =>
-    typeof text === 'string' && URL.canParse(text) && new URL(text).origin === text;
-  return Array.isArray(value) && value.every(isOrigin);
+const ORIGIN: Rule = [
+  'origin',
+  "'https://host[:port]' with no path or trailing slash",
+  (text) => typeof text === 'string' && URL.canParse(text) && new URL(text).origin === text,
+];
+
+/** @throws TypeError naming the first entry that is not an origin. */
+export function checkOrigins(origins: Origins | undefined, operation: string): void {
+  if (origins === undefined || origins === '*') return;
+  for (const [index, origin] of origins.entries())
+    checkValue(`origins[${index}]`, origin, ORIGIN, operation);
 }
 
 /** Checks a request's origin. Without an allowlist, it must match the server's host and port. */

@@ -1,4 +1,5 @@
 /** The signaling state machine, free of I/O, for building a server on any platform. */
+import { byteLength } from '@doyen/core/internal';
 import {
   type ClientMessage,
   type HelloMessage,
@@ -7,7 +8,6 @@ import {
 } from '../protocol/client-messages.ts';
 import { type Closing, closing, isRefusal } from '../protocol/closing.ts';
 import {
-  byteLength,
   CLOSE,
   type ErrorCode,
   type IceServer,

@@ -1,4 +1,4 @@
-import { formatValue } from '../protocol/option-check.ts';
+import { formatValue } from '@doyen/core/internal';
 
 /**
  * The resource limits of a server. Numbers in parentheses are the close codes for exceeding them.

@@ -1,13 +1,6 @@
-import {
-  checkOptions,
-  formatValue,
-  isObject,
-  isText,
-  type Rule,
-  type Rules,
-} from '../protocol/option-check.ts';
+import { checkRequired, formatValue, type Rule, type Rules } from '@doyen/core/internal';
 import { isRoomId } from '../protocol/protocol.ts';
-import type { Removal } from './hub.ts';
+import type { Removal } from './presence.ts';
 
 /**
  * Return this from `authorize` instead of `true` to identify the user or set an expiration time.
@@ -32,7 +25,7 @@ const MIN_TIME_MS = 10 ** 11;
 const NAME: Rule = [
   'string',
   `1 to ${MAX_USER_LENGTH} characters`,
-  (name) => isText(name) && name !== '' && name.length <= MAX_USER_LENGTH,
+  (name) => typeof name === 'string' && name !== '' && name.length <= MAX_USER_LENGTH,
 ];
 
 const PERMISSION: Rules<Permission> = {
@@ -45,7 +38,11 @@ const PERMISSION: Rules<Permission> = {
 };
 
 const REMOVAL: Rules<Removal> = {
-  room: ['string', '22 to 64 characters of base64url', (room) => isText(room) && isRoomId(room)],
+  room: [
+    'string',
+    '22 to 64 characters of base64url',
+    (room) => typeof room === 'string' && isRoomId(room),
+  ],
   user: NAME,
   peer: NAME,
 };
@@ -87,8 +84,8 @@ function checkFields<Fields>(
   given: unknown,
   operation: string,
 ): void {
-  const names = Object.keys(Object(given)) as (keyof Fields)[];
-  if (!isObject(given) || names.length === 0)
+  if (typeof given !== 'object' || given === null || Object.keys(given).length === 0)
     throw new TypeError(`${expectation}, got ${formatValue(given)}`);
-  checkOptions(rules, given, names, operation);
+  const names = Object.keys(rules).filter((name) => name in given) as (keyof Fields & string)[];
+  checkRequired(rules, given, names, operation);
 }

@@ -1,11 +1,11 @@
 #!/usr/bin/env node
-/** The `doyen-signaling` command, which runs a standalone server. */
 import type { IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
+/** The `doyen-signaling` command, which runs a standalone server. */
+import { formatValue } from '@doyen/core/internal';
 import { connectRedis } from '../cluster/redis-connection.ts';
 import { report } from '../hub/access.ts';
 import { pathOf } from '../hub/gate.ts';
-import { formatValue } from '../protocol/option-check.ts';
 import { boundedServer, startListening } from './connections.ts';
 import {
   createSignalingServer,

@@ -1,16 +1,17 @@
 import type { IncomingMessage } from 'node:http';
-import { type Backplane, NAMESPACE } from '../cluster/backplane.ts';
-import { ACCESS, type AccessOptions } from '../hub/access.ts';
 import {
   checkOptions,
   FUNCTION,
   formatValue,
   hasMethods,
-  isText,
+  MAX_TIMER_MS,
   type Rule,
   type Rules,
   withMethods,
-} from '../protocol/option-check.ts';
+} from '@doyen/core/internal';
+import { type Backplane, NAMESPACE } from '../cluster/backplane.ts';
+import { ACCESS, type AccessOptions } from '../hub/access.ts';
+import { checkOrigins } from '../hub/gate.ts';
 
 /** Options for `createSignalingServer()`. */
 export interface SignalingServerOptions extends AccessOptions {
@@ -60,7 +61,7 @@ const SERVER: Rules<SignalingServerOptions> = {
   path: [
     'string',
     "'/segment' without a trailing slash",
-    (path) => isText(path) && /^(\/[A-Za-z0-9._~-]+)*$/.test(path),
+    (path) => typeof path === 'string' && /^(\/[A-Za-z0-9._~-]+)*$/.test(path),
   ],
   address: FUNCTION,
   backplane: withMethods('publish', 'subscribe'),
@@ -68,21 +69,17 @@ const SERVER: Rules<SignalingServerOptions> = {
 
 const LISTEN: Rules<ListenOptions> = {
   port: ['number', '0 to 65535', (port) => isWhole(port, 65_535)],
-  host: ['string', 'a host name or an address', (host) => isText(host) && host !== ''],
+  host: ['string', 'a host name or an address', (host) => typeof host === 'string' && host !== ''],
 };
 
-const DURATION: Rule = [
-  'number',
-  '0 or more milliseconds',
-  // A longer delay overflows `setTimeout()`, which then fires immediately.
-  (ms) => isWhole(ms, 2 ** 31 - 1),
-];
+const DURATION: Rule = ['number', '0 or more milliseconds', (ms) => isWhole(ms, MAX_TIMER_MS)];
 
 const CLOSING: Rules<CloseOptions> = { spreadMs: DURATION, waitMs: DURATION };
 
 /** @throws TypeError or RangeError naming the option. */
 export function checkServerOptions(given: SignalingServerOptions): void {
-  checkOptions(SERVER, given, [], 'createSignalingServer()');
+  checkOptions(SERVER, given, 'createSignalingServer()');
+  checkOrigins(given.origins, 'createSignalingServer()');
   const [, expectation, isNamespace] = NAMESPACE;
   const { backplane } = given;
   // Catches a raw broker client, whose methods have the same names but different parameters.
@@ -94,17 +91,17 @@ export function checkServerOptions(given: SignalingServerOptions): void {
 
 /** @throws TypeError or RangeError naming the option. */
 export const checkListenOptions = (given: unknown): void =>
-  checkOptions(LISTEN, given, [], 'server.listen()');
+  checkOptions(LISTEN, given, 'server.listen()');
 
 /** @throws TypeError or RangeError naming the option. */
 export const checkCloseOptions = (given: unknown): void =>
-  checkOptions(CLOSING, given, [], 'server.close()');
+  checkOptions(CLOSING, given, 'server.close()');
 
 /** @throws TypeError if `server` is not an HTTP server. */
 export function checkHttpServer(server: unknown): void {
   // An Express app has `on` and `listen` like an HTTP server, but no `address`.
   const methods = ['on', 'off', 'listenerCount', 'address'];
-  if (hasMethods(server, methods)) return;
+  if (hasMethods(server, ...methods)) return;
   throw new TypeError(`server must be an http server, got ${formatValue(server)}`);
 }
 

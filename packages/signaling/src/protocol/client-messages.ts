@@ -1,6 +1,6 @@
+import { byteLength } from '@doyen/core/internal';
 import * as v from 'valibot';
-import { isText } from './option-check.ts';
-import { byteLength, id, MAX_DATA_BYTES, MAX_TOKEN_LENGTH, meta, ref } from './protocol.ts';
+import { id, MAX_DATA_BYTES, MAX_TOKEN_LENGTH, meta, ref } from './protocol.ts';
 import { parseJson, read } from './schema.ts';
 
 // JSON escapes a control character as six bytes, and each new member receives everyone's `meta`.
@@ -59,7 +59,7 @@ function errorCodeOf(
   value: unknown,
   issue: v.InferIssue<typeof clientMessage>,
 ): 'bad_message' | 'unsupported' | 'too_large' {
-  if (issue.type === 'variant' && isText(Object(value).type)) return 'unsupported';
+  if (issue.type === 'variant' && typeof Object(value).type === 'string') return 'unsupported';
   // The only custom check is the size limit in `shortMeta`.
   return issue.type === 'max_bytes' || issue.type === 'check' ? 'too_large' : 'bad_message';
 }

@@ -75,9 +75,6 @@ export const ERROR_CODES = [
  */
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
-/** Returns a string's length in UTF-8 bytes. */
-export const byteLength = (text: string): number => new TextEncoder().encode(text).length;
-
 /**
  * Checks whether a string is a valid room id.
  *

@@ -1,9 +1,4 @@
-/**
- * Helpers for validating untrusted messages with valibot.
- *
- * @packageDocumentation
- * @internal Shared with `@doyen/webrtc`.
- */
+/** Helpers for validating untrusted messages with valibot. */
 import * as v from 'valibot';
 
 /** A non-negative safe integer. */
