@@ -40,6 +40,8 @@ async function bundle(name: string, source: string, missing: string[] = []): Pro
       '@doyen/signaling': path.join(sourceFolder, 'index.ts'),
     },
     conditions: ['doyen-source'],
+    // The command finds its package.json relative to this URL.
+    define: { 'import.meta.url': JSON.stringify(new URL('../src/node/cli.ts', import.meta.url)) },
     external: missing,
     platform: 'node',
     format: 'cjs',
@@ -153,6 +155,35 @@ test.each([
   LIMIT.timeout,
 );
 
+test('S16: --port, --host and --origins override the environment', LIMIT, async () => {
+  const env = { PORT: 'invalid', HOST: '192.0.2.1', ORIGINS: 'https://env.example' };
+  const flags = [
+    '--port',
+    '0',
+    '--host=localhost',
+    '--origins',
+    'https://a.example,https://b.example',
+  ];
+  const { said } = run(await bundleCommand(), env, flags);
+  const url = `${await said(/(ws:\S+)/)}/rooms/${ROOM}`;
+  expect(new URL(url).hostname).toBe('localhost');
+  await new RawSocket(url, { headers: { origin: 'https://b.example' } }).enter();
+  expect(await new RawSocket(url, { headers: { origin: env.ORIGINS } }).closed).toBe(1008);
+});
+
+test('S16: an invalid --port is reported by name', LIMIT, async () => {
+  const { exited, output } = run(await bundleCommand(), { PORT: '0' }, ['--port=65536']);
+  expect(await exited).toBe(1);
+  expect(output()).toBe('doyen-signaling: --port must be 0 to 65535, got "65536"\n');
+});
+
+test('S16: --version prints the package version and exits', LIMIT, async () => {
+  const manifest = await readFile(path.join(sourceFolder, '../package.json'), 'utf8');
+  const { exited, output } = run(await bundleCommand(), {}, ['--version']);
+  expect(await exited).toBe(0);
+  expect(output()).toBe(`${JSON.parse(manifest).version}\n`);
+});
+
 test('S29: the command logs lines of JSON when it is told to', LIMIT, async () => {
   const { said } = run(await bundleCommand(), { PORT: '0', LOG: '1' });
   const { peer } = await new RawSocket(`${await said(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
@@ -170,10 +201,10 @@ test(
     expect(help.output()).toMatch(
       /^Usage: doyen-signaling .*HOST.*PORT.*ORIGINS.*TRUST_PROXY.*REDIS_URL.*METRICS_PORT/s,
     );
-    for (const wrong of ['--port=80', '8787']) {
+    for (const wrong of ['--prot=80', '--port', '8787']) {
       const { exited, output } = run(file, { PORT: '0' }, [wrong]);
       expect(await exited).toBe(2);
-      expect(output()).toMatch(/^doyen-signaling: .*(--port|8787).*Usage: /s);
+      expect(output()).toMatch(/^doyen-signaling: .*(--prot|--port|8787).*Usage: /s);
     }
   },
 );
@@ -236,7 +267,7 @@ test('S16: what the Dockerfile starts answers its own health check', LIMIT, asyn
   // In this form Docker starts the command without a shell, which would not pass SIGTERM on.
   expect(dockerfile).toMatch(/^CMD \["doyen-signaling"\]$/m);
   const file = await bundleCommand();
-  expect(await run(file, {}, ['--help']).said(/PORT .*\((\d+)\)/)).toBe(port);
+  expect(await run(file, {}, ['--help']).said(/--port .*\(default: (\d+)\)/)).toBe(port);
   const free = await run(file, { HOST, PORT: '0' }).said(/ws:\/\/0\.0\.0\.0:(\d+)/);
   expect((await fetch(`http://127.0.0.1:${free}${pathname}`)).status).toBe(200);
 });

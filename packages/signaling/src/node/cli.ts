@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 /** The `doyen-signaling` command, which runs a standalone server. */
@@ -17,31 +18,49 @@ import {
 } from './server.ts';
 import { checkServerOptions } from './server-options.ts';
 
-const USAGE = `Usage: doyen-signaling [--help]
+const USAGE = `Usage: doyen-signaling [options]
 
-Runs a signaling server until SIGINT or SIGTERM. It is told by the environment:
+Runs a signaling server until it receives SIGINT or SIGTERM.
 
-  HOST          address to listen on (127.0.0.1)
-  PORT          port to listen on, 0 for any free one (8787)
-  ORIGINS       pages that may connect, comma separated, or * (pages of the same host and port)
-  TRUST_PROXY   1: clients' addresses are the last ones of X-Forwarded-For
-  LOG           1: print who comes, goes and is turned away, one line of JSON each
-  REDIS_URL     Redis over which all servers with the same one share their rooms (none: not shared)
-  METRICS_HOST  address to serve /metrics on (127.0.0.1)
-  METRICS_PORT  port to serve /metrics on, 0 for any free one (none: it is not served)`;
+Options:
+  --host <address>  Address to listen on (default: 127.0.0.1)
+  --port <port>     Port to listen on, or 0 for any free port (default: 8787)
+  --origins <list>  Comma-separated allowed origins, or * (default: same host and port)
+  -v, --version     Print the version
+  -h, --help        Print this help
+
+Environment variables:
+  HOST, PORT, ORIGINS  Used when the matching option is not given
+  TRUST_PROXY=1        Use the last X-Forwarded-For entry as the client address
+  LOG=1                Log joins, disconnects and rejections as JSON lines
+  REDIS_URL            Share rooms with other servers through this Redis instance
+  METRICS_HOST         Address to serve /metrics on (default: 127.0.0.1)
+  METRICS_PORT         Port to serve /metrics on, or 0 for any free port (default: disabled)`;
 
 // Lets members finish connecting to each other, well within Docker's 10 s stop timeout.
 const WAIT_MS = 2_000;
 
-interface Place {
+interface Endpoint {
   readonly port: number;
   readonly host: string;
 }
 
-/** Whether help is asked for. @throws TypeError for any other argument. */
-function wantsHelp(): boolean {
-  const options = { help: { type: 'boolean', short: 'h' } } as const;
-  return parseArgs({ options }).values.help === true;
+/** @throws TypeError for an unknown argument or a missing value. */
+function parseFlags() {
+  const options = {
+    host: { type: 'string' },
+    port: { type: 'string' },
+    origins: { type: 'string' },
+    version: { type: 'boolean', short: 'v' },
+    help: { type: 'boolean', short: 'h' },
+  } as const;
+  return parseArgs({ options }).values;
+}
+
+type Flags = ReturnType<typeof parseFlags>;
+
+function readVersion(): string {
+  return JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).version;
 }
 
 function originsFrom(text: string | undefined): { origins?: Origins } {
@@ -67,38 +86,42 @@ function forwardedAddress(request: IncomingMessage): string {
  *
  * @throws TypeError or RangeError for the first invalid setting.
  */
-function readSettings() {
+function readSettings(flags: Flags) {
   const { HOST, PORT, ORIGINS, TRUST_PROXY, LOG, METRICS_HOST, METRICS_PORT } = process.env;
   const options: SignalingServerOptions = {
-    ...originsFrom(ORIGINS),
+    ...originsFrom(flags.origins ?? ORIGINS),
     ...(TRUST_PROXY === '1' ? { address: forwardedAddress } : {}),
     ...(LOG === '1' ? { log } : {}),
   };
   checkServerOptions(options);
-  const place = { port: portFrom('PORT', PORT ?? '8787'), host: HOST || '127.0.0.1' };
+  const endpoint = {
+    port:
+      flags.port === undefined ? portFrom('PORT', PORT ?? '8787') : portFrom('--port', flags.port),
+    host: flags.host || HOST || '127.0.0.1',
+  };
   const metrics = METRICS_PORT
     ? { port: portFrom('METRICS_PORT', METRICS_PORT), host: METRICS_HOST || '127.0.0.1' }
     : undefined;
-  return { options, place, metrics };
+  return { options, endpoint, metrics };
 }
 
 const log = (event: LogEvent): void =>
   console.log(JSON.stringify({ time: new Date().toISOString(), ...event }));
 
 /** Serves metrics on a separate port, so that a proxy cannot expose them by accident. */
-async function serveMetrics(server: SignalingServer, place: Place): Promise<void> {
+async function serveMetrics(server: SignalingServer, endpoint: Endpoint): Promise<void> {
   const metrics = boundedServer(DEFAULT_LIMITS, (request, response) => {
     if (pathOf(request) !== '/metrics') return response.writeHead(404).end();
     response.setHeader('content-type', 'text/plain; version=0.0.4');
     return response.end(server.metricsText());
   });
-  const port = await startListening(metrics, place, (error) => report({}, error, 'server'));
-  console.log(`doyen-signaling: /metrics on port ${port} of ${place.host}`);
+  const port = await startListening(metrics, endpoint, (error) => report({}, error, 'server'));
+  console.log(`doyen-signaling: /metrics on port ${port} of ${endpoint.host}`);
 }
 
-async function serve(): Promise<void> {
-  const { options, place, metrics } = readSettings();
-  const { ORIGINS, REDIS_URL } = process.env;
+async function serve(flags: Flags): Promise<void> {
+  const { options, endpoint, metrics } = readSettings(flags);
+  const { REDIS_URL } = process.env;
   let server: SignalingServer | undefined;
   const stop = async (): Promise<void> => {
     process.off('SIGINT', stop).off('SIGTERM', stop);
@@ -111,19 +134,24 @@ async function serve(): Promise<void> {
   const backplane = REDIS_URL === undefined ? {} : { backplane: await connectRedis(REDIS_URL) };
   server = createSignalingServer({ ...options, ...backplane });
   if (metrics !== undefined) await serveMetrics(server, metrics);
-  const { url } = await server.listen(place);
+  const { url } = await server.listen(endpoint);
   console.log(`doyen-signaling: ${url}`);
-  console.log(`doyen-signaling: pages of ${ORIGINS || 'the same host and port'}, no authorization`);
+  console.log(
+    `doyen-signaling: allowed origins: ${options.origins ?? 'same host and port'}; no authorization`,
+  );
 }
 
 function main(): void {
+  let flags: Flags;
   try {
-    if (wantsHelp()) return console.log(USAGE);
+    flags = parseFlags();
   } catch (error) {
     fail(error, 2);
     return console.error(USAGE);
   }
-  serve().catch((error: unknown) => {
+  if (flags.help) return console.log(USAGE);
+  if (flags.version) return console.log(readVersion());
+  serve(flags).catch((error: unknown) => {
     fail(error, 1);
     // An open listener or Redis connection would keep the process alive.
     process.exit();
