@@ -12,7 +12,7 @@ const WAYS = {
   comlink: `comlink ${versionOf('comlink')} over a MessagePort`,
   'tab-election': `tab-election ${versionOf('tab-election')}, \`call()\``,
 };
-/** Libraries whose calls the next leader answers after a crash; the others have no next leader. */
+/** The libraries that support failover. */
 const ELECTED = ['doyen', 'tab-election'];
 const PARALLEL = 32;
 const LIMIT_MS = 20_000;
@@ -143,18 +143,18 @@ async function crash({ site, way }) {
   });
 }
 
-/** Tabs of a browser of their own, opened one after the other. */
+/** Runs `work` with tabs opened sequentially in a fresh browser. */
 async function withTabs({ site, way, tabs }, work) {
   const browser = await launchBrowser();
   try {
     const opened = [];
     let entered = 0;
-    const told = () => {
+    const report = () => {
       entered += 1;
     };
     while (opened.length < tabs) {
       const url = site.url('calls', { way, cluster: 'bench', isFirst: opened.length === 0 });
-      opened.push(await browser.open(url, told));
+      opened.push(await browser.open(url, report));
       await until(() => entered === opened.length, 'the page has entered');
     }
     return await work(...opened);

@@ -6,10 +6,10 @@ import { startSite } from './demo-site.mjs';
 import { crashPage, Tabs } from './mesh-tabs.mjs';
 import { quantile, row, spread, table } from './statistics.mjs';
 
-/** Long enough for missed pings, too short to lose the lead. */
+/** Long enough to miss pings, but too short to lose leadership. */
 const STALL_MS = 1200;
 
-/** How soon real tabs, linked by WebRTC, replace a leader that has crashed: often enough for a 99th percentile. */
+/** Measures crash failover between real tabs over WebRTC, with enough samples for a p99. */
 export async function run({ isSmoke }) {
   await provide(chromiumProgram);
   const browser = await chromium.launch(headlessOptions());
@@ -21,18 +21,18 @@ export async function run({ isSmoke }) {
     return tabs;
   };
   try {
-    table(['what crashes', 'tabs', 'crashes', 'median (least–most), ms', 'p99'], []);
+    table(['what crashes', 'tabs', 'crashes', 'median (min–max), ms', 'p99'], []);
     const all = [];
     for (const size of isSmoke ? [3] : [3, 5, 8]) {
       const young = await repeat(isSmoke ? 1 : 24, async () => crash(await open(size), 0));
-      print('the leader’s renderer, right after all have met', size, young);
+      print('the leader’s renderer, right after joining', size, young);
       const stalled = await repeat(isSmoke ? 1 : 10, async () => crash(await open(size), 2));
       print('the leader’s renderer, after it has stalled twice', size, stalled);
       all.push(...young, ...stalled);
     }
-    print('all of these (aim: 1,500, p99 2,500)', '', all);
+    print('all of these (target: 1,500, p99 2,500)', '', all);
     const killed = await repeat(isSmoke ? 1 : 5, () => killBrowser(open, browser));
-    print('the leader’s browser with 3 of the tabs (aim: 5,000)', 5, killed);
+    print('the leader’s browser with 3 of the tabs (target: 5,000)', 5, killed);
     console.log(`\nChromium ${browser.version()}`);
   } finally {
     await browser.close();

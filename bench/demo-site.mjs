@@ -5,7 +5,7 @@ import { root, tool } from '../scripts/workspace.mjs';
 
 const BUILD_LIMIT_MS = 120_000;
 
-/** A picture of one tile: the tabs have nothing to do but to be members. */
+/** A single-tile picture keeps the tabs idle. */
 const IDLE = '?width=16&height=16&tile=16&iterations=1';
 
 /** Builds the demo and serves it with its signaling server on a free port. */
@@ -19,7 +19,6 @@ export async function startSite() {
   const { startDemo } = await import(pathToFileURL(path.join(root, 'demo/server.mjs')).href);
   const demo = await startDemo({ port: 0 });
   return {
-    /** Tabs of one name are a cluster. */
     url: (cluster) => `http://localhost:${demo.port}/${IDLE}#${cluster}`,
     close: () => demo.close(),
   };

@@ -19,11 +19,11 @@ import { provide } from '../scripts/program.mjs';
 import { redis as program, startRedis } from '../test-support/brokers/redis.mjs';
 import { median, spread, table } from './statistics.mjs';
 
-/** Each writes the same few bytes in the same way: alone, through a fence, and for a new leader. */
+/** Each store writes the same value unfenced, fenced, and fenced with a new epoch. */
 const STORES = { memory, file, indexedDb, redis, http };
 const VALUE = 'x'.repeat(100);
 
-/** What a fence costs: writes a second through it, beside those of the bare store. */
+/** Compares fenced and unfenced write throughput. */
 export async function run({ isSmoke }) {
   const runs = isSmoke ? 1 : 7;
   const rows = [];
@@ -34,7 +34,7 @@ export async function run({ isSmoke }) {
   } finally {
     await rm(folder, { recursive: true });
   }
-  console.log(`Writes of ${VALUE.length} B a second; median of ${runs} (least–most).\n`);
+  console.log(`Writes of ${VALUE.length} B per second; median of ${runs} (min–max).\n`);
   table(['store', 'in flight', 'bare', 'fenced', 'share', 'fenced, each in a new epoch'], rows);
 }
 
@@ -48,7 +48,7 @@ async function memory({ isSmoke, runs }) {
   return [await row('memory', works, { count: isSmoke ? 1_000 : 200_000, runs })];
 }
 
-/** A file that is synced, as the mark is: without that neither would be worth guarding. */
+/** Both the data and the high-water mark are fsynced. */
 async function file({ folder, isSmoke, runs }) {
   const fence = storeFence({ store: fileStore(path.join(folder, 'mark')) });
   const write = () => syncedWrite(path.join(folder, 'data'));
@@ -97,7 +97,7 @@ async function redis({ folder, isSmoke, runs }) {
   }
 }
 
-/** Server and client in this process, on one connection for each request in flight. */
+/** Runs the server and client in this process, with one connection per in-flight request. */
 async function http({ folder, isSmoke, runs }) {
   const map = new Map();
   const write = (body) => map.set('key', body);
@@ -132,7 +132,7 @@ async function http({ folder, isSmoke, runs }) {
   }
 }
 
-/** The kinds of writes; `fenced` makes one with a token. */
+/** Builds the three write variants. `fenced` performs a write with a given token. */
 function kindsOf(bare, fenced) {
   let epoch = 1;
   const admit = () => fenced({ cluster: 'bench', epoch, holder: 'bench' });
@@ -144,13 +144,13 @@ function kindsOf(bare, fenced) {
 }
 
 function row(name, works, { count, runs, inFlight = 1 }) {
-  // Of several new epochs at a time some would be overtaken, and refused.
+  // Concurrent writes with new epochs would overtake and fence each other.
   const kinds = Object.keys(works).filter((kind) => kind !== 'raised' || inFlight === 1);
   const rates = (kind, repeats) => rate(works[kind], { count: repeats, inFlight });
   return rowOf(name, rates, { kinds, count, runs, inFlight });
 }
 
-/** The kinds take turns, so that a change in the machine's load falls on all of them. */
+/** The variants alternate, so changes in system load affect them equally. */
 async function rowOf(name, rates, { kinds, count, runs, inFlight = 1 }) {
   const found = { bare: [], fenced: [], raised: [] };
   for (const kind of kinds) await rates(kind, Math.ceil(count / 10));

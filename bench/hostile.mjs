@@ -8,7 +8,7 @@ import { InsiderTarget, SealedTarget } from './hostile/signals.mjs';
 import { Dice } from './random.mjs';
 import { row, table } from './statistics.mjs';
 
-/** Ten million. Ciphers take their time, so that signals and proofs get fewer. */
+/** Ten million messages in total. The encrypted targets are slower, so they get fewer. */
 const PLAN = [
   [HubTarget, 4_000_000],
   [MachineTarget, 4_000_000],
@@ -18,20 +18,20 @@ const PLAN = [
 ];
 const SMOKE_SHARE = 1 / 1_000;
 /**
- * The heap is measured after each of these shares of the messages. After the first one the engine has
- * compiled most code, and bounded tables are full.
+ * The heap is measured after each of these fractions of the messages. The first is a warm-up that
+ * compiles most code and fills the bounded tables.
  */
 const SHARES = [0.1, 0.4, 0.5];
-/** For what the engine compiles later. It is less than a byte for each message to the hub or the machine. */
+/** Allows for late JIT compilation. This is under one byte per message to the hub or machine. */
 const MAX_GROWTH_BYTES = 2_000_000;
 const SEED = 1;
 
-/** Hostile messages against everything that reads what others sent. Fails when one throws, or the heap grows. */
+/** Fuzzes every parser of remote input. Fails if one throws or the heap grows. */
 export async function run({ isSmoke }) {
   const share = isSmoke ? SMOKE_SHARE : 1;
   const total = PLAN.reduce((sum, [, count]) => sum + count * share, 0);
   console.log(`${total.toLocaleString('en')} messages, seed ${SEED}.`);
-  console.log('Signals and proofs get fewer than the others, as ciphers take their time.\n');
+  console.log('Signals and proofs get fewer messages, because encryption is slower.\n');
   table(TOTALS, []);
   const results = [];
   for (const [Target, count] of PLAN) {
@@ -43,7 +43,10 @@ export async function run({ isSmoke }) {
   const bad = results.filter(({ thrown, growth }) => thrown.size > 0 || growth > MAX_GROWTH_BYTES);
   for (const { name, thrown } of bad)
     for (const [error, times] of thrown) console.log(`\n${name}, ${times} times: ${error}`);
-  if (bad.length > 0) throw new Error(`Thrown or grown: ${bad.map(({ name }) => name).join('; ')}`);
+  if (bad.length > 0)
+    throw new Error(
+      `These targets threw or leaked memory: ${bad.map(({ name }) => name).join('; ')}`,
+    );
 }
 
 async function attack(Target, count) {
@@ -53,7 +56,7 @@ async function attack(Target, count) {
   const tally = { thrown: new Map(), sent: {}, accepted: {}, types: {} };
   const send = async (messages) => {
     for (let sent = 0; sent < messages; sent += 1) {
-      // Without a turn of the event loop nobody could stop the run.
+      // Yield to the event loop so that the run can be interrupted.
       if (sent % 10_000 === 0) await setImmediate();
       sendOne(attacker, target, tally);
     }
@@ -87,11 +90,11 @@ function sendOne(attacker, target, { thrown, sent, accepted, types }) {
 const TOTALS = [
   'target',
   'messages',
-  'a second',
+  'per second',
   'thrown',
-  'heap after a tenth, MB',
-  'half',
-  'all',
+  'heap at 10%, MB',
+  'at 50%',
+  'at 100%',
 ];
 
 function totalsOf({ name, count, rate, thrown, heap }) {
@@ -105,11 +108,11 @@ function totalsOf({ name, count, rate, thrown, heap }) {
 }
 
 function printAccepted(results) {
-  console.log('\nAccepted as valid, of what was sent of each kind.\n');
+  console.log('\nMessages accepted as valid, by mutation.\n');
   const share = ({ sent, accepted }, kind) =>
     `${(accepted[kind] ?? 0).toLocaleString('en')} of ${(sent[kind] ?? 0).toLocaleString('en')}`;
   table(
-    ['valid messages', ...results.map(({ name }) => name)],
+    ['mutation', ...results.map(({ name }) => name)],
     KINDS.map((kind) => [kind, ...results.map((result) => share(result, kind))]),
   );
 }

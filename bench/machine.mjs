@@ -6,13 +6,13 @@ import { generator } from './random.mjs';
 import { spread, table } from './statistics.mjs';
 
 const NODES = 10;
-/** Nodes must have met and elected before anything is counted. */
+/** Lets the nodes connect and elect a leader before measuring. */
 const WARM_UP_MS = 20_000;
 const PAYLOAD = new Uint8Array(100);
 
 /**
- * How many messages one core's machines decode, judge and answer in a second: no network, no
- * timers, virtual time. A message counts once, where it is received; its making is in the time.
+ * Measures single-core state machine throughput in virtual time, without I/O. Each message counts
+ * once, on receipt, and the time includes encoding, decoding and handling.
  */
 export async function run({ isSmoke }) {
   const messages = isSmoke ? 20_000 : 500_000;
@@ -27,9 +27,9 @@ export async function run({ isSmoke }) {
     const growths = results.map(({ growthBytes }) => growthBytes / 1000);
     rows.push([name, spread(rates), `${spread(growths)} kB`]);
   }
-  console.log(`${NODES} nodes in full mesh, ${messages.toLocaleString('en')} messages a run.`);
-  console.log(`Median of ${runs} (least–most); budget: 200,000 messages a second.\n`);
-  table(['traffic', 'messages a second', 'heap growth in the second half'], rows);
+  console.log(`${NODES} nodes in full mesh, ${messages.toLocaleString('en')} messages per run.`);
+  console.log(`Median of ${runs} (min–max); budget: 200,000 messages per second.\n`);
+  table(['traffic', 'messages per second', 'heap growth in the second half'], rows);
 }
 
 function measure(work, messages) {
@@ -51,13 +51,13 @@ function heartbeats(mesh) {
   mesh.run(1_000);
 }
 
-/** A second's worth of messages, and the heartbeats that go on beside them. */
+/** Sends one second's worth of channel messages and heartbeats. */
 function channels(mesh) {
   for (let count = 0; count < 100; count += 1) mesh.broadcast(PAYLOAD);
   mesh.run(1_000);
 }
 
-/** Machines whose links deliver at once and in order. */
+/** Machines connected by ordered, zero-latency links. */
 class Mesh {
   received = 0;
   #now = 0;
@@ -88,7 +88,7 @@ class Mesh {
     this.#deliver();
   }
 
-  /** Lets virtual time pass. */
+  /** Advances virtual time. */
   run(ms) {
     const end = this.#now + ms;
     for (;;) {

@@ -11,8 +11,8 @@ import {
 } from './membership/tables.mjs';
 
 /**
- * How soon a crash is found, how often a member is lost that was not gone, and what that costs: in
- * the simulator, beside four well-known detectors on the same virtual network.
+ * Compares detection time, false evictions and traffic with four well-known failure detectors on
+ * the same simulated network.
  */
 export async function run({ isSmoke, isFull = false, isSmall = false, seeds = null }) {
   const plan = planOf({ isSmoke, isFull, isSmall });

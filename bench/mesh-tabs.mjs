@@ -1,13 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 
 const MESH_LIMIT_MS = 60_000;
-/**
- * Tabs that led alone for a moment agree on one of them once they have met, so only a leader that lasts
- * counts.
- */
+/** Tabs may briefly lead alone before they connect, so a leader must last this long to count. */
 const SETTLED_MS = 300;
 const POLL_MS = 20;
-/** Two nodes have nobody to confirm a silence; anything longer is a failure. */
+/** Allows for two-node clusters, where no third member can confirm a failure. */
 const FAILOVER_LIMIT_MS = 30_000;
 
 /** All tabs of one cluster. */
@@ -18,7 +15,7 @@ export class Tabs {
   #isRelayed;
   #pages = [];
 
-  /** `isRelayed`: the tabs have no links to each other, and one more member passes on their messages. */
+  /** With `isRelayed`, the tabs have no direct links and an extra member relays for them. */
   constructor(browser, { url, size, isRelayed }) {
     this.#browser = browser;
     this.#url = url;
@@ -26,7 +23,7 @@ export class Tabs {
     this.#isRelayed = isRelayed;
   }
 
-  /** Opens all at once; milliseconds until each is linked with each and all name one leader. */
+  /** Opens all tabs concurrently. Returns the milliseconds until they connect and agree. */
   async open() {
     const started = Date.now();
     const pages = Array.from({ length: this.#size }, () => this.#page());
@@ -34,7 +31,7 @@ export class Tabs {
     return (await this.#settled()).since - started;
   }
 
-  /** Opens one more; milliseconds from the start of its node, when the page has loaded. */
+  /** Adds a tab. Returns the milliseconds from its node's start until all tabs agree. */
   async add() {
     const page = await this.#page();
     this.#pages.push(page);
@@ -42,7 +39,7 @@ export class Tabs {
     return since - (await page.evaluate(() => globalThis.nodeStartedAt));
   }
 
-  /** Milliseconds from the act until the last survivor is told of the new leader. */
+  /** Returns the milliseconds from `act` until the last survivor sees the new leader. */
   async failover(act) {
     const { leader, page } = await this.#leader();
     this.#pages = this.#pages.filter((other) => other !== page);
@@ -51,14 +48,15 @@ export class Tabs {
     return tookMs;
   }
 
-  /** The same, when `kill` ends all these tabs at once, and `count` tabs of another browser survive. */
+  /** Like `failover()`, but `kill` ends all existing tabs and `count` tabs in `browser` survive. */
   async failoverTo(browser, count, kill) {
     this.#browser = browser;
     this.#size += count;
     const survivors = await Promise.all(Array.from({ length: count }, () => this.#page()));
     this.#pages.push(...survivors);
     const { leader, page } = await this.#leader();
-    if (survivors.includes(page)) throw new Error('A newcomer has taken the lead.');
+    if (survivors.includes(page))
+      throw new Error('A newly joined tab unexpectedly became the leader.');
     this.#pages = survivors;
     return this.#untilSucceeded(leader, kill);
   }
@@ -84,15 +82,16 @@ export class Tabs {
 
   async #untilSucceeded(leader, act) {
     const listening = this.#each(nextLeader, { former: leader, limitMs: FAILOVER_LIMIT_MS });
-    // Each page has begun to listen before the act: its evaluation is queued behind this one.
+    // Evaluations run in order, so this also ensures that every page is listening.
     const named = await this.#each(() => globalThis.doyen.leadership.current?.id);
-    if (named.some((id) => id !== leader)) throw new Error('The leader changed before the act.');
+    if (named.some((id) => id !== leader))
+      throw new Error('The leader changed before the fault was injected.');
     const acted = Date.now();
     await act();
     return Math.max(...(await listening)) - acted;
   }
 
-  /** Waits until all are linked and have named one leader at one epoch for a while; since when. */
+  /** Waits for stable agreement on a leader and epoch, and returns when it began. */
   async #settled() {
     const deadline = Date.now() + MESH_LIMIT_MS;
     for (let since, last; Date.now() < deadline; await setTimeout(POLL_MS)) {
@@ -107,7 +106,7 @@ export class Tabs {
     throw new Error(`The tabs do not agree on a leader within ${MESH_LIMIT_MS} ms.`);
   }
 
-  /** What each page answers. */
+  /** Evaluates `work` in every page. */
   #each(work, arg) {
     return Promise.all(this.#pages.map((page) => page.evaluate(work, arg)));
   }
@@ -128,12 +127,12 @@ export function closePage(page) {
 export async function crashPage(page) {
   const crashed = page.waitForEvent('crash');
   const session = await page.context().newCDPSession(page);
-  // The page dies before it can answer; the event proves that it did.
+  // The page crashes before it can reply, so wait for the event instead.
   session.send('Page.crash').catch(() => undefined);
   await crashed;
 }
 
-/** Runs in the page: the leader and the epoch that it names, once it has a way to every other. */
+/** Runs in the page. Returns its leader and epoch once it can reach every member. */
 function claimOfMesh({ size, isRelayed }) {
   const node = globalThis.doyen;
   const leader = node?.leadership.current;
@@ -144,7 +143,7 @@ function claimOfMesh({ size, isRelayed }) {
   return isLinked ? JSON.stringify([leader.id, node.leadership.epoch]) : null;
 }
 
-/** Runs in the page before its own code: notes when that publishes its node. */
+/** An init script that records when the page creates its node. */
 function noteNodeStart() {
   let node;
   Object.defineProperty(globalThis, 'doyen', {
@@ -157,7 +156,7 @@ function noteNodeStart() {
   });
 }
 
-/** Runs in the page: the time at which somebody else than the former leader is named. */
+/** Runs in the page. Resolves with the time at which a new leader appears. */
 function nextLeader({ former, limitMs }) {
   const { leadership } = globalThis.doyen;
   return new Promise((resolve, reject) => {

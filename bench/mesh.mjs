@@ -15,7 +15,7 @@ const COLUMNS = [
   'leader’s renderer crashes',
 ];
 
-/** How long real tabs take to meet, and to replace a leader. Each in a browser context of its own. */
+/** Measures join and failover times for real tabs in separate browser contexts. */
 export async function run({ isSmoke }) {
   await provide(chromiumProgram);
   const browser = await chromium.launch(chromiumOptions());
@@ -30,7 +30,7 @@ export async function run({ isSmoke }) {
       const options = { browser, site: socketSite, isRelayed: true, size, runs };
       rows.push([`${size}, only \`websocket()\``, ...(await figures(options))]);
     }
-    console.log(`Median of ${runs} (least–most), in milliseconds.\n`);
+    console.log(`Median of ${runs} (min–max), in milliseconds.\n`);
     table(COLUMNS, rows);
     console.log(`\nChromium ${browser.version()}`);
   } finally {

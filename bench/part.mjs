@@ -1,4 +1,4 @@
-// Runs one part of the benchmarks for run.mjs, in a process of its own: no part finds the heap of another.
+// Runs one benchmark for run.mjs in a separate process, so each starts with a clean heap.
 import { forwardSignals } from '../scripts/command.mjs';
 
 const [part, options] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-/** Mulberry32: the same run every time. */
+/** Mulberry32, a seeded pseudorandom number generator. */
 export function generator(seed) {
   let state = seed;
   return () => {
@@ -9,7 +9,7 @@ export function generator(seed) {
   };
 }
 
-/** Choices that a seed decides. */
+/** Seeded random choices. */
 export class Dice {
   #next;
 
@@ -17,7 +17,7 @@ export class Dice {
     this.#next = generator(seed);
   }
 
-  /** A whole number from 0, below `count`. */
+  /** Returns an integer in [0, `count`). */
   below(count) {
     return Math.floor(this.#next() * count);
   }
@@ -26,7 +26,7 @@ export class Dice {
     return list[this.below(list.length)];
   }
 
-  /** True once in `count` times. */
+  /** Returns `true` with probability 1 / `count`. */
   once(count) {
     return this.below(count) === 0;
   }

@@ -1,4 +1,4 @@
-// `npm run bench [-- PART…] [-- --smoke]`: prints figures as Markdown; see bench/README.md.
+// `npm run bench -- [PART…] [--smoke]`: prints results as Markdown. See bench/README.md.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -33,8 +33,8 @@ async function main() {
   const isSmall = args.includes('--small');
   const seeds = seedRange(args.find((arg) => arg.startsWith('--seeds=')));
   const chosen = args.filter((arg) => !arg.startsWith('--'));
-  const stranger = chosen.find((part) => !PARTS.includes(part));
-  if (stranger) throw new RangeError(`Parts are ${PARTS.join(', ')}; got ${stranger}.`);
+  const unknown = chosen.find((part) => !PARTS.includes(part));
+  if (unknown) throw new RangeError(`Unknown benchmark "${unknown}". Use ${PARTS.join(', ')}.`);
   await build();
   printMachine(args);
   for (const part of chosen.length > 0 ? chosen : PARTS) {
@@ -54,7 +54,7 @@ async function run(part, options) {
   if (code !== 0) throw new Error(`The part ${part} failed.`);
 }
 
-/** `--seeds=1-500`: the part of a long run that one sitting takes; what it counts adds up. */
+/** Parses `--seeds=1-500`, which selects one shard of a long run. */
 function seedRange(option) {
   if (option === undefined) return null;
   const [, from, to] = /^--seeds=(\d{1,6})-(\d{1,6})$/.exec(option) ?? [];
@@ -63,7 +63,7 @@ function seedRange(option) {
   throw new RangeError(`--seeds must be like 1-500, got ${option.slice('--seeds='.length)}`);
 }
 
-/** Figures are of what users get: the built packages. */
+/** Benchmarks measure the built packages, which is what users run. */
 async function build() {
   if (!(await install())) throw new Error('The dependencies could not be installed.');
   const packages = ['core', 'signaling', 'webrtc', 'yjs'].map((name) => `packages/${name}`);

@@ -8,14 +8,14 @@ import { spread, table } from './statistics.mjs';
 
 const LINK_LIMIT_MS = 30_000;
 
-/** What `webrtc({ secret })` costs, beside the same without a secret. */
+/** Measures the overhead of `webrtc({ secret })`. */
 export async function run({ isSmoke }) {
   await compareLinks(isSmoke ? 1 : 200);
   console.log('');
   await compareBundles();
 }
 
-/** Both take turns, so that a slow moment of the machine meets both. */
+/** The variants alternate, so changes in system load affect both. */
 async function compareLinks(pairs) {
   const server = createSignalingServer({ limits: { joinsPerIpPerMin: 100_000 } });
   const { port } = await server.listen();
@@ -31,9 +31,9 @@ async function compareLinks(pairs) {
       if (turn > 0) links.push(link);
     }
   await server.close({ spreadMs: 0 });
-  console.log(`Two nodes in one process; medians (least–most) of ${pairs} links each, in turns.\n`);
+  console.log(`Two nodes in one process; medians (min–max) of ${pairs} links each, alternating.\n`);
   table(
-    ['', 'from start to an open link, ms', 'signals a link', 'bytes of the offer', 'bytes a link'],
+    ['', 'from start to an open link, ms', 'signals per link', 'offer bytes', 'bytes per link'],
     kinds.map(({ name, links }) => [name, ...columnsOf(links)]),
   );
 }
@@ -42,7 +42,7 @@ function columnsOf(links) {
   const signals = links.map(({ sent }) => sent.filter(isSignal));
   const sizes = [
     signals.map(({ length }) => length),
-    // Candidates come in one signal or in several, as they are found; the first signal is always the offer.
+    // The number of candidate signals varies, but the first signal is always the offer.
     signals.map(([offer]) => sizeOf([offer])),
     links.map(({ sent, received }) => sizeOf([...sent, ...received])),
   ];
@@ -53,7 +53,7 @@ function columnsOf(links) {
 const isSignal = (text) => text.includes('"type":"signal"');
 const sizeOf = (texts) => texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0);
 
-/** Links two nodes; gives the time that it took and what both said to the server and heard from it. */
+/** Connects two nodes and returns the elapsed time and their signaling traffic. */
 async function measure(options, cluster) {
   const traffic = { sent: [], received: [] };
   const started = performance.now();
@@ -82,7 +82,7 @@ function start(options, cluster, id) {
   return { transport, linked };
 }
 
-/** A WebSocket that notes what it sends and receives. */
+/** A WebSocket that records its traffic. */
 function watched({ sent, received }) {
   class Watched extends WebSocket {
     constructor(...parameters) {
@@ -98,7 +98,7 @@ function watched({ sent, received }) {
   return { WebSocket: Watched };
 }
 
-/** The code for secrets is in chunks of its own, which a page without a secret does not load. */
+/** The encryption code is in lazy chunks that load only when there is a secret. */
 async function compareBundles() {
   const lines = [use('@doyen/core', CORE), use('@doyen/webrtc', ['webrtc'])];
   const split = { hasLateParts: true, splitting: true, outdir: 'out' };
@@ -125,12 +125,12 @@ async function compareBundles() {
     ['what a page loads', 'gzip'],
     [
       ['always: `join`, `oldestNode`, `memory`, `webrtc`, with simple-peer', kilobytes(always)],
-      ['besides, only with a secret', kilobytes(late)],
+      ['additionally, with a secret', kilobytes(late)],
     ],
   );
 }
 
-/** A file and all that it imports at once. */
+/** Returns a file and its transitive static imports. */
 function loadedBy(file, { outputs }, found = new Set()) {
   if (found.has(file)) return found;
   found.add(file);

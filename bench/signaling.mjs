@@ -7,18 +7,17 @@ import { quantile, spread, table } from './statistics.mjs';
 const PER_SECOND = 1000;
 const COLUMNS = [
   '',
-  'memory a connection, kB',
-  'joins a second',
-  `p99 at ${PER_SECOND} signals a second, ms`,
-  'server’s CPU a signal, µs',
-  'signals a second, at most',
+  'memory per connection, kB',
+  'joins per second',
+  `p99 at ${PER_SECOND} signals per second, ms`,
+  'server CPU per signal, µs',
+  'peak signals per second',
 ];
 
-/** What a signaling server carries, and how fast: Doyen's beside others; then how it recovers. */
+/** Compares signaling servers' throughput and latency, then measures Doyen's recovery. */
 export async function run({ isSmoke }) {
   const parts = [compareLoads, showRecovery];
-  // A recovery mostly waits, so a smoke test runs both parts at once to save time. For figures each part
-  // needs the machine for itself.
+  // Recovery is mostly waiting, so a smoke run overlaps the parts. Real measurements run alone.
   if (isSmoke) await Promise.all(parts.map((part) => part(isSmoke)));
   else for (const part of parts) await part(isSmoke);
 }
@@ -34,7 +33,7 @@ async function compareLoads(isSmoke) {
       for (const [server, figures] of results)
         figures.push(await measure({ server, connections, signals, floodMs }));
     }
-    console.log(`${connections} connections in rooms of 10; median of ${runs} (least–most).\n`);
+    console.log(`${connections} connections in rooms of 10; median of ${runs} (min–max).\n`);
     table(
       COLUMNS,
       [...results].map(([{ name }, figures]) => [name, ...columnsOf(figures)]),
@@ -52,12 +51,12 @@ async function showRecovery(isSmoke) {
       figures.push(await Promise.all(Object.keys(FAULTS).map((fault) => recover(broker, fault))));
     rows.push([broker, ...columnsOf(figures)]);
   }
-  console.log(`Milliseconds until all rooms are whole again; median of ${runs} (least–most).\n`);
+  console.log(`Milliseconds until all rooms have recovered; median of ${runs} (min–max).\n`);
   table(['broker', 'after an instance was killed', 'after the broker is back'], rows);
   console.log('');
 }
 
-/** One figure for each column but the first. */
+/** Returns one value per result column. */
 async function measure({ server, connections, signals, floodMs }) {
   const servers = await startServers(server);
   const clients = new Process(fileURLToPath(new URL('signaling/clients.mjs', import.meta.url)));

@@ -6,7 +6,7 @@ import { root } from '../scripts/workspace.mjs';
 import { table } from './statistics.mjs';
 
 const LARGEST_COUNT = 20;
-/** A page that meets other devices imports these. */
+/** The core imports for a multi-device page. */
 export const CORE = ['join', 'oldestNode', 'memory'];
 const SIMPLE_PEER = ['simple-peer', 'simple-peer/*'];
 
@@ -40,13 +40,13 @@ export function use(from, names) {
   return `export { ${names.join(', ')} } from '${from}';`;
 }
 
-/** `hasLateParts`: with what the page loads by `import()`, if ever. */
+/** Returns the gzipped size. `hasLateParts` includes dynamic imports. */
 export async function gzipBytes(lines, options) {
   const { outputFiles } = await bundle(lines, options);
   return gzipSync(outputFiles[0].contents, { level: 9 }).length;
 }
 
-/** `others`: more options of esbuild. */
+/** Bundles `lines`. Additional options are passed to esbuild. */
 export function bundle(lines, { external = [], hasLateParts = false, ...others } = {}) {
   return build({
     stdin: { contents: lines.join('\n'), resolveDir: path.join(root, 'bench') },

@@ -4,7 +4,7 @@ import { websocket } from '@doyen/core/websocket';
 import { WebSocketServer } from 'ws';
 import { bundle } from './sizes.mjs';
 
-/** The tabs of one name are a cluster, as those of the demo are. */
+/** As in the demo, the URL fragment is the cluster name. */
 const PAGE = `
   import { join } from '@doyen/core';
   import { websocket } from '@doyen/core/websocket';
@@ -14,16 +14,16 @@ const PAGE = `
   globalThis.doyen = await join({ cluster, transport: websocket({ url }) });
 `;
 
-/** Serves tabs that have only `websocket()`, and runs the members that they dial, one for each cluster. */
+/** Serves a page that uses only `websocket()`, and runs one relay member per cluster. */
 export async function startSocketSite() {
   const { outputFiles } = await bundle([PAGE], { hasLateParts: true });
   const http = createServer((_request, response) => {
     response.setHeader('content-type', 'text/html');
     response.end(
-      `<!doctype html><title>Figures</title><script type="module">${outputFiles[0].text}</script>`,
+      `<!doctype html><title>Benchmark</title><script type="module">${outputFiles[0].text}</script>`,
     );
   });
-  /** The member that the tabs of a cluster dial, by the path of its address. */
+  /** Relay members by URL path. */
   const listeners = new Map();
   new WebSocketServer({ server: http }).on('connection', (socket, { url }) => {
     if (!listeners.has(url)) listeners.set(url, listen(url.slice(1)));
@@ -40,7 +40,7 @@ export async function startSocketSite() {
   };
 }
 
-/** Starts the member that the tabs of `cluster` dial. It never leads, so the lead stays with the tabs. */
+/** Starts a cluster's relay member. It is not a candidate, so a tab always leads. */
 function listen(cluster) {
   const transport = websocket();
   return { transport, node: join({ cluster, transport, candidate: false }) };

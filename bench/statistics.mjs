@@ -1,4 +1,4 @@
-/** Median and spread of some runs, as a table shows them: `12.3 (11.9–14.0)`. */
+/** Formats the median and range, as in `12.3 (11.9–14.0)`. */
 export function spread(values, digits = 0) {
   const sorted = [...values].sort((a, b) => a - b);
   const at = (share) => sorted[Math.round(share * (sorted.length - 1))];
@@ -15,18 +15,18 @@ export function median(values) {
     : sorted[Math.floor(middle)];
 }
 
-/** The value below which a share of the values lies; of few values the nearest above. */
+/** Returns the nearest-rank quantile. */
 export function quantile(values, share) {
   const sorted = [...values].sort((one, two) => one - two);
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
 }
 
-/** Prints a Markdown table, so that figures can be pasted into bench/README.md. */
+/** Prints a Markdown table that can be pasted into bench/README.md. */
 export function table(head, rows) {
   for (const cells of [head, head.map(() => '---'), ...rows]) row(cells);
 }
 
-/** One more row of the last table, for figures that come one after the other. */
+/** Appends a row to the last table. */
 export function row(cells) {
   console.log(`| ${cells.join(' | ')} |`);
 }

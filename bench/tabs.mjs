@@ -8,15 +8,15 @@ import { printSharedWorker } from './tabs/shared-worker.mjs';
 import { openSite } from './tabs/site.mjs';
 import { printSockets } from './tabs/sockets.mjs';
 
-/** More than of the others: how Chromium starts so many processes at once varies twofold. */
+/** Needs extra runs, because Chromium's process startup time varies by a factor of two. */
 const OPENING_RUNS = 15;
 
-/** Doyen in the tabs of one browser, beside others that do it there. */
+/** Compares Doyen with other libraries for tabs in one browser. */
 export async function run({ isSmoke }) {
   const runs = isSmoke ? 1 : 5;
   const site = await openSite();
   try {
-    console.log(`${await chromiumVersion()}. Medians of ${runs} (least–most).`);
+    console.log(`${await chromiumVersion()}. Medians of ${runs} (min–max).`);
     const failover = await printFailover({ site, runs, isSmoke });
     if (!isSmoke) await printSharedWorker({ site });
     const opening = isSmoke ? null : await printOpening({ site, runs: OPENING_RUNS, count: 12 });

@@ -5,14 +5,14 @@ import { replaceLeader } from './tabs/failover.mjs';
 import { openSite } from './tabs/site.mjs';
 import { takeTurns } from './tabs/turns.mjs';
 
-/** Each takes some ten milliseconds, of which the median of a few runs says little. */
+/** A takeover lasts only tens of milliseconds, so a stable median needs many runs. */
 const RUNS = 41;
 const SCENARIOS = ['tab closed', 'renderer crashes', 'process killed'];
 const NAMES = ['locks', 'doyen'];
-/** Doyen may take so many times as long as bare locks. */
-const AIM = { ratioMax: 1.2 };
+/** The target ratio to bare Web Locks. */
+const AIM = { maxRatio: 1.2 };
 
-/** How much later than with bare locks another tab leads, when the leading one has ended. */
+/** Compares failover time with bare Web Locks when the leader's tab ends. */
 export async function run({ isSmoke }) {
   const runs = isSmoke ? 1 : RUNS;
   const site = await openSite();
@@ -28,7 +28,7 @@ export async function run({ isSmoke }) {
   } finally {
     await site.close();
   }
-  console.log(`Milliseconds until another of four tabs leads: medians of ${runs} (least–most).\n`);
+  console.log(`Milliseconds until another of four tabs leads: medians of ${runs} (min–max).\n`);
   const labels = NAMES.map((name) => CONTENDERS[name].label);
-  table(['', ...labels, 'aim, at most', 'measured', 'met'], rows);
+  table(['', ...labels, 'target (max)', 'measured', 'met'], rows);
 }

@@ -12,7 +12,7 @@ const LIMIT_MS = 120_000;
 const GRID_MS = 1000;
 const CHECK_LIMIT_MS = 120_000;
 
-/** How soon the timers of a hidden tab fire, and how those of several tabs lie to each other. */
+/** Timer modes: unthrottled, or throttled like hidden tabs with random or aligned phases. */
 const TIMERS = {
   free: () => undefined,
   '1 Hz': (sim, random) => {
@@ -24,8 +24,8 @@ const TIMERS = {
   },
 };
 
-// The textbook draws one timeout from a range as wide as it is long, stands at once, and draws anew
-// after a split vote. Beside it Doyen's own way at the same shortest timeout, and its defaults.
+// Textbook Raft (section 5.2 of the paper) draws a timeout from [T, 2T], campaigns without a
+// pre-vote, and redraws after a split vote. Doyen runs with the same T and with its defaults.
 const SHORT = { stickyMs: 1400, heartbeatMs: 250 };
 const RULES = {
   'Doyen, defaults': {},
@@ -39,13 +39,13 @@ const RULES = {
   },
 };
 
-/** How soon voters have a new leader after a crash, how often they split, and what that costs. */
+/** Measures quorum failover time, split votes, messages and durable writes. */
 export async function run({ isSmoke }) {
   const crashes = isSmoke ? 2 : 200;
   console.log(
-    `Simulated, latency ${LATENCY_MS.join('–')} ms one way, seeds from 1, ${crashes} crashes a row.`,
+    `Simulated, latency ${LATENCY_MS.join('–')} ms one way, seeds from 1, ${crashes} crashes per row.`,
   );
-  console.log('Seconds from the crash until the last survivor names another leader.\n');
+  console.log('Seconds from the crash until the last survivor sees a new leader.\n');
   const rows = [];
   for (const voters of isSmoke ? [3] : [3, 5, 7]) {
     for (const [timers, throttle] of Object.entries(TIMERS)) {
@@ -55,16 +55,18 @@ export async function run({ isSmoke }) {
     }
   }
   const costs = ['messages', 'durable writes'];
-  table(['voters', 'timers', 'rule', 'p50', 'p99', 'most', 'split votes', ...costs], rows);
+  table(['voters', 'timers', 'rule', 'p50', 'p99', 'max', 'split votes', ...costs], rows);
   console.log(
-    '\nSplit votes: elections that took more than one epoch. Messages: questions and votes of',
+    '\nSplit votes: elections that took more than one epoch. Messages: requests and votes in',
   );
-  console.log('one election, trials included; writes: on all disks together; medians.\n');
+  console.log(
+    'one election, including pre-votes. Writes: summed over all voters. Both are medians.\n',
+  );
   await printChecker({ isSmoke });
   await runFences({ isSmoke });
 }
 
-/** How fast every state of the ballots is visited; `npm run check` visits more of them. */
+/** Measures the model checker's speed on a smaller state space than `npm run check`. */
 async function printChecker({ isSmoke }) {
   const bounds = ['--epochs', '2', '--versions', isSmoke ? '2' : '3', '--fence'];
   const script = 'packages/core/test/checker/check.mjs';
@@ -111,7 +113,7 @@ async function failover({ voters, throttle, options, seed }) {
   await sim.runUntil(() => leaderOf(sim) !== null);
   const random = seededRandom(seed, 1_000_019);
   throttle(sim, random);
-  // At any moment of a beat, and of the grid.
+  // Crash at a random phase of the heartbeat and the throttled timers.
   await sim.run(SETTLE_MS + Math.floor(random() * 2000));
   const victim = leaderOf(sim);
   const { epoch } = sim.node(victim).leadership;
@@ -128,19 +130,19 @@ async function failover({ voters, throttle, options, seed }) {
   };
 }
 
-/** The leader that all running nodes name, unless it has crashed. */
+/** Returns the live leader that all running nodes agree on, or `null`. */
 function leaderOf(sim) {
   const named = new Set(sim.running.map((id) => sim.node(id).leadership.current?.id ?? null));
   const [leader] = named;
   return named.size === 1 && sim.running.includes(leader) ? leader : null;
 }
 
-/** Questions and votes that arrived, by the first bytes of their lines in the trace. */
+/** Counts durable writes and the election messages in the trace. */
 function countsOf(sim) {
   const messages = sim.trace().match(ELECTION_MESSAGE)?.length ?? 0;
   const writes = sim.ids.reduce((sum, id) => sum + sim.store(id).writeCount, 0);
   return { messages, writes };
 }
 
-// Version 1, type 8 (ballot), a length of one or two bytes, version 1, type 0 or 1 (ask, vote).
+// Version 1, type 8 (election), a 1- or 2-byte length, version 1, type 0 or 1 (request or vote).
 const ELECTION_MESSAGE = / control 0108(?:[0-7][0-9a-f]|[89a-f][0-9a-f][0-7][0-9a-f])010[01]/g;

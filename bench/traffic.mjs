@@ -5,14 +5,14 @@ import { table } from './statistics.mjs';
 const SETTLE_MS = 30_000;
 const MEASURED_MS = 60_000;
 
-/** What a node of an idle cluster sends, in simulated time: payload bytes, without framing. */
+/** Measures an idle node's payload traffic in the simulator, excluding transport framing. */
 export async function run({ isSmoke }) {
   const rows = [];
   for (const nodes of isSmoke ? [3] : [3, 10, 50]) rows.push(await idle(nodes));
   console.log(
-    'Budget at 10 nodes: 1 kB/s, and 500 virtual seconds a real second, checkers included.\n',
+    'Budget at 10 nodes: 1 kB/s, and 500 virtual seconds per real second, checkers included.\n',
   );
-  table(['nodes', 'sent by a node', 'a message', 'virtual seconds a real second'], rows);
+  table(['nodes', 'sent per node', 'per message', 'virtual seconds per real second'], rows);
 }
 
 async function idle(nodes) {

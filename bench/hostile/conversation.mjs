@@ -1,17 +1,17 @@
 import { encode } from '../../packages/core/dist/machine/wire/message.js';
 
-/** Of so many nodes the peers talk beside themselves. */
-const STRANGERS = 100;
+/** How many unconnected nodes the peers gossip about. */
+const UNCONNECTED_NODES = 100;
 const METAS = ['', '{}', '"ü🙂"', JSON.stringify({ name: 'a'.repeat(200) })];
 
-/** Valid messages of the mesh, of every type, as its nodes could send them. */
+/** Generates valid mesh messages of every type. */
 export class Conversation {
   #dice;
-  /** Instances of the peers. */
+  /** The peers' instance IDs. */
   #peers;
   #sequence = 0;
-  /** The number of the newest stranger. */
-  #newest = STRANGERS;
+  /** The index of the newest unconnected node. */
+  #newest = UNCONNECTED_NODES;
   /** The machine's epoch. Peers name epochs near it, because the machine ignores all others. */
   epoch = 1;
 
@@ -20,7 +20,7 @@ export class Conversation {
     this.#peers = Array.from({ length: peers }, (_, peer) => `peer-${peer}.0`);
   }
 
-  /** A peer starts anew, as nobody listens to an instance that has left; mostly as another node. */
+  /** Restarts a peer, usually with a new ID, because an instance that has left is ignored. */
   restart(peer) {
     const number = ++this.#sequence;
     this.#peers[peer] = `peer-${this.#dice.once(4) ? peer : number}.${number}`;
@@ -59,7 +59,7 @@ export class Conversation {
     ballot: () => ({ payload: this.#dice.bytes(this.#dice.below(50)) }),
   };
 
-  /** In the order of the codec, which numbers them. */
+  /** Ordered by the codec's type codes. */
   types = Object.keys(this.#makers);
 
   #ping() {
@@ -70,7 +70,7 @@ export class Conversation {
     return { ...this.#record(this.#peers[peer]), status: 'left' };
   }
 
-  /** A message of somebody else, mostly to this node. */
+  /** A relayed message, usually addressed to this node. */
   #relay(peer) {
     return {
       origin: this.#anyName(),
@@ -111,12 +111,12 @@ export class Conversation {
     return Math.max(1, this.epoch - 1 + this.#dice.below(3));
   }
 
-  /** A peer, this node itself, or a stranger, of whom there are ever new ones. */
+  /** Picks a peer, this node, or one of a constantly changing set of unconnected nodes. */
   #anyName() {
     const dice = this.#dice;
     if (dice.once(10)) return 'me-1';
     if (dice.once(2)) return dice.pick(this.#peers);
     if (dice.once(1_000)) this.#newest += 1;
-    return `stranger-${this.#newest - dice.below(STRANGERS)}`;
+    return `stranger-${this.#newest - dice.below(UNCONNECTED_NODES)}`;
   }
 }

@@ -1,4 +1,4 @@
-/** A browser's description of a connection, with other numbers each time. */
+/** Returns a browser-like SDP description with random values. */
 export function description(dice) {
   return [
     'v=0',

@@ -3,18 +3,18 @@ import { Hub, resolveLimits } from '../../packages/signaling/dist/hub/hub.js';
 
 const SEATS = 256;
 const ROOMS = 32;
-/** More than by default, so that clients stay long enough in a room to send signals. */
+/** Above the default, so clients stay in a room long enough to send signals. */
 const BAD_MESSAGES = 30;
 const ADDRESSES = 5_000;
 const USERS = 1_000;
-/** With so much time between two messages most sockets keep to their rate, and the busiest do not. */
+/** At this interval, only the busiest sockets exceed their rate limit. */
 const MESSAGE_MS = 0.1;
 const SWEEP_MS = 1_000;
 /** The hub remembers refused addresses for 15 minutes. */
 const FORGOTTEN_MS = 1_000_000;
 const TEXTS = ['', 'x', 'ü🙂', '\ud83d', '"\\\u0000', 'a'.repeat(900)];
 
-/** A signaling hub with sockets that are only numbers, in virtual time. */
+/** A signaling hub with fake sockets, in virtual time. */
 export class HubTarget {
   name = 'signaling hub';
   #dice;
@@ -23,7 +23,7 @@ export class HubTarget {
   #sweptAt = 0;
   #sockets = 0;
   #ids = 0;
-  /** Who sits where: `{ socket, peer, resume }`. The seat's number says in which room. */
+  /** Client slots of the form `{ socket, peer, resume }`. The index determines the room. */
   #seats = Array.from({ length: SEATS }, () => ({}));
   #seatOf = new Map();
   #speaker = this.#seats[0];
@@ -37,7 +37,7 @@ export class HubTarget {
     });
   }
 
-  /** A valid message of the next speaker. Low seats speak more often. */
+  /** Picks the next sender, favoring low indexes, and returns a valid message from it. */
   make() {
     const dice = this.#dice;
     const at = dice.below(1 + dice.below(SEATS));
@@ -54,7 +54,7 @@ export class HubTarget {
     return { type: 'signal', to: other.peer ?? 'nobody', data: text, ref: `${dice.below(10)}` };
   }
 
-  /** A valid message of another client, which then speaks. */
+  /** Returns a valid message from another client, which becomes the sender. */
   another() {
     return this.make();
   }
@@ -63,7 +63,7 @@ export class HubTarget {
     return Buffer.from(JSON.stringify(message));
   }
 
-  /** The type of the message if the hub has taken it. */
+  /** Returns the message type if the hub accepted it, or `null`. */
   receive(bytes) {
     this.#pass(MESSAGE_MS);
     const { socket } = this.#speaker;
@@ -81,7 +81,7 @@ export class HubTarget {
     return JSON.parse(text).type;
   }
 
-  /** Everybody goes, and the hub has time to forget them. */
+  /** Disconnects every client and waits for the hub's records to expire. */
   rest() {
     for (const socket of [...this.#seatOf.keys()]) this.#drop(socket);
     for (const seat of this.#seats) for (const field of Object.keys(seat)) delete seat[field];
@@ -95,7 +95,7 @@ export class HubTarget {
     seat.socket = socket;
     seat.isIn = false;
     this.#seatOf.set(socket, seat);
-    // Rooms and addresses are ever new ones: what the hub kept of them would add up.
+    // Keep introducing new rooms and addresses, so any leak accumulates.
     const address = `address-${this.#dice.below(ADDRESSES) + Math.floor(this.#now / 1_000)}`;
     const name = `room-${room}-${Math.floor(this.#now / 60_000)}`;
     this.#run(this.#hub.open(socket, { room: name, address, now: this.#now }));
@@ -126,7 +126,7 @@ export class HubTarget {
     }
   }
 
-  /** The application refuses some clients, and names the users of others. */
+  /** Simulates `authorize`: rejects some clients and assigns users to others. */
   #verdict() {
     const dice = this.#dice;
     if (dice.once(20)) return { isAllowed: false };

@@ -5,27 +5,27 @@ import { decode, encode } from '../../packages/core/dist/machine/wire/message.js
 import { Conversation } from './conversation.mjs';
 
 const PEERS = 8;
-/** Types of messages, as the codec numbers them. */
+/** The codec's type codes. */
 const PING = 1;
 const PONG = 2;
 const RECORDS = 3;
-/** All peers together send 500 messages a second. */
+/** All peers together send 500 messages per second. */
 const MESSAGE_MS = 2;
 /** The machine evicts every member within this time. */
 const EVICTED_MS = 60_000;
 
-/** A node of a mesh that hears eight peers, all of them hostile, in virtual time. */
+/** A mesh node with eight hostile peers, in virtual time. */
 export class MachineTarget {
-  name = 'codec and machine of the mesh';
+  name = 'mesh codec and state machine';
   #dice;
   #talk;
   #machine;
   #now = 0;
   #peer = 0;
-  /** Peers whose link the machine has refused: it hears nothing more over it. */
+  /** Peers whose links the machine has rejected and now ignores. */
   #refused = new Set();
   #failures = 0;
-  #answersMax = 0;
+  #maxAnswers = 0;
 
   constructor(dice) {
     this.#dice = dice;
@@ -34,8 +34,8 @@ export class MachineTarget {
   }
 
   get note() {
-    const failed = `failed ${this.#failures} times, as peers said that its id was theirs`;
-    return `the node ${failed}; one message made it send ${this.#answersMax} at most`;
+    const failed = `failed ${this.#failures} times on ID conflicts`;
+    return `the node ${failed}; one message made it send ${this.#maxAnswers} at most`;
   }
 
   make() {
@@ -44,7 +44,7 @@ export class MachineTarget {
     return this.#talk.message(this.#peer);
   }
 
-  /** Fields are swapped between messages of one type: the codec writes no others. */
+  /** Uses the same type, because the codec would not encode another type's fields. */
   another({ type }) {
     return this.#talk.messageOf(type, this.#dice.below(PEERS));
   }
@@ -53,7 +53,7 @@ export class MachineTarget {
     return encode(message);
   }
 
-  /** The type of the message if the machine can decode it and sees no rule broken. */
+  /** Returns the message type if it decodes without a protocol violation, or `null`. */
   receive(bytes) {
     this.#pass(MESSAGE_MS);
     if (this.#machine.state === 'failed') {
@@ -65,11 +65,11 @@ export class MachineTarget {
     const effects = this.#effects();
     const isViolation = ({ type }) => type === 'violation';
     const answers = effects.filter(({ type }) => type === 'send').length;
-    this.#answersMax = Math.max(this.#answersMax, answers);
+    this.#maxAnswers = Math.max(this.#maxAnswers, answers);
     return effects.some(isViolation) ? null : this.#talk.types[bytes[1]];
   }
 
-  /** All links go down, and the machine has time to evict everybody. */
+  /** Drops all links and waits for the machine to evict every member. */
   rest() {
     for (let peer = 0; peer < PEERS; peer += 1)
       this.#machine.input(this.#now, (it) => it.linkDown(String(peer), 'lost'));
@@ -77,7 +77,7 @@ export class MachineTarget {
     for (let peer = 0; peer < PEERS; peer += 1) this.#link(peer);
   }
 
-  /** Gives the effects of the machine. The peers answer its pings, because it would soon ignore silent ones. */
+  /** Drains the machine's effects, answering pings so that the peers are not evicted. */
   #effects() {
     const effects = this.#machine.drain();
     for (const { type, peer, bytes } of effects) {
@@ -91,7 +91,7 @@ export class MachineTarget {
     return effects;
   }
 
-  /** Peers come back over a new link: soon when the machine has refused them, else now and then. */
+  /** Reconnects a peer over a new link. */
   #link(peer) {
     const key = String(peer);
     this.#talk.restart(peer);
@@ -109,7 +109,7 @@ export class MachineTarget {
     this.#effects();
   }
 
-  /** Peers can make a node fail: by its id, when most of them refuse it. Another one takes its place. */
+  /** Starts a node. Also replaces one that failed because its peers reported an ID conflict. */
   #start() {
     const strategy = oldestNode();
     this.#machine = new Machine({
@@ -129,7 +129,7 @@ export class MachineTarget {
   }
 }
 
-/** Whether a message of records tells its receiver that another node has its id, and keeps it. */
+/** Whether a `records` message says that another instance has replaced the receiver. */
 function isRefusal(bytes) {
   return decode(bytes).records.some(({ status }) => status === 'replaced');
 }

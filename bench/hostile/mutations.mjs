@@ -1,8 +1,8 @@
-/** Messages that an attacker remembers, to send them again. */
+/** How many past messages are kept for replay. */
 const REMEMBERED = 256;
 const MAX_NOISE_BYTES = 200;
 
-/** Makes hostile messages of the valid ones of a target. */
+/** Mutates a target's valid messages. */
 export class Attacker {
   #dice;
   #target;
@@ -13,7 +13,7 @@ export class Attacker {
     this.#target = target;
   }
 
-  /** Bytes, and what was done to them. */
+  /** Returns the next message and the mutation applied to it. */
   next() {
     const kind = this.#dice.pick(KINDS);
     const valid = this.#target.make();
@@ -27,12 +27,12 @@ export class Attacker {
     return { kind, bytes };
   }
 
-  /** A measure of the heap must not count what the attacker remembers. */
+  /** Clears the replay buffer so that heap measurements exclude it. */
   forget() {
     this.#past = [];
   }
 
-  /** A copy with a field of another valid message; often a field of a field. */
+  /** Copies `message`, replacing one field, possibly nested, with the one from `other`. */
   #swap(message, other) {
     const name = this.#dice.pick(Object.keys(other).filter((key) => key in message));
     if (name === undefined) return message;
@@ -45,10 +45,10 @@ export class Attacker {
 const isObject = (value) => value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 const MUTATIONS = {
-  'as they are': (bytes) => bytes,
+  unchanged: (bytes) => bytes,
   'bits flipped': (bytes, { dice }) => {
     const flipped = Uint8Array.from(bytes);
-    // An odd number of flips never gives the same bytes again.
+    // An odd number of flips cannot cancel out.
     for (let left = dice.pick([1, 3]); left > 0; left -= 1)
       flipped[dice.below(bytes.length)] ^= 1 << dice.below(8);
     return flipped;
@@ -57,19 +57,19 @@ const MUTATIONS = {
     const [start, end] = piece(bytes, dice);
     return joined(bytes.subarray(0, start), bytes.subarray(end));
   },
-  'a piece doubled': (bytes, { dice }) => {
+  'range duplicated': (bytes, { dice }) => {
     const [start, end] = piece(bytes, dice);
     return joined(bytes.subarray(0, end), bytes.subarray(start));
   },
   'fields swapped': (_, { swapped }) => swapped(),
-  'sent again': (bytes, { dice, past }) => dice.pick(past) ?? bytes,
+  replayed: (bytes, { dice, past }) => dice.pick(past) ?? bytes,
   noise: (_, { dice }) => dice.bytes(dice.below(MAX_NOISE_BYTES)),
 };
 
-/** The attacker changes valid messages in these ways, in each as often as in the others. */
+/** The mutation names. Each is equally likely. */
 export const KINDS = Object.keys(MUTATIONS);
 
-/** Where a piece of at least one byte starts and ends. */
+/** Returns a random nonempty range. */
 function piece({ length }, dice) {
   const start = dice.below(length);
   return [start, start + 1 + dice.below(length - start)];

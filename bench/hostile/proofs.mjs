@@ -4,7 +4,7 @@ import { description } from './descriptions.mjs';
 const PAIRS = 64;
 const room = new PrivateRoom('a secret that both ends know', 'bench');
 
-/** Both ends of a channel: `ours` judges what `theirs`, or an attacker, sends first. */
+/** Fuzzes the authentication proof that starts a private data channel. */
 export class ProofTarget {
   name = 'proofs';
   #dice;

@@ -9,7 +9,7 @@ const SEALED = 256;
 
 const room = new PrivateRoom('a secret that all nodes of the room know', 'bench');
 
-/** Valid texts: signals, and what nodes say of themselves. */
+/** Encodes a signal or an introduction. */
 function textOf(message) {
   return 'kind' in message ? encodeSignal(message) : JSON.stringify(message);
 }
@@ -26,16 +26,16 @@ function make(dice) {
   ]);
 }
 
-/** What a node does with a text that it has unsealed: the kind of the message if it takes it. */
+/** Parses decrypted text as a node would. Returns the message kind, or `null`. */
 function kindOf(text) {
   return parseSignal(text)?.kind ?? (parseIntroduction(text) ? 'introduction' : null);
 }
 
-/** The server, or a stranger in the room: changes what was sealed. */
+/** Models an attacker without the secret, who mutates ciphertext. */
 export class SealedTarget {
   name = 'signals, sealed, then changed';
   #dice;
-  /** What nodes have said, by how they have sealed it. */
+  /** The original plaintexts. */
   #texts;
   #sealed;
 
@@ -59,7 +59,7 @@ export class SealedTarget {
     return Buffer.from(nonce + rest);
   }
 
-  /** Some changes do not matter, such as one of the last letter's unused bits; all others must be noticed. */
+  /** Every mutation must be detected unless it is inert, like one to unused base64 bits. */
   receive(bytes) {
     const text = room.unseal(Buffer.from(bytes).toString());
     if (text === null) return null;
@@ -68,7 +68,7 @@ export class SealedTarget {
   }
 }
 
-/** A node that knows the secret: changes what it then seals. */
+/** Models an attacker with the secret, who mutates plaintext before encrypting it. */
 export class InsiderTarget {
   name = 'signals, changed, then sealed';
   #dice;

@@ -6,17 +6,17 @@ const IDLE_BYTES = { 10: 1000, 200: 4000 };
 const MESSAGE_BYTES = 55;
 const HEAL_MS = 15_000;
 
-/** What Doyen aims at, and whether the figures above reach it. */
+/** Prints Doyen's targets and whether the results meet them. */
 export function printAims({ failover, traffic, heal, evictions, violations }) {
   const rows = [
     ...failoverAims(failover),
     ...trafficAims(traffic),
     aim('heal after any partition, longest, s', HEAL_MS, Math.max(...heal), seconds),
     aim('evictions after less than 20 s of silence', 0, evictions.wrong, String),
-    aim('runs that a checker ended', 0, violations.length, String),
+    aim('invariant violations', 0, violations.length, String),
   ];
-  console.log('\n### Aims\n');
-  table(['what', 'aim, at most', 'measured', 'met'], rows);
+  console.log('\n### Targets\n');
+  table(['what', 'target (max)', 'measured', 'met'], rows);
 }
 
 function failoverAims(failover) {
@@ -35,8 +35,8 @@ function trafficAims(traffic) {
     const perMessage = idle.bytes / idle.messages;
     const whole = (value) => value.toFixed(0);
     return [
-      aim(`idle, a node, n = ${nodes}, B/s`, most, idle.bytes, whole),
-      aim(`idle, a message, n = ${nodes}, B`, MESSAGE_BYTES, perMessage, whole),
+      aim(`idle, per node, n = ${nodes}, B/s`, most, idle.bytes, whole),
+      aim(`idle, per message, n = ${nodes}, B`, MESSAGE_BYTES, perMessage, whole),
     ];
   });
 }

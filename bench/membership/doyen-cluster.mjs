@@ -1,7 +1,7 @@
 import { oldestNode } from '../../packages/core/dist/index.js';
 import { SimulationError, simulate } from '../../packages/core/dist/testing/index.js';
 
-/** Doyen's simulator under the names that the experiments use for every protocol. */
+/** Adapts Doyen's simulator to the interface that the experiments use. */
 export class DoyenCluster {
   #sim;
 

@@ -3,18 +3,18 @@ import { DoyenCluster } from './doyen-cluster.mjs';
 import { startCluster } from './protocols.mjs';
 import { silence } from './silence.mjs';
 
-/** Doyen's default `suspicionMs`: the measure of silence for every protocol. */
+/** Doyen's default `suspicionMs`, used to classify every protocol's evictions. */
 const WINDOW_MS = 20_000;
 const STALL_MS = [1000, 60_000];
 const STALL_GAP_MEAN_MS = 180_000;
 const LOSS = 0.05;
 const SETTLE_MS = 30_000;
-/** Of ten tabs; two clusters of five share them. */
+/** Timer throttling for ten tabs, split across two clusters of five. */
 const THROTTLES_MS = [0, 0, 0, 0, 1000, 1000, 1000, 1000, 1000, 60_000];
-/** Others evict the same member for the same silence within this time. */
+/** Evictions of one member within this window count as one episode. */
 const EPISODE_MS = 30_000;
 
-/** Members stall at random for some hours; who is evicted, and how long it had been silent. */
+/** Stalls members at random and classifies evictions by how long the member was silent. */
 export async function evictions({ protocol, nodes, seed, hours }) {
   const cluster = startCluster({ protocol, seed, nodes });
   const forMs = hours * 3_600_000;
@@ -46,7 +46,7 @@ function throttle(cluster, seed) {
   }
 }
 
-/** Stalls of every member, with exponential gaps between them; several may stall at a time. */
+/** Schedules each member's stalls with exponentially distributed gaps. Members may overlap. */
 function planStalls(ids, seed, forMs) {
   const random = seededRandom(seed, 1_000_005);
   const [shortest, longest] = STALL_MS;
@@ -102,7 +102,7 @@ function count(cluster, stalls) {
   return counts;
 }
 
-/** What several members conclude from one silence is one eviction, and as bad as the worst of them. */
+/** Groups evictions caused by the same silence, keeping the shortest silence observed. */
 function episodes(events, stalls) {
   const evicted = events.filter(({ type }) => type === 'evicted').sort((a, b) => a.at - b.at);
   const found = [];

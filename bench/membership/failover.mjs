@@ -8,8 +8,8 @@ const STEP_MS = 1000;
 const LOSS = 0.01;
 
 /**
- * The leader crashes at a random moment; how long until each survivor no longer names it, and until
- * each names another. With `crashes` above 1 the next leader crashes too, once all is quiet again.
+ * Crashes the leader at a random time and measures how long each survivor takes to drop it and to
+ * see a successor. Repeats `crashes` times, letting the cluster settle in between.
  */
 export async function failover({ protocol, nodes, seed, crashes = 1 }) {
   const cluster = startCluster({ protocol, seed, nodes });
@@ -24,7 +24,7 @@ export async function failover({ protocol, nodes, seed, crashes = 1 }) {
   return runs;
 }
 
-/** Loss alone makes some baselines doubt their leader now and then. */
+/** Waits for agreement, which packet loss alone occasionally breaks in some baselines. */
 async function agree(cluster) {
   for (let waited = 0; waited < WATCH_MS; waited += STEP_MS) {
     const leader = cluster.leader(cluster.running[0]);
@@ -39,8 +39,8 @@ async function crashLeader(cluster) {
   const crashedAt = cluster.now;
   cluster.crash(victim);
   const deadline = crashedAt + WATCH_MS;
-  const isOver = () => cluster.running.every((id) => ![null, victim].includes(cluster.leader(id)));
-  while (!isOver() && cluster.now < deadline) await cluster.run(STEP_MS);
+  const isDone = () => cluster.running.every((id) => ![null, victim].includes(cluster.leader(id)));
+  while (!isDone() && cluster.now < deadline) await cluster.run(STEP_MS);
   const survivors = cluster.running.map((id) => since(cluster.events(id), crashedAt, victim));
   return {
     losses: survivors.map(({ lostMs }) => lostMs),

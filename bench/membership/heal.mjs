@@ -4,11 +4,11 @@ import { startCluster } from './protocols.mjs';
 const SETTLE_MS = 30_000;
 const LOSS = 0.01;
 const STEP_MS = 50;
-/** A state that holds for so long is taken to be healed. */
+/** The cluster must stay converged this long to count as healed. */
 const STABLE_MS = 10_000;
 const LIMIT_MS = 120_000;
 
-/** Two random halves are parted; how long after the heal until all see all, and one leader. */
+/** Partitions the cluster into random halves and measures convergence after the heal. */
 export async function heal({ protocol, nodes, seed, partitionMs }) {
   const cluster = startCluster({ protocol, seed, nodes });
   cluster.net.loss(LOSS);

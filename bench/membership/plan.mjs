@@ -3,8 +3,8 @@ import { BASELINES, DOYEN } from './protocols.mjs';
 export const PROTOCOLS = [DOYEN, ...BASELINES];
 
 /**
- * What a run measures. Runs and crashes by number of nodes: a cluster of 200 takes half a minute of
- * a core to meet, so several leaders of the same one crash in turn.
+ * Returns the experiment sizes, keyed by node count. Forming a 200-node cluster takes 30 s of CPU
+ * time, so one cluster is reused for several crashes.
  */
 export function planOf({ isSmoke, isFull, isSmall = false }) {
   if (isSmoke) return SMOKE;
@@ -44,7 +44,7 @@ const DEFAULT = {
   },
 };
 
-/** Ten thousand node-hours, some hours of a processor; `--seeds` takes them in parts. */
+/** 10,000 node-hours. Use `--seeds` to split the run into shards. */
 const FULL = { ...DEFAULT, evictions: { ...DEFAULT.evictions, ownRuns: 2000 } };
 
 const SMOKE = {
@@ -58,7 +58,7 @@ const SMOKE = {
   },
 };
 
-/** Doyen in the clusters that take minutes and not half an hour, to compare two commits; little of the baselines. */
+/** A few minutes' run for comparing commits, with small clusters and few baseline samples. */
 const SMALL = {
   ...SMOKE,
   failover: { ...SMOKE.failover, own: { 10: runs(200), 3: runs(300), 2: runs(300) } },

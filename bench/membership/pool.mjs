@@ -1,10 +1,10 @@
 import os from 'node:os';
 import { Worker } from 'node:worker_threads';
 
-/** More would only take turns on small machines, and each holds a large cluster in memory. */
+/** Limited because each worker holds a large cluster in memory. */
 const MAX_WORKERS = 4;
 
-/** Runs jobs in threads, in the given order as far as threads are free. */
+/** A worker thread pool with a FIFO queue. */
 export class Pool {
   #workers;
   #idle;
@@ -16,7 +16,7 @@ export class Pool {
     this.#idle = [...this.#workers];
   }
 
-  /** Results in the order of the jobs. Rejects with the job that failed. */
+  /** Resolves with the results in job order, or rejects with an error naming the failed job. */
   all(jobs) {
     return Promise.all(jobs.map((job) => this.#run(job)));
   }

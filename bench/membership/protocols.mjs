@@ -5,7 +5,7 @@ import { SWIM, Swim } from './baselines/swim.mjs';
 import { DoyenCluster } from './doyen-cluster.mjs';
 import { VirtualCluster } from './virtual-cluster.mjs';
 
-/** Names as the tables print them; Doyen first. */
+/** Protocol names as printed in the tables. */
 export const DOYEN = 'Doyen';
 export const BASELINES = ['heartbeat', 'SWIM', 'memberlist LAN', 'Akka phi'];
 
@@ -16,12 +16,12 @@ const CREATE = {
   'Akka phi': (context, changed) => new Akka(context, { ...AKKA, ...changed }),
 };
 
-/** A cluster that runs a protocol; `changed` are parameters other than a baseline's published ones. */
+/** Starts a cluster. `changed` overrides a baseline's published parameters. */
 export function startCluster({ protocol, changed = {}, seed, nodes, latencyMs = LATENCY_MS }) {
   if (protocol === DOYEN) return new DoyenCluster({ seed, nodes, latencyMs });
   const create = (context) => CREATE[protocol](context, changed);
   return new VirtualCluster({ seed, nodes, latencyMs, create });
 }
 
-/** One way, of every message, in all experiments. */
+/** The one-way latency in every experiment. */
 export const LATENCY_MS = [20, 60];

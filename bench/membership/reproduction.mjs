@@ -3,13 +3,13 @@ import { startCluster } from './protocols.mjs';
 
 const LOSS = 0.05;
 
-/** One published figure of a baseline, measured here: a list of samples, or a count of trials. */
+/** Reproduces one published result for a baseline. Returns samples or hit and trial counts. */
 export function reproduce({ figure, ...job }) {
   return FIGURES[figure](job);
 }
 
 const FIGURES = {
-  /** From the crash until the first survivor evicts. */
+  /** Time from a crash until each survivor evicts the member. */
   async heartbeatDetection({ seed }) {
     const cluster = startCluster({ protocol: 'heartbeat', seed, nodes: 10 });
     await cluster.run(10_000 + ((seed * 137) % 1000));
@@ -30,7 +30,7 @@ const FIGURES = {
     return { hits: evicted.length, trials: beats };
   },
 
-  /** Protocol periods from the crash until somebody suspects; targets at random, as in the paper. */
+  /** Protocol periods from a crash to the first suspicion, with random targets as in the paper. */
   async swimDetection({ seed }) {
     const changed = { selection: 'random', isSynchronous: true };
     const cluster = startCluster({ protocol: 'SWIM', changed, seed, nodes: 50 });
@@ -53,7 +53,7 @@ const FIGURES = {
     return { hits, trials };
   },
 
-  /** The suspicion window, when everybody confirms. */
+  /** The suspicion timeout when all members confirm. */
   async memberlistShortest({ seed }) {
     const cluster = startCluster({ protocol: 'memberlist LAN', seed, nodes: 10 });
     await cluster.run(20_000);
@@ -62,7 +62,7 @@ const FIGURES = {
     return { samples: windowsOf(cluster, cluster.running).slice(0, 1) };
   },
 
-  /** The window of a node that hears nobody, so that nobody confirms. */
+  /** The suspicion timeout on an isolated node, which gets no confirmations. */
   async memberlistLongest({ seed }) {
     const cluster = startCluster({ protocol: 'memberlist LAN', seed, nodes: 10 });
     await cluster.run(20_000);
@@ -71,7 +71,7 @@ const FIGURES = {
     return { samples: windowsOf(cluster, ['n5']).slice(0, 1) };
   },
 
-  /** From the last answer that came until the member is marked unreachable. */
+  /** Time from the last response until the member is marked unreachable. */
   async akkaDetection({ seed }) {
     const cluster = startCluster({ protocol: 'Akka phi', seed, nodes: 10 });
     await cluster.run(120_000);
@@ -98,7 +98,7 @@ function firstNote(cluster, type, value) {
   );
 }
 
-/** In seconds; the first is that of the node whose own time was up, others heard of it. */
+/** Returns suspicion durations in seconds. The first timed out; later ones ended by gossip. */
 function windowsOf(cluster, ids) {
   const notes = ids.flatMap((id) => cluster.events(id)).filter(({ type }) => type === 'window');
   return notes.sort((one, two) => one.at - two.at).map(({ value }) => value / 1000);

@@ -2,7 +2,7 @@ export function mean(values) {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-/** Milliseconds, as the tables print them in seconds. */
+/** Formats milliseconds as seconds. */
 export function seconds(ms) {
   return Number.isFinite(ms) ? (ms / 1000).toFixed(2) : 'never';
 }

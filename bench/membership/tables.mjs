@@ -12,7 +12,7 @@ import { mean, seconds } from './samples.mjs';
 
 const LOSS = 0.05;
 
-/** Every baseline first does what its authors say it does. */
+/** Validates each baseline against its published results. */
 export async function printReproduction(pool, plan) {
   const { runs, detectionRuns, lossRuns, lossSeconds } = plan;
   const samples = async (figure, count) => {
@@ -26,31 +26,31 @@ export async function printReproduction(pool, plan) {
   };
   const range = (values) => `${mean(values).toFixed(2)}; ${spread(values, 2)}`;
   const { minMs, maxMs } = memberlistWindow(10);
-  console.log('### Published figures of the baselines\n');
+  console.log('### Baseline validation\n');
   table(
-    ['baseline', 'figure', 'published', 'here: mean; median (least–most)'],
+    ['baseline', 'metric', 'published', 'measured: mean; median (min–max)'],
     [
       [
         'heartbeat',
-        'crash to eviction, s (3 beats missed, half an interval of slack)',
-        '2.5–3.5 and the latency',
+        'crash to eviction, s (3 heartbeats missed, half an interval of slack)',
+        '2.5–3.5 plus latency',
         range(await samples('heartbeatDetection', runs)),
       ],
       [
         'heartbeat',
-        'false evictions a beat at 5 % loss, p³',
+        'false evictions per heartbeat at 5 % loss, p³',
         falseEvictionsPerBeat(LOSS).toExponential(1),
         await rate('heartbeatLoss'),
       ],
       [
         'SWIM',
-        'periods until somebody suspects, n = 50, e/(e − 1)',
+        'periods to first suspicion, n = 50, e/(e − 1)',
         firstDetectionPeriods().toFixed(2),
         range(await samples('swimDetection', detectionRuns)),
       ],
       [
         'SWIM',
-        'false suspicions a probe at 5 % loss, 3 helpers',
+        'false suspicions per probe at 5 % loss, 3 helpers',
         falseSuspicionPerProbe(LOSS).toExponential(1),
         await rate('swimLoss'),
       ],
@@ -88,12 +88,12 @@ function reproductions(figure, count, options) {
   return seedsOf(count).map((seed) => ({ experiment: 'reproduce', figure, seed, ...options }));
 }
 
-/** Results of Doyen by number of nodes: the last survivor's times of every crash. */
+/** Prints failover times. Returns Doyen's slowest-survivor times by node count. */
 export async function printFailover(pool, plan, violations) {
   console.log('\n### The leader crashes: 1 % loss\n');
   console.log(
-    'Seconds from the crash until the last survivor no longer names the leader, and until the last' +
-      '\nnames another: median (least–most), p99; of fewer than 100 crashes p99 is the most.\n',
+    'Seconds from the crash until the last survivor drops the leader, and until it' +
+      '\nsees a new one: median (min–max) and p99. With fewer than 100 crashes, p99 is the maximum.\n',
   );
   const head = ['nodes', 'protocol', 'crashes', 'leadership lost', 'p99', 'new leader', 'p99'];
   const cases = PROTOCOLS.flatMap((protocol) => {
@@ -125,8 +125,8 @@ function timesOf(values) {
 export async function printTraffic(pool, { sizes, forMs }, violations) {
   console.log('\n### Traffic: 1 % loss\n');
   console.log(
-    `Payload bytes and messages that a node sends a second, over ${forMs / 1000} s; then a tenth of the members` +
-      '\ncrashes at once. Baselines send ids and numbers in the fewest bytes, and carry no claims.\n',
+    `Payload bytes and messages sent per node per second, over ${forMs / 1000} s: idle, then after 10% of the members` +
+      '\ncrash together. Baselines use a minimal encoding and carry no leadership claims.\n',
   );
   const cases = PROTOCOLS.flatMap((protocol) => {
     return sizes.map((nodes) => ({
@@ -156,11 +156,11 @@ function ratesOf(rates) {
 }
 
 export async function printHeal(pool, plan, violations) {
-  console.log('\n### Two halves are parted, and meet again: 1 % loss\n');
+  console.log('\n### Partition recovery: 1 % loss\n');
   console.log(
-    'Seconds from the end of the partition until all rosters are complete and all name one leader:' +
-      '\nmedian (least–most); *never*: not within two minutes. SWIM and memberlist leave that to a' +
-      '\nnew join; Akka ends the processes of one half, which start anew here.\n',
+    'Seconds from the end of the partition until all rosters are complete and agree on a leader:' +
+      '\nmedian (min–max); *never*: not within two minutes. SWIM and memberlist require a' +
+      '\nrejoin. Akka terminates one half, which this benchmark restarts.\n',
   );
   const cases = PROTOCOLS.flatMap((protocol) => {
     return (protocol === DOYEN ? plan.own : plan.baseline).flatMap(({ partitionMs, runs }) => {
@@ -183,13 +183,13 @@ export async function printHeal(pool, plan, violations) {
 
 export async function printEvictions(pool, plan, violations) {
   const { nodes, hours, ownRuns, baselineRuns } = plan;
-  console.log('\n### Evictions of members that were not gone: 5 % loss\n');
+  console.log('\n### Evictions of stalled members: 5 % loss\n');
   console.log(
     `Clusters of ${nodes} for ${hours} h each; every member stalls for 1–60 s, three minutes apart on average; half of` +
-      '\nthe tabs have timers once a second, a tenth once a minute. An eviction counts once, whoever' +
-      '\njoins in; its silence is the true one. *Right*: 20 s or longer. *Hasty*: shorter. *Running*:' +
+      '\nthe tabs are throttled to one timer per second, and 10% to one per minute. Each eviction counts once' +
+      '\nand is classified by actual silence. *Correct*: 20 s or longer. *Premature*: shorter. *Running*:' +
       '\nthe member was not silent at all. *New leaders*: how often a member began to lead.' +
-      '\nA run ends where a checker of the simulator objects.\n',
+      '\nAn invariant violation ends the run.\n',
   );
   const counts = [];
   for (const protocol of PROTOCOLS) {
@@ -202,7 +202,7 @@ export async function printEvictions(pool, plan, violations) {
   return own;
 }
 
-/** Those of Doyen with some of the seeds: what it counts adds up over runs. */
+/** Prints Doyen's evictions for a seed range. Counts from separate ranges can be summed. */
 export async function printEvictionsOf(pool, { nodes, hours }, seeds) {
   console.log(`Clusters of ${nodes} for ${hours} h each, seeds ${seeds.from} to ${seeds.to}.\n`);
   evictionsTable([await evictionsOf(pool, { protocol: DOYEN, nodes, hours, seeds })]);
@@ -232,17 +232,27 @@ function evictionsTable(evictions) {
     return [protocol, nodeHours.toFixed(0), ...counts];
   });
   table(
-    ['protocol', 'node-hours', 'stalls', 'below 20 s', 'right', 'hasty', 'running', 'new leaders'],
+    [
+      'protocol',
+      'node-hours',
+      'stalls',
+      'below 20 s',
+      'correct',
+      'premature',
+      'running',
+      'new leaders',
+    ],
     rows,
   );
   for (const { ended, wrongSeeds, protocol } of evictions) {
     if (protocol !== DOYEN) continue;
-    for (const text of ended.slice(0, 10)) console.log(`\nEnded by a checker: ${text}`);
-    if (wrongSeeds.length > 0) console.log(`\nWrong with seeds ${wrongSeeds.join(', ')}.`);
+    for (const text of ended.slice(0, 10)) console.log(`\nInvariant violation: ${text}`);
+    if (wrongSeeds.length > 0)
+      console.log(`\nFalse evictions with seeds ${wrongSeeds.join(', ')}.`);
   }
 }
 
-/** Cases with the results of their seeds, in the given order; the largest clusters start first. */
+/** Runs every case's seeds, largest clusters first, and returns results in the given order. */
 async function measured(pool, cases, violations) {
   const largestFirst = [...cases].sort((one, two) => two.job.nodes - one.job.nodes);
   const done = new Map(
@@ -257,19 +267,19 @@ async function measured(pool, cases, violations) {
       const ended = all.flatMap(({ violation }, at) => {
         return violation ? [`${JSON.stringify({ ...one.job, seed: at + 1 })}: ${violation}`] : [];
       });
-      for (const text of ended) console.log(`Ended by a checker: ${text}\n`);
+      for (const text of ended) console.log(`Invariant violation: ${text}\n`);
       violations.push(...ended);
       return { ...one, results: all };
     }),
   );
 }
 
-/** Whether no checker of the simulator ended the run. */
+/** Whether the run finished without an invariant violation. */
 function isWhole({ violation }) {
   return !violation;
 }
 
-/** By the first column, and within it as they came. */
+/** Stably sorts by the first column. */
 function inOrder(rows) {
   return rows.sort(([one], [two]) => one - two);
 }

@@ -6,7 +6,7 @@ const SETTLE_MS = 40_000;
 const LOSS = 0.01;
 const CRASHED_SHARE = 0.1;
 
-/** What a node sends a second: idle, and after a tenth of the members crashed at once. */
+/** Measures per-node send rates while idle and after 10% of the members crash together. */
 export async function traffic({ protocol, nodes, seed, forMs }) {
   const cluster = startCluster({ protocol, seed, nodes });
   cluster.net.loss(LOSS);

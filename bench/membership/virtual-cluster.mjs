@@ -5,13 +5,13 @@ import { SimNet } from '../../packages/core/dist/testing/simulator/sim-net.js';
 import { SimNetwork } from '../../packages/core/dist/testing/simulator/sim-network.js';
 import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
 
-/** All links are up by then; the protocols begin. */
+/** The protocols start after this delay, when all links are up. */
 const LINKED_MS = 1000;
 const WATCHER = { delivered: () => undefined, closed: () => undefined };
 
 /**
- * Nodes that run a baseline on the hosts, the clocks and the network of Doyen's simulator, so that
- * every protocol meets the same faults. All know all from the beginning.
+ * Runs a baseline on the hosts, clocks and network of Doyen's simulator, so every protocol faces
+ * the same faults. Nodes start with the full member list.
  */
 export class VirtualCluster {
   net;
@@ -90,7 +90,7 @@ export class VirtualCluster {
     return this.#node(id).protocol;
   }
 
-  /** What a node has seen: changes of its leader, evictions, and a protocol's own notes. */
+  /** Returns a node's leader changes, evictions and protocol-specific events. */
   events(id) {
     return this.#node(id).events;
   }
@@ -142,7 +142,7 @@ export class VirtualCluster {
   }
 }
 
-/** The links of one node, by the ids of the others. */
+/** One node's links, by peer ID. */
 class Links {
   #transport;
   #receive;
@@ -175,7 +175,7 @@ class Links {
     if (id) this.#receive(id, bytes);
   }
 
-  /** Baselines know all members from the beginning, and trust nothing but messages. */
+  /** Baselines use neither discovery nor transport hints. */
   discovery() {
     return undefined;
   }
@@ -185,7 +185,7 @@ class Links {
   }
 }
 
-/** The member that has been there longest, as ids count up. */
+/** Returns the oldest member, which has the lowest ID. */
 function first(ids) {
   const numbers = ids.map((id) => Number(id.slice(1)));
   return `n${Math.min(...numbers)}`;

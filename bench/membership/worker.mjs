@@ -12,7 +12,7 @@ parentPort.on('message', async ({ experiment, ...job }) => {
   try {
     parentPort.postMessage({ result: await EXPERIMENTS[experiment](job) });
   } catch (error) {
-    // A rule that is violated is a figure too; anything else is a fault of the benchmark.
+    // An invariant violation is a result. Any other error is a bug in the benchmark.
     if (DoyenCluster.isViolation(error)) {
       parentPort.postMessage({ result: { violation: error.message.split('\n')[0] } });
       return;

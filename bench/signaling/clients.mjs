@@ -1,14 +1,14 @@
-// All clients of a measurement, in a process of their own. Does one thing at a time, as it is told.
+// Runs all of a measurement's clients in one child process, one command at a time.
 import { setTimeout } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { PROTOCOLS } from './protocols.mjs';
 
-/** The close code for clients that are to come back. */
+/** The close code that asks a client to reconnect. */
 const RESTART = 1012;
 const ROOM_SIZE = 10;
 const MAX_JOINING = 100;
-const MAX_FLYING = 100;
-/** The beginning of a signal is its time; with the rest it has the size of a description. */
+const MAX_IN_FLIGHT = 100;
+/** Pads a signal's timestamp to the size of an SDP description. */
 const REST = ` ${'x'.repeat(1000)}`;
 const LAST_SIGNALS_LIMIT_MS = 20_000;
 
@@ -35,22 +35,22 @@ class Client {
   connect() {
     this.socket = this.protocol.connect(this);
     this.socket.on('open', () => this.protocol.greet(this));
-    this.socket.on('message', (text) => this.protocol.hear(this, JSON.parse(text)));
+    this.socket.on('message', (text) => this.protocol.onMessage(this, JSON.parse(text)));
     this.socket.on('error', this.fail);
     this.socket.on('close', (code) => {
       if (code !== RESTART) throw new Error(`A server closed a socket with ${code}.`);
-      // On a busy machine one instance may take another for dead, and then closes the clients of rooms that
-      // move. Signals on their way are lost.
+      // Under load, one instance may declare another dead and disconnect the clients of reassigned
+      // rooms. In-flight signals are lost.
       this.connect();
     });
   }
 
-  say(message) {
+  send(message) {
     if (this.socket.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(message));
   }
 
   signal(to) {
-    this.say(this.protocol.signal(to, performance.now() + REST));
+    this.send(this.protocol.signal(to, performance.now() + REST));
   }
 
   receive(data) {
@@ -59,10 +59,10 @@ class Client {
 }
 
 let clients = [];
-/** What is done with the latency of a signal that has arrived, in milliseconds. */
+/** Called with each received signal's latency in milliseconds. */
 let arrived = () => undefined;
 
-/** Sends the signal of this number: to the next client of the room, from each client in turn. */
+/** Sends a signal to the next client in the room. Senders rotate round-robin. */
 function signal(number) {
   const from = number % clients.length;
   const first = from - (from % ROOM_SIZE);
@@ -70,7 +70,7 @@ function signal(number) {
 }
 
 const ACTS = {
-  /** Joins a second. */
+  /** Returns joins per second. */
   async join({ protocol, ports, count }) {
     clients = Array.from({ length: count }, (_, index) => new Client({ protocol, ports, index }));
     const waiting = clients.values();
@@ -82,7 +82,7 @@ const ACTS = {
     return (count * 1000) / (performance.now() - began);
   },
 
-  /** The latencies of signals that are sent at a steady rate; infinite where one is lost. */
+  /** Returns signal latencies at a steady rate, with `Infinity` for lost signals. */
   async signal({ perSecond, count }) {
     const times = [];
     arrived = (ms) => times.push(ms);
@@ -96,7 +96,7 @@ const ACTS = {
     return [...times, ...Array(count - times.length).fill(Number.POSITIVE_INFINITY)];
   },
 
-  /** Signals that arrive in a second while `MAX_FLYING` of them are always on their way. */
+  /** Returns signals per second with `MAX_IN_FLIGHT` always in flight. */
   async flood({ ms }) {
     let sent = 0;
     let received = 0;
@@ -104,7 +104,7 @@ const ACTS = {
       received += 1;
       signal(sent++);
     };
-    while (sent < MAX_FLYING) signal(sent++);
+    while (sent < MAX_IN_FLIGHT) signal(sent++);
     await setTimeout(ms);
     arrived = () => undefined;
     return (received * 1000) / ms;

@@ -5,7 +5,7 @@ import { createClient } from 'redis';
 const BACKPLANES = {
   async redis(path) {
     const client = createClient({ socket: { path } });
-    // The client connects again by itself.
+    // The client reconnects automatically.
     client.on('error', () => undefined);
     await client.connect();
     return redisBackplane({ client });
@@ -15,7 +15,7 @@ const BACKPLANES = {
   },
 };
 
-// All clients have one address here, some signal more than an honest one does, and none sends heartbeats.
+// Lift the limits: the clients share one IP address, flood signals, and send no heartbeats.
 const MANY = 1_000_000_000;
 const limits = {
   idleTimeoutMs: MANY,
@@ -25,7 +25,7 @@ const limits = {
   bytesPerSec: MANY,
 };
 
-// Without a broker the server is alone.
+// Without a broker, the server runs standalone.
 const [broker, at] = process.argv.slice(2);
 const backplane = await BACKPLANES[broker]?.(at);
 // The benchmark kills brokers itself, so the server need not report it.

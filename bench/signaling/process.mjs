@@ -3,7 +3,7 @@ import { once } from 'node:events';
 
 const ANSWER_LIMIT_MS = 120_000;
 
-/** A script in a process of its own, which answers one question at a time. */
+/** A child process that handles one request at a time. */
 export class Process {
   #child;
   #ended;
@@ -11,24 +11,24 @@ export class Process {
   constructor(script, args = []) {
     this.#child = fork(script, args, {
       execArgv: ['--expose-gc'],
-      // JSON has no infinity.
+      // JSON cannot represent `Infinity`.
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
     this.#ended = once(this.#child, 'exit').then(([code]) => {
       throw new Error(`${[script, ...args].join(' ')} ended with code ${code}.`);
     });
-    // `hear()` reports the end. While no `hear()` waits, Node would take the rejection for an unhandled one.
+    // `nextMessage()` reports the exit. Avoid an unhandled rejection when no call is waiting.
     this.#ended.catch(() => undefined);
   }
 
   ask(question) {
     this.#child.send(question);
-    return this.hear();
+    return this.nextMessage();
   }
 
-  /** The next message of the process. Rejects when it ends first, or says nothing for two minutes. */
-  async hear() {
+  /** Resolves with the next message. Rejects if the process exits or times out. */
+  async nextMessage() {
     const signal = AbortSignal.timeout(ANSWER_LIMIT_MS);
     const [message] = await Promise.race([once(this.#child, 'message', { signal }), this.#ended]);
     return message;

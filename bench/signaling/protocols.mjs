@@ -1,16 +1,16 @@
 import { WebSocket } from 'ws';
 
 /**
- * How a client of each server connects, gets in, and sends a signal to another one. `hear` is given every
- * message, and tells the client when it is in and what is for it.
+ * Client adapters for each server's protocol. `onMessage` notifies the client when it has joined
+ * and when it receives a signal.
  */
 export const PROTOCOLS = {
   doyen: {
     connect: ({ port, room }) =>
       new WebSocket(`ws://127.0.0.1:${port}/v1/rooms/${room}`, 'doyen.signal.v1'),
     greet: () => undefined,
-    hear(client, { type, peer, data }) {
-      if (type === 'welcome') client.say({ type: 'hello' });
+    onMessage(client, { type, peer, data }) {
+      if (type === 'welcome') client.send({ type: 'hello' });
       else if (type === 'ready') client.enter(peer);
       else if (type === 'signal') client.receive(data);
     },
@@ -20,7 +20,7 @@ export const PROTOCOLS = {
     connect: ({ port, id }) =>
       new WebSocket(`ws://127.0.0.1:${port}/peerjs?key=peerjs&token=token&id=${id}`),
     greet: () => undefined,
-    hear(client, { type, payload }) {
+    onMessage(client, { type, payload }) {
       if (type === 'OPEN') client.enter(client.id);
       else if (type === 'OFFER') client.receive(payload);
     },
@@ -29,12 +29,12 @@ export const PROTOCOLS = {
   yWebrtc: {
     connect: ({ port }) => new WebSocket(`ws://127.0.0.1:${port}`),
     greet(client) {
-      client.say({ type: 'subscribe', topics: [client.room] });
-      // The server does not answer a subscription. It handles messages in order, so its pong shows that the
-      // client is in.
-      client.say({ type: 'ping' });
+      client.send({ type: 'subscribe', topics: [client.room] });
+      // The server does not acknowledge subscriptions, but it handles messages in order, so a pong
+      // confirms the join.
+      client.send({ type: 'ping' });
     },
-    hear(client, { type, to, data }) {
+    onMessage(client, { type, to, data }) {
       if (type === 'pong') client.enter(client.id);
       else if (type === 'publish' && to === client.id) client.receive(data);
     },

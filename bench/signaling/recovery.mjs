@@ -4,10 +4,10 @@ import { until } from '../until.mjs';
 import { sharedServer, startServers } from './servers.mjs';
 
 const INSTANCES = 2;
-/** So many that each instance holds some. */
+/** Enough that each instance owns some. */
 const ROOMS = 12;
 
-/** Each fault parts rooms, and resolves when they can become whole again. */
+/** Each fault splits the rooms and resolves when recovery can begin. */
 export const FAULTS = {
   async instance({ processes, ports }, rooms) {
     ports.shift();
@@ -21,7 +21,7 @@ export const FAULTS = {
   },
 };
 
-/** Milliseconds until in all rooms everybody sees all others again. */
+/** Returns the milliseconds until every client sees all of its peers again. */
 export async function recover(broker, fault) {
   const servers = await startServers(sharedServer(broker, INSTANCES));
   const rooms = Array.from({ length: ROOMS }, (_, index) => enter(`room ${index}`, servers.ports));
@@ -37,10 +37,7 @@ export async function recover(broker, fault) {
   }
 }
 
-/**
- * Connects a client to each instance. When an instance is gone, its client connects to another one, as behind
- * a balancer.
- */
+/** Connects one client to each instance, with failover as if behind a load balancer. */
 function enter(name, ports) {
   return ports.map((_, index) => {
     class Balanced extends WebSocket {
@@ -52,7 +49,7 @@ function enter(name, ports) {
   });
 }
 
-/** Whether each client of a room sees all others there. */
+/** Whether every client in the room sees all the others. */
 const isWhole = (room) =>
   room.every((client) => room.every((other) => other === client || isSeen(client, other)));
 

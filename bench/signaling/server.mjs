@@ -1,5 +1,4 @@
-// Runs a signaling server's script as its command would, says which port it got, and then answers what it
-// is asked about its process.
+// Wraps a signaling server's script to report its port, memory and CPU time to the parent.
 import net from 'node:net';
 import { pathToFileURL } from 'node:url';
 

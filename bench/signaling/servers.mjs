@@ -14,7 +14,7 @@ export const sharedServer = (broker, instances) => ({
   instances,
 });
 
-/** The servers that are compared: the protocol that their clients speak, and the script to run, with its arguments. */
+/** The servers under test, each with its client protocol and command line. */
 export const SERVERS = [
   { ...DOYEN, name: 'Doyen' },
   ...['redis', 'nats'].flatMap((broker) => [2, 4].map((count) => sharedServer(broker, count))),
@@ -33,7 +33,7 @@ export const SERVERS = [
   },
 ];
 
-/** Starts all instances, and their broker; `used()` is the sum of `memoryBytes` or `cpuUs` of the instances. */
+/** Starts the instances and their broker. `used()` sums `memoryBytes` or `cpuUs` over instances. */
 export async function startServers({ script: [script, ...args], instances, broker: name }) {
   const broker = name && new Broker(name);
   const processes = [];
@@ -44,7 +44,7 @@ export async function startServers({ script: [script, ...args], instances, broke
     const given = [file, ...args, ...(broker ? [name, broker.at] : [])];
     for (let i = 0; i < instances; i += 1)
       processes.push(new Process(fileURLToPath(new URL('server.mjs', import.meta.url)), given));
-    const ports = await Promise.all(processes.map((each) => each.hear()));
+    const ports = await Promise.all(processes.map((each) => each.nextMessage()));
     if (broker) await meet(ports);
     const used = async (what) => {
       const all = await Promise.all(processes.map((each) => each.ask(what)));

@@ -4,17 +4,17 @@ import { chromiumOptions } from '../../scripts/chromium-options.mjs';
 import { provide } from '../../scripts/program.mjs';
 import { until } from '../until.mjs';
 
-/** Without these flags of Puppeteer's a tab behind another is hidden, and its timers are slow. */
+/** These Puppeteer defaults would disable the background throttling that real users have. */
 const UNWANTED = [
   '--disable-background-timer-throttling',
   '--disable-backgrounding-occluded-windows',
   '--disable-renderer-backgrounding',
 ];
 
-/** A busy machine starts a page within seconds. */
+/** Allows for a loaded machine. */
 const LIMIT_MS = 30_000;
 
-/** A browser with a profile of its own on the disk, whose tabs are in one window. */
+/** Launches a browser with a fresh on-disk profile and one window. */
 export async function launchBrowser() {
   await provide(chromium);
   const options = { ...chromiumOptions(), ignoreDefaultArgs: UNWANTED };
@@ -33,19 +33,19 @@ class Browser {
     return this.#browser.version();
   }
 
-  /** In front of all others. `told` is called with the tab and what its page tells. */
-  async open(url, told) {
+  /** Opens a foreground tab. `report` receives the tab and each event from its page. */
+  async open(url, report) {
     const page = await this.#browser.newPage();
     const tab = new Tab(page);
     this.#tabs.push(tab);
-    await page.exposeFunction('told', (what, at) => told(tab, what, at));
+    await page.exposeFunction('report', (what, at) => report(tab, what, at));
     await page.goto(url, { timeout: LIMIT_MS });
     return tab;
   }
 
-  /** All at once, as a browser does that restores its tabs. */
-  openAll(url, { count, told }) {
-    return Promise.all(Array.from({ length: count }, () => this.open(url, told)));
+  /** Opens tabs concurrently, like a session restore. */
+  openAll(url, { count, report }) {
+    return Promise.all(Array.from({ length: count }, () => this.open(url, report)));
   }
 
   async closeTabs() {
@@ -57,7 +57,7 @@ class Browser {
   }
 }
 
-/** One tab, in a process of its own. */
+/** A tab with its own renderer process. */
 class Tab {
   #page;
   #isOpen = true;
@@ -81,7 +81,7 @@ class Tab {
     return usedSize;
   }
 
-  /** Puts it in front of the others of its window. */
+  /** Brings the tab to the foreground. */
   async show() {
     await this.#page.bringToFront();
     await until(() => this.evaluate(() => !document.hidden));
@@ -91,24 +91,24 @@ class Tab {
     await until(() => this.evaluate(() => document.hidden));
   }
 
-  /** As a user does it: the page hears of it. */
+  /** Closes the tab normally, so its lifecycle events fire. */
   async close() {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     await this.#page.close();
   }
 
-  /** Gives how to end the process by itself, without a word to the page. */
+  /** Returns a function that crashes the renderer. */
   async crashing() {
     const session = await this.#page.createCDPSession();
     return async () => {
-      // The page dies before it can answer; the event proves that it did.
+      // The page crashes before it can reply, so wait for the event instead.
       session.send('Page.crash').catch(() => undefined);
       await this.#crashed;
     };
   }
 
-  /** Gives how to kill the process. */
+  /** Returns a function that kills the renderer with SIGKILL. */
   async killing() {
     const pid = await this.#pid();
     return async () => {
@@ -117,17 +117,17 @@ class Tab {
     };
   }
 
-  /** The page computes for so long and answers nothing meanwhile; closing the tab ends that. */
+  /** Blocks the main thread for `ms`, or until the tab closes. */
   hang(ms) {
     const hanging = this.#page.evaluate((forMs) => {
       const endMs = performance.now() + forMs;
       while (performance.now() < endMs);
     }, ms);
-    // Nobody waits for the end, and the tab may be closed before it.
+    // Rejects if the tab closes first.
     hanging.catch(() => undefined);
   }
 
-  /** Gives how to freeze the page, which has to be hidden, and to thaw it. */
+  /** Returns functions that freeze and thaw the page, which must be hidden. */
   async freezing() {
     const session = await this.#page.createCDPSession();
     const set = (state) => session.send('Page.setWebLifecycleState', { state });
@@ -147,7 +147,7 @@ class Tab {
     await this.#page.goBack({ timeout: LIMIT_MS, waitUntil: 'domcontentloaded' });
   }
 
-  /** Which process shows which frame is told at the beginning of a trace only. */
+  /** Chromium only exposes a frame's process ID at the start of a trace. */
   async #pid() {
     const session = await this.#page.createCDPSession();
     const pids = [];

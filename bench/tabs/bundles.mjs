@@ -5,7 +5,7 @@ import { versionOf } from './contenders.mjs';
 const JOIN = use('@doyen/core/tabs', ['join']);
 const SHARED = ['yjs', 'y-protocols/*', 'lib0/*'];
 
-/** What a page pays for each. */
+/** Prints each library's bundle size. */
 export async function printBundles() {
   const sized = async (label, lines, external) => {
     const bytes = await gzipBytes(lines, { external });
@@ -15,7 +15,7 @@ export async function printBundles() {
   const websocketProvider = use('y-websocket', ['WebsocketProvider']);
   const elector = ['BroadcastChannel', 'createLeaderElection'];
   const yWebsocket = `y-websocket ${versionOf('y-websocket')}: \`WebsocketProvider\``;
-  console.log('\n### Sizes of what is imported: minified, then gzip at level 9\n');
+  console.log('\n### Bundle sizes: minified, then gzip at level 9\n');
   table(
     ['', 'gzip'],
     [

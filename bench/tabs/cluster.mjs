@@ -2,10 +2,7 @@ import { until } from '../until.mjs';
 import { LeaderLog } from './leader-log.mjs';
 import { wallClock } from './wall-clock.mjs';
 
-/**
- * A tab that has led alone for so long stays leader. After the same time the tab that entered last has found
- * its place in the queue.
- */
+/** Long enough for leadership to stabilize and for the last tab to queue for the lock. */
 const SETTLED_MS = 1000;
 
 /** Tabs of one contender in one browser. */
@@ -21,27 +18,27 @@ export class Cluster {
   #enteredAt = 0;
   #restored = new Set();
 
-  /** A cluster of its own each time, so that nothing is left from the last one. */
+  /** Uses a fresh cluster name, so no state carries over between runs. */
   constructor({ browser, site, contender }) {
     this.#browser = browser;
     Cluster.#count += 1;
     this.#url = site.url('election', { contender, cluster: `bench-${Cluster.#count}` });
   }
 
-  /** Opens the tabs one after the other, so that the first one leads. */
+  /** Opens the tabs sequentially, so the first one leads. */
   async open(count) {
     for (let opened = 0; opened < count; opened += 1) {
-      this.#tabs.push(await this.#browser.open(this.#url, this.#told));
+      this.#tabs.push(await this.#browser.open(this.#url, this.#report));
       await until(() => this.#entered.size > opened, 'the page has entered');
     }
   }
 
   async openAtOnce(count) {
-    const options = { count, told: this.#told };
+    const options = { count, report: this.#report };
     this.#tabs.push(...(await this.#browser.openAll(this.#url, options)));
   }
 
-  /** Waits until all have entered and only one has led for a while; gives it. */
+  /** Waits for all tabs to join and for a single stable leader, and returns that leader. */
   async settled() {
     const isSettled = () => {
       const { soleSince } = this.log;
@@ -58,13 +55,13 @@ export class Cluster {
     return this.#tabs.filter((other) => other !== tab);
   }
 
-  /** Hears again what its page has said, of which some may not have arrived; twice is as once. */
+  /** Replays a page's events in case some were lost. Duplicates are harmless. */
   async catchUp(tab) {
-    const said = await tab.evaluate(() => globalThis.said);
-    for (const [what, at] of said) this.#told(tab, what, at);
+    const reports = await tab.evaluate(() => globalThis.reports);
+    for (const [what, at] of reports) this.#report(tab, what, at);
   }
 
-  /** Whether it has come back out of the back/forward cache. */
+  /** Whether the tab was restored from the back/forward cache. */
   isRestored(tab) {
     return this.#restored.has(tab);
   }
@@ -74,7 +71,7 @@ export class Cluster {
     this.#enteredAt = Math.max(this.#enteredAt, at);
   }
 
-  #told = (tab, what, at) => {
+  #report = (tab, what, at) => {
     if (what === 'leads') this.log.leads(tab, at);
     else if (what === 'loses') this.log.loses(tab, at);
     else if (what === 'entered') this.#enter(tab, at);

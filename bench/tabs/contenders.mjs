@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { root } from '../../scripts/workspace.mjs';
 
-/** Libraries that a page can measure, by the name in its address. */
+/** The libraries under test, keyed by the page's `contender` parameter. */
 export const CONTENDERS = {
   locks: { label: 'bare `navigator.locks`' },
   doyen: { label: 'Doyen' },
@@ -10,7 +10,7 @@ export const CONTENDERS = {
   'tab-election': { label: `tab-election ${versionOf('tab-election')}` },
 };
 
-/** The installed version of a package of the benchmarks. */
+/** Returns the installed version of a benchmark dependency. */
 export function versionOf(name) {
   const file = path.join(root, 'bench/node_modules', name, 'package.json');
   return JSON.parse(readFileSync(file, 'utf8')).version;

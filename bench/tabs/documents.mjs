@@ -1,7 +1,7 @@
 import { until } from '../until.mjs';
 import { versionOf } from './contenders.mjs';
 
-/** Ways to keep a document in step, by the name that a page is told. */
+/** The Yjs providers under test, keyed by the page's `contender` parameter. */
 export const PROVIDERS = {
   'y-websocket': `y-websocket ${versionOf('y-websocket')}`,
   doyen: 'Doyen, `doyenProvider()`',
@@ -9,17 +9,17 @@ export const PROVIDERS = {
 
 let rooms = 0;
 
-/** A document that nobody has opened before. */
+/** Returns an unused room name. */
 export function newRoom() {
   rooms += 1;
   return `bench-${rooms}`;
 }
 
-/** Waits until each of the pages is in step with the server, and knows a leader if it has any. */
+/** Waits until every page is synced and, if it uses Doyen, has a leader. */
 export async function untilSynced(tabs) {
   for (const tab of tabs) {
     const isReady = () =>
       tab.evaluate(() => globalThis.page?.isSynced && globalThis.page.hasLeader);
-    await until(isReady, 'the document is in step with the server');
+    await until(isReady, 'the document is synced with the server');
   }
 }

@@ -4,7 +4,7 @@ import { until } from '../until.mjs';
 import { launchBrowser } from './browser.mjs';
 import { newRoom, PROVIDERS, untilSynced } from './documents.mjs';
 
-/** Faster than anybody types, and slow enough that each edit is alone on its way. */
+/** Faster than typing, but slow enough that only one edit is in flight. */
 const PAUSE_MS = 50;
 
 /** How long an edit takes from one browser to another, through the server. */
@@ -24,17 +24,15 @@ export async function printEdits({ site, count, edits }) {
     await Promise.all(browsers.map((browser) => browser.close()));
   }
   console.log(`\n### ${edits} edits, from a tab to another browser: ${count} tabs each\n`);
-  console.log(
-    'Milliseconds from the keystroke until the first, and the last, of the tabs has it.\n',
-  );
+  console.log('Milliseconds from the keystroke until the edit reaches the first and last tab.\n');
   table(['', 'first tab', 'last tab'], rows);
 }
 
-/** For each edit, how long it took to each tab of the other browser. */
+/** Returns each edit's latency to each tab in the other browser. */
 async function type({ browsers, site, contender, count, edits }) {
   const room = newRoom();
   const arrivals = [];
-  const told = (_tab, length, at) => {
+  const report = (_tab, length, at) => {
     arrivals[length] = [...(arrivals[length] ?? []), at];
   };
   const sides = [];
@@ -42,12 +40,12 @@ async function type({ browsers, site, contender, count, edits }) {
     const url = site.url('document', { contender, room, browser: index });
     const side = [];
     for (let opened = 0; opened < count; opened += 1) {
-      side.push(await browser.open(url, index === 1 ? told : () => undefined));
+      side.push(await browser.open(url, index === 1 ? report : () => undefined));
       await untilSynced(side);
     }
     sides.push(side);
   }
-  // The one in front, where a user types: the last that was opened, so that it does not lead.
+  // Type in the newest tab, which is in the foreground and is a follower.
   const author = sides[0].at(-1);
   if (await author.evaluate(() => globalThis.page.isLeader)) throw new Error('No follower.');
   const times = [];

@@ -6,15 +6,12 @@ import { figure } from './figure.mjs';
 import { takeTurns } from './turns.mjs';
 
 const TABS = 4;
-/** For somebody else to lead; who takes longer is taken to do it never. */
+/** A failover that takes longer is reported as "never". */
 const LIMIT_MS = 20_000;
-/** For two that lead at once to notice it, after one has come back. */
+/** How long to watch for two leaders after the old one returns. */
 const AFTERMATH_MS = 3000;
 
-/**
- * What happens to the leader. Each gives `act`, whose time is the beginning; and, where the leader
- * comes back, `undo`.
- */
+/** Leader faults. Each returns `act` to inject the fault and, if it is reversible, `undo`. */
 const SCENARIOS = {
   'tab closed': async (leader) => ({ act: () => leader.close(), isEnd: true }),
 
@@ -37,7 +34,7 @@ const SCENARIOS = {
   },
 };
 
-/** How long it takes until another tab leads. Gives the times by scenario and contender. */
+/** Prints failover times and returns them by scenario and contender. */
 export async function printFailover({ site, runs, isSmoke }) {
   const scenarios = Object.keys(SCENARIOS).slice(0, isSmoke ? 1 : undefined);
   const results = new Map();
@@ -45,8 +42,8 @@ export async function printFailover({ site, runs, isSmoke }) {
     const play = (surroundings) => replaceLeader({ ...surroundings, site, scenario });
     results.set(scenario, await takeTurns(runs, play));
   }
-  console.log(`\n### Failover: ${TABS} tabs, what happens to the leader’s\n`);
-  console.log('Milliseconds from the act until another tab says that it leads.\n');
+  console.log(`\n### Failover: ${TABS} tabs, by leader fault\n`);
+  console.log('Milliseconds from the fault until another tab becomes the leader.\n');
   const rows = Object.entries(CONTENDERS).map(([contender, { label }]) => {
     const times = scenarios.map((scenario) => {
       const took = results
@@ -63,9 +60,7 @@ export async function printFailover({ site, runs, isSmoke }) {
 }
 
 function printAftermath(results) {
-  console.log(
-    '\nWhen the former leader is back: the most that led at one instant since the act.\n',
-  );
+  console.log('\nPeak simultaneous leaders, including after the former leader returns.\n');
   const most = (runs) => Math.max(...runs.map((run) => run.most));
   const rows = Object.entries(CONTENDERS).map(([contender, { label }]) => {
     const frozen = results.get('frozen').get(contender);
@@ -77,7 +72,7 @@ function printAftermath(results) {
   table(['', 'thawed', 'restored from the cache', 'restored'], rows);
 }
 
-/** Opens some tabs, lets the scenario happen to the leader, and gives how long it takes until another one leads. */
+/** Opens tabs, injects a fault into the leader, and measures the failover. */
 export async function replaceLeader({ browser, site, scenario, contender }) {
   const cluster = new Cluster({ browser, site, contender });
   await cluster.open(TABS);

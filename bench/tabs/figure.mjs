@@ -1,6 +1,6 @@
 import { spread } from '../statistics.mjs';
 
-/** Median and spread; what has not happened within `limitMs` is infinite. */
+/** Formats the median and range. `Infinity` marks a run that exceeded `limitMs`. */
 export function figure(times, limitMs, digits = 0) {
   const never = `never (${limitMs / 1000} s)`;
   const finite = times.filter(Number.isFinite);

@@ -1,4 +1,4 @@
-/** Who said when that it leads, and that it no longer does. */
+/** Records when each tab reported gaining or losing leadership. */
 export class LeaderLog {
   #entries = [];
 
@@ -6,23 +6,23 @@ export class LeaderLog {
     this.#entries.push({ tab, at, delta: 1 });
   }
 
-  /** Loses nothing, if it does not lead. */
+  /** Has no effect if the tab is not a leader. */
   loses(tab, at) {
     this.#entries.push({ tab, at, delta: -1 });
   }
 
-  /** Who says now that it leads. */
+  /** The tabs that currently claim leadership. */
   get leaders() {
     return this.#replay().leaders;
   }
 
-  /** The time since which exactly one leads, and no other; null when nobody or several do. */
+  /** When the current leader became the only one, or `null` unless there is exactly one. */
   get soleSince() {
     const { leaders, since } = this.#replay();
     return leaders.size === 1 ? since : null;
   }
 
-  /** When somebody else than `former` first led after `at`; null when nobody has. */
+  /** When a tab other than `former` first led after `at`, or `null` if none has. */
   successionAfter(at, former) {
     const times = this.#entries.flatMap((entry) =>
       entry.delta > 0 && entry.tab !== former && entry.at >= at ? [entry.at] : [],
@@ -30,12 +30,12 @@ export class LeaderLog {
     return times.length > 0 ? Math.min(...times) : null;
   }
 
-  /** The most that led at one instant. */
+  /** The peak number of simultaneous leaders. */
   get most() {
     return this.#replay().most;
   }
 
-  /** Tells come from several processes, so not in the order of their times. */
+  /** Sorts by timestamp, because reports from different processes arrive out of order. */
   #replay() {
     const leaders = new Set();
     let most = 0;

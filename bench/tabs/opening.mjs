@@ -3,18 +3,18 @@ import { Cluster } from './cluster.mjs';
 import { CONTENDERS } from './contenders.mjs';
 import { takeTurns } from './turns.mjs';
 
-/** How many lead at one instant when many tabs are opened at once. Gives the times by contender. */
+/** Measures the election when many tabs open at once. Returns the results by contender. */
 export async function printOpening({ site, runs, count }) {
   const results = await takeTurns(runs, (surroundings) => once({ ...surroundings, site, count }));
   console.log(`\n### ${count} tabs are opened at once\n`);
-  console.log('Until one and only one began to lead that did so for a second; milliseconds,');
+  console.log('Milliseconds until there is a single leader that lasts at least a second;');
   console.log(`medians of ${runs}.\n`);
   const rows = [...results].map(([contender, list]) => {
     const most = list.map((run) => run.most);
     const took = list.map(({ tookMs }) => tookMs);
     return [CONTENDERS[contender].label, Math.max(...most), spread(took)];
   });
-  table(['', 'most leaders at one instant', 'one leads after'], rows);
+  table(['', 'peak simultaneous leaders', 'time to one leader'], rows);
   return results;
 }
 

@@ -3,18 +3,18 @@ import { launchBrowser } from './browser.mjs';
 
 const LIMIT_MS = 20_000;
 
-/** What happens to the tab that made the worker, or to the worker itself. */
+/** Faults in the worker or in the tab that created it. */
 const SCENARIOS = {
   'tab closed': (tab) => tab.close(),
   'renderer crashes': async (tab) => (await tab.crashing())(),
   'worker hangs': (tab) => tab.evaluate((ms) => globalThis.ask(0, ms), 2 * LIMIT_MS),
 };
 
-/** A SharedWorker elects nobody: here is whether it goes on answering the other tabs. */
+/** A SharedWorker has no election, so this checks whether it keeps responding after a fault. */
 export async function printSharedWorker({ site }) {
   const answers = [];
   for (const act of Object.values(SCENARIOS)) answers.push(await isAnswered({ site, act }));
-  console.log('\n### A SharedWorker that does the work: what happens to the tab that made it\n');
+  console.log('\n### SharedWorker: faults in the worker or the tab that created it\n');
   console.log(`Whether it still answers another tab, within ${LIMIT_MS / 1000} s.\n`);
   table(['', ...Object.keys(SCENARIOS)], [['SharedWorker', ...answers]]);
 }

@@ -9,7 +9,7 @@ import { root } from '../../scripts/workspace.mjs';
 const PAGES = ['election', 'document', 'calls', 'broker', 'shared'];
 const SCRIPTS = [...PAGES, 'shared-worker'];
 
-/** Serves the pages, and under the same address a y-websocket server behind Doyen's gate. */
+/** Serves the pages and a gated y-websocket server on one port. */
 export async function openSite() {
   const scripts = await buildScripts();
   const http = createServer(({ url }, response) => {
@@ -46,18 +46,18 @@ class Site {
     });
   }
 
-  /** Of a page, or of an empty one; `params` go to its script. */
+  /** Returns a page's URL. Unknown names serve an empty page. */
   url(page, params = {}) {
     const { port } = this.#http.address();
     return `http://localhost:${port}/${page}?${new URLSearchParams(params)}`;
   }
 
-  /** How many sockets there are, those that are ending included. */
+  /** The number of sockets, including closing ones. */
   get open() {
     return this.#sockets.clients.size;
   }
 
-  /** The most that there were since this was last asked. */
+  /** Returns and resets the peak socket count. */
   takeMostOpen() {
     const most = this.#mostOpen;
     this.#mostOpen = 0;
@@ -68,13 +68,13 @@ class Site {
     for (const socket of this.#sockets.clients) socket.terminate();
     this.#http.closeAllConnections();
     await new Promise((resolve) => this.#http.close(resolve));
-    // Their timers would keep the process.
+    // Their timers would keep the process alive.
     for (const doc of docs.values()) doc.destroy();
     docs.clear();
   }
 }
 
-/** Of the built packages, as a user's bundler makes them. */
+/** Bundles the built packages as an application would. */
 async function buildScripts() {
   const { outputFiles } = await build({
     entryPoints: SCRIPTS.map((name) => path.join(root, `bench/tabs/page/${name}.mjs`)),

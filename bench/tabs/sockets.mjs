@@ -4,10 +4,10 @@ import { until } from '../until.mjs';
 import { launchBrowser } from './browser.mjs';
 import { newRoom, PROVIDERS, untilSynced } from './documents.mjs';
 
-/** For sockets that are one too many to be noticed and closed. */
+/** Time for redundant sockets to close. */
 const SETTLED_MS = 3000;
 
-/** How many sockets the tabs of one browser have at the server. */
+/** Counts the server connections from one browser's tabs. */
 export async function printSockets({ site, count }) {
   const rows = [];
   const browser = await launchBrowser();
@@ -15,7 +15,7 @@ export async function printSockets({ site, count }) {
     for (const [contender, label] of Object.entries(PROVIDERS)) {
       site.takeMostOpen();
       const url = site.url('document', { contender, room: newRoom(), browser: 'one' });
-      const tabs = await browser.openAll(url, { count, told: () => undefined });
+      const tabs = await browser.openAll(url, { count, report: () => undefined });
       await untilSynced(tabs);
       await setTimeout(SETTLED_MS);
       rows.push([label, site.open, site.takeMostOpen()]);
@@ -26,5 +26,5 @@ export async function printSockets({ site, count }) {
     await browser.close();
   }
   console.log(`\n### ${count} tabs have one document open\n`);
-  table(['', 'sockets at the server', 'most at one time'], rows);
+  table(['', 'sockets at the server', 'peak'], rows);
 }

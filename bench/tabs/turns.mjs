@@ -2,8 +2,8 @@ import { launchBrowser } from './browser.mjs';
 import { CONTENDERS } from './contenders.mjs';
 
 /**
- * What `once` gives for each contender, all if none are named, in each of so many runs, in one browser. They take
- * turns, so that what else the machine does falls on all of them, and begin with another one each time.
+ * Calls `once` for each contender `runs` times in one browser. The order rotates, so changes in
+ * system load affect all contenders equally.
  */
 export async function takeTurns(runs, once, names = Object.keys(CONTENDERS)) {
   const results = new Map(names.map((contender) => [contender, []]));

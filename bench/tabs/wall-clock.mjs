@@ -1,8 +1,7 @@
 /**
- * Wall-clock milliseconds with fractions, for pages and for Node. All processes of a machine share
- * that clock; `Date.now()` tells it in whole milliseconds only, so it is read where it ticks. Who is
- * made to wait just then reads the tick late, so that the clock is behind: of several ticks the one
- * that was read first is right.
+ * Returns a sub-millisecond wall clock that is comparable across processes. It calibrates
+ * `performance.now()` against the moment `Date.now()` ticks. Preemption can only make an offset too
+ * small, so the largest of several samples is used.
  */
 export function wallClock() {
   const offset = Math.max(...Array.from({ length: TICKS }, offsetAtTick));

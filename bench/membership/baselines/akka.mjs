@@ -8,8 +8,8 @@ export const AKKA = {
   intervalMs: 1000,
   monitored: 5,
   threshold: 8,
-  samplesMax: 1000,
-  deviationMinMs: 100,
+  maxSamples: 1000,
+  minDeviationMs: 100,
   acceptablePauseMs: 3000,
   firstEstimateMs: 1000,
   stableAfterMs,
@@ -28,17 +28,17 @@ export function stableAfterMs(size) {
 }
 
 /**
- * Phi accrual detectors on a ring, what they find spread by gossip, and a resolver that downs the
- * unreachable once nothing has changed for a while. A member that was downed has to start again.
+ * Models Akka Cluster: phi accrual detectors on a ring, gossiped reachability, and a resolver that
+ * downs unreachable members once the view is stable. A downed member must restart.
  */
 export class Akka {
   #context;
   #parameters;
   #uid = 1;
   #isJoining = false;
-  /** Uid and state of every member by id, merged by uid, then down before up. */
+  /** Each member's UID and state. In a merge, the higher UID wins, then down wins over up. */
   #members = new Map();
-  /** Who finds whom reachable, by `observer>subject`, merged by version. */
+  /** Reachability observations, keyed by `observer>subject` and merged by version. */
   #verdicts = new Map();
   #detectors = new Map();
   #changedAt = 0;
@@ -52,7 +52,7 @@ export class Akka {
 
   start() {
     const { timer, random } = this.#context;
-    for (const work of [() => this.#beat(), () => this.#reap(), () => this.#gossip()]) {
+    for (const work of [() => this.#heartbeat(), () => this.#reap(), () => this.#gossip()]) {
       timer(() => this.#repeat(work), random() * this.#parameters.intervalMs);
     }
   }
@@ -61,7 +61,7 @@ export class Akka {
     return this.#isJoining ? [this.#context.id] : this.#up();
   }
 
-  /** The oldest member, and nobody while that one is unreachable: a singleton waits for its removal. */
+  /** The oldest member, or `null` while it is unreachable, like an Akka cluster singleton. */
   get leader() {
     const first = this.#context.first(this.roster);
     return this.#isJoining || !this.#isReachable(first) ? null : first;
@@ -75,7 +75,7 @@ export class Akka {
     if (uid < known.uid || (uid === known.uid && !known.isUp)) return this.#send(from, GONE, uid);
     if (seen !== this.#uid) return;
     if (kind === BEAT) this.#send(from, ANSWER, uid);
-    else if (kind === ANSWER) this.#detector(from).heard(this.#context.now());
+    else if (kind === ANSWER) this.#detector(from).onHeartbeat(this.#context.now());
     else if (kind === DIGEST) this.#compare(from, rest[0]);
     else if (kind === GOSSIP) this.#merge(rest);
   }
@@ -85,7 +85,7 @@ export class Akka {
     work();
   }
 
-  #beat() {
+  #heartbeat() {
     if (this.#isJoining) {
       for (const peer of this.#context.peers) this.#send(peer, JOIN, 0);
       return;
@@ -93,12 +93,12 @@ export class Akka {
     for (const peer of this.#monitored()) {
       // Akka expects the first answer within an interval.
       const detector = this.#detector(peer);
-      if (detector.lastAt === null) detector.heard(this.#context.now());
+      if (detector.lastAt === null) detector.onHeartbeat(this.#context.now());
       this.#send(peer, BEAT, this.#members.get(peer).uid);
     }
   }
 
-  /** Notes what the detectors say, and downs what has been unreachable for long enough. */
+  /** Updates reachability and downs members that have been unreachable long enough. */
   #reap() {
     if (this.#isJoining) return;
     const now = this.#context.now();
@@ -128,7 +128,7 @@ export class Akka {
       ? reachable.includes(this.#context.first(up))
       : reachable.length > unreachable.length;
     if (!wins) return this.#restart();
-    // Akka leaves it to the leader among the reachable.
+    // Only the leader of the reachable members downs others.
     if (this.#context.first(reachable) !== this.#context.id) return;
     for (const id of unreachable) this.#down(id, this.#members.get(id).uid);
     this.#changed();
@@ -151,7 +151,7 @@ export class Akka {
     }
   }
 
-  /** A process that was downed ends; its supervisor starts the next. */
+  /** Models a supervisor restarting a downed process. */
   #restart() {
     this.#uid += 1;
     this.#isJoining = true;
@@ -224,7 +224,7 @@ export class Akka {
     }
   }
 
-  /** Equal for equal views; 32 bits are enough to tell two apart. */
+  /** A 32-bit hash of the view. */
   #digest() {
     const members = [...this.#members].map(([id, { uid, isUp }]) => `${id}${uid}${isUp}`);
     const verdicts = [...this.#verdicts].map(([key, { version }]) => `${key}${version}`);
@@ -248,7 +248,7 @@ export class Akka {
     return true;
   }
 
-  /** The next on the ring of all members. */
+  /** Returns this node's successors on the ring. */
   #monitored() {
     const ring = this.#up().sort((one, two) => place(one) - place(two));
     const own = ring.indexOf(this.#context.id);
@@ -268,13 +268,13 @@ export class Akka {
     return detector;
   }
 
-  /** Every message names both processes: what is meant for an earlier one is not taken. */
+  /** Messages carry both UIDs, so those meant for an earlier incarnation are ignored. */
   #send(to, kind, seen, ...rest) {
     this.#context.send(to, encode([kind, this.#uid, seen, ...rest]));
   }
 }
 
-/** Where a member stands on the ring: anything that scatters them and is the same everywhere. */
+/** Hashes a member ID to its ring position. */
 function place(id) {
   let hash = 0;
   for (let at = 0; at < id.length; at += 1) hash = Math.imul(hash, 31) + id.charCodeAt(at);

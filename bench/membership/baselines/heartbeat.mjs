@@ -3,8 +3,8 @@ import { encode } from './wire.mjs';
 export const HEARTBEAT = { intervalMs: 1000, misses: 3 };
 
 /**
- * The plainest detector: everybody beats to everybody, and who misses so many beats is out until it
- * is heard again.
+ * The simplest detector: all-to-all heartbeats. A member that misses `misses` heartbeats is evicted
+ * until its next one arrives.
  */
 export class Heartbeat {
   #context;
@@ -16,18 +16,18 @@ export class Heartbeat {
   constructor(context, { intervalMs, misses } = HEARTBEAT) {
     this.#context = context;
     this.#intervalMs = intervalMs;
-    // Half an interval more, or jitter alone would count as the last miss.
+    // Add half an interval so that jitter does not count as the final miss.
     this.#silenceMs = (misses + 0.5) * intervalMs;
     this.#living = new Set(context.peers);
   }
 
   start() {
-    for (const peer of this.#context.peers) this.#heard(peer);
-    this.#context.timer(() => this.#beat(), this.#context.random() * this.#intervalMs);
+    for (const peer of this.#context.peers) this.#onHeartbeat(peer);
+    this.#context.timer(() => this.#heartbeat(), this.#context.random() * this.#intervalMs);
   }
 
   receive(from) {
-    this.#heard(from);
+    this.#onHeartbeat(from);
   }
 
   get roster() {
@@ -38,12 +38,12 @@ export class Heartbeat {
     return this.#context.first(this.roster);
   }
 
-  #beat() {
-    this.#context.timer(() => this.#beat(), this.#intervalMs);
+  #heartbeat() {
+    this.#context.timer(() => this.#heartbeat(), this.#intervalMs);
     for (const peer of this.#context.peers) this.#context.send(peer, encode([0]));
   }
 
-  #heard(peer) {
+  #onHeartbeat(peer) {
     this.#alarms.get(peer)?.();
     this.#alarms.set(
       peer,
@@ -61,7 +61,7 @@ export class Heartbeat {
   }
 }
 
-/** Probability that a beat and those before it are all lost. */
+/** The probability of losing `misses` consecutive heartbeats. */
 export function falseEvictionsPerBeat(loss, { misses } = HEARTBEAT) {
   return loss ** misses;
 }

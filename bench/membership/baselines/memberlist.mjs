@@ -6,12 +6,12 @@ export const MEMBERLIST = {
   ...SWIM,
   timeoutMs: 500,
   usesFallback: true,
-  rumoursMax: 32,
+  maxRumors: 32,
   retransmits: (size) => retransmitLimit(size),
   window: (size, intervalMs) => memberlistWindow(size, { intervalMs }),
-  tellsTheDead: false,
-  /** Scores from 0, so that a node is at most eight times as patient. */
-  awarenessMax: 7,
+  notifiesDead: false,
+  /** The score starts at 0, so timeouts grow by at most a factor of eight. */
+  maxAwareness: 7,
   gossip: { intervalMs: 200, fanOut: 3, toTheDeadMs: 30_000 },
   syncMs: 30_000,
 };

@@ -1,13 +1,13 @@
 /**
- * Suspicion level of a silence of `silenceMs`, when intervals are normally distributed: the negative
- * decimal logarithm of the probability that the next beat is still to come (Hayashibara et al. 2004,
- * with Akka's logistic approximation of the normal distribution).
+ * Returns the suspicion level after `silenceMs`: -log10 of the probability that a heartbeat is
+ * still to come (Hayashibara et al. 2004). Uses Akka's logistic approximation of the normal
+ * distribution.
  */
 export function phi(silenceMs, meanMs, deviationMs) {
   const y = (silenceMs - meanMs) / deviationMs;
   const e = Math.exp(-y * (1.5976 + 0.070566 * y * y));
   const later = silenceMs > meanMs ? e / (1 + e) : 1 - 1 / (1 + e);
-  // Not minus zero, which an overflow of the exponential gives.
+  // Normalize the -0 that results when the exponential overflows.
   return -Math.log10(later) || 0;
 }
 
@@ -20,7 +20,7 @@ export class PhiDetector {
   constructor(options) {
     this.#options = options;
     const { firstEstimateMs } = options;
-    // Akka begins with two made-up samples, so that the first real one is not all it knows.
+    // Akka seeds the history with two synthetic samples.
     this.#intervalsMs = [firstEstimateMs * 0.75, firstEstimateMs * 1.25];
   }
 
@@ -28,11 +28,11 @@ export class PhiDetector {
     return this.#lastAt;
   }
 
-  heard(now) {
-    // The interval that ends an outage says nothing about intervals.
+  onHeartbeat(now) {
+    // Exclude outages from the interval history.
     if (this.#lastAt !== null && this.isAvailable(now)) {
       this.#intervalsMs.push(now - this.#lastAt);
-      if (this.#intervalsMs.length > this.#options.samplesMax) this.#intervalsMs.shift();
+      if (this.#intervalsMs.length > this.#options.maxSamples) this.#intervalsMs.shift();
     }
     this.#lastAt = now;
   }
@@ -43,9 +43,9 @@ export class PhiDetector {
 
   phi(now) {
     if (this.#lastAt === null) return 0;
-    const { acceptablePauseMs, deviationMinMs } = this.#options;
+    const { acceptablePauseMs, minDeviationMs } = this.#options;
     const { mean, deviation } = moments(this.#intervalsMs);
-    return phi(now - this.#lastAt, mean + acceptablePauseMs, Math.max(deviation, deviationMinMs));
+    return phi(now - this.#lastAt, mean + acceptablePauseMs, Math.max(deviation, minDeviationMs));
   }
 }
 

@@ -15,17 +15,17 @@ export function memberlistWindow(
 ) {
   const scale = Math.max(1, Math.log10(Math.max(1, size)));
   const minMs = Math.floor(multiplier * scale * 1000) * (intervalMs / 1000);
-  // Two cannot count: the suspect, and the member that began the suspicion.
+  // Exclude the suspect and the original accuser.
   const wanted = multiplier - 2;
   return { minMs, maxMs: maxMultiplier * minMs, expected: size - 2 < wanted ? 0 : wanted };
 }
 
-/** How often memberlist passes a piece of news on. */
+/** How many times memberlist retransmits an update. */
 export function retransmitLimit(size, multiplier = 4) {
   return multiplier * Math.ceil(Math.log10(size + 1));
 }
 
-/** λ·log n of the SWIM paper, with λ = 3: periods of suspicion, and times a piece of news is sent. */
+/** The SWIM paper's λ·log n with λ = 3, used for suspicion periods and retransmissions. */
 export function swimRounds(size) {
   return 3 * Math.ceil(Math.log(size + 1));
 }
@@ -35,7 +35,7 @@ export function firstDetectionPeriods() {
   return Math.E / (Math.E - 1);
 }
 
-/** Probability that a probe of a healthy member finds nothing, directly and over all helpers. */
+/** The probability that the direct and all indirect probes of a healthy member fail. */
 export function falseSuspicionPerProbe(loss, helpers = 3) {
   const direct = 1 - (1 - loss) ** 2;
   return direct * (1 - (1 - loss) ** 4) ** helpers;

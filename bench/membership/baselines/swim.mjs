@@ -1,4 +1,4 @@
-import { Rumours } from './rumours.mjs';
+import { Rumors } from './rumors.mjs';
 import { remainingMs, swimRounds } from './suspicion-window.mjs';
 import { decode, encode } from './wire.mjs';
 
@@ -11,36 +11,36 @@ export const SWIM = {
   /** Above the longest round trip. */
   timeoutMs: 300,
   helpers: 3,
-  /** `random`: the paper's first version, for which it gives the expected detection. */
+  /** `random` selects the paper's basic protocol, whose detection time it derives. */
   selection: 'round-robin',
-  rumoursMax: 6,
+  maxRumors: 6,
   retransmits: swimRounds,
-  /** One length, which nobody shortens. */
+  /** A fixed timeout that confirmations do not shorten. */
   window(size, intervalMs) {
     const lengthMs = swimRounds(size) * intervalMs;
     return { minMs: lengthMs, maxMs: lengthMs, expected: 0 };
   },
-  /** Whoever is thought dead and still asks is told so; the paper leaves that to a new join. */
-  tellsTheDead: true,
-  awarenessMax: 0,
+  /** Notifies a pinging member that it was declared dead. The paper requires a rejoin. */
+  notifiesDead: true,
+  maxAwareness: 0,
   gossip: null,
   syncMs: null,
 };
 
-/** SWIM, and what memberlist adds to it where the parameters say so. */
+/** SWIM, with memberlist's extensions enabled by parameters. */
 export class Swim {
   probes = 0;
   #context;
   #parameters;
   #members = new Map();
-  #rumours = new Rumours();
+  #rumors = new Rumors();
   #incarnation = 0;
   #awareness = 0;
   #sequence = 0;
   #probe = null;
   #order = [];
-  /** Probes on behalf of others: who asked, and under which number. */
-  #errands = new Map();
+  /** The requester and original sequence number of each indirect probe. */
+  #indirectProbes = new Map();
 
   constructor(context, parameters = SWIM) {
     this.#context = context;
@@ -70,8 +70,8 @@ export class Swim {
     return this.#living().length + 1;
   }
 
-  /** Grows while this node has reason to doubt itself (Lifeguard). */
-  get #patience() {
+  /** Lifeguard's local health multiplier. */
+  get #healthMultiplier() {
     return this.#awareness + 1;
   }
 
@@ -79,7 +79,7 @@ export class Swim {
     const [kind, sequence, ...rest] = decode(bytes);
     if (kind === PING) this.#answer(from, sequence, rest);
     else if (kind === ACK) this.#acknowledged(sequence, rest);
-    else if (kind === PING_REQUEST) this.#runErrand(from, sequence, rest);
+    else if (kind === PING_REQUEST) this.#probeIndirectly(from, sequence, rest);
     else if (kind === NACK && this.#probe?.sequence === sequence) this.#probe.nacks += 1;
     else if (kind === GOSSIP) this.#learn(rest);
     else if (kind === STATE) this.#synchronized(from, sequence, rest);
@@ -88,7 +88,7 @@ export class Swim {
   #round() {
     this.#conclude();
     const { intervalMs, timeoutMs } = this.#parameters;
-    this.#context.timer(() => this.#round(), intervalMs * this.#patience);
+    this.#context.timer(() => this.#round(), intervalMs * this.#healthMultiplier);
     const target = this.#nextTarget();
     this.#probe = null;
     if (!target) return;
@@ -96,12 +96,12 @@ export class Swim {
     this.#sequence += 1;
     const probe = { sequence: this.#sequence, target, isAnswered: false, nacks: 0, asked: 0 };
     this.#probe = probe;
-    // The suspect is told, so that it can refute.
-    const told = target.state === SUSPECT ? [this.#rumour(SUSPECT, target)] : [];
-    this.#send(target.id, [PING, probe.sequence], told);
+    // Notify the suspect so that it can refute.
+    const extra = target.state === SUSPECT ? [this.#rumor(SUSPECT, target)] : [];
+    this.#send(target.id, [PING, probe.sequence], extra);
     this.#context.timer(() => {
       if (!probe.isAnswered) this.#askHelpers(probe);
-    }, timeoutMs * this.#patience);
+    }, timeoutMs * this.#healthMultiplier);
   }
 
   #askHelpers(probe) {
@@ -111,24 +111,24 @@ export class Swim {
       probe.asked += 1;
       this.#send(id, [PING_REQUEST, probe.sequence, probe.target.id]);
     }
-    // memberlist's stream connection, as one more round trip.
+    // Model memberlist's TCP fallback as one more round trip.
     if (usesFallback) this.#send(probe.target.id, [PING, probe.sequence]);
   }
 
   #conclude() {
     const probe = this.#probe;
     if (!probe) return;
-    if (probe.isAnswered) return this.#doubt(-1);
-    this.#doubt(probe.asked > 0 ? probe.asked - probe.nacks : 1);
+    if (probe.isAnswered) return this.#adjustAwareness(-1);
+    this.#adjustAwareness(probe.asked > 0 ? probe.asked - probe.nacks : 1);
     const { target } = probe;
     if (target.state === DEAD) return;
     this.#context.note('suspicion', target.id);
     this.#suspect(target, target.incarnation, this.#context.id);
   }
 
-  #doubt(delta) {
+  #adjustAwareness(delta) {
     const raised = Math.max(0, this.#awareness + delta);
-    this.#awareness = Math.min(this.#parameters.awarenessMax, raised);
+    this.#awareness = Math.min(this.#parameters.maxAwareness, raised);
   }
 
   #nextTarget() {
@@ -147,32 +147,32 @@ export class Swim {
   #answer(from, sequence, rest) {
     this.#learn(rest);
     const known = this.#members.get(from);
-    const isDead = this.#parameters.tellsTheDead && known.state === DEAD;
-    this.#send(from, [ACK, sequence], isDead ? [this.#rumour(DEAD, known)] : []);
+    const isDead = this.#parameters.notifiesDead && known.state === DEAD;
+    this.#send(from, [ACK, sequence], isDead ? [this.#rumor(DEAD, known)] : []);
   }
 
   #acknowledged(sequence, rest) {
     this.#learn(rest);
     if (this.#probe?.sequence === sequence) this.#probe.isAnswered = true;
-    const errand = this.#errands.get(sequence);
-    if (!errand) return;
-    this.#errands.delete(sequence);
-    this.#send(errand.from, [ACK, errand.sequence]);
+    const request = this.#indirectProbes.get(sequence);
+    if (!request) return;
+    this.#indirectProbes.delete(sequence);
+    this.#send(request.from, [ACK, request.sequence]);
   }
 
-  #runErrand(from, asked, [target, ...rest]) {
+  #probeIndirectly(from, asked, [target, ...rest]) {
     this.#learn(rest);
     this.#sequence += 1;
     const sequence = this.#sequence;
-    this.#errands.set(sequence, { from, sequence: asked });
+    this.#indirectProbes.set(sequence, { from, sequence: asked });
     this.#send(target, [PING, sequence]);
-    const { timeoutMs, intervalMs, awarenessMax } = this.#parameters;
-    if (awarenessMax > 0) {
+    const { timeoutMs, intervalMs, maxAwareness } = this.#parameters;
+    if (maxAwareness > 0) {
       this.#context.timer(() => {
-        if (this.#errands.has(sequence)) this.#send(from, [NACK, asked], null);
+        if (this.#indirectProbes.has(sequence)) this.#send(from, [NACK, asked], null);
       }, 0.8 * timeoutMs);
     }
-    this.#context.timer(() => this.#errands.delete(sequence), intervalMs);
+    this.#context.timer(() => this.#indirectProbes.delete(sequence), intervalMs);
   }
 
   #learn(flat) {
@@ -196,8 +196,8 @@ export class Swim {
 
   #refute(incarnation) {
     this.#incarnation = incarnation + 1;
-    this.#doubt(1);
-    this.#rumours.add({
+    this.#adjustAwareness(1);
+    this.#rumors.add({
       kind: ALIVE,
       id: this.#context.id,
       incarnation: this.#incarnation,
@@ -228,7 +228,7 @@ export class Swim {
     if (suspicion.accusers.has(accuser)) return;
     if (suspicion.accusers.size > suspicion.expected) return;
     suspicion.accusers.add(accuser);
-    this.#rumours.add(this.#rumour(SUSPECT, member, accuser));
+    this.#rumors.add(this.#rumor(SUSPECT, member, accuser));
     this.#schedule(member);
   }
 
@@ -259,13 +259,13 @@ export class Swim {
     member.suspicion = null;
     member.state = state;
     member.incarnation = incarnation;
-    this.#rumours.add(this.#rumour(state, member, from));
+    this.#rumors.add(this.#rumor(state, member, from));
   }
 
   #gossip() {
     const { intervalMs, fanOut, toTheDeadMs } = this.#parameters.gossip;
     this.#context.timer(() => this.#gossip(), intervalMs);
-    if (this.#rumours.isEmpty) return;
+    if (this.#rumors.isEmpty) return;
     const since = this.#context.now() - toTheDeadMs;
     const candidates = [...this.#members.values()].filter(
       (member) => member.state !== DEAD || member.diedAt > since,
@@ -273,7 +273,7 @@ export class Swim {
     for (const { id } of this.#context.sample(candidates, fanOut)) this.#send(id, [GOSSIP, 0]);
   }
 
-  /** Push and pull of the whole roster with one member. */
+  /** Runs a full push/pull state sync with one member. */
   #sync() {
     this.#context.timer(() => this.#sync(), this.#parameters.syncMs);
     const [partner] = this.#context.sample(this.#living(), 1);
@@ -290,25 +290,25 @@ export class Swim {
   #synchronized(from, wantsAnswer, rest) {
     for (let at = 0; at + 2 < rest.length; at += 3) {
       const [id, incarnation, state] = rest.slice(at, at + 3);
-      // As memberlist does: the word of one is no reason to bury, only to suspect.
+      // Like memberlist, treat a death reported in a state sync as a suspicion.
       this.#apply(state === DEAD ? SUSPECT : state, id, incarnation, from);
     }
     if (wantsAnswer) this.#sendState(from, 0);
   }
 
-  #send(to, head, told = []) {
-    const { rumoursMax, retransmits } = this.#parameters;
-    const passed = told === null ? [] : this.#rumours.take(rumoursMax, retransmits(this.#size));
-    const flat = [...(told ?? []), ...passed].flatMap((rumour) => [
-      rumour.kind,
-      rumour.id,
-      rumour.incarnation,
-      rumour.from,
+  #send(to, head, extra = []) {
+    const { maxRumors, retransmits } = this.#parameters;
+    const passed = extra === null ? [] : this.#rumors.take(maxRumors, retransmits(this.#size));
+    const flat = [...(extra ?? []), ...passed].flatMap((rumor) => [
+      rumor.kind,
+      rumor.id,
+      rumor.incarnation,
+      rumor.from,
     ]);
     this.#context.send(to, encode([...head, ...flat]));
   }
 
-  #rumour(kind, { id, incarnation }, from = this.#context.id) {
+  #rumor(kind, { id, incarnation }, from = this.#context.id) {
     return { kind, id, incarnation, from };
   }
 

@@ -1,7 +1,7 @@
 /**
- * A compact encoding of flat messages, so that a baseline is not charged for a wordy one: a number
- * is a varint, a string is its length and its bytes, and one bit tells them apart.
- * @param {readonly (number | string)[]} values whole numbers from 0 and short ASCII strings
+ * Encodes a flat message compactly, so baselines are not penalized for their encoding. Numbers are
+ * varints, strings are length-prefixed, and one tag bit distinguishes them.
+ * @param {readonly (number | string)[]} values - Nonnegative integers and short ASCII strings.
  */
 export function encode(values) {
   const bytes = [];

@@ -3,13 +3,13 @@ import { quantile } from '../../statistics.mjs';
 import { decode, encode } from '../baselines/wire.mjs';
 import { silence } from '../silence.mjs';
 
-describe('the true silence of a member', () => {
+describe('a member’s actual silence', () => {
   const stalls = [
     { id: 'n1', from: 1000, to: 31_000 },
     { id: 'n2', from: 5000, to: 6000 },
   ];
 
-  it('is nothing while it runs', () => {
+  it('is zero while it runs', () => {
     expect(silence(stalls, 'n1', 500)).toBe(0);
     expect(silence(stalls, 'n1', 60_000)).toBe(0);
     expect(silence(stalls, 'n3', 2000)).toBe(0);
@@ -19,31 +19,31 @@ describe('the true silence of a member', () => {
     expect(silence(stalls, 'n1', 22_000)).toBe(21_000);
   });
 
-  it('ends when its first words after the stall have had time to arrive', () => {
+  it('ends once its first message after the stall could have arrived', () => {
     expect(silence(stalls, 'n2', 6050)).toBe(1000);
     expect(silence(stalls, 'n2', 6101)).toBe(0);
   });
 });
 
-describe('figures', () => {
-  it('take the most of few values for their 99th percentile', () => {
+describe('quantile()', () => {
+  it('returns the maximum as the p99 of a small sample', () => {
     expect(quantile([3, 1, 2], 0.99)).toBe(3);
   });
 
-  it('leave out one of two hundred', () => {
+  it('uses the nearest rank in a large sample', () => {
     const values = Array.from({ length: 200 }, (_, at) => at);
     expect(quantile(values, 0.99)).toBe(197);
     expect(quantile(values, 0.5)).toBe(99);
   });
 });
 
-describe('messages of baselines', () => {
-  it('come back as they were', () => {
+describe('baseline messages', () => {
+  it('round-trip', () => {
     const message = [0, 127, 128, 2 ** 32 - 1, 'n200', 'n1>n2', ''];
     expect(decode(encode(message))).toEqual(message);
   });
 
-  it('spend a byte on a small number, and one more than its length on an id', () => {
+  it('use one byte per small number and a one-byte prefix per ID', () => {
     expect(encode([5, 'n12'])).toHaveLength(5);
   });
 });

@@ -20,7 +20,7 @@ describe('Akka', () => {
     [1400, 4.7],
     [1600, 10.8],
     [1700, 15.3],
-  ])('has a phi after %i ms of %f, as its own tests say', (silenceMs, expected) => {
+  ])('matches the reference phi after %i ms: %f', (silenceMs, expected) => {
     expect(Math.abs(phi(silenceMs, 1000, 100) - expected)).toBeLessThanOrEqual(0.1);
   });
 
@@ -31,39 +31,39 @@ describe('Akka', () => {
     [20, 0.97725],
     [25, 0.99379],
     [35, 0.99977],
-  ])('takes the normal distribution at %i of σ = 10 for %f', (at, share) => {
+  ])('approximates the normal CDF (σ = 10) at %i as %f', (at, share) => {
     expect(Math.abs(1 - 10 ** -phi(at, 0, 10) - share)).toBeLessThanOrEqual(0.001);
   });
 
-  it('gives plain zero where the exponential overflows', () => {
+  it('returns positive zero when the exponential overflows', () => {
     expect(phi(-25, 0, 1)).toBe(0);
   });
 
   it('crosses its threshold 5.23 deviations after the mean and the acceptable pause', () => {
     const detector = new PhiDetector({
       threshold: 8,
-      samplesMax: 1000,
-      deviationMinMs: 100,
+      maxSamples: 1000,
+      minDeviationMs: 100,
       acceptablePauseMs: 3000,
       firstEstimateMs: 1000,
     });
-    for (let at = 0; at <= 100; at += 1) detector.heard(at * 1000);
+    for (let at = 0; at <= 100; at += 1) detector.onHeartbeat(at * 1000);
     expect(detector.isAvailable(104_520)).toBe(true);
     expect(detector.isAvailable(104_525)).toBe(false);
   });
 
-  it('does not learn the interval that ends an outage', () => {
+  it('excludes outages from the interval history', () => {
     const options = {
       threshold: 8,
-      samplesMax: 1000,
-      deviationMinMs: 100,
+      maxSamples: 1000,
+      minDeviationMs: 100,
       acceptablePauseMs: 3000,
       firstEstimateMs: 1000,
     };
     const [calm, shaken] = [new PhiDetector(options), new PhiDetector(options)];
-    for (let at = 0; at <= 50; at += 1) calm.heard(at * 1000);
-    for (let at = 0; at <= 50; at += 1) shaken.heard(at * 1000);
-    shaken.heard(100_000);
+    for (let at = 0; at <= 50; at += 1) calm.onHeartbeat(at * 1000);
+    for (let at = 0; at <= 50; at += 1) shaken.onHeartbeat(at * 1000);
+    shaken.onHeartbeat(100_000);
     expect(shaken.phi(104_400)).toBeCloseTo(calm.phi(54_400), 10);
   });
 
@@ -74,7 +74,7 @@ describe('Akka', () => {
     [50, 17_000],
     [100, 20_000],
     [1000, 30_000],
-  ])('waits for %i members to be stable as long as its manual says', (size, expected) => {
+  ])('uses the documented stable-after for %i members', (size, expected) => {
     expect(stableAfterMs(size)).toBe(expected);
   });
 });
@@ -87,11 +87,11 @@ describe('memberlist', () => {
     [3, 3, 4000, -2000],
     [4, 3, 5000, -3000],
     [5, 3, 10_000, -8000],
-  ])('has after %i of %i confirmations and %i ms still %i ms', (count, expected, elapsed, left) => {
+  ])('after %i of %i confirmations and %i ms, has %i ms left', (count, expected, elapsed, left) => {
     expect(remainingMs(count, expected, elapsed, 2000, 30_000)).toBe(left);
   });
 
-  it('ends a suspicion that nobody could confirm at its minimum', () => {
+  it('uses the minimum timeout when no confirmations are expected', () => {
     expect(remainingMs(0, 0, 0, 25, 30_000)).toBe(25);
   });
 
@@ -105,7 +105,7 @@ describe('memberlist', () => {
     expect(memberlistWindow(size)).toMatchObject({ minMs, maxMs });
   });
 
-  it('expects no confirmation where there is nobody else', () => {
+  it('expects no confirmations in clusters smaller than four', () => {
     expect(memberlistWindow(2).expected).toBe(0);
     expect(memberlistWindow(3).expected).toBe(0);
     expect(memberlistWindow(4).expected).toBe(2);
@@ -115,7 +115,7 @@ describe('memberlist', () => {
     [0, 0],
     [1, 3],
     [99, 6],
-  ])('repeats news among %i members %i times, with a multiplier of 3', (size, expected) => {
+  ])('with %i members and a multiplier of 3, retransmits %i times', (size, expected) => {
     expect(retransmitLimit(size, 3)).toBe(expected);
   });
 });
@@ -132,7 +132,7 @@ describe('SWIM', () => {
     [0.1, 7.7e-3],
     [0.2, 7.4e-2],
     [0.5, 0.62],
-  ])('suspects the healthy at a loss of %f in one probe of %f', (loss, expected) => {
+  ])('at a loss rate of %f, has a false suspicion rate of %f', (loss, expected) => {
     expect(falseSuspicionPerProbe(loss) / expected).toBeGreaterThan(0.95);
     expect(falseSuspicionPerProbe(loss) / expected).toBeLessThan(1.05);
   });
@@ -143,7 +143,7 @@ describe('SWIM', () => {
 });
 
 describe('a fixed heartbeat', () => {
-  it('evicts the healthy once in eight thousand beats at a loss of five per cent', () => {
+  it('falsely evicts once per 8,000 heartbeats at a loss rate of 0.05', () => {
     expect(falseEvictionsPerBeat(0.05)).toBeCloseTo(1.25e-4, 6);
   });
 });

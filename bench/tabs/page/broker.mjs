@@ -1,4 +1,4 @@
-/** The first tab gets the ports that all others send. */
+/** The first tab's port, which receives the ports that other tabs send. */
 let first = null;
 
 globalThis.onconnect = ({ ports: [port] }) => {

@@ -9,8 +9,8 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 let node;
 
 /**
- * How each way to call another tab is set up, in all tabs alike; the first one answers. Gives a function
- * that calls a method by its name.
+ * Sets up each RPC library, with the first tab as the server. Each returns a function that calls a
+ * method by name.
  */
 const ways = {
   async doyen(name) {
@@ -25,7 +25,7 @@ const ways = {
     return (method, input) => tab.call(method, input);
   },
 
-  /** No more than what is needed to tell answers apart. */
+  /** A minimal RPC that only correlates responses. */
   channel(name, isFirst) {
     const channel = new BroadcastChannel(name);
     const waiting = new Map();
@@ -45,7 +45,7 @@ const ways = {
       });
   },
 
-  /** A shared worker brings the port from one tab to the other, and has no part in the calls. */
+  /** A shared worker transfers the port between tabs but is not involved in calls. */
   async comlink(name, isFirst) {
     const broker = new SharedWorker('/broker.js', { type: 'module', name });
     if (isFirst) {
@@ -75,7 +75,7 @@ globalThis.measureCalls = async (count, pauseMs = 0) => {
   return times;
 };
 
-/** Calls a second, of which `parallel` are always on their way. */
+/** Returns calls per second with `parallel` calls in flight. */
 globalThis.measureRate = async (count, parallel) => {
   const begun = performance.now();
   let left = count;
@@ -113,7 +113,7 @@ globalThis.measureMessageRate = async (windowMs) => {
 
 globalThis.askWho = () => call('who');
 
-/** Resolves when another tab than `leader` answers; calls that were lost with it may never end. */
+/** Polls until a tab other than `leader` responds. Calls to the old leader may never settle. */
 globalThis.untilOther = (leader) =>
   new Promise((resolve) => {
     const timer = setInterval(async () => {
@@ -124,4 +124,4 @@ globalThis.untilOther = (leader) =>
     }, 5);
   });
 
-void globalThis.told('entered');
+void globalThis.report('entered');

@@ -3,8 +3,8 @@ import { BroadcastChannel, createLeaderElection } from 'broadcast-channel';
 import { Tab } from 'tab-election';
 
 /**
- * How each contender is used, as its documentation shows it and with its defaults. `led` is called
- * where the work of a leader would begin, `lost` where it would end, if there is such a place.
+ * Sets up each library as documented, with its defaults. Calls `led` on gaining leadership and, if
+ * the library reports it, `lost` on losing it.
  */
 export const contenders = {
   async doyen(name, { led, lost }) {
@@ -12,14 +12,14 @@ export const contenders = {
     void node.leadership.lead(async ({ signal }) => {
       led();
       const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
-      // Within the task of the event: before a freeze there is no other.
+      // Report synchronously, because no other task runs before a freeze.
       signal.addEventListener('abort', lost);
       await ended;
     });
     return node;
   },
 
-  /** Web Locks where there are any, as here. Tells nobody that a lead is lost. */
+  /** Uses Web Locks when available, as here. It does not report lost leadership. */
   'broadcast-channel'(name, { led }) {
     const channel = new BroadcastChannel(name);
     const elector = createLeaderElection(channel);

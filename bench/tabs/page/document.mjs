@@ -6,7 +6,7 @@ import { wallClock } from '../wall-clock.mjs';
 
 const url = location.origin.replace('http', 'ws');
 
-/** How each provider is made, as its documentation shows it and with its defaults. */
+/** Creates each provider as documented, with its defaults. */
 const providers = {
   async doyen({ doc, room, browser }) {
     const node = await join({ cluster: `${room} of ${browser}` });
@@ -16,14 +16,14 @@ const providers = {
   'y-websocket': ({ doc, room }) => ({ provider: new WebsocketProvider(url, room, doc) }),
 };
 
-/** A tab with a document: types a character when it is asked to, and tells how long the text is. */
+/** Opens a document, types on request, and reports its length after every change. */
 async function main() {
   const clock = wallClock();
   const { contender, room, browser } = Object.fromEntries(new URLSearchParams(location.search));
   const doc = new Y.Doc();
   const text = doc.getText('text');
   const opened = await providers[contender]({ doc, room, browser });
-  text.observe(() => void globalThis.told(text.length, clock()));
+  text.observe(() => void globalThis.report(text.length, clock()));
   globalThis.page = {
     get isSynced() {
       return opened.provider.synced;
@@ -34,7 +34,7 @@ async function main() {
     get hasLeader() {
       return !opened.node || opened.node.leadership.current !== null;
     },
-    /** When it was typed. */
+    /** Inserts a character and returns the timestamp. */
     type() {
       const at = clock();
       text.insert(text.length, 'x');

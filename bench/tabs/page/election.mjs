@@ -1,24 +1,24 @@
 import { wallClock } from '../wall-clock.mjs';
 import { contenders } from './contenders.mjs';
 
-/** One tab with one contender, named by the address; what happens here goes to `globalThis.told`. */
+/** Runs the contender named in the URL and sends its events to `globalThis.report`. */
 async function main() {
   const clock = wallClock();
-  // Kept as well: what a page says as it goes into the back/forward cache arrives nowhere.
-  globalThis.said = [];
-  const tell = (what) => {
+  // Keep a local log too: reports are lost while a page enters the back/forward cache.
+  globalThis.reports = [];
+  const emit = (what) => {
     const at = clock();
-    globalThis.said.push([what, at]);
-    void globalThis.told(what, at);
+    globalThis.reports.push([what, at]);
+    void globalThis.report(what, at);
   };
-  addEventListener('pageshow', ({ persisted }) => persisted && tell('restored'));
+  addEventListener('pageshow', ({ persisted }) => persisted && emit('restored'));
   const { contender, cluster } = Object.fromEntries(new URLSearchParams(location.search));
-  // Kept, so that no part of it is collected as garbage.
+  // Hold a reference to prevent garbage collection.
   globalThis.contender = await contenders[contender](cluster, {
-    led: () => tell('leads'),
-    lost: () => tell('loses'),
+    led: () => emit('leads'),
+    lost: () => emit('loses'),
   });
-  tell('entered');
+  emit('entered');
 }
 
 await main();

@@ -1,4 +1,4 @@
-/** Does the work of all tabs: it computes for as long as it is told, and answers. */
+/** Blocks for the requested time, then responds. */
 globalThis.onconnect = ({ ports: [port] }) => {
   port.onmessage = ({ data: forMs }) => {
     const endMs = performance.now() + forMs;

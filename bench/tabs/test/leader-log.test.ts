@@ -3,8 +3,8 @@ import { judge } from '../aims.mjs';
 import { figure } from '../figure.mjs';
 import { LeaderLog } from '../leader-log.mjs';
 
-describe('who leads, by what the tabs tell', () => {
-  it('goes by the times, in whatever order they are told', () => {
+describe('LeaderLog', () => {
+  it('orders reports by timestamp', () => {
     const log = new LeaderLog();
     log.leads('b', 20);
     log.leads('a', 10);
@@ -14,7 +14,7 @@ describe('who leads, by what the tabs tell', () => {
     expect([...log.leaders]).toEqual(['b']);
   });
 
-  it('counts those that lead at one instant', () => {
+  it('counts simultaneous leaders', () => {
     const log = new LeaderLog();
     log.leads('a', 10);
     log.leads('b', 20);
@@ -24,7 +24,7 @@ describe('who leads, by what the tabs tell', () => {
     expect(log.soleSince).toBe(21);
   });
 
-  it('takes what is told twice, and a loss without a lead, for nothing', () => {
+  it('ignores duplicate reports and losses by followers', () => {
     const log = new LeaderLog();
     log.loses('b', 5);
     for (let times = 0; times < 2; times += 1) log.leads('a', 10);
@@ -35,7 +35,7 @@ describe('who leads, by what the tabs tell', () => {
     expect(log.soleSince).toBeNull();
   });
 
-  it('finds the first successor: another than the former leader, and after the act', () => {
+  it('finds the first different leader after a fault', () => {
     const log = new LeaderLog();
     log.leads('b', 5);
     log.leads('a', 10);
@@ -47,19 +47,19 @@ describe('who leads, by what the tabs tell', () => {
   });
 });
 
-describe('figures', () => {
-  it('say how many have never come', () => {
+describe('results', () => {
+  it('show how many runs timed out', () => {
     const never = Number.POSITIVE_INFINITY;
     expect(figure([never, never], 30_000)).toBe('never (30 s)');
     expect(figure([never, 12], 30_000)).toBe('12; 1 of 2 never (30 s)');
     expect(figure([10, 12, 30], 30_000)).toBe('12 (10–30)');
   });
 
-  it('are held against a multiple of bare locks, or against a time where those never come', () => {
+  it('are compared with a ratio or an absolute target', () => {
     const never = Number.POSITIVE_INFINITY;
-    expect(judge({ ratioMax: 1.2 }, 12, 10)).toEqual(['1.2 ×', '1.20 ×', 'yes']);
-    expect(judge({ ratioMax: 1.2 }, 12.1, 10)).toEqual(['1.2 ×', '1.21 ×', '**no**']);
-    expect(judge({ ratioMax: 1.2 }, never, 10)).toEqual(['1.2 ×', 'never', '**no**']);
+    expect(judge({ maxRatio: 1.2 }, 12, 10)).toEqual(['1.2 ×', '1.20 ×', 'yes']);
+    expect(judge({ maxRatio: 1.2 }, 12.1, 10)).toEqual(['1.2 ×', '1.21 ×', '**no**']);
+    expect(judge({ maxRatio: 1.2 }, never, 10)).toEqual(['1.2 ×', 'never', '**no**']);
     expect(judge({ maxMs: 4000 }, 3500, never)).toEqual(['4000 ms', '3500 ms', 'yes']);
     expect(judge({ maxMs: 4000 }, never, never)).toEqual(['4000 ms', 'never', '**no**']);
   });
