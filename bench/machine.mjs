@@ -116,7 +116,7 @@ class Mesh {
     for (let at = 0; at < this.#queue.length; at += 3) {
       const [from, to, bytes] = [this.#queue[at], this.#queue[at + 1], this.#queue[at + 2]];
       this.received += 1;
-      this.#nodes[to].receive(String(from), bytes, this.#now);
+      this.#nodes[to].input(this.#now, (it) => it.receive(String(from), bytes));
       this.#collect(to);
     }
     this.#queue.length = 0;
