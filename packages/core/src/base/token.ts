@@ -30,6 +30,6 @@ function isEpoch(epoch: unknown): epoch is number {
 function badToken(expectation: string, value: unknown): DoyenError {
   return new DoyenError(
     'bad-token',
-    `token: ${expectation}, got ${formatValue(value)}; nothing changed`,
+    `Invalid fencing token: ${expectation}, got ${formatValue(value)}. Pass term.token unchanged.`,
   );
 }

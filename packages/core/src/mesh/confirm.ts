@@ -10,14 +10,14 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
   /** The calls of one turn share a question, which goes out after them. */
   let next: Promise<boolean> | null = null;
   let openCount = 0;
-  const askSoon = async () => {
+  const confirmSoon = async () => {
     await null;
     next = null;
     if (openCount >= MAX_QUESTIONS) return false;
     openCount++;
     return requestConfirmation(driver).finally(() => openCount--);
   };
-  return () => (next ??= askSoon());
+  return () => (next ??= confirmSoon());
 }
 
 /** Resolves at the latest when the term ends. */

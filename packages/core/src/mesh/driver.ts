@@ -70,7 +70,10 @@ export class Driver {
   #run(step: (now: number) => void): SendResult {
     if (this.#isStopped) return 'dropped';
     if (this.#isRunning) {
-      throw new DoyenError('reentrant', 'a strategy must not call into its node');
+      throw new DoyenError(
+        'reentrant',
+        'An election strategy must not call into its node. Keep it free of side effects.',
+      );
     }
     this.#isRunning = true;
     try {

@@ -3,7 +3,7 @@ import type { Driver } from './driver.ts';
 import { problemOf, type StoredRecord } from './stored-record.ts';
 
 /** Keeps the highest epoch in the application's store, for elections without votes (E4). */
-export class KeptEpoch {
+export class EpochStorage {
   readonly #record: StoredRecord;
   readonly #driver: Pick<Driver, 'fault'>;
   #epoch = 0;
@@ -20,7 +20,10 @@ export class KeptEpoch {
     if (!bytes) return 0;
     const epoch = Number(new TextDecoder().decode(bytes));
     if (Number.isSafeInteger(epoch) && epoch >= 0) return epoch;
-    throw new DoyenError('storage-corrupt', `expected an epoch, got ${bytes.length} other bytes`);
+    throw new DoyenError(
+      'storage-corrupt',
+      `The stored record (${bytes.length} bytes) is not an epoch.`,
+    );
   }
 
   /** Keeps `epoch` unless a higher one is kept already. */

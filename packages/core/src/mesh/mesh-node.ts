@@ -1,4 +1,4 @@
-import { DoyenNode, type NodeParts } from '../node/node.ts';
+import { DoyenNode, type NodeInit } from '../node/node.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 import type { Voters } from './voters.ts';
 
@@ -8,7 +8,7 @@ export class MeshNode extends DoyenNode {
   readonly voters: Voters;
 
   /** @internal Use `join()`. */
-  constructor(parts: NodeParts & { readonly engine: MeshEngine }) {
+  constructor(parts: NodeInit & { readonly engine: MeshEngine }) {
     super(parts);
     this.voters = parts.engine.voters;
   }

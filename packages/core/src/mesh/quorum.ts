@@ -115,7 +115,7 @@ const RULES: Rules<QuorumOptions> = {
   heartbeatMs: ANYTHING,
   electionTimeoutMs: [
     'array',
-    'an array of a shortest and a longest time',
+    'a [min, max] array',
     (value) => Array.isArray(value) && value.length === 2,
   ],
   rankStepMs: /* @__PURE__ */ integer(0),

@@ -2,7 +2,7 @@ import { readMinEpoch } from '../node/min-epoch.ts';
 import type { DoyenNode } from '../node/node.ts';
 import { uid } from '../platform/uid.ts';
 import type { Driver } from './driver.ts';
-import { KeptEpoch } from './kept-epoch.ts';
+import { EpochStorage } from './kept-epoch.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 import type { ResolvedOptions } from './options.ts';
 import { StoredRecord } from './stored-record.ts';
@@ -19,22 +19,22 @@ export function recover(
   if (minEpoch) epochs.push(readMinEpoch(minEpoch, { host: driver.host, signal: lifetime.signal }));
   if (store) {
     const record = new StoredRecord({ store, key: `${cluster}\n${node.id}`, host: driver.host });
-    if ('elect' in election) keepVotes(driver, new VoterStorage(driver, record));
-    else epochs.push(keepEpoch(node, new KeptEpoch(record, driver)));
+    if ('elect' in election) persistVotes(driver, new VoterStorage(driver, record));
+    else epochs.push(persistEpoch(node, new EpochStorage(record, driver)));
   }
   if (epochs.length > 0) void leadAbove(epochs, node, driver);
 }
 
-function keepVotes(driver: Driver, storage: VoterStorage): void {
+function persistVotes(driver: Driver, storage: VoterStorage): void {
   driver.store = (effect) => void storage.write(effect);
   // Drawn in the same task as the instance: a simulation without jitter gives only equal numbers later.
   void storage.restore(uid(driver.host));
 }
 
 /** Stores each epoch that the node hears of; gives the one that was stored before. */
-function keepEpoch({ leadership }: DoyenNode, kept: KeptEpoch): Promise<number> {
-  leadership.addEventListener('change', ({ epoch }) => void kept.raise(epoch));
-  return kept.read();
+function persistEpoch({ leadership }: DoyenNode, storage: EpochStorage): Promise<number> {
+  leadership.addEventListener('change', ({ epoch }) => void storage.raise(epoch));
+  return storage.read();
 }
 
 /** Lets the node lead once all `epochs` are known, above the highest. */
@@ -46,13 +46,17 @@ async function leadAbove(
   try {
     const known = await Promise.all(epochs);
     driver.input((machine) => {
-      const believed = known.filter((epoch) => {
+      const plausible = known.filter((epoch) => {
         return epoch === 0 || machine.checkEpoch(epoch, 'this node does not start above it');
       });
-      machine.election.setMinEpoch(Math.max(0, ...believed));
+      machine.election.setMinEpoch(Math.max(0, ...plausible));
     });
   } catch (error) {
     if (!node.isOver)
-      driver.fault('min-epoch-failed', `this node cannot lead: ${String(error)}`, error);
+      driver.fault(
+        'min-epoch-failed',
+        `This node cannot lead because its minimum epoch could not be read: ${String(error)}`,
+        error,
+      );
   }
 }

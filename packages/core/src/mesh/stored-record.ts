@@ -25,7 +25,7 @@ export class StoredRecord {
   async read(): Promise<Uint8Array | null> {
     const bytes = await this.#timed(this.#store.read(this.#key));
     if (bytes !== null && !(bytes instanceof Uint8Array)) {
-      throw new DoyenError('storage-corrupt', 'the store gave something else than bytes');
+      throw new DoyenError('storage-corrupt', 'store.read() must return a Uint8Array or null.');
     }
     this.#previous = bytes;
     return bytes;
@@ -40,7 +40,7 @@ export class StoredRecord {
   /** Rejects when the store answers too late: the other members have gone on by then. */
   #timed<T>(answer: Promise<T>): Promise<T> {
     const controller = new AbortController();
-    const late = new DoyenError('storage-failed', `no answer within ${STORE_MS} ms`);
+    const late = new DoyenError('storage-failed', `The store timed out after ${STORE_MS} ms.`);
     const cancel = this.#host.timer(() => controller.abort(late), STORE_MS);
     return abortable(answer, controller.signal).finally(cancel);
   }

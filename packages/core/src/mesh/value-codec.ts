@@ -18,7 +18,7 @@ function encode(value: unknown, path: string): Uint8Array {
 function decode(bytes: Uint8Array): unknown {
   const input = decoding.createDecoder(bytes);
   const value = revive(decoding.readAny(input));
-  if (decoding.hasContent(input)) throw new TypeError('bytes after the end');
+  if (decoding.hasContent(input)) throw new TypeError('Malformed value: trailing bytes.');
   return value;
 }
 
@@ -80,13 +80,14 @@ function revive(value: unknown): unknown {
   // These bytes are a part of the message: without a copy the value would keep all of it in memory.
   if (value instanceof Uint8Array) return value.slice();
   if (Array.isArray(value)) return value.map(revive);
-  if (Object.getPrototypeOf(value) !== Object.prototype) throw new TypeError('not a value');
+  if (Object.getPrototypeOf(value) !== Object.prototype)
+    throw new TypeError('Malformed value: unexpected prototype.');
   if (!Object.hasOwn(value, TYPE)) {
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, revive(part)]));
   }
   const { [TYPE]: type, content } = value as Record<string, unknown>;
   const make = typeof type === 'string' && Object.hasOwn(MAKERS, type) && MAKERS[type];
-  if (!make) throw new TypeError('no such type');
+  if (!make) throw new TypeError('Malformed value: unknown type tag.');
   return make(revive(content) as never);
 }
 

@@ -25,7 +25,7 @@ export interface LeadOptions {
 }
 
 /** The caller's work and options, and the functions by which one `lead()` call reports to its node. */
-export interface LeadParts extends Required<Omit<LeadOptions, 'signal'>> {
+export interface LeadContext extends Required<Omit<LeadOptions, 'signal'>> {
   readonly work: Work;
   readonly engine: Engine;
   /** Work does not start until this returns `undefined`. */
@@ -46,8 +46,8 @@ export type WorkEnd = number | null;
 export class Lead {
   /** Whether the work is still running more than `drainMs` after its term ended. */
   #hasOverrun = false;
-  readonly #parts: LeadParts;
-  readonly #over = withResolvers<Rejection | null>();
+  readonly #context: LeadContext;
+  readonly #done = withResolvers<Rejection | null>();
   /** The caller has aborted, the node has left, or the work has failed: the call ends with its work. */
   #isEnding = false;
   #rejection: Rejection | null = null;
@@ -56,13 +56,13 @@ export class Lead {
   /** Of the work that runs: it resolves when that has ended or overrun. */
   #drain: Deferred<void> | null = null;
 
-  constructor(parts: LeadParts) {
-    this.#parts = parts;
+  constructor(context: LeadContext) {
+    this.#context = context;
   }
 
   /** Resolves when the call is over, with the error that its caller gets. */
-  get over(): Promise<Rejection | null> {
-    return this.#over.promise;
+  get done(): Promise<Rejection | null> {
+    return this.#done.promise;
   }
 
   /** Whether overrunning work keeps this call from starting in a new term. */
@@ -89,7 +89,7 @@ export class Lead {
     if (!term || term.signal.aborted) return;
     const drain = this.#drain;
     if (drain) {
-      const { engine, drainMs, overran } = this.#parts;
+      const { engine, drainMs, overran } = this.#context;
       const cancel = engine.host.timer(() => {
         this.#hasOverrun = true;
         drain.resolve();
@@ -106,7 +106,7 @@ export class Lead {
     this.#isEnding = true;
     if (isError) this.#rejection = { error: reason };
     this.interrupt(reason);
-    if (!this.#drain) this.#over.resolve(this.#rejection);
+    if (!this.#drain) this.#done.resolve(this.#rejection);
   }
 
   async #run(term: LeadTerm): Promise<void> {
@@ -117,7 +117,7 @@ export class Lead {
     try {
       await this.#work(term);
     } catch (error) {
-      end = endBy(error, term.signal);
+      end = classifyError(error, term.signal);
       if (end === null) {
         this.#isEnding = true;
         // A caller that has aborted before gets its own reason back, not this error.
@@ -127,13 +127,13 @@ export class Lead {
     this.#drain = null;
     this.#hasOverrun = false;
     drain.resolve();
-    this.#parts.settled(term.epoch, end);
-    if (this.#isEnding) this.#over.resolve(this.#rejection);
+    this.#context.settled(term.epoch, end);
+    if (this.#isEnding) this.#done.resolve(this.#rejection);
   }
 
   /** Work starts only while this node leads, and with older terms shut out (Q7, X2). */
   async #work(term: LeadTerm): Promise<void> {
-    const { engine, fences, recovery, work } = this.#parts;
+    const { engine, fences, recovery, work } = this.#context;
     if (fences.length > 0) {
       const opened = Promise.all(fences.map((fence) => fence.open(term.token)));
       // A fence may never answer: the call then waits no longer than its term lasts.
@@ -159,7 +159,7 @@ interface Rejection {
 /** Two frames: how late work may start once a term is valid again. */
 const RETRY_MS = 33;
 
-function endBy(error: unknown, { aborted, reason }: AbortSignal): WorkEnd {
+function classifyError(error: unknown, { aborted, reason }: AbortSignal): WorkEnd {
   try {
     const { cause, code } = Object(error);
     // Some functions of the platform reject with an AbortError, whose cause is the reason of the signal.

@@ -127,7 +127,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   async waitForLeader(options: { readonly signal?: AbortSignal } = {}): Promise<Member> {
     checkOptions({ signal: SIGNAL }, options, 'waitForLeader()');
     const { signal } = options;
-    this.#throwIfOver(signal);
+    this.#throwIfClosed(signal);
     if (this.current) return this.current;
     const waiter = withResolvers<Member>();
     this.#waiters.add(waiter);
@@ -160,7 +160,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     checkValue('work', work, FUNCTION, 'lead()');
     checkOptions(LEAD_RULES, options, 'lead()');
     const { signal, drainMs = DRAIN_MS, fences = [] } = options;
-    this.#throwIfOver(signal);
+    this.#throwIfClosed(signal);
     const lead = new Lead({
       work,
       drainMs,
@@ -177,7 +177,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     const abort = (): void => lead.stop(signal?.reason, true);
     signal?.addEventListener('abort', abort);
     this.#begin();
-    const rejection = await lead.over;
+    const rejection = await lead.done;
     this.#leads.delete(lead);
     signal?.removeEventListener('abort', abort);
     if (rejection) throw rejection.error;
@@ -317,7 +317,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /** Refuses a call that comes too late. */
-  #throwIfOver(signal: AbortSignal | undefined): void {
+  #throwIfClosed(signal: AbortSignal | undefined): void {
     signal?.throwIfAborted();
     if (this.#closed) throw this.#closed;
     // The engine may have ended before its report of that has had its turn.
@@ -334,7 +334,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     if (!this.#termEpoch)
       throw new DoyenError('not-leader', 'transfer(): this node is not the leader.');
     if (!this.#engine.members.some(({ id, link }) => id === memberId && link !== 'self')) {
-      throw new RangeError(`memberId must name another member, got ${formatValue(memberId)}`);
+      throw new RangeError(
+        `transfer(): memberId must name another member, got ${formatValue(memberId)}`,
+      );
     }
     const isDone = await this.#stepDownWith('transferred', () => this.#engine.transfer(memberId));
     if (isDone === undefined)
@@ -342,7 +344,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     if (!isDone)
       throw new DoyenError(
         'transfer-failed',
-        `transfer(): ${formatValue(memberId)} did not take over. Check that it is a responsive candidate.`,
+        `transfer(): ${formatValue(memberId)} did not take done. Check that it is a responsive candidate.`,
       );
   }
 
@@ -393,7 +395,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
 
 /** The error of a request to a node that has left. */
 export function leftError(): DoyenError {
-  return new DoyenError('left', 'the node has left its cluster');
+  return new DoyenError('left', 'The node has left its cluster. Call join() to create a new one.');
 }
 
 export type LeadershipReport = Extract<

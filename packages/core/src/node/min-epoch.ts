@@ -17,14 +17,16 @@ export async function readMinEpoch(
   const abort = (): void => controller.abort(signal?.reason);
   signal?.addEventListener('abort', abort, { once: true });
   const cancel = host.timer(
-    () => controller.abort(new Error(`minEpoch() gave no answer within ${READ_TIMEOUT_MS} ms`)),
+    () => controller.abort(new Error(`minEpoch() timed out after ${READ_TIMEOUT_MS} ms`)),
     READ_TIMEOUT_MS,
   );
   try {
     const asked = (async () => minEpoch({ signal: controller.signal }))();
     const epoch = await abortable(asked, controller.signal);
     if (Number.isSafeInteger(epoch) && epoch >= 0) return epoch;
-    throw new RangeError(`minEpoch() must give an integer from 0, gave ${formatValue(epoch)}`);
+    throw new RangeError(
+      `minEpoch() must return a non-negative integer, got ${formatValue(epoch)}`,
+    );
   } finally {
     cancel();
     signal?.removeEventListener('abort', abort);

@@ -47,7 +47,7 @@ export interface NodeEventMap {
 }
 
 /** What a node is made of. */
-export interface NodeParts {
+export interface NodeInit {
   readonly cluster: string;
   readonly id: string;
   readonly instance: string;
@@ -77,7 +77,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
    * Starts the engine.
    * @internal Use `join()`.
    */
-  constructor({ cluster, id, instance, engine, signal }: NodeParts) {
+  constructor({ cluster, id, instance, engine, signal }: NodeInit) {
     super();
     this.cluster = cluster;
     this.id = id;

@@ -19,17 +19,19 @@ export function checkPreferVisible(given: PreferVisible | undefined): void {
  */
 export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void {
   const { engine } = node;
-  let sights = new Map<string, Sight>();
+  let observations = new Map<string, Observation>();
   let triedAt = -Infinity;
   let cancel = (): void => undefined;
-  const look = (): void => {
+  const review = (): void => {
     cancel();
     const now = engine.host.now();
-    sights = new Map(node.members.map((member) => [member.instance, see(member, sights, now)]));
-    const own = sights.get(node.instance);
+    observations = new Map(
+      node.members.map((member) => [member.instance, observe(member, observations, now)]),
+    );
+    const own = observations.get(node.instance);
     if (!node.leadership.isSelf || own?.member.visibility !== 'hidden') return;
     const best = longestVisible(
-      [...sights.values()].filter(({ member }) => !node.wouldFailOn(member)),
+      [...observations.values()].filter(({ member }) => !node.wouldFailOn(member)),
     );
     if (!best) return;
     const dueAt = Math.max(own.since + afterMs, best.since + afterMs, triedAt + RETRY_MS);
@@ -38,27 +40,31 @@ export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void
       // When the handover fails, this node leads on.
       node.leadership.transfer(best.member.id).catch(() => undefined);
     }
-    cancel = engine.host.timer(look, now < dueAt ? dueAt - now : RETRY_MS);
+    cancel = engine.host.timer(review, now < dueAt ? dueAt - now : RETRY_MS);
   };
-  for (const type of MEMBER_EVENTS) node.addEventListener(type, look);
-  node.leadership.addEventListener('change', look);
-  look();
+  for (const type of MEMBER_EVENTS) node.addEventListener(type, review);
+  node.leadership.addEventListener('change', review);
+  review();
 }
 
 /** A member, and since when its page has been visible or hidden. */
-interface Sight {
+interface Observation {
   readonly member: Member;
   readonly since: number;
 }
 
-function see(member: Member, before: ReadonlyMap<string, Sight>, now: number): Sight {
+function observe(
+  member: Member,
+  before: ReadonlyMap<string, Observation>,
+  now: number,
+): Observation {
   const last = before.get(member.instance);
   const isSame = last?.member.visibility === member.visibility;
   return { member, since: isSame ? last.since : now };
 }
 
-function longestVisible(sights: readonly Sight[]): Sight | undefined {
-  return sights
+function longestVisible(observations: readonly Observation[]): Observation | undefined {
+  return observations
     .filter(({ member }) => member.visibility === 'visible')
     .filter(({ member }) => member.candidate && member.status === 'alive')
     .sort((a, b) => a.since - b.since)[0];

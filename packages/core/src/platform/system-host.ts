@@ -5,13 +5,13 @@ import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
 /** The surroundings of a page, a worker or a Node process. Nothing is touched before it is used. */
 export function systemHost(): Host {
-  let tell: (kind: Lifecycle) => void = () => undefined;
+  let notify: (kind: Lifecycle) => void = () => undefined;
   return {
     now: sleepAwareClock(
       () => performance.now(),
       () => Date.now(),
       // The node may read the clock in the middle of its work, so it is told after that.
-      () => queueMicrotask(() => tell('resume')),
+      () => queueMicrotask(() => notify('resume')),
     ),
     wallNow: () => Date.now(),
     random,
@@ -21,7 +21,7 @@ export function systemHost(): Host {
       return () => clearTimeout(id);
     },
     watchLifecycle: (listener, signal) => {
-      tell = listener;
+      notify = listener;
       watchLifecycle(listener, signal);
     },
   };
@@ -37,7 +37,7 @@ export function systemHost(): Host {
 export function sleepAwareClock(
   monotonic: () => number,
   wall: () => number,
-  slept: () => void = () => undefined,
+  onSleep: () => void = () => undefined,
 ): () => number {
   let aheadMs = wall() - monotonic();
   let asleepMs = 0;
@@ -47,7 +47,7 @@ export function sleepAwareClock(
     aheadMs += gapMs;
     if (gapMs > MIN_SLEEP_MS) {
       asleepMs += gapMs;
-      slept();
+      onSleep();
     }
     return now + asleepMs;
   };

@@ -16,7 +16,13 @@ import { randomKey } from '../platform/random-key.ts';
 export function browserKey(): Promise<string> {
   return new Promise((resolve, reject) => {
     const refuse = (cause: unknown) =>
-      reject(new DoyenError('unsupported', 'browserKey: nothing can be kept here.', { cause }));
+      reject(
+        new DoyenError(
+          'unsupported',
+          'browserKey() requires IndexedDB, which is missing or blocked.',
+          { cause },
+        ),
+      );
     try {
       // Not version 1: other code that looks into a database of this name makes an empty one of that.
       const request = indexedDB.open('doyen-browser-key', 2);

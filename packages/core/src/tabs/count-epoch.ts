@@ -5,7 +5,7 @@
 export function countEpoch(above: number): Promise<number> {
   return new Promise((resolve, reject) => {
     // Browsers have had faults by which a request is never answered.
-    setTimeout(() => reject(new Error('IndexedDB does not answer')), ANSWER_MS);
+    setTimeout(() => reject(new Error('The IndexedDB request timed out.')), ANSWER_MS);
     const opening = indexedDB.open(STORE, VERSION);
     opening.onupgradeneeded = () => {
       opening.result.createObjectStore(STORE, { autoIncrement: true });

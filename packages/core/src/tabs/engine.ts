@@ -25,20 +25,23 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   readonly lifetime = new AbortController();
   #listener!: EngineListener;
   readonly #events: EventQueue<EngineEvent>;
-  #told: { readonly leader: Member | null; readonly epoch: number } = { leader: null, epoch: 0 };
+  #published: { readonly leader: Member | null; readonly epoch: number } = {
+    leader: null,
+    epoch: 0,
+  };
   /** Until then this tab lets others lead. */
-  #restUntil = 0;
+  #cooldownUntil = 0;
   /** Until then this tab lets others lead, also once one has led, as a fence has refused it (X4). */
   #fencedUntil = 0;
   #wasFenced = false;
   /** When a leader was last heard. */
-  #ledAt: number;
+  #leaderSeenAt: number;
   /** Doubled with each theft that brought no leader: tabs that steal often keep each other from leading. */
-  #patienceMs: number;
+  #stealBackoffMs: number;
   readonly #ownHangTimeoutMs: number;
   readonly #heartbeatMs: number;
   /** Until then this tab waits whether its last theft of the locks brings a leader. */
-  #triedUntil = 0;
+  #nextStealAt = 0;
   /** The leader waits for this tab to take the lead. */
   #isChosen = false;
   /** This tab last stole the lock from a tab that had never introduced itself. */
@@ -50,9 +53,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.host = browser;
     this.#events = new EventQueue(browser, (event) => this.#listener(event));
     this.#ownHangTimeoutMs = hangTimeoutMs;
-    this.#patienceMs = hangTimeoutMs;
-    this.#heartbeatMs = Math.min(BEAT_MS, hangTimeoutMs / 6);
-    this.#ledAt = browser.now();
+    this.#stealBackoffMs = hangTimeoutMs;
+    this.#heartbeatMs = Math.min(HEARTBEAT_MS, hangTimeoutMs / 6);
+    this.#leaderSeenAt = browser.now();
     this.#presence = new Presence(browser, root, self, this);
     this.#lock = new LeaderLock(browser, root, this, hangTimeoutMs);
   }
@@ -68,7 +71,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   get epoch(): number {
-    return this.#lock.minEpoch;
+    return this.#lock.highestEpoch;
   }
 
   validUntil(): number {
@@ -93,18 +96,18 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   keepAlive(): void {
-    this.awake();
+    this.detectStall();
     if (this.#lock.epoch) this.#presence.pushHeartbeats(1.5 * this.#heartbeatMs);
   }
 
   start(listener: EngineListener): void {
     this.#listener = listener;
     this.host.onfault = (code, message) => this.fault(code, message);
-    this.host.watchPage((event) => this.#pageChanged(event), this.lifetime.signal);
+    this.host.watchPage((event) => this.#onPageEvent(event), this.lifetime.signal);
     this.#presence.open();
     this.#lock.queue();
-    this.host.timer(() => this.complete(), ANSWER_MS);
-    this.#beat();
+    this.host.timer(() => this.onDiscoveryComplete(), ANSWER_MS);
+    this.#heartbeat();
   }
 
   async leave(): Promise<void> {
@@ -112,15 +115,15 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   resign(): void {
-    this.#restUntil = this.#queueLater();
+    this.#cooldownUntil = this.#queueLater();
     this.#lock.release('resigned');
   }
 
   /** Has this tab ask for the lead again after a while; gives when. */
   #queueLater(): number {
     // Browsers fire some timers a little early, when this tab could not ask yet.
-    this.host.timer(() => this.#lock.queue(), REST_MS + 50);
-    return this.host.now() + REST_MS;
+    this.host.timer(() => this.#lock.queue(), COOLDOWN_MS + 50);
+    return this.host.now() + COOLDOWN_MS;
   }
 
   async transfer(memberId: string): Promise<boolean> {
@@ -144,11 +147,11 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   fenced(highestEpoch: number): void {
     // A fence that is far ahead has outlived the count of this browser. One that is a little ahead, and refuses again,
     // is probably used by another browser: the two must not take it from each other all the time.
-    const isClose = highestEpoch < this.epoch + FENCED_CLOSE;
-    if (isClose && this.#wasFenced) this.#restUntil = this.#fencedUntil = this.#queueLater();
+    const isClose = highestEpoch < this.epoch + CONTENDED_EPOCH_GAP;
+    if (isClose && this.#wasFenced) this.#cooldownUntil = this.#fencedUntil = this.#queueLater();
     this.#wasFenced = true;
     // The fence knows of this term's epoch, or of a higher one.
-    this.#lock.hear(Math.max(highestEpoch, this.epoch + 1), 'fenced');
+    this.#lock.observeEpoch(Math.max(highestEpoch, this.epoch + 1), 'fenced');
   }
 
   confirm(): Promise<boolean> {
@@ -181,18 +184,18 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   get isEligible(): boolean {
     const { self, isOpen } = this.#presence;
-    return mayLead(self) && isOpen && this.hasMinEpoch && this.host.now() >= this.#restUntil;
+    return mayLead(self) && isOpen && this.hasMinEpoch && this.host.now() >= this.#cooldownUntil;
   }
 
-  began(epoch: number): void {
+  onTermStart(epoch: number): void {
     this.#listener({ type: 'termstart', epoch });
-    this.#ledBy('elected');
+    this.#onLeader('elected');
     // The work has begun before this: it wakes the other tabs, which then compete for the processor.
     this.#presence.announce();
-    this.complete();
+    this.onDiscoveryComplete();
   }
 
-  ended(epoch: number, reason: TermEndReason): void {
+  onTermEnd(epoch: number, reason: TermEndReason): void {
     // The signals of the term abort before another tab or listener hears of its end.
     this.#listener({ type: 'termend', epoch, reason });
     // When this tab leaves, its goodbye tells the others.
@@ -201,12 +204,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   fault(code: FaultCode, message: string, cause?: unknown): void {
-    this.tell({ type: 'fault', code, message, cause });
+    this.emit({ type: 'fault', code, message, cause });
   }
 
   // What the other tabs tell.
 
-  get lead(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'> {
+  get leaderStatus(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'> {
     return {
       epoch: this.epoch,
       leads: this.#lock.epoch > 0,
@@ -214,39 +217,39 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     };
   }
 
-  met(peer: Peer, { epoch }: HereMessage): void {
-    this.#lock.hear(epoch);
+  onAnnouncement(peer: Peer, { epoch }: HereMessage): void {
+    this.#lock.observeEpoch(epoch);
     if (peer !== this.#leadingPeer) return this.#publish('vacated');
     const isHandedOver = this.#handover?.to === peer;
-    this.#ledBy(isHandedOver ? 'transferred' : 'elected');
+    this.#onLeader(isHandedOver ? 'transferred' : 'elected');
     if (isHandedOver) this.#handover?.done(true);
     this.#lock.queue();
   }
 
-  chosen(by: Peer, isChosen: boolean): void {
+  onHandover(by: Peer, isChosen: boolean): void {
     if (by !== this.#leadingPeer) return;
     this.#isChosen = isChosen;
     if (!isChosen) return;
-    this.#restUntil = 0;
+    this.#cooldownUntil = 0;
     this.#lock.steal(() => this.#isChosen);
   }
 
-  gone(peer: Peer, reason: 'leave' | 'gone'): void {
+  onPeerGone(peer: Peer, reason: 'leave' | 'gone'): void {
     if (this.#handover?.to === peer) this.#handover.done(false);
     this.#publish(reason);
   }
 
-  failed(code: FailureCode, message: string): void {
+  onFailure(code: FailureCode, message: string): void {
     this.#end('failed', { code, message });
   }
 
-  complete(): void {
+  onDiscoveryComplete(): void {
     if (this.state === 'joining') this.#enter('joined');
-    this.tell({ type: 'introduced' });
+    this.emit({ type: 'introduced' });
   }
 
   /** Reports events one after the other: an event that a listener causes waits for the current one. */
-  tell(event: EngineEvent): void {
+  emit(event: EngineEvent): void {
     this.#events.push(event);
     this.#events.flush();
   }
@@ -257,32 +260,32 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     return [...this.#presence.peers].find(({ here }) => here?.leads && here.epoch === this.epoch);
   }
 
-  #ledBy(reason: ChangeReason): void {
-    this.#led();
-    this.#restUntil = this.#fencedUntil;
+  #onLeader(reason: ChangeReason): void {
+    this.#markLeaderAlive();
+    this.#cooldownUntil = this.#fencedUntil;
     this.#publish(reason);
   }
 
   /** Notes that there is a leader, and that it answers. */
-  #led(): void {
-    this.#ledAt = this.host.now();
-    this.#patienceMs = this.#ownHangTimeoutMs;
+  #markLeaderAlive(): void {
+    this.#leaderSeenAt = this.host.now();
+    this.#stealBackoffMs = this.#ownHangTimeoutMs;
   }
 
   /** Tells of a change of the leader or of its epoch, once. */
   #publish(reason: ChangeReason): void {
     const { leader, epoch } = this;
-    const { leader: previous, epoch: epochTold } = this.#told;
+    const { leader: previous, epoch: previousEpoch } = this.#published;
     const isSame = leader?.instance === previous?.instance;
-    if (isSame && (leader === null || epoch === epochTold)) return;
-    this.#told = { leader, epoch };
-    this.tell({ type: 'change', leader, epoch, previous, reason });
+    if (isSame && (leader === null || epoch === previousEpoch)) return;
+    this.#published = { leader, epoch };
+    this.emit({ type: 'change', leader, epoch, previous, reason });
     this.#presence.watch(this.#leadingPeer);
   }
 
   /** Lets this tab lead, above the epoch that the application has named. */
   leadAbove(minEpoch: number): void {
-    this.#lock.hear(minEpoch);
+    this.#lock.observeEpoch(minEpoch);
     this.hasMinEpoch = true;
     // A leader below that epoch steps down, and somebody leads above it.
     this.#presence.announce();
@@ -291,51 +294,52 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   // Whether the leader hangs.
 
-  #beat(): void {
+  #heartbeat(): void {
     if (this.lifetime.signal.aborted) return;
     this.#check();
-    this.host.timer(() => this.#beat(), this.#heartbeatMs);
+    this.host.timer(() => this.#heartbeat(), this.#heartbeatMs);
   }
 
   #check(): void {
-    this.awake();
+    this.detectStall();
     // A browser may refuse this tab its channels for good: opening them again without a pause would be a storm.
     if (this.#presence.self.status === 'alive' && !this.#presence.isOpen) {
       this.#presence.open();
       this.#lock.queue();
     }
     const at = this.host.now();
-    if (this.#lock.epoch) this.#led();
+    if (this.#lock.epoch) this.#markLeaderAlive();
     const leader = this.#leadingPeer;
     if (leader?.post({ type: 'ping', at })) leader.pingedAt = Math.min(leader.pingedAt, at);
     this.#presence.watch(this.#isSilent(QUIET_MS) ? undefined : this.#leadingPeer);
     const rank = this.#rank;
-    const isDue = at >= this.#triedUntil && this.#isSilent(this.#hangTimeoutMs + rank * BEAT_MS);
+    const isDue =
+      at >= this.#nextStealAt && this.#isSilent(this.#hangTimeoutMs + rank * HEARTBEAT_MS);
     if (!isDue || !this.isEligible || this.#presence.mayBeLedByOtherVersion) return;
-    this.#triedUntil = at + (1 + rank) * this.#patienceMs;
-    this.#patienceMs *= 2;
+    this.#nextStealAt = at + (1 + rank) * this.#stealBackoffMs;
+    this.#stealBackoffMs *= 2;
     this.#hasDeposedUnknownTab = !leader;
     this.#lock.steal(() => this.#isSilent(this.#hangTimeoutMs));
   }
 
-  awake(): void {
-    this.#lock.awake();
+  detectStall(): void {
+    this.#lock.detectStall();
   }
 
   /** After a standstill this tab gives the leader time to answer before it takes it for one that hangs. */
-  stalled(): void {
+  onStall(): void {
     for (const peer of this.#presence.peers) peer.pingedAt = Infinity;
-    this.#ledAt = this.host.now();
+    this.#leaderSeenAt = this.host.now();
   }
 
-  heard(peer: Peer): void {
+  onMessage(peer: Peer): void {
     peer.pingedAt = Infinity;
-    if (peer === this.#leadingPeer) this.#led();
+    if (peer === this.#leadingPeer) this.#markLeaderAlive();
   }
 
   /** No leader answers: it hangs, or there is none. One that hangs may never have answered this tab. */
   #isSilent(forMs: number): boolean {
-    return this.host.now() >= this.#ledAt + forMs;
+    return this.host.now() >= this.#leaderSeenAt + forMs;
   }
 
   /** The leader relies on its own timeout to decide when it is safe, so a follower never undercuts it. */
@@ -352,7 +356,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   // The page.
 
-  #pageChanged(event: PageEvent): void {
+  #onPageEvent(event: PageEvent): void {
     if (event === 'tick') this.#check();
     else if (event === 'pagehide') this.#end('left');
     else if (event === 'hidden' || event === 'visible') {
@@ -363,7 +367,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
       this.#lock.release('frozen');
       if (event === 'cached') this.#presence.hide();
     } else if (this.#presence.self.status !== 'alive') {
-      this.awake();
+      this.detectStall();
       this.#presence.open();
       this.#presence.change({ status: 'alive' });
       this.#lock.queue();
@@ -382,7 +386,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   #enter(state: NodeState, error?: { code: FailureCode; message: string }): void {
     const previous = this.state;
     this.state = state;
-    this.tell({ type: 'statechange', state, previous, error });
+    this.emit({ type: 'statechange', state, previous, error });
   }
 }
 
@@ -395,11 +399,11 @@ export const DEFAULT_HANG_TIMEOUT_MS = 3000;
 /** A leader that answers nothing for so long may have ended while no other tab can lead and say so. */
 const QUIET_MS = 1000;
 /** How often a tab asks the leader whether it answers, and how long it lets an older one go first. */
-const BEAT_MS = 500;
+const HEARTBEAT_MS = 500;
 /** So long a leader that resigned, or that a fence has refused, lets others lead. */
-const REST_MS = 10_000;
+const COOLDOWN_MS = 10_000;
 /** Browsers that take a fence from each other are fewer epochs apart. */
-const FENCED_CLOSE = 16;
+const CONTENDED_EPOCH_GAP = 16;
 /** What a handover may take before the leader leads on. */
 const HANDOVER_MS = 5000;
 /** Tabs answer in milliseconds, busy ones a little later, frozen ones not at all. */

@@ -111,7 +111,11 @@ async function awaitMinEpoch(engine: TabsEngine, minEpoch: Promise<number>): Pro
     if (engine.lifetime.signal.aborted) return;
     // The others must not hand the lead over to this tab.
     engine.setCandidacy(false);
-    engine.fault('min-epoch-failed', `this node cannot lead: ${error}`, error);
+    engine.fault(
+      'min-epoch-failed',
+      `This node cannot lead because minEpoch() failed: ${error}`,
+      error,
+    );
   }
 }
 

@@ -12,9 +12,9 @@ export interface LeaderLockListener {
   /** Whether this tab has asked another one to take the lock away. */
   readonly isHandingOver: boolean;
   /** Nothing has run here for so long that this tab knows nothing of the others. */
-  stalled(): void;
-  began(epoch: number): void;
-  ended(epoch: number, reason: TermEndReason): void;
+  onStall(): void;
+  onTermStart(epoch: number): void;
+  onTermEnd(epoch: number, reason: TermEndReason): void;
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
@@ -29,12 +29,12 @@ export class LeaderLock {
   /** Epoch of this tab's term; 0 while it does not lead. */
   epoch = 0;
   /** The highest epoch that this tab has heard of. */
-  minEpoch = 0;
+  highestEpoch = 0;
   readonly #browser: Browser;
   readonly #root: string;
   readonly #tab: LeaderLockListener;
   /** This tab aborts it to withdraw its requests and to give back its locks, until it asks again. */
-  #turn = new AbortController();
+  #attempt = new AbortController();
   #ranAt: number;
   /** This tab led and stood still: the browser has not answered yet whether another tab leads now. */
   #isInDoubt = false;
@@ -51,7 +51,7 @@ export class LeaderLock {
     this.#root = root;
     this.#tab = tab;
     this.#ranAt = browser.now();
-    this.#turn.abort();
+    this.#attempt.abort();
   }
 
   /**
@@ -66,7 +66,7 @@ export class LeaderLock {
 
   /** Goes to the end of the line, unless this tab is in it. */
   queue(): void {
-    if (!this.#isAsking) this.#ask(() => false);
+    if (!this.#isRequesting) this.#request(() => false);
   }
 
   /**
@@ -75,15 +75,15 @@ export class LeaderLock {
    * gives `false`, this tab waits as the next in line.
    */
   steal(isDue: () => boolean): void {
-    if (this.epoch === 0) this.#ask(isDue);
+    if (this.epoch === 0) this.#request(isDue);
   }
 
   /** Gives both locks back, or the place in the line, within this very task. */
   release(reason: TermEndReason): void {
     const { epoch } = this;
     this.epoch = 0;
-    if (epoch > 0) this.#tab.ended(epoch, reason);
-    this.#turn.abort();
+    if (epoch > 0) this.#tab.onTermEnd(epoch, reason);
+    this.#attempt.abort();
   }
 
   /**
@@ -91,13 +91,13 @@ export class LeaderLock {
    * lock back, so that the next leader is above it. An epoch that no cluster can have reached is a
    * fault, and changes nothing (E11).
    */
-  hear(epoch: number, reason: TermEndReason = 'higher-epoch'): void {
+  observeEpoch(epoch: number, reason: TermEndReason = 'higher-epoch'): void {
     if (epoch !== 0 && !isPlausibleEpoch(epoch, this.#browser.wallNow()))
       return this.#tab.fault(
         'epoch-out-of-reach',
         `Ignored epoch ${epoch}: no cluster can have reached it.`,
       );
-    this.minEpoch = Math.max(this.minEpoch, epoch);
+    this.highestEpoch = Math.max(this.highestEpoch, epoch);
     if (this.epoch > 0 && this.epoch < epoch) this.#lost(reason);
   }
 
@@ -106,18 +106,18 @@ export class LeaderLock {
    * stood still. So after a standstill this tab gives up its place in the line or, if it led, asks the
    * browser whether it still leads. Gives whether it has stood still.
    */
-  awake(): boolean {
+  detectStall(): boolean {
     const now = this.#browser.now();
     const isLate = now - this.#ranAt >= this.#stallMs;
     this.#ranAt = now;
     if (isLate) {
       this.#resumedAt = now;
-      this.#tab.stalled();
+      this.#tab.onStall();
     }
     if (isLate && this.epoch > 0) {
       this.#isInDoubt = true;
       void this.confirm();
-    } else if (isLate && this.#isAsking) this.#lost('stalled');
+    } else if (isLate && this.#isRequesting) this.#lost('stalled');
     return isLate;
   }
 
@@ -127,7 +127,7 @@ export class LeaderLock {
     if (epoch === 0) return false;
     const { held = [] } = await this.#browser.locks.query().catch((): LockManagerSnapshot => ({}));
     // This tab stood still while it waited, so the answer may be old.
-    if (this.awake()) return this.confirm();
+    if (this.detectStall()) return this.confirm();
     if (this.epoch !== epoch) return false;
     const holder = (name: string) => held.find((lock) => lock.name === name)?.clientId;
     const isHeld = holder(`${this.#root}leader`) === (holder(this.#tab.ownLock) ?? null);
@@ -136,62 +136,64 @@ export class LeaderLock {
     return isHeld;
   }
 
-  get #isAsking(): boolean {
-    return !this.#turn.signal.aborted;
+  get #isRequesting(): boolean {
+    return !this.#attempt.signal.aborted;
   }
 
-  #ask(isTheft: () => boolean): void {
+  #request(shouldSteal: () => boolean): void {
     if (!this.#tab.isEligible) return;
-    this.#turn.abort();
-    this.#turn = new AbortController();
-    const turn = this.#turn.signal;
+    this.#attempt.abort();
+    this.#attempt = new AbortController();
+    const attempt = this.#attempt.signal;
     // A request that steals takes no signal: the browser grants it at once.
-    const how = () => (isTheft() ? { steal: true } : { signal: turn });
+    const lockOptions = () => (shouldSteal() ? { steal: true } : { signal: attempt });
     this.#browser.locks
-      .request(`${this.#root}next`, how(), () => this.#next(turn, how))
+      .request(`${this.#root}next`, lockOptions(), () => this.#next(attempt, lockOptions))
       .catch((error: Error) => {
         // A leader has given `next` back already, so only a tab that waits can lose it.
-        if (!turn.aborted && this.epoch === 0) this.#retry(error);
+        if (!attempt.aborted && this.epoch === 0) this.#retry(error);
       });
   }
 
   /** This tab is next in line. */
-  async #next(turn: AbortSignal, how: () => LockOptions): Promise<void> {
-    while (this.#isOn(turn)) {
-      const epoch = await this.#count();
+  async #next(attempt: AbortSignal, lockOptions: () => LockOptions): Promise<void> {
+    while (this.#isCurrent(attempt)) {
+      const epoch = await this.#reserveEpoch();
       // This tab may have asked anew meanwhile, and may lead by now.
-      if (epoch === null) return turn.aborted ? undefined : this.#pause();
-      if (this.#isOn(turn) && (await this.#lead(epoch, turn, how))) return;
+      if (epoch === null) return attempt.aborted ? undefined : this.#pause();
+      if (this.#isCurrent(attempt) && (await this.#lead(epoch, attempt, lockOptions))) return;
     }
   }
 
   /** Waits for the lock of the leader. False when a higher epoch has come up meanwhile. */
-  #lead(epoch: number, turn: AbortSignal, how: () => LockOptions): Promise<boolean> {
+  #lead(epoch: number, attempt: AbortSignal, lockOptions: () => LockOptions): Promise<boolean> {
     return new Promise((resolve) => {
-      turn.addEventListener('abort', () => resolve(false));
+      attempt.addEventListener('abort', () => resolve(false));
       const granted = async (): Promise<void> => {
         // WebKit tells of the loss of `next` only after this callback has begun.
         await null;
-        if (!this.#isOn(turn) || epoch <= this.minEpoch) return resolve(false);
+        if (!this.#isCurrent(attempt) || epoch <= this.highestEpoch) return resolve(false);
         // Made before `began()`, which may end the term within the call.
-        const ended = new Promise((end) => turn.addEventListener('abort', end));
-        this.epoch = this.minEpoch = epoch;
+        const ended = new Promise((end) => attempt.addEventListener('abort', end));
+        this.epoch = this.highestEpoch = epoch;
         this.#isInDoubt = false;
-        this.#tab.began(epoch);
+        this.#tab.onTermStart(epoch);
         resolve(true);
         await ended;
       };
-      this.#browser.locks.request(`${this.#root}leader`, how(), granted).catch((error: Error) => {
-        if (turn.aborted) return;
-        if (this.epoch === epoch) this.#robbed();
-        else this.#retry(error);
-      });
+      this.#browser.locks
+        .request(`${this.#root}leader`, lockOptions(), granted)
+        .catch((error: Error) => {
+          if (attempt.aborted) return;
+          if (this.epoch === epoch) this.#onStolen();
+          else this.#retry(error);
+        });
     });
   }
 
   /** Another tab leads next: on request, after a stall of this one, or against the rules. */
-  #robbed(): void {
-    this.awake();
+  #onStolen(): void {
+    this.detectStall();
     // Another tab may have decided to take the lock just before it heard this one again.
     const hasStalled = this.#isInDoubt || this.#browser.now() < this.#resumedAt + this.#stallMs;
     const isExpected = hasStalled || this.#tab.isHandingOver;
@@ -223,9 +225,9 @@ export class LeaderLock {
    * Stores the next epoch, and gives it. Gives `null` when the browser cannot store it, so that another
    * tab tries. When that fails twice in a row, this tab leads all the same, since one tab has to.
    */
-  async #count(): Promise<number | null> {
+  async #reserveEpoch(): Promise<number | null> {
     try {
-      const epoch = await this.#browser.count(this.minEpoch);
+      const epoch = await this.#browser.count(this.highestEpoch);
       this.#hasFailed = false;
       return epoch;
     } catch (error) {
@@ -236,13 +238,13 @@ export class LeaderLock {
       );
       const isAgain = this.#hasFailed;
       this.#hasFailed = true;
-      return isAgain ? this.minEpoch + 1 : null;
+      return isAgain ? this.highestEpoch + 1 : null;
     }
   }
 
-  #isOn(turn: AbortSignal): boolean {
-    this.awake();
-    return !turn.aborted;
+  #isCurrent(attempt: AbortSignal): boolean {
+    this.detectStall();
+    return !attempt.aborted;
   }
 }
 

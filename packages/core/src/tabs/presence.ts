@@ -16,22 +16,22 @@ import { Peer } from './peer.ts';
 /** {@link Presence} reports to this. */
 export interface PresenceListener {
   /** What this tab says of the lead. */
-  readonly lead: Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'>;
+  readonly leaderStatus: Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'>;
   /** Called first in each callback of the browser. */
-  awake(): void;
+  detectStall(): void;
   /** Any message of another tab came. */
-  heard(peer: Peer): void;
+  onMessage(peer: Peer): void;
   /** Another tab has said something of itself, and so of the lead. */
-  met(peer: Peer, here: HereMessage): void;
+  onAnnouncement(peer: Peer, here: HereMessage): void;
   /** Another tab hands the lead over to this one, or has given that up. */
-  chosen(by: Peer, isChosen: boolean): void;
-  gone(peer: Peer, reason: 'leave' | 'gone'): void;
+  onHandover(by: Peer, isChosen: boolean): void;
+  onPeerGone(peer: Peer, reason: 'leave' | 'gone'): void;
   /** All tabs that are there have answered. */
-  complete(): void;
+  onDiscoveryComplete(): void;
   /** This tab cannot be a member any more. */
-  failed(code: FailureCode, message: string): void;
+  onFailure(code: FailureCode, message: string): void;
   fault(code: FaultCode, message: string, cause?: unknown): void;
-  tell(event: EngineEvent): void;
+  emit(event: EngineEvent): void;
 }
 
 /**
@@ -61,14 +61,14 @@ export class Presence {
   #release = (): void => undefined;
   #hasFound = false;
   /** The epoch that this tab has named last. */
-  #toldEpoch = 0;
+  #announcedEpoch = 0;
 
   constructor(browser: Browser, root: string, self: Member, listener: PresenceListener) {
     this.#browser = browser;
     this.#root = root;
     this.self = Object.freeze(self);
     this.#listener = listener;
-    this.#list();
+    this.#updateMembers();
   }
 
   /** Whether every tab that holds a liveness lock has introduced itself. */
@@ -82,7 +82,7 @@ export class Presence {
 
   /** Whether an open tab of another version may be the leader. It cannot answer pings, so it would look hung. */
   get mayBeLedByOtherVersion(): boolean {
-    const { epoch } = this.#listener.lead;
+    const { epoch } = this.#listener.leaderStatus;
     if ([...this.peers].some(({ here }) => here?.leads && here.epoch === epoch)) return false;
     return [...this.#incompatible.values()].some(({ signal }) => !signal.aborted);
   }
@@ -102,7 +102,7 @@ export class Presence {
     this.openedAt = this.#browser.now();
     this.#hasFound = false;
     // Open before another tab can find this one.
-    const lobby = this.#listen('all', (call) => this.#called(call));
+    const lobby = this.#listen('all', (hello) => this.#onHello(hello));
     this.#lobby = lobby;
     const held = async (): Promise<void> => {
       // Closed before the lock was granted.
@@ -110,8 +110,8 @@ export class Presence {
       const released = new Promise<void>((release) => {
         this.#release = release;
       });
-      this.#call();
-      await this.#lookAround();
+      this.#broadcastHello();
+      await this.#discoverPeers();
       await released;
     };
     this.#browser.locks.request(this.lockName, held).catch((error: unknown) => {
@@ -122,7 +122,7 @@ export class Presence {
   /** The page goes into the cache, and will meet the others anew when it is back. */
   hide(): void {
     // The page may come back, so it says no goodbye. The others learn by its lock that it is gone.
-    for (const peer of this.peers) this.#gone(peer, 'gone');
+    for (const peer of this.peers) this.#removePeer(peer, 'gone');
     this.close();
   }
 
@@ -136,14 +136,14 @@ export class Presence {
     this.peers.clear();
     for (const watch of this.#incompatible.values()) watch.abort();
     this.#incompatible.clear();
-    this.#list();
+    this.#updateMembers();
     lobby.close();
     this.#release();
   }
 
   /** Tells every other tab what this one says of itself and of the lead. */
   announce(): void {
-    this.#toldEpoch = this.#listener.lead.epoch;
+    this.#announcedEpoch = this.#listener.leaderStatus.epoch;
     this.#post(this.#here());
   }
 
@@ -172,16 +172,16 @@ export class Presence {
   change(patch: Partial<TabRecord>): void {
     const incarnation = this.self.incarnation + 1;
     this.self = Object.freeze({ ...this.self, ...patch, incarnation });
-    this.#list();
+    this.#updateMembers();
     this.announce();
-    this.#listener.tell({ type: 'memberupdate', member: this.self });
+    this.#listener.emit({ type: 'memberupdate', member: this.self });
   }
 
   /** Gives the worst result; `dropped` also when no such member is there. */
   send({ to, ...message }: OutgoingMessage): SendResult {
     // The others hear that this tab leads before they hear anything else of it.
-    const { leads, epoch } = this.#listener.lead;
-    if (leads && epoch > this.#toldEpoch) this.announce();
+    const { leads, epoch } = this.#listener.leaderStatus;
+    if (leads && epoch > this.#announcedEpoch) this.announce();
     const results = [...this.peers]
       .filter(({ member }) => member && (to === null || member.id === to))
       .map((peer) => peer.send({ type: 'data', ...message }));
@@ -189,13 +189,13 @@ export class Presence {
     return results.includes('queued') ? 'queued' : (results[0] ?? 'dropped');
   }
 
-  #list(): void {
+  #updateMembers(): void {
     const members = [this.self, ...[...this.peers].flatMap(({ member }) => member ?? [])];
     this.members = Object.freeze(members.sort((a, b) => (a.id < b.id ? -1 : 1)));
   }
 
   #here(): HereMessage {
-    return { type: 'here', record: this.self, ...this.#listener.lead };
+    return { type: 'here', record: this.self, ...this.#listener.leaderStatus };
   }
 
   #post(message: Message): void {
@@ -206,30 +206,30 @@ export class Presence {
     return `${this.#root}alive/${seat}`;
   }
 
-  #listen(name: string, heard: (data: unknown) => void): TabChannel {
+  #listen(name: string, onMessage: (data: unknown) => void): TabChannel {
     const channel = this.#browser.openChannel(this.#root + name);
     channel.onmessage = ({ data }) => {
-      this.#listener.awake();
-      heard(data);
+      this.#listener.detectStall();
+      onMessage(data);
     };
     return channel;
   }
 
   /** Calls all tabs, or asks the one of a seat whether it lives although its lock is free. */
-  #call(asked?: string): void {
+  #broadcastHello(probedSeat?: string): void {
     try {
-      this.#lobby?.postMessage([VERSION, this.#seat, asked, this.#browser.now()]);
+      this.#lobby?.postMessage([VERSION, this.#seat, probedSeat, this.#browser.now()]);
     } catch (error) {
       this.#lost('channel-failed', error);
     }
   }
 
-  #called(call: unknown): void {
+  #onHello(hello: unknown): void {
     // Other code of the same origin may have put anything on the channel.
-    const [version, seat, asked, ageMs] = Array.isArray(call) ? call : [];
-    if (typeof seat !== 'string' || (asked && asked !== this.#seat)) return;
-    if (asked) void this.#unseen(seat, ageMs).catch(() => undefined);
-    else if (version === VERSION) this.#meet(seat);
+    const [version, seat, probedSeat, ageMs] = Array.isArray(hello) ? hello : [];
+    if (typeof seat !== 'string' || (probedSeat && probedSeat !== this.#seat)) return;
+    if (probedSeat) void this.#onProbe(seat, ageMs).catch(() => undefined);
+    else if (version === VERSION) this.#connect(seat);
     else if (!this.#incompatible.has(seat)) this.#watchIncompatible(seat);
   }
 
@@ -240,7 +240,7 @@ export class Presence {
     this.#browser.locks
       .request(this.#lockOf(seat), { mode: 'shared', signal: watch.signal }, () => watch.abort())
       .catch(() => undefined);
-    this.#call();
+    this.#broadcastHello();
     if (this.#incompatible.size > 1) return;
     this.#listener.fault(
       'other-version',
@@ -252,26 +252,26 @@ export class Presence {
    * Another tab does not see the lock of this one: the data of the site were cleared, and pages loaded since then have
    * other locks than those from before. The older page ends, as it would lead beside the leader of all new ones.
    */
-  async #unseen(by: string, ageMs: number): Promise<void> {
+  async #onProbe(by: string, ageMs: number): Promise<void> {
     const { lockName } = this;
     const { held = [] } = await this.#browser.locks.query();
     // Other code may have stolen the lock: this tab then takes a new seat.
     const isOwn = held.some(({ name, mode }) => name === lockName && mode === 'exclusive');
     if (!isOwn || lockName !== this.lockName) return;
     if (ageMs < this.#browser.now())
-      this.#listener.failed(
+      this.#listener.onFailure(
         'storage-cleared',
         'Site data was cleared, so newer tabs cannot see this one. Reload the page.',
       );
-    else this.#call(by);
+    else this.#broadcastHello(by);
   }
 
   /** Finds the other tabs by their locks, so that a tab that is alone knows it at once. */
-  async #lookAround(): Promise<void> {
+  async #discoverPeers(): Promise<void> {
     const { held = [] } = await this.#browser.locks.query();
     const prefix = this.#lockOf('');
     for (const { name = '' } of held) {
-      if (name.startsWith(prefix)) this.#meet(name.slice(prefix.length));
+      if (name.startsWith(prefix)) this.#connect(name.slice(prefix.length));
     }
     this.#hasFound = true;
     this.#checkComplete();
@@ -281,17 +281,17 @@ export class Presence {
    * Opens the channel of the pair. The other tab hears the one that opens it last, and answers: so both
    * know that their messages arrive.
    */
-  #meet(seat: string): void {
+  #connect(seat: string): void {
     if (!this.#lobby || seat === this.#seat || [...this.peers].some((peer) => peer.seat === seat))
       return;
     const channel = this.#listen([this.#seat, seat].sort().join('/'), (message) => {
-      if (isMessage(message)) this.#heard(peer, message);
+      if (isMessage(message)) this.#onMessage(peer, message);
       // Chromium delivers some undeserializable messages as `null` instead of firing `messageerror`.
       else if (message === null) channel.onmessageerror?.();
     });
     const peer = new Peer(seat, channel, (error) => this.#lost('channel-failed', error));
     channel.onmessageerror = () => {
-      if (peer.member) this.#listener.tell({ type: 'unreadable', from: peer.member });
+      if (peer.member) this.#listener.emit({ type: 'unreadable', from: peer.member });
     };
     this.peers.add(peer);
     peer.post(this.#here());
@@ -299,23 +299,23 @@ export class Presence {
   }
 
   #awaitEnd(peer: Peer): void {
-    const how = { mode: 'shared', signal: peer.watch.signal } as const;
+    const lockOptions = { mode: 'shared', signal: peer.watch.signal } as const;
     const free = (): void => {
-      if (!peer.here) this.#call(peer.seat);
-      this.#gone(peer, 'gone');
+      if (!peer.here) this.#broadcastHello(peer.seat);
+      this.#removePeer(peer, 'gone');
     };
-    this.#browser.locks.request(this.#lockOf(peer.seat), how, free).catch(() => undefined);
+    this.#browser.locks.request(this.#lockOf(peer.seat), lockOptions, free).catch(() => undefined);
   }
 
-  #heard(peer: Peer, message: Message): void {
-    this.#listener.heard(peer);
-    if (message.type === 'here') this.#met(peer, message);
-    else if (message.type === 'data') this.#received(peer, message);
+  #onMessage(peer: Peer, message: Message): void {
+    this.#listener.onMessage(peer);
+    if (message.type === 'here') this.#onAnnouncement(peer, message);
+    else if (message.type === 'data') this.#onData(peer, message);
     else if (message.type === 'ack') peer.acked(message.bytes);
     else if (message.type === 'ping') this.#sendHeartbeat(peer, { ...message, type: 'pong' });
     else if (message.type === 'pong') peer.rttMs = this.#browser.now() - message.at;
-    else if (message.type === 'bye') this.#gone(peer, 'leave');
-    else if (message.type !== 'heartbeat') this.#listener.chosen(peer, message.type === 'take');
+    else if (message.type === 'bye') this.#removePeer(peer, 'leave');
+    else if (message.type !== 'heartbeat') this.#listener.onHandover(peer, message.type === 'take');
   }
 
   #sendHeartbeat(peer: Peer, message: Message): void {
@@ -323,11 +323,11 @@ export class Presence {
     peer.post(message);
   }
 
-  #met(peer: Peer, here: HereMessage): void {
+  #onAnnouncement(peer: Peer, here: HereMessage): void {
     const { record } = here;
     if (record.id === this.self.id) {
       if (isOlder(record, this.self))
-        this.#listener.failed('duplicate-id', `Another tab already uses the id "${record.id}".`);
+        this.#listener.onFailure('duplicate-id', `Another tab already uses the id "${record.id}".`);
       return;
     }
     if (!peer.here) peer.post(this.#here());
@@ -341,34 +341,34 @@ export class Presence {
     const { here, member: before } = peer;
     if (!here) return;
     const { record } = here;
-    const namesake = this.peer(record.id);
-    if (namesake && namesake !== peer) return;
+    const duplicate = this.peer(record.id);
+    if (duplicate && duplicate !== peer) return;
     if (before?.incarnation !== record.incarnation) {
       peer.member = Object.freeze({ ...record, link: 'direct' });
-      this.#list();
-      this.#listener.tell({ type: changeOf(before, record), member: peer.member });
+      this.#updateMembers();
+      this.#listener.emit({ type: changeOf(before, record), member: peer.member });
     }
-    this.#listener.met(peer, here);
+    this.#listener.onAnnouncement(peer, here);
   }
 
-  #received(peer: Peer, message: DataMessage): void {
+  #onData(peer: Peer, message: DataMessage): void {
     const { channel, epoch, data } = message;
     const { member: from } = peer;
     peer.received(message);
     if (!from) return;
-    const isStale = epoch > 0 && epoch < this.#listener.lead.epoch;
+    const isStale = epoch > 0 && epoch < this.#listener.leaderStatus.epoch;
     const type = isStale ? 'stale' : 'message';
-    this.#listener.tell({ type, channel, from, epoch, data: data as Uint8Array });
+    this.#listener.emit({ type, channel, from, epoch, data: data as Uint8Array });
     if (isStale) peer.post(this.#here());
   }
 
-  #gone(peer: Peer, reason: 'leave' | 'gone'): void {
+  #removePeer(peer: Peer, reason: 'leave' | 'gone'): void {
     const { member } = peer;
     if (!this.peers.delete(peer)) return;
     peer.close();
-    this.#list();
-    if (member) this.#listener.tell({ type: 'memberleave', member, reason });
-    this.#listener.gone(peer, reason);
+    this.#updateMembers();
+    if (member) this.#listener.emit({ type: 'memberleave', member, reason });
+    this.#listener.onPeerGone(peer, reason);
     for (const other of this.peers) {
       if (!other.member) this.#admit(other);
     }
@@ -376,7 +376,7 @@ export class Presence {
   }
 
   #checkComplete(): void {
-    if (this.isComplete) this.#listener.complete();
+    if (this.isComplete) this.#listener.onDiscoveryComplete();
   }
 
   /** The other tabs cannot hear this one any more, or take it for dead: it takes a new seat at its next beat. */

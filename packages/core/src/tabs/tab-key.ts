@@ -26,9 +26,9 @@ async function claimKey(name: string): Promise<string> {
   const { storage, locks } = platform();
   // A frame has the session storage of its tab, and is a member of its own.
   const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
-  const kept = storage.getItem(entry);
-  if (kept !== null && KEY.test(kept) && (await claim(locks, `${entry}/${kept}`, RELOAD_MS)))
-    return kept;
+  const stored = storage.getItem(entry);
+  if (stored !== null && KEY.test(stored) && (await claim(locks, `${entry}/${stored}`, RELOAD_MS)))
+    return stored;
   const key = randomKey();
   // Claimed before it is stored: else a tab with a copy of the storage could claim the key first.
   if (!(await claim(locks, `${entry}/${key}`, GRANT_MS)))
@@ -56,17 +56,17 @@ async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolea
 
 function platform(): { readonly storage: Storage; readonly locks: Locks } {
   const locks = globalThis.navigator?.locks;
-  if (!locks) throw unsupported('there are no Web Locks here');
+  if (!locks) throw unsupported('Web Locks are unavailable. Serve the page over HTTPS');
   try {
     if (globalThis.sessionStorage) return { storage: sessionStorage, locks };
   } catch (error) {
-    throw unsupported(`the session storage is refused (${String(error)})`);
+    throw unsupported(`sessionStorage is blocked (${String(error)})`);
   }
-  throw unsupported('there is no session storage here');
+  throw unsupported('sessionStorage is unavailable. Call it from a page');
 }
 
 function unsupported(why: string): DoyenError {
-  return new DoyenError('unsupported', `tabKey: ${why}; no key was made.`);
+  return new DoyenError('unsupported', `tabKey(): ${why}.`);
 }
 
 const keys = new Map<string, Promise<string>>();

@@ -134,4 +134,16 @@ describe('timers of a hidden page', () => {
     vi.advanceTimersByTime(100);
     expect([fired, problems]).toEqual([['one', 'two'], []]);
   });
+
+  it('B3: instances share one worker, which ends when the last of them closes', () => {
+    const [one, two] = [new WorkerTimer(make), new WorkerTimer(make)];
+    one.set(() => fired.push('one'), 100);
+    two.set(() => fired.push('two'), 100);
+    workers[0]?.answer(1);
+    expect(fired).toEqual(['two']);
+    one.close();
+    expect(workers.map(({ isTerminated }) => isTerminated)).toEqual([false]);
+    two.close();
+    expect(workers.map(({ isTerminated }) => isTerminated)).toEqual([true]);
+  });
 });
