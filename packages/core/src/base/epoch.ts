@@ -1,19 +1,21 @@
-/**
- * As many microseconds as from 1970 to 2005: a node whose clock was never set still believes honest epochs.
- */
+/** Microseconds from 1970 to 2005, so that a node with an unset clock still accepts real epochs. */
 const MIN_LIMIT = 2 ** 50;
-/** Also with a clock that is centuries ahead, a node believes only epochs that leave room for higher ones. */
+/** Leaves room for higher epochs even if the clock is centuries ahead. */
 const MAX_LIMIT = 2 ** 53 - 2 ** 33;
 
 /** The highest epoch that messages, stores and fences can carry (E11). */
 export const MAX_EPOCH = 2 ** 53 - 2 ** 32;
 
 /**
- * Whether to believe an epoch that a peer, a fence, a store or the application names, at `wallNow`
- * (milliseconds since 1970). No cluster changes its leader once a microsecond, so every honest epoch
- * is below the number of microseconds since 1970. Members judge alike whatever epochs they have seen
- * before. The limit also rises faster than leaders change: above whatever a liar makes a cluster
- * believe, there is always room to count on.
+ * Checks that an epoch from an untrusted source could really have been reached.
+ *
+ * No cluster elects a leader every microsecond, so a real epoch is below the number of microseconds
+ * since 1970. That limit does not depend on what a member has seen, and it grows faster than
+ * leaders change, so a forged epoch cannot exhaust the range.
+ *
+ * @param epoch - The epoch to check.
+ * @param wallNow - The current time, as returned by `Date.now()`.
+ * @returns Whether `epoch` is a positive integer within the limit.
  */
 export function isPlausibleEpoch(epoch: number, wallNow: number): boolean {
   const limit = Math.max(MIN_LIMIT, 1000 * wallNow);

@@ -1,32 +1,33 @@
 import type { FailureCode, TermEndReason } from './reasons.ts';
 
 /**
- * What went wrong, for code to switch on.
+ * The `code` of a {@link DoyenError}. Each entry gives the cause, then the remedy. See also {@link
+ * TermEndReason} and {@link FailureCode}.
  *
- * - `left`: the node has left, so what was asked of it can no longer happen.
- * - `leadership-lost`: the term is over, or could not be confirmed.
- * - `not-leader`: only the leader can do this; nothing changed.
- * - `transfer-failed`: the target did not take over; this node still leads.
- * - `leader-lost`: the leader was lost while it answered a call, which may have been carried out.
- * - `timeout`: no leader answered a call in time; it may have been carried out.
- * - `method-not-found`: the leader's service has no such method. It may run another version of your app.
- * - `service-not-found`: the leader has not defined the service. The call did not run.
- * - `service-closed`: the `signal` that was passed to `service()` has aborted.
- * - `scope-closed`: the `withLeader()` callback ended before the call did.
- * - `canceled`: the reason of `call.signal` when the caller has stopped waiting or has disappeared.
- * - `reentrant`: a strategy called back into the node; nothing changed.
- * - `unsupported`: the platform lacks what a transport needs; the node was not made.
- * - `storage-corrupt`: what a store holds is no record of this node; nothing was overwritten.
- * - `storage-conflict`: another node has written the same record; nothing was overwritten.
- * - `bad-token`: a fence got a token that names no term, or an epoch that no cluster can have reached;
- *   nothing changed.
- * - `busy`: too many calls or effects wait already; nothing changed.
- * - `fence-failed`: a fence refused for another reason than the token, or gave no answer of a fence.
- * - `voters-refused`: a rule forbids the change of the voters; see `VotersRefusedError`.
- * - `duplicate-id`: another node uses this id, so this node's `state` became `failed`.
- * - `storage-cleared`: the data of the site were cleared while this tab was open, so newer tabs do not see it. Its
- *   `state` became `failed`; reload the page.
- * - the reasons of {@link TermEndReason}: `code` of `term.signal.reason`.
+ * Nodes and leadership:
+ * - `left`: the node has left the cluster. Call `join()` for a new one.
+ * - `unsupported`: the runtime lacks a required API. Supply the one that the message names.
+ * - `not-leader`: only the leader can do this. Check `leadership.isSelf` first.
+ * - `leadership-lost`: the term ended or could not be confirmed. Stop the leader's work.
+ * - `transfer-failed`: the target did not take over. Retry with a responsive candidate.
+ * - `voters-refused`: a voter change was refused. Check `VotersRefusedError.rule`.
+ * - `reentrant`: an election strategy called into its node. Remove the side effect.
+ *
+ * Services:
+ * - `leader-lost`: the leader was lost during a call, which may have run. Retry if idempotent.
+ * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`.
+ * - `method-not-found`: the leader's service lacks the method. Check for mixed app versions.
+ * - `service-not-found`: the leader has not defined the service. Define it on every candidate.
+ * - `service-closed`: the `signal` passed to `service()` aborted. Call `service()` again.
+ * - `scope-closed`: the `withLeader()` callback ended before the call did. Await calls inside it.
+ * - `canceled`: the caller stopped waiting or disappeared (`call.signal`). Stop the work.
+ * - `busy`: too many calls or effects are pending, so this one did not run. Retry later.
+ *
+ * Stores and fences:
+ * - `storage-corrupt`: the stored record is unreadable. Inspect it, then replace the store.
+ * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
+ * - `bad-token`: a fencing token is malformed or implausible. Pass `term.token` unchanged.
+ * - `fence-failed`: the fence failed for a reason other than the token. Check its server.
  */
 export type DoyenErrorCode =
   | 'leadership-lost'
@@ -51,9 +52,10 @@ export type DoyenErrorCode =
   | TermEndReason;
 
 /**
- * The one error class of Doyen. Switch on `code`; `message` says what was expected and what came,
- * and `cause` what led to it. Wrong arguments throw `TypeError` or `RangeError` instead, and an
- * aborted `signal` rethrows its own reason.
+ * An operational error. Switch on `code`, because `message` may change between releases.
+ *
+ * Invalid arguments throw `TypeError` or `RangeError` instead, and an aborted `signal` throws its
+ * own reason.
  */
 export class DoyenError extends Error {
   static {

@@ -2,13 +2,15 @@
 export type LinkDownReason = 'closed' | 'failed' | 'replaced';
 
 /**
- * What a transport knows about the node behind a link, beside the link itself. `gone`: proof that the node is
- * dead, as it has released its liveness lock. `unreachable`: the network does not reach the node, which is no proof of death. `away` and `present`:
- * whether the signaling server has a connection to the node, which proves nothing.
+ * What a transport knows about a peer, apart from the state of its link.
+ *
+ * - `gone`: it released its liveness lock, which proves that it is dead.
+ * - `unreachable`: there is no network path to it, but it may be alive.
+ * - `away`, `present`: whether it is connected to the signaling server. This proves nothing.
  */
 export type Hint = 'gone' | 'unreachable' | 'away' | 'present';
 
-/** Page lifecycle. */
+/** A change in the page's lifecycle or connectivity. */
 export type Lifecycle =
   | 'freeze'
   | 'resume'

@@ -1,20 +1,20 @@
 /** A member as this node sees it. Frozen; a new object replaces it when anything changes. */
 export interface Member {
   readonly id: string;
-  /** Random uid of this start of the node: a restart under the same id is another instance. */
+  /** A random id for this run of the node. It changes on restart, even if `id` does not. */
   readonly instance: string;
-  /** Grows each time the member must re-announce itself. */
+  /** Increases whenever the member re-announces itself, like SWIM's incarnation number. */
   readonly incarnation: number;
-  /** Wall-clock milliseconds of its start, for seniority only; 0 = unstamped. */
+  /** Wall-clock start time in milliseconds, or 0 if unknown. Used only to rank by age. */
   readonly startedAt: number;
-  /** `suspect`: this node does not hear the member, but has not removed it. Other nodes may still hear it. */
+  /** `suspect` means unresponsive but not yet evicted. Other nodes may still reach it. */
   readonly status: 'alive' | 'suspect';
   /** How this node reaches it. */
   readonly link: 'self' | 'direct' | 'relayed';
   readonly visibility: 'visible' | 'hidden';
   /** Whether it may lead. */
   readonly candidate: boolean;
-  /** What the member's application says of itself: JSON, 1 KiB at most. */
+  /** Application-defined metadata: JSON, up to 1 KiB. */
   readonly meta?: unknown;
 }
 

@@ -1,4 +1,4 @@
-/** A promise, and how to settle it. */
+/** A promise with its `resolve` and `reject` functions. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   readonly resolve: (value: T | PromiseLike<T>) => void;
@@ -16,7 +16,7 @@ export function withResolvers<T>(): Deferred<T> {
   return { promise, resolve, reject };
 }
 
-/** Resolves after at least `ms`, by the clock of the node. */
+/** Resolves after at least `ms` on the given clock. */
 export function pause(
   clock: { timer(callback: () => void, delayMs: number): unknown },
   ms: number,

@@ -1,4 +1,4 @@
-/** Lets a node do something a number of times in each interval. */
+/** A fixed-window rate limiter. */
 export class RateLimiter {
   readonly #max: number;
   #since = -Infinity;
@@ -8,7 +8,7 @@ export class RateLimiter {
     this.#max = max;
   }
 
-  /** Whether the node may do it once more now, which then counts as done. */
+  /** Counts one attempt, and returns whether it is within the limit. */
   take(now: number, intervalMs: number): boolean {
     if (now >= this.#since + intervalMs) {
       this.#since = now;

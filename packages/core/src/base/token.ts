@@ -2,18 +2,18 @@ import { MAX_EPOCH } from './epoch.ts';
 import { DoyenError } from './error.ts';
 import { formatValue, isName, NAME } from './validation.ts';
 
-/** What a fence checks: which term of which cluster an effect belongs to. */
+/** Identifies the term behind a write, so that a fence can reject writes from older leaders. */
 export interface FencingToken {
   readonly cluster: string;
-  /** Integer from 1; what makes one token newer than another. */
+  /** A positive integer. The token with the higher epoch is newer. */
   readonly epoch: number;
-  /** Instance of the leader, so that two nodes of one id are told apart. */
+  /** The leader's `instance`, which distinguishes two nodes with the same id. */
   readonly holder: string;
 }
 
 /**
- * Checks and copies a token: callers and clients can give any value as one.
- * @throws DoyenError `bad-token`, and nothing changed.
+ * Validates and copies an untrusted token.
+ * @throws DoyenError `bad-token`.
  */
 export function checkToken(token: FencingToken): FencingToken {
   const { cluster, epoch, holder } = (token ?? {}) as Partial<FencingToken>;

@@ -1,11 +1,10 @@
 const MAX_NAME_BYTES = 128;
-/** A clock can still add it to its time without rounding, and no caller needs a larger number. */
+/** Small enough to add to a timestamp without losing precision. */
 const MAX_INTEGER = 2 ** 52;
 
 /**
- * How a function checks one option. A value for which `isMet` is false is refused: with a RangeError when
- * its `typeof` is `type`, else with a TypeError, and both say the `expectation`. Without `isMet` the type
- * alone decides.
+ * Validates one option. If `isMet` fails, the error quotes `expectation`: a RangeError if the
+ * value's `typeof` is `type`, otherwise a TypeError. Without `isMet`, only the type is checked.
  */
 export type Rule = readonly [
   type: string,
@@ -13,7 +12,7 @@ export type Rule = readonly [
   isMet?: (value: unknown) => boolean,
 ];
 
-/** All options of a function. */
+/** A rule for every option. */
 export type Rules<Options> = { readonly [Name in keyof Required<Options>]: Rule };
 
 /**
@@ -80,7 +79,7 @@ function prefix(operation: string | undefined): string {
   return operation ? `${operation}: ` : '';
 }
 
-/** A value for an error message: short, and never throws. */
+/** Formats a value briefly for an error message. */
 export function formatValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 64));
   if (Object(value) !== value) return String(value);
@@ -90,7 +89,7 @@ export function formatValue(value: unknown): string {
 
 /** Whether `value` may name a cluster, a node or a channel. */
 export function isName(value: unknown): value is string {
-  // A lone surrogate travels as another character: two ids would be one, or one two.
+  // UTF-8 encoding replaces lone surrogates, so distinct ids could collide on the wire.
   return (
     typeof value === 'string' &&
     value !== '' &&
@@ -99,7 +98,7 @@ export function isName(value: unknown): value is string {
   );
 }
 
-/** Length of a text in UTF-8. */
+/** The length of a string in UTF-8. */
 export function byteLength(text: string): number {
   return new TextEncoder().encode(text).length;
 }
@@ -108,13 +107,15 @@ export function hasMethods(value: unknown, ...names: readonly string[]): boolean
   return names.every((name) => typeof Object(value)[name] === 'function');
 }
 
-/** Takes every object that has these methods, whatever its class: applications bring their own. */
+/**
+ * Accepts any object with these methods, so that applications can pass their own implementations.
+ */
 export function withMethods(...names: readonly string[]): Rule {
   const has = (value: unknown) => hasMethods(value, ...names);
   return ['object with them', `an object with ${names.join(', ')}`, has];
 }
 
-/** A whole number from `low` to `high`. */
+/** Accepts integers from `low` to `high`, inclusive. */
 export function integer(low: number, high = MAX_INTEGER): Rule {
   const is = (value: unknown) =>
     Number.isSafeInteger(value) && Number(value) >= low && Number(value) <= high;
@@ -126,12 +127,12 @@ export const OBJECT: Rule = [
   'an object',
   (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
 ];
-/** A caller may give the signal of another frame, which is no instance of this frame's AbortSignal. */
+/** Duck-typed, because `instanceof` fails for a signal from another frame. */
 export const SIGNAL: Rule = ['', 'an AbortSignal', (value) => hasMethods(value, 'throwIfAborted')];
 export const FUNCTION: Rule = ['function', 'a function'];
 export const BOOLEAN: Rule = ['boolean', 'true or false'];
 export const TEXT: Rule = ['string', 'a string'];
-/** The function checks such an option itself, later. */
+/** For options that are validated separately. */
 export const ANYTHING: Rule = ['', 'anything', () => true];
 export const NAME: Rule = [
   'string',

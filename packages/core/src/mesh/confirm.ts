@@ -1,13 +1,13 @@
 import type { Driver } from './driver.ts';
 
-/** After so long too few have answered; two bursts of lost messages fit into it. */
+/** The timeout for majority confirmation, long enough to survive two bursts of message loss. */
 const CONFIRM_MS = 3000;
-/** While so many wait for answers, further ones fail at once. */
+/** Beyond this many pending rounds, `confirm()` fails immediately. */
 const MAX_QUESTIONS = 64;
 
-/** Gives the function that asks the other members, or the voters, whether this node still leads (Q7). */
+/** Creates the function that confirms this node's leadership with a majority (Q7). */
 export function createConfirm(driver: Driver): () => Promise<boolean> {
-  /** The calls of one turn share a question, which goes out after them. */
+  /** Calls in the same tick share one round, which starts after all of them. */
   let next: Promise<boolean> | null = null;
   let openCount = 0;
   const confirmSoon = async () => {
@@ -20,7 +20,7 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
   return () => (next ??= confirmSoon());
 }
 
-/** Resolves at the latest when the term ends. */
+/** Resolves no later than the end of the term. */
 async function requestConfirmation(driver: Driver): Promise<boolean> {
   const { host, machine } = driver;
   const { election, epoch } = machine;

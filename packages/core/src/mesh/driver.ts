@@ -7,16 +7,17 @@ import type { Host } from '../platform/host.ts';
 import type { SendResult, Transport } from '../transport/transport.ts';
 
 /**
- * The loop around the machine: one input, then its effects, then one timer for its next deadline.
+ * Runs the state machine: applies an input, executes its effects, and sets a timer for the next
+ * deadline.
  *
- * Sends go out at once and in order. Events go through one queue, so that a listener that calls
- * back into the node causes no event inside another. The ends of terms overtake both: their signals
- * abort before anything else can run.
+ * Term events are delivered first, so that signals abort before anything else runs. Then messages
+ * are sent in order. Other events are queued, so a listener that calls into the node never causes a
+ * nested event.
  */
 export class Driver {
   readonly host: Host;
   readonly machine: Machine;
-  /** Keeps the record of a voter; the machine waits for `stored(ticket)`. */
+  /** Persists a voter's record. The machine waits for `stored(ticket)`. */
   store: (effect: StoreEffect) => void = nothing;
   readonly #transport: Transport;
   readonly #onEvent: (event: MachineEvent) => void;
@@ -26,7 +27,7 @@ export class Driver {
   readonly #waiting: (() => void)[] = [];
   #isRunning = false;
   #isSending = false;
-  /** The transport has thrown; the application gets a `fault` for the first time only. */
+  /** `send-failed` is reported only once. */
   #hasThrown = false;
   #isStopped = false;
   #timerAt = Infinity;
@@ -45,12 +46,12 @@ export class Driver {
     this.#events = new EventQueue(host, onEvent);
   }
 
-  /** Gives the machine one input, and carries out its effects. Does nothing after `stop()`. */
+  /** Applies one input and executes its effects. Does nothing after `stop()`. */
   input(act: (machine: Machine) => void): SendResult {
     return this.#run((now) => this.machine.input(now, act));
   }
 
-  /** Resolves after the next input: the machine may have come to know what somebody waits for. */
+  /** Resolves after the next input, for callers that wait on the machine's state. */
   get nextInput(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
@@ -61,7 +62,7 @@ export class Driver {
     this.#emitEvents();
   }
 
-  /** No input, send or timer from here on; events that are queued still reach the application. */
+  /** Stops accepting input and cancels the timer. Queued events are still delivered. */
   stop(): void {
     this.#isStopped = true;
     this.#disarm();
@@ -104,7 +105,7 @@ export class Driver {
     });
   }
 
-  /** Gives the worst result among the messages of applications. */
+  /** Sends queued messages, and returns the worst result in the data lane. */
   #flush(): SendResult {
     if (this.#isSending) return 'queued';
     this.#isSending = true;
@@ -117,7 +118,7 @@ export class Driver {
     return worst;
   }
 
-  /** The contract forbids a transport to throw; one that does must not silence its node. */
+  /** Transports must not throw, but one that does should not take the node down. */
   #send({ peer, bytes, lane }: SendEffect): SendResult {
     try {
       return this.#transport.send(peer, bytes, lane);
@@ -135,13 +136,13 @@ export class Driver {
 
   #arm(): void {
     const deadline = this.machine.nextDeadline();
-    // A timer that is due sooner reads the deadline again when it fires: most inputs only move it away.
+    // Most inputs only postpone the deadline, so keep an earlier timer and recheck when it fires.
     if (this.#isStopped || deadline >= this.#timerAt) return;
     this.#disarm();
     this.#timerAt = deadline;
     const delayMs = Math.max(0, deadline - this.host.now());
     const fire = () => this.#fire();
-    // The timers of the transport go on in hidden pages (B3).
+    // Prefer the transport's timers, which are not throttled in hidden pages (B3).
     const cancel = this.#transport.timer?.(fire, delayMs);
     this.#cancelTimer = cancel ?? this.host.timer(fire, delayMs);
   }

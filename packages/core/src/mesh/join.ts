@@ -10,12 +10,16 @@ import { type JoinOptions, type ResolvedOptions, resolveOptions } from './option
 import { recover } from './recover.ts';
 
 /**
- * Joins a cluster. Resolves as soon as the node exists, even if it reaches no other node yet: it keeps
- * trying, and `node.ready()`, `node.state` and its events tell how far it is.
+ * Joins a cluster over a transport and takes part in its leader election.
  *
- * @throws TypeError or RangeError that names a wrong option; the reason of `signal` when that aborts
- * before `join()` has resolved (aborted later, the node leaves); DoyenError `unsupported` when the
- * platform lacks what the transport needs. Nothing is left open then.
+ * @param options - See {@link JoinOptions}.
+ * @returns The node, without waiting for other members. Use `node.ready()` to wait for discovery.
+ * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
+ * @throws {@link DoyenError} `unsupported` if the runtime lacks an API that the transport needs. A
+ * rejected call leaves nothing open.
+ * @example
+ * const node = await join({ cluster: 'jobs', transport: memory() });
+ * await node.leadership.lead((term) => runJobs(term.signal));
  */
 export async function join(options: JoinOptions): Promise<MeshNode> {
   const resolved = resolveOptions(options);
@@ -24,7 +28,7 @@ export async function join(options: JoinOptions): Promise<MeshNode> {
   return createNode(resolved, systemHost());
 }
 
-/** `join()` with surroundings of the caller's choice, as the simulator has them. */
+/** Like `join()`, with an injected host for the simulator. */
 export function createNode(options: ResolvedOptions, host: Host): MeshNode {
   options.signal?.throwIfAborted();
   const instance = uid(host);

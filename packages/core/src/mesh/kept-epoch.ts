@@ -2,7 +2,7 @@ import { DoyenError } from '../base/error.ts';
 import type { Driver } from './driver.ts';
 import { problemOf, type StoredRecord } from './stored-record.ts';
 
-/** Keeps the highest epoch in the application's store, for elections without votes (E4). */
+/** Persists the highest epoch for rank-based elections (E4). */
 export class EpochStorage {
   readonly #record: StoredRecord;
   readonly #driver: Pick<Driver, 'fault'>;
@@ -14,7 +14,7 @@ export class EpochStorage {
     this.#driver = driver;
   }
 
-  /** 0 before the first. @throws when the store fails, or holds something else. */
+  /** Returns 0 if nothing is stored. Throws if the store fails or the record is corrupt. */
   async read(): Promise<number> {
     const bytes = await this.#record.read();
     if (!bytes) return 0;
@@ -26,7 +26,7 @@ export class EpochStorage {
     );
   }
 
-  /** Keeps `epoch` unless a higher one is kept already. */
+  /** Stores `epoch` if it is the highest so far. */
   async raise(epoch: number): Promise<void> {
     if (epoch <= this.#epoch) return;
     this.#epoch = epoch;

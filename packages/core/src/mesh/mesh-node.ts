@@ -2,9 +2,9 @@ import { DoyenNode, type NodeInit } from '../node/node.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 import type { Voters } from './voters.ts';
 
-/** One participant of a cluster, as `join()` of `@doyen/core` gives it. */
+/** The local member of a cluster, returned by `join()` from `@doyen/core`. */
 export class MeshNode extends DoyenNode {
-  /** Who votes; of use with `quorum()`. */
+  /** The voter configuration of a `quorum()` election. */
   readonly voters: Voters;
 
   /** @internal Use `join()`. */

@@ -21,38 +21,44 @@ import type { Store } from '../store/store.ts';
 import type { Transport } from '../transport/transport.ts';
 import type { Quorum } from './quorum.ts';
 
-/** Options of `join()`. */
+/** Options for `join()`. */
 export interface JoinOptions {
   /** Name of the cluster: 1 to 128 bytes of UTF-8 without control characters. */
   readonly cluster: string;
   /** How this node reaches others, for example `memory()`. One transport serves one node. */
   readonly transport: Transport;
   /**
-   * Who leads. All nodes of a cluster must name the same election: a node with another one is no member,
-   * and gets a `fault` event with the code `election-mismatch`.
+   * How the leader is chosen. All nodes must use the same election. A node that differs is refused
+   * with an `election-mismatch` fault.
    * @defaultValue `oldestNode()`
    */
   readonly election?: Strategy | Quorum;
-  /** How soon silence counts. @defaultValue {@link DEFAULTS}`.detection` */
+  /**
+   * Failure detection timing.
+   * @defaultValue {@link DEFAULTS}`.detection`
+   */
   readonly detection?: Partial<Detection>;
-  /** Id of this node; the same form as `cluster`. @defaultValue random */
+  /**
+   * This node's id, in the same format as `cluster`.
+   * @defaultValue random
+   */
   readonly id?: string;
   /**
    * When this node started, in wall-clock milliseconds, for `oldestNode()`; 0 = youngest.
    * @defaultValue the time of `join()`
    */
   readonly startedAt?: number;
-  /** What this node says of itself to the others: JSON, 1 KiB at most. */
+  /** Metadata that other nodes read as `member.meta`: JSON, up to 1 KiB. */
   readonly meta?: unknown;
   /**
-   * Gives the epoch to start above, so that a cluster that restarts as a whole is not stale to the
-   * resources that it guards. Awaited for 5 s before this node leads; when it fails, the node never
-   * leads, and says so in a `fault` event with the code `min-epoch-failed`.
+   * Returns an epoch that new terms must exceed, so that fences still accept the cluster after a
+   * full restart. If it fails or takes over 5 s, the node emits a `min-epoch-failed` fault and
+   * never leads.
    */
   readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
   /**
-   * What this node remembers across its restarts: with `quorum()` its vote, without which it only
-   * observes; else the highest epoch, to start above it. Needs an `id`.
+   * Durable storage, which requires an `id`. With `quorum()` it holds this node's vote, and a node
+   * without it is only an observer. Otherwise it holds the highest epoch.
    */
   readonly store?: Store;
   /**
@@ -61,18 +67,21 @@ export interface JoinOptions {
    */
   readonly joinGraceMs?: number;
   /**
-   * `false`: this node never leads, as after `leadership.setCandidacy(false)`: for a page whose
-   * worker holds the resource. With `quorum()` it may lead for a moment, to hand over at once, when
-   * it alone of the voters knows the newest state. @defaultValue true
+   * Whether this node may become the leader. See `leadership.setCandidacy()`. With `quorum()`, a
+   * non-candidate that alone has the newest evidence may lead briefly in order to hand over.
+   * @defaultValue true
    */
   readonly candidate?: boolean;
   /**
-   * A leader whose page has been hidden for `afterMs` hands the lead to a member that has been
-   * visible for as long, as `transfer()` does. Each leader goes by its own option; a handover that
-   * fails is tried again after 30 s. @defaultValue the lead stays where it is
+   * Makes this node, once it leads and has been hidden for `afterMs`, hand over to a member that
+   * has been visible for at least as long. A failed handover is retried after 30 s.
+   * @defaultValue disabled
    */
   readonly preferVisible?: { readonly afterMs: number };
-  /** An abort before `join()` has resolved makes it reject with the reason; later, the node leaves. */
+  /**
+   * Aborting rejects a pending `join()` with the signal's reason. After that, it makes the node
+   * leave.
+   */
   readonly signal?: AbortSignal;
 }
 
@@ -102,8 +111,8 @@ export interface ResolvedOptions extends JoinOptions {
 }
 
 /**
- * Checks options, and fills in the defaults.
- * @throws TypeError or RangeError that names the option, what was expected, and what came.
+ * Validates options and fills in the defaults.
+ * @throws TypeError or RangeError for an invalid option.
  */
 export function resolveOptions(options: JoinOptions): ResolvedOptions {
   checkRequired(RULES, options, ['cluster', 'transport'], 'join()');
@@ -137,13 +146,13 @@ function resolveDetection(given: Partial<Detection> = {}): Detection {
   return detection;
 }
 
-/** Options that are `undefined` count as not given. */
+/** Removes options that are `undefined`. */
 function defined<Options extends object>(options: Options): Options {
   const entries = Object.entries(options).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as Options;
 }
 
-/** The name tells nodes with other rules apart, so it must be there, and fit into a hello. */
+/** Nodes compare election names in their hello messages, so a short name is required. */
 function isElection(value: unknown): boolean {
   const { name } = Object(value);
   const isRule = hasMethods(value, 'compare') || hasMethods(value, 'elect');

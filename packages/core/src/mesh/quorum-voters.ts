@@ -14,7 +14,10 @@ const ADVICE: Partial<Record<ChangeRefusal, string>> = {
     "Voters whose evidence() is behind the leader's would form a majority. Replicate the state to them, then try again.",
 };
 
-/** A change of the voters failed; `rule` says why. Nothing has changed, except perhaps with `lost`. */
+/**
+ * A voter change was refused. The voters are unchanged, unless `rule` is `lost`, when the outcome
+ * is unknown.
+ */
 export class VotersRefusedError extends DoyenError {
   static {
     VotersRefusedError.prototype.name = 'VotersRefusedError';
@@ -30,7 +33,7 @@ export class VotersRefusedError extends DoyenError {
   }
 }
 
-/** The voters as the application sees and changes them, where the election is `quorum()`. */
+/** `node.voters` in a `quorum()` election. */
 export class QuorumVoters extends Voters {
   readonly #driver: Driver;
 

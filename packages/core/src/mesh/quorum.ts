@@ -21,22 +21,32 @@ import type { Voters } from './voters.ts';
 
 export type { QuorumOptions };
 
-/** An election by votes, as {@link quorum} makes it. */
+/** A majority-vote election, created by {@link quorum}. */
 export interface Quorum {
   readonly name: string;
-  /** Ids of the first voters, sorted. */
+  /** The ids of the initial voters, sorted. */
   readonly voters: readonly string[];
   readonly rankBy: Strategy;
   /** @internal */
   readonly elect: Elect;
-  /** @internal What `node.voters` is. */
+  /** @internal Creates `node.voters`. */
   votersOf(driver: Driver): Voters;
 }
 
 /**
- * A leader that a majority of named voters has elected, and still acknowledges: at most one an
- * epoch, whatever the network does (Q0 to Q11).
- * @throws TypeError or RangeError that names the option, what was expected, and what came.
+ * Elects the leader by a majority of named voters. There is at most one leader per epoch, even
+ * during a network partition (Q0 to Q11).
+ *
+ * This is Raft's leader election with pre-vote (Ongaro's dissertation, sections 3.4 and 9.6).
+ * Unlike Raft, it has no log: the application's `evidence()` decides whether a candidate is up to
+ * date.
+ *
+ * @param options - See {@link QuorumOptions}.
+ * @returns A value for the `election` option of `join()`.
+ * @throws TypeError or RangeError for an invalid option.
+ * @example
+ * const election = quorum({ voters: ['a', 'b', 'c'] });
+ * const node = await join({ cluster: 'jobs', id: 'a', transport, store, election });
  */
 export function quorum<Evidence = unknown>(options: QuorumOptions<Evidence>): Quorum {
   const settings = settingsOf(options as QuorumOptions);
@@ -78,7 +88,7 @@ function sortedIds(voters: readonly string[]): readonly string[] {
   throw new RangeError(`quorum(): voters must be different ids, got ${twice} twice`);
 }
 
-/** Each of these times bounds the next one. */
+/** Resolves the timing options, whose valid ranges depend on `stickyMs`. */
 function timingOf(
   options: QuorumOptions,
 ): Pick<QuorumSettings, 'stickyMs' | 'heartbeatMs' | 'leaseMs' | 'electionTimeoutMs'> {
@@ -86,21 +96,21 @@ function timingOf(
   const { heartbeatMs = Math.min(500, Math.floor(stickyMs / 6)) } = options;
   checkValue('heartbeatMs', heartbeatMs, integer(1, Math.floor(stickyMs / 3)), 'quorum()');
   const [shortest, longest] = options.electionTimeoutMs ?? [stickyMs + 500, stickyMs + 800];
-  // A voter that stood within its own sticky window would break what it has promised (Q5).
+  // Campaigning within its own sticky window would break a voter's promise to the leader (Q5).
   checkValue('electionTimeoutMs[0]', shortest, integer(stickyMs + 1), 'quorum()');
   checkValue('electionTimeoutMs[1]', longest, integer(shortest), 'quorum()');
   const leaseMs = Math.floor(LEASE_SHARE * stickyMs);
   return { stickyMs, heartbeatMs, leaseMs, electionTimeoutMs: [shortest, longest] };
 }
 
-/** Numbers, texts, and arrays of them, element by element. */
+/** Compares numbers, strings, and arrays of them lexicographically. */
 function compareInOrder(a: unknown, b: unknown): number {
   if (!Array.isArray(a) || !Array.isArray(b)) return compareScalars(a, b);
   const orders = a.slice(0, b.length).map((value, index) => compareScalars(value, b[index]));
   return orders.find((order) => order !== 0) ?? a.length - b.length;
 }
 
-/** `NaN`, which counts as older, for what cannot be compared. */
+/** Returns `NaN`, which counts as older, for incomparable values. */
 function compareScalars(a: unknown, b: unknown): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   return typeof a === 'string' && typeof b === 'string' ? compareText(a, b) : Number.NaN;
@@ -130,5 +140,8 @@ const RULES: Rules<QuorumOptions> = {
   minVoters: /* @__PURE__ */ integer(1, MAX_VOTERS),
 };
 
-/** With this share, two leases cannot overlap while the voters' clocks run alike to a ninth (Q6). */
+/**
+ * The lease as a fraction of `stickyMs`. Leases cannot overlap while clock drift stays below 1/9
+ * (Q6).
+ */
 const LEASE_SHARE = 0.8;

@@ -27,17 +27,18 @@ export function recover(
 
 function persistVotes(driver: Driver, storage: VoterStorage): void {
   driver.store = (effect) => void storage.write(effect);
-  // Drawn in the same task as the instance: a simulation without jitter gives only equal numbers later.
+  // Draw the id synchronously: after this task, a simulation without jitter returns constant random
+  // numbers.
   void storage.restore(uid(driver.host));
 }
 
-/** Stores each epoch that the node hears of; gives the one that was stored before. */
+/** Persists each new epoch, and returns the one stored by an earlier run. */
 function persistEpoch({ leadership }: DoyenNode, storage: EpochStorage): Promise<number> {
   leadership.addEventListener('change', ({ epoch }) => void storage.raise(epoch));
   return storage.read();
 }
 
-/** Lets the node lead once all `epochs` are known, above the highest. */
+/** Makes the node eligible once all `epochs` have resolved. Its terms will exceed the highest. */
 async function leadAbove(
   epochs: readonly Promise<number>[],
   node: DoyenNode,

@@ -4,7 +4,7 @@ import type { StorageProblem } from '../machine/election/by-vote/voting.ts';
 import type { Host } from '../platform/host.ts';
 import type { Store } from '../store/store.ts';
 
-/** Keeps one record in the application's store, one write after the other, each within its time. */
+/** One record in the application's store, with compare-and-swap writes and timeouts. */
 export class StoredRecord {
   readonly #store: Store;
   readonly #key: string;
@@ -21,7 +21,7 @@ export class StoredRecord {
     this.#host = parts.host;
   }
 
-  /** What is stored. @throws when the store fails, or takes longer than 10 s. */
+  /** @throws if the store fails or takes over 10 s. */
   async read(): Promise<Uint8Array | null> {
     const bytes = await this.#timed(this.#store.read(this.#key));
     if (bytes !== null && !(bytes instanceof Uint8Array)) {
@@ -31,13 +31,12 @@ export class StoredRecord {
     return bytes;
   }
 
-  /** Replaces what was read or written last. @throws as `read` does, and on a conflict. */
+  /** Replaces the last value read or written. Throws like `read()`, and on a conflict. */
   async write(bytes: Uint8Array): Promise<void> {
     await this.#timed(this.#store.write(this.#key, bytes, this.#previous));
     this.#previous = bytes;
   }
 
-  /** Rejects when the store answers too late: the other members have gone on by then. */
   #timed<T>(answer: Promise<T>): Promise<T> {
     const controller = new AbortController();
     const late = new DoyenError('storage-failed', `The store timed out after ${STORE_MS} ms.`);
@@ -46,11 +45,11 @@ export class StoredRecord {
   }
 }
 
-/** The problem that the application learns of when a store throws `error`. */
+/** Maps a store's error to a fault code. */
 export function problemOf(error: unknown): StorageProblem {
   const code = error instanceof DoyenError ? error.code : null;
   return code === 'storage-corrupt' || code === 'storage-conflict' ? code : 'storage-failed';
 }
 
-// A disk answers within a fraction of a second, and one that has to spin up first within some seconds.
+// Long enough for a sleeping disk to spin up.
 const STORE_MS = 10_000;

@@ -22,7 +22,7 @@ function decode(bytes: Uint8Array): unknown {
   return value;
 }
 
-/** A value of a type that lib0 does not know becomes an object that names the type under this key. */
+/** The key that tags types which lib0 cannot encode natively. */
 const TYPE = '$';
 
 function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
@@ -54,7 +54,7 @@ function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
   if (value instanceof ArrayBuffer) return tagged('ArrayBuffer', new Uint8Array(value));
   if (ArrayBuffer.isView(value)) {
     const { buffer, byteOffset, byteLength } = value;
-    // An application may send an array of its own subclass, whose name the receiver does not know.
+    // Use the built-in type's name, because the receiver would not know a subclass.
     const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
     return tagged(type, new Uint8Array(buffer, byteOffset, byteLength));
   }
@@ -77,7 +77,7 @@ function unsupported(path: string, problem: string): TypeError {
 
 function revive(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  // These bytes are a part of the message: without a copy the value would keep all of it in memory.
+  // Copy the view, or it would keep the whole message in memory.
   if (value instanceof Uint8Array) return value.slice();
   if (Array.isArray(value)) return value.map(revive);
   if (Object.getPrototypeOf(value) !== Object.prototype)
@@ -106,7 +106,7 @@ const VIEWS = [
 ];
 
 const MAKERS: Readonly<Record<string, (content: never) => unknown>> = {
-  // Hexadecimal, as reading a long decimal number takes long.
+  // Hexadecimal, because parsing a long decimal string is slow.
   BigInt: ([isNegative, hex]: [boolean, string]) => BigInt(`0x${hex}`) * (isNegative ? -1n : 1n),
   Date: (ms: number) => new Date(ms),
   Map: (entries: [unknown, unknown][]) => new Map(entries),
@@ -123,5 +123,5 @@ function viewOf(View: new (buffer: ArrayBuffer) => ArrayBufferView) {
   return (bytes: Uint8Array) => new View(bytes.slice().buffer as ArrayBuffer);
 }
 
-/** Far deeper than applications nest values, and far from the end of the stack. */
+/** Deeper than any realistic value, but well short of a stack overflow. */
 const MAX_DEPTH = 500;

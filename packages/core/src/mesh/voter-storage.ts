@@ -3,7 +3,7 @@ import type { Driver } from './driver.ts';
 import { problemOf, type StoredRecord } from './stored-record.ts';
 import { votingOf } from './voters.ts';
 
-/** Keeps the record that a voter must never forget in the application's store (Q1). */
+/** Persists a voter's durable state in the application's store (Q1). */
 export class VoterStorage {
   readonly #driver: Driver;
   readonly #record: StoredRecord;
@@ -13,7 +13,10 @@ export class VoterStorage {
     this.#record = record;
   }
 
-  /** Gives the machine the stored record; it does not vote before. `freshId` names a new storage. */
+  /**
+   * Loads the record, which the machine needs before it can vote. `freshId` identifies an empty
+   * store.
+   */
   async restore(freshId: string): Promise<void> {
     try {
       const bytes = await this.#record.read();

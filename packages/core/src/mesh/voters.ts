@@ -11,50 +11,62 @@ export interface VotersEventMap {
 }
 
 /**
- * The voters of an election by `quorum()`. Only the leader changes them, one at a time. In other elections
- * there are none.
+ * The voters of a `quorum()` election. Only the leader can change them, one at a time, as in Raft's
+ * single-server changes (Ongaro's dissertation, section 4.1). Other elections have no voters.
  */
 export class Voters extends TypedEventTarget<VotersEventMap> {
-  /** The voters as this node knows them; `null` before it does, and in elections without votes. */
+  /**
+   * The latest voter configuration known here. `null` until one is known, and without `quorum()`.
+   */
   get config(): VoterConfig | null {
     return null;
   }
 
   /**
-   * What this node is: `voter`; `observer`, which follows and never votes; `founding` while the
-   * first voters wait for each other; `starting` until the store has answered.
+   * This node's role: `voter`, `observer` (follows but never votes), `founding` (the initial voters
+   * are bootstrapping) or `starting` (the store is being read).
    */
   get role(): VoterRole {
     return 'observer';
   }
 
   /**
-   * Makes a member a voter, once it has answered some beats and has stored who votes. Resolves when
-   * most voters have stored the change.
+   * Promotes a member to a voter, once it has acknowledged several heartbeats and stored the
+   * configuration.
    *
-   * With `evidence`, the member is a non-voting learner until it has caught up with the leader. The application
-   * replicates its state; after 10 s the change is refused with the rule `learner-behind`.
-   * @throws VotersRefusedError; DoyenError `left`. Nothing changed then.
+   * With `evidence`, the member is a non-voting learner until it has caught up with the leader. The
+   * application replicates its state. After 10 s the change is refused with the rule
+   * `learner-behind`.
+   *
+   * @param id - The member's `id`.
+   * @returns A promise that resolves once a majority of voters has stored the change.
+   * @throws `VotersRefusedError`, `DoyenError` with code `left`, or TypeError without `quorum()`.
    */
   add(id: string): Promise<void> {
     return this.change({ kind: 'add', id });
   }
 
   /**
-   * Takes the vote of a node, whether it lives or not.
+   * Removes a voter, even an offline one.
    *
-   * With `evidence`, waits while voters that are behind the leader would form a majority. After 10 s the
-   * change is refused with the rule `voters-behind`.
-   * @throws VotersRefusedError; DoyenError `left`. Nothing changed then.
+   * With `evidence`, waits while voters that are behind the leader would form a majority. After 10
+   * s the change is refused with the rule `voters-behind`.
+   *
+   * @param id - The voter's `id`.
+   * @returns A promise that resolves once a majority of voters has stored the change.
+   * @throws The same errors as `add()`.
    */
   remove(id: string): Promise<void> {
     return this.change({ kind: 'remove', id });
   }
 
   /**
-   * Removes `old`, then adds `id`, which may be the same with another storage: for a voter that is
-   * gone. In between there is one voter less.
-   * @throws VotersRefusedError; when it is about adding `id`, `old` is removed.
+   * Replaces a lost voter by calling `remove()` and then `add()`.
+   *
+   * @param old - The voter to remove.
+   * @param id - The member to add. It can be the same id with a new store.
+   * @returns A promise that resolves once both changes are stored.
+   * @throws The same errors as `add()`. If adding fails, `old` stays removed.
    */
   async replace(old: string, id: string): Promise<void> {
     checkValue('id', id, NAME, 'voters.replace()');
@@ -68,5 +80,5 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
   }
 }
 
-/** The election of a machine that `quorum()` has made. */
+/** Only valid for a machine whose election is `quorum()`. */
 export const votingOf = ({ election }: Machine): Voting => election as Machine['election'] & Voting;

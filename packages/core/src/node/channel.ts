@@ -13,42 +13,48 @@ import { EXTENSION_CHANNEL } from './extension.ts';
 
 /** Events of a {@link Channel}. */
 export interface ChannelEventMap {
-  /** A message of another member. */
+  /** A message arrived from another member. */
   message: ChannelMessageEvent;
-  /** Messages of a member were lost, as their route changed. */
+  /** Messages from a member were lost when their route changed. */
   gap: GapEvent;
-  /** A message of an older term came, and was dropped. */
+  /** A message from an older term was dropped. */
   stale: StaleEvent;
-  /** A message came before the application listened to `message`, and the buffer was full. */
+  /** A message was lost because there was no `message` listener yet and the buffer was full. */
   dropped: DroppedEvent;
 }
 
-/** Application messages of one name, as `node.channel()` gives it. */
+/** The sending side of a named channel. */
 export interface ChannelSender {
   readonly name: string;
 
   /**
-   * Sends to one member; over a common neighbour where no direct link exists. At most once, and in
-   * order for each sender, receiver and channel.
+   * Sends a message to one member, through a relay if there is no direct link. Delivery is
+   * at-most-once, and ordered per sender, receiver and channel.
    *
-   * `sent`: handed to the network. `queued`: accepted, but the link is over its buffer: slow down.
-   * `dropped`: no such member, no route, or a full buffer; the message is lost.
-   *
-   * @throws TypeError when `data` is no `Uint8Array`; RangeError when it is above 16 MiB.
+   * @param memberId - The recipient's `id`.
+   * @param data - The payload.
+   * @returns `sent`; `queued` if the link is congested and you should slow down; or `dropped` if
+   * the member is unknown or unreachable, or the buffer is full.
+   * @throws TypeError if `data` is not a `Uint8Array`, or RangeError if it exceeds 16 MiB.
    */
   send(memberId: string, data: Uint8Array): SendResult;
 
   /**
-   * Sends to every other member; gives the worst result among them, and `dropped` when there is
-   * none: a node knows no other member before `node.ready()`. Throws as `send` does.
+   * Sends a message to every other member.
+   *
+   * @param data - The payload.
+   * @returns The worst result among the recipients, or `dropped` if there are none, as is the case
+   * before `node.ready()` resolves.
+   * @throws The same errors as `send()`.
    */
   broadcast(data: Uint8Array): SendResult;
 }
 
 /**
- * Application messages over the links of the cluster. `node.channel(name)` gives the same object
- * for the same name. Messages that came before the first `message` listener are kept, 256 KiB for
- * all channels together, and given to it in order.
+ * A named channel for application messages, returned by `node.channel()`.
+ *
+ * Messages that arrive before the first `message` listener is added are buffered, up to 256 KiB per
+ * node, and then delivered in order.
  */
 export class Channel extends TypedEventTarget<ChannelEventMap> implements ChannelSender {
   readonly name: string;
@@ -77,7 +83,7 @@ export class Channel extends TypedEventTarget<ChannelEventMap> implements Channe
 
 type Message = EngineEvent & { readonly type: 'message' };
 
-/** The channels of one node, and the messages that wait for a listener. */
+/** A node's channels, and the messages buffered until they have listeners. */
 export class Channels {
   readonly #engine: Engine;
   readonly #channels = new Map<string, Channel>();
@@ -98,14 +104,14 @@ export class Channels {
         `channel(): cannot open ${formatValue(name)}: a node has at most ${MAX_CHANNEL_COUNT} channels.`,
       );
     }
-    // The channel opens a microtask after its first listener, so that the application can add its others.
+    // Wait a microtask after the first listener, so that the application can add the others.
     const open = () => queueMicrotask(() => this.#open(name));
     const channel = new Channel(this.sender(name, 0), open);
     this.#channels.set(name, channel);
     return channel;
   }
 
-  /** A sender that stamps its messages with `epoch`; 0 = not stamped. */
+  /** Creates a sender that stamps its messages with `epoch`. 0 means unstamped. */
   sender(name: string, epoch: number): ChannelSender {
     checkValue('name', name, NAME, 'channel()');
     if (name === EXTENSION_CHANNEL) {
@@ -120,12 +126,12 @@ export class Channels {
     };
   }
 
-  /** Dispatches an event on its channel, if the application has asked for that channel. */
+  /** Dispatches an event on its channel, if that channel has been created. */
   report(event: { readonly type: string; readonly channel: string }): void {
     this.#channels.get(event.channel)?.dispatchEvent(new ReportEvent(event));
   }
 
-  /** Gives a message to its channel or keeps it; false when it is lost. */
+  /** Dispatches or buffers a message. Returns `false` if the buffer is full. */
   deliver(message: Message): boolean {
     const { channel, data } = message;
     // Only unrelated code of the same origin sends anything but bytes.
@@ -158,16 +164,16 @@ export class Channels {
     for (const message of waiting) {
       if (message.channel !== name) continue;
       this.#waitingBytes -= message.data.length + WAITING_OVERHEAD_BYTES;
-      // Another member may lead since the message came.
+      // The leader may have changed while the message was buffered.
       const isStale = message.epoch > 0 && message.epoch < this.#engine.epoch;
       this.report(isStale ? { ...message, type: 'stale' } : message);
     }
   }
 }
 
-/** Largest message. The machine has the same bound, and refuses larger ones of other members. */
+/** The state machine enforces the same limit on incoming messages. */
 export const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
 const MAX_CHANNEL_COUNT = 256;
 const MAX_WAITING_BYTES = 256 * 1024;
-// Each message that waits counts for so many bytes more, so that empty ones have a bound too.
+// Charged per buffered message, so that empty messages are bounded too.
 const WAITING_OVERHEAD_BYTES = 64;

@@ -4,25 +4,24 @@ import type { SendResult } from '../base/link.ts';
 import type { Member, Tiebreak } from '../base/member.ts';
 import type { NodeState } from '../base/reasons.ts';
 
-/** Whether a node in this state does nothing any more. */
+/** Whether `state` is final. */
 export function hasEnded(state: NodeState): boolean {
   return state === 'left' || state === 'failed';
 }
 
 /**
- * Everything that the handles (`node`, `leadership`, `term`, `channel`) know of a cluster. The engine finds
- * the other members, judges which of them live, and takes part in the election of the leader.
+ * Discovery, failure detection and leader election, as seen by the public handles (`node`,
+ * `leadership`, `term` and `channel`). Implemented by the tabs engine and the mesh engine.
  */
 export interface Engine {
   /** `left` and `failed` are final. */
   readonly state: NodeState;
-  /** Its signal aborts once the node is over. */
+  /** Aborts when the node has left or failed. */
   readonly lifetime: Pick<AbortController, 'signal'>;
   /** This node and every member it knows, sorted by id; the same array until something changes. */
   readonly members: readonly Member[];
-  /** The member that leads, `null` while nobody does. */
   readonly leader: Member | null;
-  /** Of the latest leadership known. Never decreases. */
+  /** The latest known epoch. Never decreases. */
   readonly epoch: number;
   /** Present if `send()` takes only bytes. Otherwise it takes any structured-cloneable value. */
   readonly codec?: ValueCodec;
@@ -34,14 +33,13 @@ export interface Engine {
   /** The newest `evidence()` among the voters that elected this node (Q11). */
   readonly evidence?: unknown;
 
-  /** The clock of this node. */
   readonly host: Clock;
   /**
-   * Until when this node probably leads if it hears nothing more; 0 when it does not lead, also in the first
-   * read after a stall in which it can have been replaced.
+   * The time until which this node expects to lead without further messages. 0 if it is not the
+   * leader, or has just stalled long enough to have been replaced.
    */
   validUntil(): number;
-  /** Round trip to a member in milliseconds, where measured. */
+  /** Round-trip time to a member in milliseconds, if measured. */
   rtt(memberId: string): number | undefined;
   /**
    * How long to wait for an answer from a member, in milliseconds: 0 if it is known to be
@@ -52,28 +50,28 @@ export interface Engine {
   keepAlive(): void;
 
   /**
-   * Begins, and reports to `listener` from now on. Called once.
-   * @throws when it cannot begin; nothing is left open then.
+   * Starts the engine. Called once.
+   * @throws if it cannot start, in which case nothing is left open.
    */
   start(listener: EngineListener): void;
   /**
-   * Says goodbye to the others, and resolves once everything is closed: also when the engine has
-   * ended by itself before, as its page went away or it failed. Idempotent.
+   * Leaves the cluster and resolves once everything is closed, even if the engine had already
+   * ended. Idempotent.
    */
   leave(): Promise<void>;
   /** Gives up this node's term, and lets another member lead next. */
   resign(): void;
   /**
-   * Whether the member leads now. While it does not, this node's term goes on. Resolves also when
-   * the node leaves meanwhile.
+   * Resolves to whether the member took over. If it did not, this node keeps leading, unless it has
+   * left in the meantime.
    */
   transfer(memberId: string): Promise<boolean>;
-  /** A resource has refused this node's term, having seen the epoch `highestEpoch` (X2). */
+  /** A fence that has seen `highestEpoch` rejected this node's term (X2). */
   fenced(highestEpoch: number): void;
-  /** Asks anew whether this node leads. Resolves at the latest when its term ends. */
+  /** Rechecks that this node is the leader. Resolves no later than the end of its term. */
   confirm(): Promise<boolean>;
   setCandidacy(isCandidate: boolean): void;
-  /** Only in an engine whose cluster can split. */
+  /** Present only if the cluster can be partitioned. */
   setTiebreaker?(read: (() => Tiebreak | null) | null): void;
   /** Whether a member has never been on this node's side of a partition. */
   isStranger?(instance: string): boolean;
@@ -81,7 +79,7 @@ export interface Engine {
   beforeOutbid?(drain: () => Promise<void> | undefined): void;
   /** `meta` is plain JSON, or `undefined`. */
   setMeta(meta: unknown): void;
-  /** `dropped` also when no member gets the message. */
+  /** Returns `dropped` if there is no recipient. */
   send(message: OutgoingMessage): SendResult;
 }
 
@@ -93,25 +91,25 @@ export interface ValueCodec {
   decode(bytes: Uint8Array): unknown;
 }
 
-/** A message of the application. */
+/** An application message. */
 export interface OutgoingMessage {
   readonly channel: string;
   /** A member's id, or `null` for all other members. */
   readonly to: string | null;
   readonly data: unknown;
-  /** Of the term that it is sent in; 0 when it is sent outside of one. */
+  /** The sender's term, or 0 for an unstamped message. */
   readonly epoch: number;
 }
 
 /**
- * An engine reports to this. It tells of the beginning and the end of this node's terms at once, before anything
- * else can run, and of all other things one after the other: never in the middle of another report.
+ * Receives an engine's events. `termstart` and `termend` are delivered immediately. The rest are
+ * queued, so they never interrupt one another.
  */
 export type EngineListener = (event: EngineEvent) => void;
 
 /**
- * The events that every engine reports. Each `termstart` is followed by a `change`, and work starts with that.
- * The `statechange` to `left` or `failed` comes once, however the node ends.
+ * Each `termstart` is followed by a `change`, which starts the leader's work. The final
+ * `statechange`, to `left` or `failed`, is emitted exactly once.
  */
 export type EngineEvent =
   | ClusterEvent

@@ -3,42 +3,45 @@ import { abortable, type Deferred, pause, withResolvers } from '../base/promise.
 import type { Engine } from './engine.ts';
 import type { FencingToken, LeadTerm, Term } from './term.ts';
 
-/** What a leader does while it leads. */
+/** The callback that `lead()` runs once per term. */
 export type Work = (term: Term) => Promise<void> | void;
 
-/** What `lead()` needs of a fence. */
+/** The subset of a fence that `lead()` uses. */
 export interface LeadFence {
   open(token: FencingToken): Promise<void>;
 }
 
-/** Options of `lead()`. */
+/** Options for `lead()`. */
 export interface LeadOptions {
-  /** Ends the call: it rejects with the signal's reason once the running work has settled. */
+  /** Cancels the call, which rejects with the signal's reason once running work has settled. */
   readonly signal?: AbortSignal;
-  /** How long work may go on after its term, in milliseconds. @defaultValue 5000 */
+  /**
+   * How long work may keep running after its term ends, in milliseconds.
+   * @defaultValue 5000
+   */
   readonly drainMs?: number;
   /**
-   * Doyen opens these with `term.token` before the work of each term starts; from then on they refuse
-   * every older leader. @defaultValue none
+   * Fences to open with `term.token` before each term's work starts, which locks out older leaders.
+   * @defaultValue none
    */
   readonly fences?: readonly LeadFence[];
 }
 
-/** The caller's work and options, and the functions by which one `lead()` call reports to its node. */
+/** The arguments of one `lead()` call, and its callbacks into the node. */
 export interface LeadContext extends Required<Omit<LeadOptions, 'signal'>> {
   readonly work: Work;
   readonly engine: Engine;
   /** Work does not start until this returns `undefined`. */
   recovery(): Promise<void> | undefined;
-  /** Called when the work still runs `drainMs` after its term ended. */
+  /** Called if the work is still running `drainMs` after its term ended. */
   overran(epoch: number): void;
-  /** Called when the work has ended, so that the node can begin it again in its next term. */
+  /** Called when the work has settled and can run again. */
   settled(epoch: number, end: WorkEnd): void;
 }
 
 /**
- * How the work of one term ended. 0: it returned, or it stopped because its term was over. `null`: it
- * threw an error of its own. Above 0: a fence refused the term, and has admitted this epoch (X2).
+ * How a term's work ended: 0 if it returned or stopped with its term, `null` if it threw, or the
+ * fence's highest epoch if a fence rejected it (X2).
  */
 export type WorkEnd = number | null;
 
@@ -48,19 +51,19 @@ export class Lead {
   #hasOverrun = false;
   readonly #context: LeadContext;
   readonly #done = withResolvers<Rejection | null>();
-  /** The caller has aborted, the node has left, or the work has failed: the call ends with its work. */
+  /** Set when the caller aborts, the node leaves or the work fails. */
   #isEnding = false;
   #rejection: Rejection | null = null;
-  /** The latest term; its signal is live until it ends, also when the work has returned. */
+  /** The latest term. Its signal stays live after the work has returned. */
   #term: LeadTerm | null = null;
-  /** Of the work that runs: it resolves when that has ended or overrun. */
+  /** Resolves when the running work settles or overruns. */
   #drain: Deferred<void> | null = null;
 
   constructor(context: LeadContext) {
     this.#context = context;
   }
 
-  /** Resolves when the call is over, with the error that its caller gets. */
+  /** Resolves when the call has finished, with the error to throw, if any. */
   get done(): Promise<Rejection | null> {
     return this.#done.promise;
   }
@@ -70,12 +73,12 @@ export class Lead {
     return this.#hasOverrun && !this.#isEnding;
   }
 
-  /** A node that steps down waits for this; `undefined` while no work runs. */
+  /** Awaited before stepping down. `undefined` if no work is running. */
   get drained(): Promise<void> | undefined {
     return this.#drain?.promise;
   }
 
-  /** Runs the work in `term`, unless it still runs in an older one, or is done in this one. */
+  /** Runs the work in `term`, unless it is still running or has already run in this term. */
   begin(term: LeadTerm): void {
     // A failed handover keeps the epoch but has aborted the signal, so the work has to run again.
     const hasRun = this.#term?.epoch === term.epoch && !this.#term.signal.aborted;
@@ -83,7 +86,7 @@ export class Lead {
     void this.#run(term);
   }
 
-  /** The term is over: the work is told, and has `drainMs` to come to its end. */
+  /** Aborts the term's signal and gives the work `drainMs` to settle. */
   interrupt(reason: unknown): void {
     const term = this.#term;
     if (!term || term.signal.aborted) return;
@@ -100,7 +103,7 @@ export class Lead {
     term.end(reason);
   }
 
-  /** Ends the call once its work has settled: well, or with `reason` as its error. */
+  /** Ends the call once its work has settled. It rejects with `reason` if `isError`. */
   stop(reason: unknown, isError: boolean): void {
     if (this.#isEnding) return;
     this.#isEnding = true;
@@ -120,7 +123,7 @@ export class Lead {
       end = classifyError(error, term.signal);
       if (end === null) {
         this.#isEnding = true;
-        // A caller that has aborted before gets its own reason back, not this error.
+        // An earlier abort reason takes precedence.
         this.#rejection ??= { error };
       }
     }
@@ -131,12 +134,12 @@ export class Lead {
     if (this.#isEnding) this.#done.resolve(this.#rejection);
   }
 
-  /** Work starts only while this node leads, and with older terms shut out (Q7, X2). */
+  /** Starts the work once older terms are fenced off and this one is valid (Q7, X2). */
   async #work(term: LeadTerm): Promise<void> {
     const { engine, fences, recovery, work } = this.#context;
     if (fences.length > 0) {
       const opened = Promise.all(fences.map((fence) => fence.open(term.token)));
-      // A fence may never answer: the call then waits no longer than its term lasts.
+      // A fence may never respond, so stop waiting when the term ends.
       await abortable(opened, term.signal);
     }
     for (let pending = recovery(); pending; pending = recovery()) {
@@ -144,25 +147,25 @@ export class Lead {
     }
     while (!term.isHeld()) {
       await term.confirm().catch(() => undefined);
-      // The engine can refuse at once: asking again without a pause would let nothing else on the page run.
+      // `confirm()` can fail immediately, so retrying without a delay would starve the event loop.
       if (!term.isHeld()) await abortable(pause(engine.host, RETRY_MS), term.signal);
     }
     await work(term);
   }
 }
 
-/** An error that a call rejects with; it may be any value. */
+/** Boxes a rejection reason, which can be any value. */
 interface Rejection {
   readonly error: unknown;
 }
 
-/** Two frames: how late work may start once a term is valid again. */
+/** About two frames: the longest that work waits after its term becomes valid again. */
 const RETRY_MS = 33;
 
 function classifyError(error: unknown, { aborted, reason }: AbortSignal): WorkEnd {
   try {
     const { cause, code } = Object(error);
-    // Some functions of the platform reject with an AbortError, whose cause is the reason of the signal.
+    // Some platform APIs wrap the signal's reason in an AbortError.
     if (aborted && (error === reason || cause === reason)) return 0;
     return aborted && code === 'leadership-lost' ? 0 : fencedEpochOf(error);
   } catch {

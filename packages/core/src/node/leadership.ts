@@ -26,22 +26,22 @@ import { type FencingToken, LeadTerm } from './term.ts';
 
 /** Events of a {@link Leadership}. */
 export interface LeadershipEventMap {
-  /** Another member leads, or nobody does. Fires after `memberleave` where that was the cause. */
+  /** The leader or its epoch changed. Fires after any `memberleave` that caused it. */
   change: LeaderChangeEvent;
-  /** Work of `lead()` still runs `drainMs` after its term ended; the next term's work waits. */
+  /** `lead()` work is still running `drainMs` after its term ended. The next term's work waits. */
   overrun: OverrunEvent;
 }
 
-/** Who leads the cluster, and what this node does while it leads. */
+/** Observes the leader election, and runs work while this node is the leader. */
 export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   readonly #engine: Engine;
   readonly #channels: Channels;
   readonly #origin: Omit<FencingToken, 'epoch'>;
   readonly #leads = new Set<Lead>();
   readonly #waiters = new Set<Deferred<Member>>();
-  /** Epoch of this node's own term; 0 when it has none, or gives it up. */
+  /** The epoch of this node's term. 0 if it has none or is stepping down. */
   #termEpoch = 0;
-  /** Resolves when this node has given its term up, or has failed to. */
+  /** Resolves when the current attempt to step down has succeeded or failed. */
   #stepDown: Promise<void> | null = null;
   #closed: DoyenError | null = null;
   readonly #fault: ExtensionHost['fault'];
@@ -69,17 +69,20 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     this.#origin = origin;
   }
 
-  /** The member that leads, or `null` while nobody does: between two leaders there is a gap. */
+  /** The current leader, or `null` if there is none, such as during failover. */
   get current(): Member | null {
     return this.#engine.leader;
   }
 
-  /** Whether this node leads: computed at every read, so false at once after a freeze or stall. */
+  /**
+   * Whether this node is the leader. Computed on each read, so it is `false` right after a freeze
+   * or stall.
+   */
   get isSelf(): boolean {
     return this.#termEpoch > 0 && this.#engine.validUntil() > 0;
   }
 
-  /** Number of the latest leadership known; 0 before the first. It never decreases. */
+  /** The latest known epoch, or 0 before the first election. Never decreases. */
   get epoch(): number {
     return this.#engine.epoch;
   }
@@ -107,8 +110,11 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /**
-   * Sets whether this node may lead. Withdrawing ends its term immediately (`resigned`). Running
-   * service calls get up to 10 s to finish before another member takes over.
+   * Sets whether this node may become the leader.
+   *
+   * @param isCandidate - `false` ends the current term immediately (`resigned`). Running service
+   * calls get up to 10 s to finish before another member takes over.
+   * @throws TypeError if `isCandidate` is not a boolean.
    */
   setCandidacy(isCandidate: boolean): void {
     checkValue('isCandidate', isCandidate, BOOLEAN, 'setCandidacy()');
@@ -121,8 +127,11 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /**
-   * The member that leads, as soon as one does.
-   * @throws the reason of `signal` when that aborts; DoyenError when the node has left or failed.
+   * Waits until the cluster has a leader.
+   *
+   * @param options - `signal` cancels the wait.
+   * @returns The leader.
+   * @throws The reason of `signal`, or {@link DoyenError} if the node has left or failed.
    */
   async waitForLeader(options: { readonly signal?: AbortSignal } = {}): Promise<Member> {
     checkOptions({ signal: SIGNAL }, options, 'waitForLeader()');
@@ -139,22 +148,26 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /**
-   * Runs `work` in each term of this node, at once if it leads already. Several calls run
-   * independently.
+   * Runs `work` each time this node becomes the leader, and immediately if it already is. Multiple
+   * calls run independently.
    *
-   * - Work that returns keeps the leadership, and is not run again in this term.
-   * - Work that throws makes the node resign, and the call rejects with that error. Throwing the
-   *   reason of `term.signal` only says that the work stopped with its term.
-   * - Work that throws a `FencedError` has learnt that its term is over: the node steps down
-   *   (`fenced`), and the work is run again when this node leads again.
-   * - Work of a new term waits until that of the old one has settled. After `drainMs` an `overrun`
-   *   event fires. If the node leads again meanwhile, it emits a `work-stuck` fault and yields to
-   *   another candidate.
+   * - If the work returns, the node keeps leading and does not rerun it in that term.
+   * - If it throws anything but `term.signal.reason`, the node resigns and the call rejects.
+   * - A `FencedError` is the exception: the node steps down, and reruns the work if reelected.
+   * - Runs never overlap. If one outlasts its term by `drainMs`, an `overrun` event fires. A node
+   *   reelected in the meantime emits a `work-stuck` fault and yields to another candidate.
    * - If the node uses `state()`, work starts after the newest values have been recovered.
-   * - The call resolves when the node leaves, once its work has settled.
    *
-   * @throws the reason of `signal` once that aborts and the work has settled; DoyenError `left`
-   * when the node has left before; the node's own error when it failed.
+   * @param work - Receives the term. It should stop when `term.signal` aborts.
+   * @param options - See {@link LeadOptions}.
+   * @returns A promise that resolves once the node has left and the work has settled.
+   * @throws The work's error, the reason of `signal`, or {@link DoyenError} if the node fails or
+   * had already left.
+   * @example
+   * await node.leadership.lead((term) => {
+   *   const socket = new WebSocket(url);
+   *   term.signal.addEventListener('abort', () => socket.close());
+   * });
    */
   async lead(work: Work, options: LeadOptions = {}): Promise<void> {
     checkValue('work', work, FUNCTION, 'lead()');
@@ -184,41 +197,44 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /**
-   * Gives up the leadership: interrupts the work of `lead()`, waits until it has settled or its
-   * `drainMs` is over, and lets another lead. This node does not lead again before another has, or
-   * 10 s have passed. Does nothing when this node does not lead.
+   * Steps down. Does nothing if this node is not the leader.
    *
-   * Resolves when that is done. Work may wait for this call too: when work still runs 500 ms after
-   * it was interrupted, the call resolves, and the lead is given up as soon as the work has settled.
+   * Aborts the term's signal, then waits up to `drainMs` for `lead()` work to settle. This node
+   * does not lead again until another node has, or 10 s have passed.
+   *
+   * @returns A promise that resolves once the node has stepped down, or after 500 ms if work is
+   * still running. The work itself can therefore await it without a deadlock.
    */
   resign(): Promise<void> {
     return this.#unlessLate(this.#resign());
   }
 
   /**
-   * Hands the leadership to a member: interrupts the work of `lead()`, and waits until it has
-   * settled or its `drainMs` is over. Resolves when that member leads.
+   * Transfers leadership to another member.
    *
-   * Work may wait for this call too: when work still runs 500 ms after it was interrupted, the call
-   * resolves before anything is certain, and the member is asked as soon as the work has settled.
-   * Whether it took over then shows in `change` events.
+   * Aborts the term's signal, then waits up to `drainMs` for `lead()` work to settle. With
+   * `quorum()` this is Raft's leadership transfer (Ongaro's dissertation, section 3.10).
    *
-   * @throws RangeError when `memberId` names no other member; DoyenError `not-leader`; DoyenError
-   * `transfer-failed` when it did not take over: then this node still leads, with `quorum()` in a new
-   * epoch, and interrupted work is run anew; DoyenError `leadership-lost` when the term ended meanwhile.
+   * @param memberId - The `id` of a candidate in `node.members`.
+   * @returns A promise that resolves once that member leads. If work is still running after 500 ms,
+   * it resolves early so that the work itself can await it. Watch `change` events for the outcome.
+   * @throws RangeError if `memberId` is not another member.
+   * @throws {@link DoyenError} `not-leader`; `leadership-lost` if the term ended first; or
+   * `transfer-failed`, after which this node still leads (in a new epoch with `quorum()`) and
+   * reruns its work.
    */
   transfer(memberId: string): Promise<void> {
     return this.#unlessLate(this.#transfer(memberId));
   }
 
-  /** @internal Takes what the engine reports about terms and leaders. */
+  /** @internal Handles the engine's term and leader events. */
   handle(event: LeadershipReport): void {
     if (event.type === 'termend') return this.#endTerm(termEndedError(event.epoch, event.reason));
     if (event.type === 'termstart') {
       this.#termEpoch = event.epoch;
       return;
     }
-    // This may still tell of an earlier leader, while the term of this node has begun already.
+    // A queued event may describe an earlier leader, although this node's term has started.
     if (event.epoch === this.#termEpoch) this.#begin();
     if (event.leader) for (const waiter of this.#waiters) waiter.resolve(event.leader);
     this.dispatchEvent(new ReportEvent(event));
@@ -283,7 +299,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     for (const lead of this.#leads) lead.stop(this.#closed, error !== null);
   }
 
-  /** Has every `lead()` call begin its work in this node's term, unless it runs or is done already. */
+  /** Starts every `lead()` call that has not yet run in this term. */
   #begin(): void {
     const epoch = this.#termEpoch;
     if (!epoch || this.#isRetired) return;
@@ -301,26 +317,25 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   #settled(epoch: number, end: WorkEnd): void {
-    // Work of an earlier term may fail only now: the node then keeps the term that it has won since.
+    // A late failure from an earlier term must not end the current one.
     if (this.#holds(epoch)) {
       if (end === null) void this.resign();
-      // A fence knows a newer leader: this term ends, and the node runs the work again in its next one.
+      // A fence has seen a newer leader, so this term ends.
       else if (end > 0) this.#engine.fenced(end);
     }
     this.#begin();
     this.#reviewStuckWork();
   }
 
-  /** Whether this node's term of that epoch goes on, even if it is about to give it up. */
+  /** Whether this node still holds the term, even if it is stepping down. */
   #holds(epoch: number): boolean {
     return this.epoch === epoch && this.current?.link === 'self';
   }
 
-  /** Refuses a call that comes too late. */
   #throwIfClosed(signal: AbortSignal | undefined): void {
     signal?.throwIfAborted();
     if (this.#closed) throw this.#closed;
-    // The engine may have ended before its report of that has had its turn.
+    // The engine's final `statechange` may still be queued.
     if (this.#engine.state === 'left') throw leftError();
   }
 
@@ -348,12 +363,15 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
       );
   }
 
-  /** A node that steps down waits for these: each is of work that runs, and has not overrun. */
+  /** One promise per running work, to await before stepping down. */
   get #drains(): readonly Promise<void>[] {
     return [...this.#leads].flatMap(({ drained }) => drained ?? []);
   }
 
-  /** Settles as `call` does, but resolves sooner when the work is late: the work may wait for this call. */
+  /**
+   * Follows `call`, but resolves early if work is still running, since that work may be awaiting
+   * it.
+   */
   #unlessLate(call: Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       const cancel = this.#engine.host.timer(() => {
@@ -363,7 +381,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     });
   }
 
-  /** Interrupts the work, waits for it, and acts if the term is still this node's. */
+  /** Interrupts and drains the work, then calls `act` if this node still holds the term. */
   async #stepDownWith<T>(
     reason: 'resigned' | 'transferred',
     act: () => T,
@@ -386,14 +404,14 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     } finally {
       this.#stepDown = null;
       resolve();
-      // A transfer that failed leaves the term to this node: interrupted work goes on anew.
+      // After a failed transfer this node keeps the term and restarts its work.
       if (this.#holds(epoch) && !this.#isRetired) this.#termEpoch = epoch;
       this.#begin();
     }
   }
 }
 
-/** The error of a request to a node that has left. */
+/** The error for an operation on a node that has left. */
 export function leftError(): DoyenError {
   return new DoyenError('left', 'The node has left its cluster. Call join() to create a new one.');
 }
@@ -417,5 +435,5 @@ const STUCK_BACKOFF_MS = 5000;
 const MAX_STUCK_BACKOFF_MS = 300_000;
 // Most work has stopped by then.
 const LATE_MS = 500;
-// Long enough to finish a write, short enough that a resignation is no outage.
+// Long enough to finish a write, short enough that resigning does not cause an outage.
 const DRAIN_MS = 5000;

@@ -2,8 +2,8 @@ import { MAX_META_BYTES } from '../base/member.ts';
 import { byteLength, formatValue } from '../base/validation.ts';
 
 /**
- * A copy of what JSON keeps of `meta`, so that later changes to it go unseen.
- * @throws TypeError when it is no JSON, RangeError above 1 KiB.
+ * Copies `meta` through JSON, so that later mutations have no effect.
+ * @throws TypeError if it is not serializable, or RangeError if it exceeds 1 KiB.
  */
 export function plainMeta(meta: unknown): unknown {
   if (meta === undefined) return undefined;

@@ -3,8 +3,8 @@ import { abortable } from '../base/promise.ts';
 import { formatValue } from '../base/validation.ts';
 
 /**
- * Asks the application for the epoch to start above.
- * @throws when it fails, answers with no epoch, takes longer than 5 s, or `signal` aborts.
+ * Calls the application's `minEpoch` option.
+ * @throws if it fails, returns an invalid epoch or takes over 5 s, or if `signal` aborts.
  */
 export async function readMinEpoch(
   minEpoch: (options: { readonly signal: AbortSignal }) => Promise<number>,

@@ -25,28 +25,27 @@ import { plainMeta } from './meta.ts';
 
 /** Events of a {@link DoyenNode}. Nothing is replayed for late listeners: read the state. */
 export interface NodeEventMap {
-  /** A member is in the roster from here on; also a member that comes back. */
+  /** A member joined or rejoined. */
   memberjoin: MemberEvent;
-  /** A member is quiet, and not evicted yet. */
+  /** A member stopped responding, but has not been evicted yet. */
   membersuspect: MemberEvent;
-  /** A suspect was heard again. */
+  /** A suspected member responded again. */
   memberalive: MemberEvent;
   /** A member's record changed: `meta`, `visibility`, `startedAt`. */
   memberupdate: MemberEvent;
-  /** A member is out of the roster. Precedes the `change` of leadership that it causes. */
+  /** A member was removed. Fires before any leader change that this causes. */
   memberleave: MemberLeaveEvent;
-  /** A member is reached another way: `link` is `direct` or `relayed`. */
+  /** A member's `link` switched between `direct` and `relayed`. */
   linkchange: MemberEvent;
   statechange: StateChangeEvent;
   /** Input broke a rule and was ignored. */
   violation: ViolationEvent;
   /** A problem that the node survives. Logged with `console.warn` if there is no listener. */
   fault: FaultEvent;
-  /** A channel's message was lost, as the application did not listen and the buffer was full. */
+  /** A message was lost because its channel had no listener and the buffer was full. */
   dropped: DroppedEvent;
 }
 
-/** What a node is made of. */
 export interface NodeInit {
   readonly cluster: string;
   readonly id: string;
@@ -56,15 +55,15 @@ export interface NodeInit {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** One participant of a cluster, as `join()` gives it. */
+/** The local member of a cluster, returned by `join()`. */
 export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   /** Id of this node. */
   readonly id: string;
-  /** Random uid of this start of the node. */
+  /** A random id for this run of the node. It changes on restart, even if `id` does not. */
   readonly instance: string;
   /** Name of the cluster. */
   readonly cluster: string;
-  /** Who leads, and what this node does while it leads. */
+  /** Observes the leader election, and runs work while this node is the leader. */
   readonly leadership: Leadership;
   readonly #engine: Engine;
   readonly #channels: Channels;
@@ -90,7 +89,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       { cluster, holder: instance },
       this.#fault,
     );
-    // The platform must not report a rejection of `ready()` when the application does not wait for it.
+    // Avoid an unhandled rejection if the application never calls `ready()`.
     this.#ready.promise.catch(() => undefined);
     engine.start((event) => this.#handle(event));
     signal?.addEventListener('abort', () => void this.leave(), { signal: engine.lifetime.signal });
@@ -101,7 +100,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return this.#engine.state;
   }
 
-  /** @internal Whether it has left or failed, and so does nothing any more. */
+  /** @internal Whether the node has left or failed. */
   get isOver(): boolean {
     return hasEnded(this.state);
   }
@@ -112,31 +111,44 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   }
 
   /**
-   * Resolves when the node has met another member, or knows that it is alone.
-   * @throws the reason of `signal` when that aborts; DoyenError when the node has left or failed.
+   * Waits for discovery.
+   *
+   * @param options - `signal` cancels the wait.
+   * @returns A promise that resolves once the node has found another member or knows that it is
+   * alone.
+   * @throws The reason of `signal`, or {@link DoyenError} if the node leaves or fails first.
    */
   async ready(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
     checkOptions({ signal: SIGNAL }, options, 'node.ready()');
     await abortable(this.#ready.promise, options.signal);
   }
 
-  /** Round trip to a member in milliseconds; `undefined` until measured, and over a relay. */
+  /**
+   * Reads the round-trip time to a member.
+   *
+   * @param memberId - The member's `id`.
+   * @returns Milliseconds, or `undefined` if it has not been measured or the link is relayed.
+   */
   rtt(memberId: string): number | undefined {
     return this.#engine.rtt(memberId);
   }
 
   /**
-   * Tells the others what this node says of itself: JSON, copied here; `undefined` takes it back.
-   * @throws TypeError when it is no JSON; RangeError above 1 KiB. Nothing changed then.
+   * Publishes this node's metadata, which others read as `member.meta`.
+   *
+   * @param meta - A JSON value, which is copied. `undefined` clears it.
+   * @throws TypeError if it is not serializable, or RangeError if it exceeds 1 KiB.
    */
   setMeta(meta: unknown): void {
     this.#engine.setMeta(plainMeta(meta));
   }
 
   /**
-   * Application messages of one name; the same object for the same name.
-   * @throws RangeError when the name is not 1 to 128 bytes of UTF-8 without control characters, and
-   * above 256 channels.
+   * Opens a channel for application messages.
+   *
+   * @param name - 1 to 128 bytes of UTF-8 without control characters.
+   * @returns The channel. The same name always returns the same object.
+   * @throws RangeError if the name is invalid or reserved, or the node already has 256 channels.
    */
   channel(name: string): Channel {
     return this.#channels.channel(name);
@@ -204,7 +216,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return result;
   }
 
-  /** The same as `leave()`, for `await using`, where the platform knows that. */
+  /** Calls `leave()`, in runtimes that support `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.leave();
   }

@@ -2,20 +2,20 @@ import type { Member } from '../base/member.ts';
 import { checkParts, integer, type Rules } from '../base/validation.ts';
 import type { DoyenNode } from './node.ts';
 
-/** The option `preferVisible` of `join()`. */
+/** The `preferVisible` option of `join()`. */
 export interface PreferVisible {
   readonly afterMs: number;
 }
 
-/** @throws TypeError or RangeError that names what is wrong with the option. */
+/** @throws TypeError or RangeError if the option is invalid. */
 export function checkPreferVisible(given: PreferVisible | undefined): void {
   if (given !== undefined) checkParts('preferVisible', RULES, given, ['afterMs'], 'join()');
 }
 
 /**
- * Keeps the lead with a page that can be seen: a leader that has been hidden for `afterMs` hands over
- * to the member that has been visible for the longest time, and at least for as long. Both times count,
- * so that the lead stays while a user switches pages faster than that, and one switch moves it once.
+ * Keeps leadership in a visible page. A leader that has been hidden for `afterMs` hands over to the
+ * longest-visible member, once that one has been visible for `afterMs` too. Requiring both keeps
+ * leadership from flapping while the user switches tabs.
  */
 export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void {
   const { engine } = node;
@@ -37,7 +37,7 @@ export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void
     const dueAt = Math.max(own.since + afterMs, best.since + afterMs, triedAt + RETRY_MS);
     if (now >= dueAt) {
       triedAt = now;
-      // When the handover fails, this node leads on.
+      // If the handover fails, this node keeps leading.
       node.leadership.transfer(best.member.id).catch(() => undefined);
     }
     cancel = engine.host.timer(review, now < dueAt ? dueAt - now : RETRY_MS);
@@ -47,7 +47,7 @@ export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void
   review();
 }
 
-/** A member, and since when its page has been visible or hidden. */
+/** A member, and when its visibility last changed. */
 interface Observation {
   readonly member: Member;
   readonly since: number;
@@ -78,5 +78,5 @@ const MEMBER_EVENTS = [
   'memberalive',
   'memberleave',
 ] as const;
-/** A handover interrupts the work of the leader also when it fails, so the leader does not soon try again. */
+/** Even a failed handover interrupts the leader's work, so retries are infrequent. */
 const RETRY_MS = 30_000;

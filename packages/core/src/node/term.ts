@@ -7,61 +7,74 @@ import type { Engine } from './engine.ts';
 export type { FencingToken };
 
 /**
- * One leadership, from election to loss, as `lead()` hands it to its work.
+ * One period of leadership, passed to the `lead()` callback.
  *
- * Each of these is surer than the one before: `signal` aborts once this node knows that its term is over;
- * `isValid()` says whether it probably still leads; `confirm()` asks the other members; a fence that gets
- * `token` refuses every older leader.
+ * It offers four guards against acting as a stale leader. From weakest to strongest: `signal`
+ * aborts when this node learns that the term has ended, `isValid()` checks the local clock,
+ * `confirm()` asks the other members, and `token` lets a fence reject older leaders.
  */
 export interface Term {
-  /** Number of this leadership: above that of each one before it. */
+  /** The term's number, which increases with each election. */
   readonly epoch: number;
+  /** Pass this with each write to a fenced resource, so that it can reject older leaders. */
   readonly token: FencingToken;
   /**
-   * Aborts when the term is over, before any other event of Doyen tells of it, or when the `signal`
-   * of this `lead()` aborts. Its reason is a {@link DoyenError} whose `code` says why, or that
-   * signal's own reason.
+   * Aborts when the term ends, before any event reports it. The reason is a {@link DoyenError}
+   * whose `code` says why. It also follows the `signal` passed to `lead()`, with that signal's
+   * reason.
    */
   readonly signal: AbortSignal;
   /**
-   * Until when this node probably leads if it hears nothing more; 0 once it does not. Milliseconds
-   * on the node's own monotonic clock, to compare with each other: to decide, ask `isValid(ms)`.
+   * The time until which this node expects to lead without further messages, or 0 if it no longer
+   * leads. It is in milliseconds on the node's private clock, so use `isValid(ms)` for decisions.
    */
   readonly validUntil: number;
   /**
-   * The newest `evidence()` among the voters that elected this leader: how far its work has to
-   * catch up. `undefined` without any, and in elections without votes.
+   * The newest `evidence()` among the voters that elected this leader, which is how far it must
+   * catch up. `undefined` if there is none or the election is not `quorum()`.
    */
   readonly evidence: unknown;
 
   /**
-   * Whether this node leads in this term, probably for `ms` more milliseconds. Computed at each
-   * call: false at once after a freeze or a stall. @defaultValue ms 0
+   * Checks the term against the local clock. It fails immediately after a freeze or stall.
+   *
+   * @param ms - How much longer the term should last. Defaults to 0.
+   * @returns Whether this node leads in this term and expects to for `ms` more milliseconds.
+   * @throws TypeError or RangeError if `ms` is not a non-negative number.
    */
   isValid(ms?: number): boolean;
 
   /**
-   * Asks anew, and resolves when most voters confirm this term, or, in elections without votes,
-   * most members.
-   * @throws DoyenError `leadership-lost`; its cause is `signal.reason` once the term is over.
+   * Rechecks that this node is the leader.
+   *
+   * @returns A promise that resolves once the term is confirmed: by a majority of voters with
+   * `quorum()`, by the browser's lock manager between tabs, and otherwise by a majority of members.
+   * @throws {@link DoyenError} `leadership-lost`. If the term has ended, its cause is
+   * `signal.reason`.
    */
   confirm(): Promise<void>;
 
   /**
-   * Resolves when the term is valid for `ms` more milliseconds, confirming it if need be.
-   * @throws DoyenError `leadership-lost` when it is not; always when `ms` is longer than a term lasts that has just
-   * been confirmed, which is somewhat less than 2 s by default.
+   * Like `isValid(ms)`, but calls `confirm()` if necessary.
+   *
+   * @param ms - How much longer the term must last. By default, a freshly confirmed term lasts just
+   * under 2 s, so larger values always fail.
+   * @returns A promise that resolves if the term is valid for that long.
+   * @throws {@link DoyenError} `leadership-lost` if it is not.
    */
   ensure(ms: number): Promise<void>;
 
   /**
-   * Sends on a channel, stamped with this epoch. Receivers that know of a newer term drop such
-   * messages and tell so in a `stale` event.
+   * Opens a channel for messages that are only valid in this term.
+   *
+   * @param name - A channel name, as for `node.channel()`.
+   * @returns A sender that stamps messages with this epoch. Receivers that know of a newer term
+   * drop them and emit `stale`.
+   * @throws RangeError if the name is invalid or reserved.
    */
   channel(name: string): ChannelSender;
 }
 
-/** What a term needs of its node. */
 export interface TermContext {
   readonly engine: Engine;
   readonly channels: Channels;
@@ -95,7 +108,7 @@ export class LeadTerm implements Term {
     return this.isHeld() && engine.validUntil() - engine.host.now() >= ms;
   }
 
-  /** Whether this node says that it leads in this term: what work needs to begin. */
+  /** Whether this node currently holds the term. Work does not start until it does. */
   isHeld(): boolean {
     const { engine } = this.#context;
     return !this.signal.aborted && engine.epoch === this.epoch && engine.validUntil() > 0;
@@ -116,7 +129,7 @@ export class LeadTerm implements Term {
     return this.#context.channels.sender(name, this.epoch);
   }
 
-  /** Aborts the signal; the first reason stays. */
+  /** Aborts the signal. The first reason wins. */
   end(reason: unknown): void {
     this.#controller.abort(reason);
   }

@@ -2,19 +2,19 @@ import type { Clock } from '../base/clock.ts';
 import type { Lifecycle } from '../base/link.ts';
 
 /**
- * Everything that the runtime asks of its surroundings. The browser and Node get `systemHost()`,
- * the simulator its own, so that the same runtime runs in virtual time.
+ * The runtime APIs that the mesh engine depends on. Browsers and Node.js use `systemHost()`, and
+ * the simulator provides its own.
  */
 export interface Host extends Clock {
-  /** Monotonic milliseconds that also advance while the machine sleeps. */
+  /** Monotonic milliseconds that keep advancing during system sleep. */
   now(): number;
-  /** Wall-clock milliseconds: stamps `startedAt`, and tells which epochs can have been reached. */
+  /** Wall-clock milliseconds, for `startedAt` and for checking that epochs are plausible. */
   wallNow(): number;
   /** Uniform in [0, 1). */
   random(): number;
-  /** Reports page lifecycle to the one node of this host, until `signal` aborts. */
+  /** Reports page lifecycle events until `signal` aborts. Each host serves one node. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
 }
 
-/** Longer delays overflow, and fire at once. */
+/** Longer delays overflow and fire immediately. */
 export const MAX_TIMER_MS = 2 ** 31 - 1;

@@ -1,15 +1,13 @@
 import { withResolvers } from '../base/promise.ts';
 
-/** The part of the Web Locks API that is used. */
+/** The subset of the Web Locks API that Doyen uses. */
 export type Locks = Pick<LockManager, 'request' | 'query'>;
 
-/**
- * Names of the locks that the nodes of a cluster hold while they live; each contains the seat of its node.
- */
+/** The names of a cluster's liveness locks, one per seat. */
 export class LockNames {
   readonly #prefix: string;
 
-  /** `root`: what all names of the cluster in this browser begin with. */
+  /** @param root - The prefix of all of the cluster's lock names. */
   constructor(root: string) {
     this.#prefix = `${root}/alive/`;
   }
@@ -27,8 +25,8 @@ export class LockNames {
 }
 
 /**
- * Takes a lock, and gives a function that releases it. Calls `lost` when another page takes the lock away.
- * Rejects when the browser does not grant the lock within `waitMs`.
+ * Acquires a lock and returns a function that releases it. Calls `lost` if the lock is stolen.
+ * Rejects if it is not granted within `waitMs`.
  */
 export async function hold(
   locks: Locks,
@@ -55,15 +53,13 @@ export async function hold(
 }
 
 /**
- * Calls back once the holder of a lock has released it or died, unless `signal` aborts. When the browser
- * refuses the request it never calls back, and only silence shows a death, as without locks.
+ * Calls `free` when a lock's holder releases it or dies, unless `signal` aborts. If the request is
+ * rejected, failure detection falls back to heartbeats.
  */
 export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: () => void): void {
   const options = { mode: 'shared', signal } as const;
   locks.request(name, options, async () => free()).catch(() => undefined);
 }
 
-/**
- * No other page asks for these locks, so the browser grants them in milliseconds unless something is broken.
- */
+/** These locks are uncontended, so they are normally granted within milliseconds. */
 const GRANT_MS = 1_000;

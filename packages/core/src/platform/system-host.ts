@@ -3,14 +3,14 @@ import { type Host, MAX_TIMER_MS } from './host.ts';
 import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
-/** The surroundings of a page, a worker or a Node process. Nothing is touched before it is used. */
+/** The host for a page, a worker or a Node.js process. */
 export function systemHost(): Host {
   let notify: (kind: Lifecycle) => void = () => undefined;
   return {
     now: sleepAwareClock(
       () => performance.now(),
       () => Date.now(),
-      // The node may read the clock in the middle of its work, so it is told after that.
+      // Deferred, because the node may read the clock while it is processing an input.
       () => queueMicrotask(() => notify('resume')),
     ),
     wallNow: () => Date.now(),
@@ -28,11 +28,11 @@ export function systemHost(): Host {
 }
 
 /**
- * A monotonic clock that also advances while the machine sleeps. `performance.now` stands still during sleep
- * on several platforms. The wall clock does not, but a user may set it. So this clock follows the first one.
- * When the wall clock has run ahead by more than `MIN_SLEEP_MS` since the last reading, this clock adds the
- * difference as sleep, and calls `slept`: if the wall clock was set instead, less time has passed than it
- * seems (M15, Q6). A wall clock that was set back changes nothing.
+ * A monotonic clock that keeps advancing during system sleep.
+ *
+ * `performance.now()` pauses during sleep on several platforms. When the wall clock jumps ahead of
+ * it by more than `MIN_SLEEP_MS`, the difference is added and `onSleep` is called. The node needs
+ * to know because the jump could also be a clock adjustment (M15, Q6). Backward jumps are ignored.
  */
 export function sleepAwareClock(
   monotonic: () => number,
@@ -53,7 +53,7 @@ export function sleepAwareClock(
   };
 }
 
-/** From the cryptographic source, since random names tell instances apart. Insecure contexts have it too. */
+/** Cryptographic, because instance ids must be unique. Also available in insecure contexts. */
 function random(): number {
   const [word = 0] = crypto.getRandomValues(new Uint32Array(1));
   return word / 2 ** 32;
@@ -75,6 +75,5 @@ function watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal
   if (isPageHidden()) listener('hidden');
 }
 
-// Above the rounding of clocks where fingerprinting is resisted (100 ms), below every stall that
-// matters (1 s).
+// Above anti-fingerprinting clock rounding (100 ms), below the shortest stall that matters (1 s).
 const MIN_SLEEP_MS = 500;

@@ -2,16 +2,18 @@ import { DoyenError } from '../base/error.ts';
 import { randomKey } from '../platform/random-key.ts';
 
 /**
- * A random text that all tabs, frames and workers of this browser get, now and after restarts, over
- * plain http too: for the name of a cluster that must not be the same in every browser, or in the
- * `meta` of nodes, to tell which of them share a device.
+ * Returns a random key shared by all tabs, frames and workers of this origin and browser profile.
+ * It survives restarts and works over plain HTTP. Use it in a cluster name, or in `meta` to see
+ * which nodes share a device.
  *
- * It belongs to one profile and one origin, and a frame within another site may have its own. It is
- * no identity: several people may use one browser, and it is new once the site's data is cleared.
- * A private window has a key until it closes.
+ * The key does not identify a user. It changes when site data is cleared or a private window
+ * closes, and a cross-site frame may get a different one.
  *
- * @throws DoyenError `unsupported` where nothing can be kept (no IndexedDB, as in Node, or storage
- * refused); no key was made, and the next call tries again.
+ * @returns The key.
+ * @throws {@link DoyenError} `unsupported` if IndexedDB is missing or blocked. The next call tries
+ * again.
+ * @example
+ * node.setMeta({ device: await browserKey() });
  */
 export function browserKey(): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -24,9 +26,9 @@ export function browserKey(): Promise<string> {
         ),
       );
     try {
-      // Not version 1: other code that looks into a database of this name makes an empty one of that.
+      // Version 2, because other code that merely opens this database creates an empty version 1.
       const request = indexedDB.open('doyen-browser-key', 2);
-      // The browser lets only one page create the database: later pages find the name that it has drawn.
+      // Only one page runs the upgrade. The others read the store name that it chose.
       request.onupgradeneeded = () => request.result.createObjectStore(randomKey());
       request.onsuccess = () => {
         resolve(String(request.result.objectStoreNames[0]));

@@ -1,34 +1,35 @@
 import type { Clock } from '../base/clock.ts';
 import type { FaultCode } from '../base/fault.ts';
 
-/** Everything that the engine of the tabs asks of the browser. The simulator has one of its own. */
+/** The browser APIs that the tabs engine depends on. The simulator provides its own. */
 export interface Browser extends Clock {
   readonly locks: Pick<LockManager, 'request' | 'query'>;
-  /** Opens a channel to all others of the same name; it does not hear its own messages. */
+  /** Opens a BroadcastChannel, which does not receive its own messages. */
   openChannel(name: string): TabChannel;
   /**
-   * Counts a number up that outlives the browser's run, to one above `above` and above all that it
-   * gave before. Rejects when it cannot be stored.
+   * Increments a durable counter, and returns a value greater than `above` and all earlier results.
+   * Rejects if it cannot be stored.
    */
   count(above: number): Promise<number>;
-  /** Wall-clock milliseconds: they stamp `startedAt`, and tell which epochs can have been reached. */
+  /** Wall-clock milliseconds, for `startedAt` and for checking that epochs are plausible. */
   wallNow(): number;
-  /** A random name that no other tab has. */
+  /** Returns a random unique id. */
   uid(): string;
-  /** Reports what happens to the page until `signal` aborts, which is the end of the engine. */
+  /** Reports page events until `signal` aborts. */
   watchPage(listener: (event: PageEvent) => void, signal: AbortSignal): void;
-  /** Set by the engine: something does not work, and the tab goes on without it. */
+  /** Set by the engine to receive non-fatal problems. */
   onfault?: (code: FaultCode, message: string) => void;
 }
 
 /**
- * `freeze`: nothing runs until `resume`. `cached`: the same, in the back/forward cache, where a page may
- * keep no lock and no channel. `resume` also comes when a page has just loaded. `pagehide`: the page goes
- * for good. `tick` comes again and again while the page is hidden, as its timers are slow then.
+ * - `freeze`: nothing runs until `resume`.
+ * - `cached`: frozen in the back/forward cache, where a page cannot keep locks or channels.
+ * - `pagehide`: the page is unloading permanently.
+ * - `tick`: repeats while the page is hidden and its own timers are throttled.
  */
 export type PageEvent = 'hidden' | 'visible' | 'tick' | 'freeze' | 'cached' | 'resume' | 'pagehide';
 
-/** The part of a `BroadcastChannel` that is used. */
+/** The subset of `BroadcastChannel` that Doyen uses. */
 export interface TabChannel {
   onmessage: ((event: { readonly data: unknown }) => void) | null;
   /** Called for a message that this context cannot deserialize. */

@@ -1,10 +1,10 @@
 /**
- * Counts in IndexedDB, so that no two leaders of this browser get the same number, also after it was closed.
- * The clusters of one origin share the count. Gives one above `above` and above all that it gave before.
+ * Returns an epoch greater than `above` and all earlier results. The counter is stored in
+ * IndexedDB, so it survives browser restarts, and is shared by all clusters of the origin.
  */
 export function countEpoch(above: number): Promise<number> {
   return new Promise((resolve, reject) => {
-    // Browsers have had faults by which a request is never answered.
+    // Browser bugs can leave a request pending forever.
     setTimeout(() => reject(new Error('The IndexedDB request timed out.')), ANSWER_MS);
     const opening = indexedDB.open(STORE, VERSION);
     opening.onupgradeneeded = () => {
@@ -14,22 +14,22 @@ export function countEpoch(above: number): Promise<number> {
     opening.onsuccess = () => {
       const transaction = opening.result.transaction(STORE, 'readwrite', { durability: 'strict' });
       const store = transaction.objectStore(STORE);
-      // The database counts by itself: reading first would let a page that hangs hold up all others.
+      // Use the key generator. With read-then-write, a hung page would block all others.
       store.clear();
       if (above > 0) store.put(0, above);
       const counting = store.add(0);
       transaction.oncomplete = () => resolve(Number(counting.result));
       transaction.onabort = () => reject(transaction.error);
       transaction.commit();
-      // Closes once that is done: another page that wants to delete the database would have to wait.
+      // Takes effect after the transaction. An open connection would block `deleteDatabase()`.
       opening.result.close();
     };
   });
 }
 
-/** A disk that is busy answers within a second or two. */
+/** Even a busy disk responds within a second or two. */
 const ANSWER_MS = 4000;
 /** Name of the database, and of the object store in it. */
 const STORE = 'doyen-epochs';
-/** Not 1: other code that looks into a database of this name makes an empty one of version 1. */
+/** Not 1, because other code that merely opens this database creates an empty version 1. */
 const VERSION = 2;

@@ -11,13 +11,15 @@ import type { Peer } from './peer.ts';
 import { isOlder, Presence, type PresenceListener } from './presence.ts';
 
 /**
- * The tabs of one browser. The browser knows which of them live (`Presence`) and which one leads
- * (`LeaderLock`), so there are no votes here. It does not know whether the leader hangs: the others
- * ask the leader again and again, and take its lock away when it does not answer.
+ * Leader election among the tabs of one browser.
+ *
+ * Web Locks determine which tabs are alive (`Presence`) and which one leads (`LeaderLock`), so
+ * there is no voting. Locks do not reveal a hung leader, so followers ping it and steal its lock if
+ * it stops responding.
  */
 export class TabsEngine implements Engine, PresenceListener, LeaderLockListener {
   state: NodeState = 'joining';
-  /** False until the application has named the epoch to start above: this tab does not lead before. */
+  /** `false` while the `minEpoch` option is pending, which makes this tab ineligible. */
   hasMinEpoch = true;
   readonly host: Browser;
   readonly #presence: Presence;
@@ -29,20 +31,19 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     leader: null,
     epoch: 0,
   };
-  /** Until then this tab lets others lead. */
+  /** This tab is ineligible until then, or until another tab has led. */
   #cooldownUntil = 0;
-  /** Until then this tab lets others lead, also once one has led, as a fence has refused it (X4). */
+  /** A cooldown after being fenced, which lasts even if another tab leads (X4). */
   #fencedUntil = 0;
   #wasFenced = false;
-  /** When a leader was last heard. */
   #leaderSeenAt: number;
-  /** Doubled with each theft that brought no leader: tabs that steal often keep each other from leading. */
+  /** Doubles after each steal that produces no leader, to prevent livelock. */
   #stealBackoffMs: number;
   readonly #ownHangTimeoutMs: number;
   readonly #heartbeatMs: number;
-  /** Until then this tab waits whether its last theft of the locks brings a leader. */
+  /** Gives the previous steal time to produce a leader. */
   #nextStealAt = 0;
-  /** The leader waits for this tab to take the lead. */
+  /** Whether the leader is handing over to this tab. */
   #isChosen = false;
   /** This tab last stole the lock from a tab that had never introduced itself. */
   #hasDeposedUnknownTab = false;
@@ -60,7 +61,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#lock = new LeaderLock(browser, root, this, hangTimeoutMs);
   }
 
-  // What the handles read and ask for.
+  // Engine
 
   get members(): readonly Member[] {
     return this.#presence.members;
@@ -119,9 +120,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#lock.release('resigned');
   }
 
-  /** Has this tab ask for the lead again after a while; gives when. */
+  /** Requeues for the lock after the cooldown. Returns the time at which that ends. */
   #queueLater(): number {
-    // Browsers fire some timers a little early, when this tab could not ask yet.
+    // Timers can fire slightly early, while this tab would still be ineligible.
     this.host.timer(() => this.#lock.queue(), COOLDOWN_MS + 50);
     return this.host.now() + COOLDOWN_MS;
   }
@@ -145,12 +146,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   fenced(highestEpoch: number): void {
-    // A fence that is far ahead has outlived the count of this browser. One that is a little ahead, and refuses again,
-    // is probably used by another browser: the two must not take it from each other all the time.
+    // A fence that is far ahead has outlived this browser's counter. One that is repeatedly just
+    // ahead is probably shared with another browser, so back off instead of fighting over it.
     const isClose = highestEpoch < this.epoch + CONTENDED_EPOCH_GAP;
     if (isClose && this.#wasFenced) this.#cooldownUntil = this.#fencedUntil = this.#queueLater();
     this.#wasFenced = true;
-    // The fence knows of this term's epoch, or of a higher one.
+    // The fence has seen at least this term's epoch.
     this.#lock.observeEpoch(Math.max(highestEpoch, this.epoch + 1), 'fenced');
   }
 
@@ -172,7 +173,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     return this.#presence.send(message);
   }
 
-  // What the lock asks and tells.
+  // LeaderLockListener
 
   get ownLock(): string {
     return this.#presence.lockName;
@@ -190,15 +191,15 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   onTermStart(epoch: number): void {
     this.#listener({ type: 'termstart', epoch });
     this.#onLeader('elected');
-    // The work has begun before this: it wakes the other tabs, which then compete for the processor.
+    // Announce after the work has started, because waking the other tabs competes for the CPU.
     this.#presence.announce();
     this.onDiscoveryComplete();
   }
 
   onTermEnd(epoch: number, reason: TermEndReason): void {
-    // The signals of the term abort before another tab or listener hears of its end.
+    // Abort the term's signals before any other tab or listener learns that it has ended.
     this.#listener({ type: 'termend', epoch, reason });
-    // When this tab leaves, its goodbye tells the others.
+    // A leaving tab sends `bye` instead.
     if (reason !== 'left') this.#presence.announce();
     this.#publish(reason === 'resigned' || reason === 'transferred' ? reason : 'vacated');
   }
@@ -207,7 +208,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.emit({ type: 'fault', code, message, cause });
   }
 
-  // What the other tabs tell.
+  // PresenceListener
 
   get leaderStatus(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'> {
     return {
@@ -248,13 +249,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.emit({ type: 'introduced' });
   }
 
-  /** Reports events one after the other: an event that a listener causes waits for the current one. */
   emit(event: EngineEvent): void {
     this.#events.push(event);
     this.#events.flush();
   }
 
-  // Who leads.
+  // Leader tracking
 
   get #leadingPeer(): Peer | undefined {
     return [...this.#presence.peers].find(({ here }) => here?.leads && here.epoch === this.epoch);
@@ -266,13 +266,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#publish(reason);
   }
 
-  /** Notes that there is a leader, and that it answers. */
   #markLeaderAlive(): void {
     this.#leaderSeenAt = this.host.now();
     this.#stealBackoffMs = this.#ownHangTimeoutMs;
   }
 
-  /** Tells of a change of the leader or of its epoch, once. */
+  /** Emits `change` if the leader or its epoch differs from the last one published. */
   #publish(reason: ChangeReason): void {
     const { leader, epoch } = this;
     const { leader: previous, epoch: previousEpoch } = this.#published;
@@ -283,16 +282,16 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#presence.watch(this.#leadingPeer);
   }
 
-  /** Lets this tab lead, above the epoch that the application has named. */
+  /** Applies the result of the `minEpoch` option, which makes this tab eligible. */
   leadAbove(minEpoch: number): void {
     this.#lock.observeEpoch(minEpoch);
     this.hasMinEpoch = true;
-    // A leader below that epoch steps down, and somebody leads above it.
+    // This makes a leader with a lower epoch step down.
     this.#presence.announce();
     this.#lock.queue();
   }
 
-  // Whether the leader hangs.
+  // Hang detection
 
   #heartbeat(): void {
     if (this.lifetime.signal.aborted) return;
@@ -302,7 +301,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   #check(): void {
     this.detectStall();
-    // A browser may refuse this tab its channels for good: opening them again without a pause would be a storm.
+    // Reopen only on a heartbeat. If channels fail permanently, retrying immediately would spin.
     if (this.#presence.self.status === 'alive' && !this.#presence.isOpen) {
       this.#presence.open();
       this.#lock.queue();
@@ -326,7 +325,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#lock.detectStall();
   }
 
-  /** After a standstill this tab gives the leader time to answer before it takes it for one that hangs. */
+  /** Silence during this tab's own stall says nothing about the leader, so restart the timeout. */
   onStall(): void {
     for (const peer of this.#presence.peers) peer.pingedAt = Infinity;
     this.#leaderSeenAt = this.host.now();
@@ -337,7 +336,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     if (peer === this.#leadingPeer) this.#markLeaderAlive();
   }
 
-  /** No leader answers: it hangs, or there is none. One that hangs may never have answered this tab. */
+  /**
+   * Whether no leader has responded for `forMs`, either because it hangs or because there is none.
+   */
   #isSilent(forMs: number): boolean {
     return this.host.now() >= this.#leaderSeenAt + forMs;
   }
@@ -347,14 +348,14 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     return Math.max(this.#ownHangTimeoutMs, this.#leadingPeer?.here?.hangTimeoutMs || 0);
   }
 
-  /** How many tabs go before this one when the leader hangs: the older ones. */
+  /** The number of older candidates, which get to replace a hung leader first. */
   get #rank(): number {
     const { members, self } = this.#presence;
     const { leader } = this;
     return members.filter((tab) => tab !== leader && mayLead(tab) && isOlder(tab, self)).length;
   }
 
-  // The page.
+  // Page lifecycle
 
   #onPageEvent(event: PageEvent): void {
     if (event === 'tick') this.#check();
@@ -362,7 +363,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     else if (event === 'hidden' || event === 'visible') {
       this.#presence.change({ visibility: event });
     } else if (event === 'freeze' || event === 'cached') {
-      // Within this very task: the page may not run again for hours.
+      // This must be synchronous, because the page may not run again for hours.
       this.#presence.change({ status: 'suspect' });
       this.#lock.release('frozen');
       if (event === 'cached') this.#presence.hide();
@@ -396,15 +397,17 @@ function mayLead({ candidate, status }: Member): boolean {
 
 /** A leader that is silent for this long counts as hung. */
 export const DEFAULT_HANG_TIMEOUT_MS = 3000;
-/** A leader that answers nothing for so long may have ended while no other tab can lead and say so. */
+/**
+ * After this much silence, watch the leader's liveness lock: it may have closed with no successor.
+ */
 const QUIET_MS = 1000;
-/** How often a tab asks the leader whether it answers, and how long it lets an older one go first. */
+/** The ping interval, and the head start that each older tab gets to replace a hung leader. */
 const HEARTBEAT_MS = 500;
-/** So long a leader that resigned, or that a fence has refused, lets others lead. */
+/** How long a tab stays ineligible after resigning or being fenced. */
 const COOLDOWN_MS = 10_000;
-/** Browsers that take a fence from each other are fewer epochs apart. */
+/** Browsers that compete for one fence stay within this many epochs of each other. */
 const CONTENDED_EPOCH_GAP = 16;
-/** What a handover may take before the leader leads on. */
+/** The handover timeout, after which the leader resumes. */
 const HANDOVER_MS = 5000;
 /** Tabs answer in milliseconds, busy ones a little later, frozen ones not at all. */
 const ANSWER_MS = 1500;

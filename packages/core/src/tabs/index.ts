@@ -1,5 +1,5 @@
 /**
- * Tabs, frames and workers of one browser.
+ * Leader election among the tabs, frames and workers of one browser.
  *
  * @packageDocumentation
  */

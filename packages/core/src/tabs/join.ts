@@ -18,17 +18,20 @@ import type { Browser } from './browser.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, TabsEngine } from './engine.ts';
 import { systemBrowser } from './system-browser.ts';
 
-/** Options of `join()` for the tabs of one browser. */
+/** Options for `join()` from `@doyen/core/tabs`. */
 export interface JoinTabsOptions {
   /** Name of the cluster: 1 to 128 bytes of UTF-8 without control characters. */
   readonly cluster: string;
-  /** Id of this tab; the same form as `cluster`. @defaultValue random */
+  /**
+   * This tab's id, in the same format as `cluster`.
+   * @defaultValue random
+   */
   readonly id?: string;
-  /** What this tab says of itself to the others: JSON, 1 KiB at most. */
+  /** Metadata that other tabs read as `member.meta`: JSON, up to 1 KiB. */
   readonly meta?: unknown;
   /**
-   * `false`: this tab is a member, and never leads. For a page whose worker holds the resource, and
-   * joins too: the page then calls its worker, or that of another tab, directly.
+   * Whether this tab may become the leader. Pass `false` in a page whose worker owns the resource
+   * and also joins. The page then calls the leading worker directly.
    * @defaultValue true
    */
   readonly candidate?: boolean;
@@ -41,28 +44,37 @@ export interface JoinTabsOptions {
    */
   readonly hangTimeoutMs?: number;
   /**
-   * A leader whose page has been hidden for `afterMs` hands the lead to a tab that has been visible for
-   * as long. @defaultValue the lead stays where it is
+   * Makes a leader that has been hidden for `afterMs` hand over to a tab that has been visible for
+   * at least as long.
+   * @defaultValue disabled
    */
   readonly preferVisible?: { readonly afterMs: number };
   /**
-   * Gives the epoch to start above, where a resource has seen higher ones than this browser. When it
-   * fails, this tab never leads, and says so in a `fault` event with the code `min-epoch-failed`.
+   * Returns an epoch that new terms must exceed, for a resource that has seen higher epochs than
+   * this browser. If it fails, the tab emits a `min-epoch-failed` fault and never leads.
    */
   readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
-  /** An abort before `join()` has resolved makes it reject with the reason; later, the tab leaves. */
+  /**
+   * Aborting rejects a pending `join()` with the signal's reason. After that, it makes the tab
+   * leave.
+   */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Joins the tabs, frames and workers of this browser that have the same origin. One of them leads, as
- * long as it lives and answers.
+ * Joins the same-origin tabs, frames and workers of this browser. One of them is elected, and leads
+ * for as long as it is open and responsive.
  *
- * On plain http browsers have no Web Locks. There the same is done over messages alone, by code that is
- * loaded only then; a `fault` event with the code `no-web-locks` says so.
+ * Over plain HTTP, where Web Locks are unavailable, it loads a message-based fallback and emits a
+ * `no-web-locks` fault.
  *
- * @throws TypeError or RangeError that names a wrong option; the reason of `signal`; DoyenError
- * `unsupported` outside of browsers, as on a server that renders the page: nobody leads there.
+ * @param options - See {@link JoinTabsOptions}.
+ * @returns This tab's node.
+ * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
+ * @throws {@link DoyenError} `unsupported` outside a browser, such as during server rendering.
+ * @example
+ * const node = await join({ cluster: 'my-app' });
+ * await node.leadership.lead((term) => pollServer(term.signal));
  */
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkRequired(RULES, options, ['cluster'], 'join()');
@@ -73,14 +85,14 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
       'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering.',
     );
   const locks = globalThis.navigator?.locks;
-  // Documents without an origin of their own have locks that refuse everything.
+  // In a document with an opaque origin, the API exists but rejects every call.
   const hasLocks = await locks?.query().catch(() => false);
   if (!hasLocks) return (await import('./without-locks.ts')).joinWithoutLocks(options);
   options.signal?.throwIfAborted();
   return createTabsNode(options, systemBrowser(locks));
 }
 
-/** `join()` in a browser of the caller's choice, as the simulator has it. */
+/** Like `join()`, with an injected browser for the simulator. */
 export function createTabsNode(options: JoinTabsOptions, browser: Browser): DoyenNode {
   const instance = browser.uid();
   const { cluster, id = instance.slice(-ID_LENGTH), minEpoch, signal, candidate = true } = options;
@@ -109,7 +121,7 @@ async function awaitMinEpoch(engine: TabsEngine, minEpoch: Promise<number>): Pro
     engine.leadAbove(await minEpoch);
   } catch (error) {
     if (engine.lifetime.signal.aborted) return;
-    // The others must not hand the lead over to this tab.
+    // Keep other tabs from handing over to this one.
     engine.setCandidacy(false);
     engine.fault(
       'min-epoch-failed',
@@ -130,5 +142,5 @@ const RULES: Rules<JoinTabsOptions> = {
   signal: SIGNAL,
 };
 
-/** 48 bits, to name a tab among those of one browser. */
+/** 48 bits, which is enough to be unique within one browser. */
 const ID_LENGTH = 12;

@@ -3,15 +3,15 @@ import type { FaultCode } from '../base/fault.ts';
 import type { TermEndReason } from '../base/reasons.ts';
 import type { Browser } from './browser.ts';
 
-/** The tab that asks for the lock. */
+/** The tab on whose behalf the lock is requested. */
 export interface LeaderLockListener {
-  /** Name of the lock that this tab holds as long as it lives, and by which it knows its own locks. */
+  /** The name of this tab's liveness lock, which identifies it in `locks.query()` results. */
   readonly ownLock: string;
   /** Whether this tab may lead now. */
   readonly isEligible: boolean;
-  /** Whether this tab has asked another one to take the lock away. */
+  /** Whether this tab has asked another one to steal the lock. */
   readonly isHandingOver: boolean;
-  /** Nothing has run here for so long that this tab knows nothing of the others. */
+  /** This tab was paused long enough that its view of the others is stale. */
   onStall(): void;
   onTermStart(epoch: number): void;
   onTermEnd(epoch: number, reason: TermEndReason): void;
@@ -19,26 +19,26 @@ export interface LeaderLockListener {
 }
 
 /**
- * The leadership of the tabs of one browser: the tab that holds the lock `leader` leads.
+ * Elects a leader with Web Locks: the tab that holds `leader` leads.
  *
- * A second lock, `next`, belongs to the tab that is next in line. That tab counts the epoch up in
- * advance, so that a takeover costs no more than the lock itself. Only the holder of `next` counts
- * and takes `leader`, so epochs rise in the order in which tabs lead. Checked by a model: ADR 8.
+ * The tab that is next in line holds a second lock, `next`, and reserves its epoch in advance so
+ * that failover does not wait for the disk. Only that tab reserves an epoch and requests `leader`,
+ * so epochs increase in leadership order. The protocol is model-checked (ADR 8).
  */
 export class LeaderLock {
   /** Epoch of this tab's term; 0 while it does not lead. */
   epoch = 0;
-  /** The highest epoch that this tab has heard of. */
+  /** The highest epoch that this tab has seen. */
   highestEpoch = 0;
   readonly #browser: Browser;
   readonly #root: string;
   readonly #tab: LeaderLockListener;
-  /** This tab aborts it to withdraw its requests and to give back its locks, until it asks again. */
+  /** Aborting withdraws this tab's requests and releases its locks. */
   #attempt = new AbortController();
   #ranAt: number;
-  /** This tab led and stood still: the browser has not answered yet whether another tab leads now. */
+  /** This tab stalled as the leader, and has not yet confirmed that it still holds the lock. */
   #isInDoubt = false;
-  /** When this tab last ran again after it had stood still. */
+  /** When the last stall ended. */
   #resumedAt = -Infinity;
   #hasFailed = false;
   /** After a pause this long, another tab may have taken the lock. */
@@ -55,8 +55,8 @@ export class LeaderLock {
   }
 
   /**
-   * Until then other tabs leave the lock to this one, as it has just run. 0 when this tab does not lead,
-   * or has stood still for so long that another one may have taken the lock.
+   * The time before which no tab will consider this one hung. 0 if it is not the leader, or has
+   * stalled long enough that its lock may have been stolen.
    */
   get safeUntil(): number {
     const until = this.#ranAt + this.#stallMs;
@@ -64,21 +64,21 @@ export class LeaderLock {
     return isSafe ? until : 0;
   }
 
-  /** Goes to the end of the line, unless this tab is in it. */
+  /** Joins the back of the queue, unless this tab is already queued. */
   queue(): void {
     if (!this.#isRequesting) this.#request(() => false);
   }
 
   /**
-   * Takes both locks away from the tab that holds them, since it hangs or hands over. A slow disk may keep
-   * this tab waiting after the first lock, so it asks `isDue` again before it takes the second one. If that
-   * gives `false`, this tab waits as the next in line.
+   * Steals both locks from a leader that is hung or handing over. Reserving the epoch can be slow,
+   * so `isDue` is checked again before the second lock. If it returns `false`, this tab waits as
+   * next in line.
    */
   steal(isDue: () => boolean): void {
     if (this.epoch === 0) this.#request(isDue);
   }
 
-  /** Gives both locks back, or the place in the line, within this very task. */
+  /** Ends the term synchronously, releases both locks and leaves the queue. */
   release(reason: TermEndReason): void {
     const { epoch } = this;
     this.epoch = 0;
@@ -87,9 +87,8 @@ export class LeaderLock {
   }
 
   /**
-   * Another tab, a fence or the application names an epoch. If this tab leads below it, it gives the
-   * lock back, so that the next leader is above it. An epoch that no cluster can have reached is a
-   * fault, and changes nothing (E11).
+   * Records an epoch from another tab, a fence or the application. A leader with a lower epoch
+   * steps down. An implausible epoch is ignored with a fault (E11).
    */
   observeEpoch(epoch: number, reason: TermEndReason = 'higher-epoch'): void {
     if (epoch !== 0 && !isPlausibleEpoch(epoch, this.#browser.wallNow()))
@@ -102,9 +101,9 @@ export class LeaderLock {
   }
 
   /**
-   * To be called first in every callback of the browser. Another tab may have taken the locks of one that
-   * stood still. So after a standstill this tab gives up its place in the line or, if it led, asks the
-   * browser whether it still leads. Gives whether it has stood still.
+   * Must run first in every browser callback, because locks may have been stolen during a stall.
+   * After one, a leader confirms its lock and a waiting tab requeues. Returns whether this tab
+   * stalled.
    */
   detectStall(): boolean {
     const now = this.#browser.now();
@@ -121,12 +120,12 @@ export class LeaderLock {
     return isLate;
   }
 
-  /** Asks the browser whether this tab holds the lock of the leader. If not, its term is over. */
+  /** Queries whether this tab still holds the leader lock, and ends its term if not. */
   async confirm(): Promise<boolean> {
     const epoch = this.epoch;
     if (epoch === 0) return false;
     const { held = [] } = await this.#browser.locks.query().catch((): LockManagerSnapshot => ({}));
-    // This tab stood still while it waited, so the answer may be old.
+    // After a stall, the result may be stale.
     if (this.detectStall()) return this.confirm();
     if (this.epoch !== epoch) return false;
     const holder = (name: string) => held.find((lock) => lock.name === name)?.clientId;
@@ -145,35 +144,35 @@ export class LeaderLock {
     this.#attempt.abort();
     this.#attempt = new AbortController();
     const attempt = this.#attempt.signal;
-    // A request that steals takes no signal: the browser grants it at once.
+    // `steal` cannot be combined with `signal`, and is granted immediately.
     const lockOptions = () => (shouldSteal() ? { steal: true } : { signal: attempt });
     this.#browser.locks
       .request(`${this.#root}next`, lockOptions(), () => this.#next(attempt, lockOptions))
       .catch((error: Error) => {
-        // A leader has given `next` back already, so only a tab that waits can lose it.
+        // A leader has already released `next`, so only a waiting tab can lose it.
         if (!attempt.aborted && this.epoch === 0) this.#retry(error);
       });
   }
 
-  /** This tab is next in line. */
+  /** Runs while this tab holds `next`. */
   async #next(attempt: AbortSignal, lockOptions: () => LockOptions): Promise<void> {
     while (this.#isCurrent(attempt)) {
       const epoch = await this.#reserveEpoch();
-      // This tab may have asked anew meanwhile, and may lead by now.
+      // A newer attempt may have replaced this one, and may already have won.
       if (epoch === null) return attempt.aborted ? undefined : this.#pause();
       if (this.#isCurrent(attempt) && (await this.#lead(epoch, attempt, lockOptions))) return;
     }
   }
 
-  /** Waits for the lock of the leader. False when a higher epoch has come up meanwhile. */
+  /** Waits for the leader lock. Resolves to `false` if the attempt or its epoch was superseded. */
   #lead(epoch: number, attempt: AbortSignal, lockOptions: () => LockOptions): Promise<boolean> {
     return new Promise((resolve) => {
       attempt.addEventListener('abort', () => resolve(false));
       const granted = async (): Promise<void> => {
-        // WebKit tells of the loss of `next` only after this callback has begun.
+        // WebKit reports the loss of `next` only after this callback has started.
         await null;
         if (!this.#isCurrent(attempt) || epoch <= this.highestEpoch) return resolve(false);
-        // Made before `began()`, which may end the term within the call.
+        // Subscribe first, because `onTermStart()` may end the term synchronously.
         const ended = new Promise((end) => attempt.addEventListener('abort', end));
         this.epoch = this.highestEpoch = epoch;
         this.#isInDoubt = false;
@@ -191,10 +190,10 @@ export class LeaderLock {
     });
   }
 
-  /** Another tab leads next: on request, after a stall of this one, or against the rules. */
+  /** A steal is expected during a handover or after a stall. Any other steal is a fault. */
   #onStolen(): void {
     this.detectStall();
-    // Another tab may have decided to take the lock just before it heard this one again.
+    // Another tab may have decided to steal just before this one resumed.
     const hasStalled = this.#isInDoubt || this.#browser.now() < this.#resumedAt + this.#stallMs;
     const isExpected = hasStalled || this.#tab.isHandingOver;
     if (!isExpected)
@@ -202,13 +201,13 @@ export class LeaderLock {
     this.#lost(hasStalled ? 'stalled' : 'higher-epoch');
   }
 
-  /** Ends the term of this tab, or its wait, and sends it to the end of the line. */
+  /** Ends this tab's term or wait, and requeues. */
   #lost(reason: TermEndReason): void {
     this.release(this.#tab.isHandingOver ? 'transferred' : reason);
     this.queue();
   }
 
-  /** Another tab has taken a lock while this one waited, or the browser has refused the request. */
+  /** Handles a request that was rejected, or a lock that was stolen while this tab was waiting. */
   #retry(error: Error): void {
     if (error.name !== 'AbortError')
       this.#tab.fault('lock-failed', `A Web Lock request failed: ${error}`, error);
@@ -222,8 +221,8 @@ export class LeaderLock {
   }
 
   /**
-   * Stores the next epoch, and gives it. Gives `null` when the browser cannot store it, so that another
-   * tab tries. When that fails twice in a row, this tab leads all the same, since one tab has to.
+   * Durably reserves the next epoch. Returns `null` if storage fails, so that another tab can try.
+   * After two consecutive failures it returns an unstored epoch, because some tab has to lead.
    */
   async #reserveEpoch(): Promise<number | null> {
     try {
@@ -251,5 +250,5 @@ export class LeaderLock {
 /** After a pause this long a leader always checks its lock, whatever the hang timeout. */
 const STALL_MS = 2000;
 
-/** How long a tab waits before it queues again when it has lost its place in the line. */
+/** The delay before requeuing after a failed attempt. */
 const RETRY_MS = 1000;

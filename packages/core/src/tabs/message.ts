@@ -3,7 +3,7 @@ import type { Member } from '../base/member.ts';
 /** A tab as it describes itself to the others. */
 export type TabRecord = Omit<Member, 'link'>;
 
-/** A tab sends this to each other one whenever something in it changes. */
+/** A tab's announcement, sent to every peer whenever its content changes. */
 export interface HereMessage {
   readonly type: 'here';
   readonly record: TabRecord;
@@ -15,27 +15,29 @@ export interface HereMessage {
   readonly hangTimeoutMs: number;
 }
 
-/** A message of the application, or of a service. */
+/** An application or service message. */
 export interface DataMessage {
   readonly type: 'data';
   readonly channel: string;
-  /** Of the sender's term; 0 when it was not sent in one. */
+  /** The sender's term, or 0 for an unstamped message. */
   readonly epoch: number;
-  /** Bytes on channels of the application, any value otherwise. */
+  /** Bytes on application channels, any cloneable value for services. */
   readonly data: unknown;
 }
 
-/** What two tabs tell each other. */
+/** The protocol between two tabs. */
 export type Message =
   | HereMessage
   | DataMessage
-  /** So many more bytes of data have arrived. */
+  /** Acknowledges this many more bytes of data. */
   | { readonly type: 'ack'; readonly bytes: number }
   /** Answered with `pong` and the same `at`. */
   | { readonly type: 'ping' | 'pong'; readonly at: number }
   /** A busy leader sends this unasked, because pings may be queued behind its work. */
   | { readonly type: 'heartbeat' }
-  /** `bye`: the sender leaves. `take`: it hands the lead over to the receiver; `keep`: not any more. */
+  /**
+   * `bye`: the sender is leaving. `take` starts a handover to the receiver, and `keep` cancels it.
+   */
   | { readonly type: 'bye' | 'take' | 'keep' };
 
 /** One sample of each kind: a message must have the same fields, of the same types. */

@@ -3,12 +3,12 @@ import type { Member } from '../base/member.ts';
 import type { TabChannel } from './browser.ts';
 import type { DataMessage, HereMessage, Message } from './message.ts';
 
-/** Another tab, and the channel that only it and this tab open, so that no third tab gets copies. */
+/** Another tab. Each pair has its own channel, so that messages are not copied to other tabs. */
 export class Peer {
   readonly seat: string;
-  /** Ends this tab's wait for the lock that the peer holds; aborted while it does not wait. */
+  /** Cancels the wait for the peer's liveness lock. Aborted while the peer is not being watched. */
   watch = new AbortController();
-  /** The last `here` of the peer; `null` until both tabs have heard each other. */
+  /** The peer's latest announcement, or `null` before the first. */
   here: HereMessage | null = null;
   member: Member | null = null;
   rttMs: number | undefined;
@@ -18,9 +18,9 @@ export class Peer {
   heartbeatAt = -Infinity;
   readonly #channel: TabChannel;
   readonly #failed: (error: unknown) => void;
-  /** Bytes that this tab has sent, and the peer has not acknowledged yet. */
+  /** Bytes sent but not yet acknowledged. */
   #waitingBytes = 0;
-  /** Bytes that this tab has received, and not acknowledged yet. */
+  /** Bytes received but not yet acknowledged. */
   #receivedBytes = 0;
 
   constructor(seat: string, channel: TabChannel, failed: (error: unknown) => void) {
@@ -29,20 +29,20 @@ export class Peer {
     this.#failed = failed;
   }
 
-  /** False when the browser has closed the channel, or has no memory left for the message. */
+  /** Returns `false` if the channel is closed or the browser is out of memory. */
   post(message: Message): boolean {
     try {
       this.#channel.postMessage(message);
       return true;
     } catch (error) {
-      // The application gave a value that cannot be copied, so it gets the error.
+      // An uncloneable value is the caller's error.
       if ((error as Error).name === 'DataCloneError') throw error;
       this.#failed(error);
       return false;
     }
   }
 
-  /** `queued`: the peer reads more slowly than this tab sends. `dropped`: it reads nothing, as if frozen. */
+  /** Returns `queued` if the peer is falling behind, and `dropped` once its backlog is full. */
   send(message: DataMessage): SendResult {
     const waitingBytes = this.#waitingBytes + sizeOf(message);
     if (waitingBytes > MAX_WAITING_BYTES || !this.post(message)) return 'dropped';
@@ -68,15 +68,17 @@ export class Peer {
   }
 }
 
-/** Counts bytes only: the size of another value is unknown, and services bound how many of those wait. */
+/** Only byte payloads can be measured. Services apply their own backpressure to other values. */
 function sizeOf({ data }: DataMessage): number {
   return (data instanceof Uint8Array ? data.length : 0) + MESSAGE_BYTES;
 }
 
-/** About as much as the browser adds to a message, so that empty ones count too. */
+/** Approximate overhead per message, so that empty messages count too. */
 const MESSAGE_BYTES = 64;
-/** Often enough that a stream never waits for the answer. */
+/** Frequent enough that a stream never waits for an acknowledgment. */
 const ACK_EVERY_BYTES = 256 * 1024;
 const WAITING_HIGH_BYTES = 1024 * 1024;
-/** Two of the largest messages: a frozen page takes nothing, and its browser keeps everything. */
+/**
+ * Room for two maximum-size messages. The browser itself buffers without limit for a frozen page.
+ */
 const MAX_WAITING_BYTES = 33 * 1024 * 1024;

@@ -13,34 +13,34 @@ import {
 } from './message.ts';
 import { Peer } from './peer.ts';
 
-/** {@link Presence} reports to this. */
+/** Receives events from {@link Presence}. */
 export interface PresenceListener {
-  /** What this tab says of the lead. */
+  /** The leadership fields of this tab's announcement. */
   readonly leaderStatus: Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'>;
-  /** Called first in each callback of the browser. */
+  /** Called first in every browser callback. */
   detectStall(): void;
-  /** Any message of another tab came. */
+  /** Called for every message from a peer. */
   onMessage(peer: Peer): void;
-  /** Another tab has said something of itself, and so of the lead. */
   onAnnouncement(peer: Peer, here: HereMessage): void;
-  /** Another tab hands the lead over to this one, or has given that up. */
+  /** A peer started or canceled a handover to this tab. */
   onHandover(by: Peer, isChosen: boolean): void;
   onPeerGone(peer: Peer, reason: 'leave' | 'gone'): void;
-  /** All tabs that are there have answered. */
+  /** Every open tab has introduced itself. */
   onDiscoveryComplete(): void;
-  /** This tab cannot be a member any more. */
+  /** This tab can no longer be a member. */
   onFailure(code: FailureCode, message: string): void;
   fault(code: FaultCode, message: string, cause?: unknown): void;
   emit(event: EngineEvent): void;
 }
 
 /**
- * Which tabs are there, what they say of themselves, and the messages between them.
+ * Membership and messaging between tabs.
  *
- * Each tab holds a Web Lock, and the others wait for it: a tab that gets it knows that the holder has
- * ended. A new tab calls once, on a channel that all tabs have open; from then on each pair of tabs has a
- * channel of its own. The name of a tab in locks and channels is its seat. A tab that comes back from the
- * back/forward cache takes a new seat, since the others have taken the release of its lock for its end.
+ * Each tab holds a liveness lock that the others wait for, so acquiring it proves that the tab has
+ * closed. A new tab says hello on a shared lobby channel, and then each pair uses its own channel.
+ *
+ * A tab's name in locks and channels is its seat. A tab restored from the back/forward cache takes
+ * a new seat, because the others treated the release of its lock as its exit.
  */
 export class Presence {
   readonly #browser: Browser;
@@ -48,7 +48,6 @@ export class Presence {
   readonly #listener: PresenceListener;
   /** The other tabs, also those that have not answered yet. */
   readonly peers = new Set<Peer>();
-  /** This tab as a member, as it tells the others. */
   self: Member;
   /** Tabs of another protocol version, by seat. A controller aborts when its tab has closed. */
   readonly #incompatible = new Map<string, AbortController>();
@@ -60,7 +59,6 @@ export class Presence {
   #lobby: TabChannel | null = null;
   #release = (): void => undefined;
   #hasFound = false;
-  /** The epoch that this tab has named last. */
   #announcedEpoch = 0;
 
   constructor(browser: Browser, root: string, self: Member, listener: PresenceListener) {
@@ -87,7 +85,7 @@ export class Presence {
     return [...this.#incompatible.values()].some(({ signal }) => !signal.aborted);
   }
 
-  /** Name of the lock that shows that this tab lives. */
+  /** The name of this tab's liveness lock. */
   get lockName(): string {
     return this.#lockOf(this.#seat);
   }
@@ -101,7 +99,7 @@ export class Presence {
     this.#seat = this.#browser.uid();
     this.openedAt = this.#browser.now();
     this.#hasFound = false;
-    // Open before another tab can find this one.
+    // Listen before taking the lock, which makes this tab discoverable.
     const lobby = this.#listen('all', (hello) => this.#onHello(hello));
     this.#lobby = lobby;
     const held = async (): Promise<void> => {
@@ -119,14 +117,14 @@ export class Presence {
     });
   }
 
-  /** The page goes into the cache, and will meet the others anew when it is back. */
+  /** Disconnects for the back/forward cache. `open()` rediscovers the other tabs. */
   hide(): void {
-    // The page may come back, so it says no goodbye. The others learn by its lock that it is gone.
+    // No `bye` is sent, because the page may return. The others see its lock released.
     for (const peer of this.peers) this.#removePeer(peer, 'gone');
     this.close();
   }
 
-  /** Within this very task, which may be the last one. */
+  /** Synchronous, because this may be the page's last task. */
   close(): void {
     const lobby = this.#lobby;
     if (!lobby) return;
@@ -141,15 +139,15 @@ export class Presence {
     this.#release();
   }
 
-  /** Tells every other tab what this one says of itself and of the lead. */
+  /** Sends this tab's record and leader status to every peer. */
   announce(): void {
     this.#announcedEpoch = this.#listener.leaderStatus.epoch;
     this.#post(this.#here());
   }
 
   /**
-   * Waits for the locks of the others, but not for that of `leader`: its end would wake all tabs at once,
-   * and the next leader would have to share the processor with them.
+   * Watches every peer's liveness lock except the leader's. Its release would wake all tabs
+   * together, and they would compete with the next leader for the CPU.
    */
   watch(leader: Peer | undefined): void {
     for (const peer of this.peers) {
@@ -177,9 +175,9 @@ export class Presence {
     this.#listener.emit({ type: 'memberupdate', member: this.self });
   }
 
-  /** Gives the worst result; `dropped` also when no such member is there. */
+  /** Returns the worst result among the recipients, or `dropped` if there are none. */
   send({ to, ...message }: OutgoingMessage): SendResult {
-    // The others hear that this tab leads before they hear anything else of it.
+    // Peers must learn of a new term before they receive its messages.
     const { leads, epoch } = this.#listener.leaderStatus;
     if (leads && epoch > this.#announcedEpoch) this.announce();
     const results = [...this.peers]
@@ -215,7 +213,10 @@ export class Presence {
     return channel;
   }
 
-  /** Calls all tabs, or asks the one of a seat whether it lives although its lock is free. */
+  /**
+   * Greets all tabs or, with `probedSeat`, probes a tab that may be alive although its lock is
+   * free.
+   */
   #broadcastHello(probedSeat?: string): void {
     try {
       this.#lobby?.postMessage([VERSION, this.#seat, probedSeat, this.#browser.now()]);
@@ -249,13 +250,13 @@ export class Presence {
   }
 
   /**
-   * Another tab does not see the lock of this one: the data of the site were cleared, and pages loaded since then have
-   * other locks than those from before. The older page ends, as it would lead beside the leader of all new ones.
+   * Another tab cannot see this tab's lock. That happens after site data is cleared, when new pages
+   * get a separate set of locks. The older page fails to avoid a split brain.
    */
   async #onProbe(by: string, ageMs: number): Promise<void> {
     const { lockName } = this;
     const { held = [] } = await this.#browser.locks.query();
-    // Other code may have stolen the lock: this tab then takes a new seat.
+    // If other code stole the lock, this tab takes a new seat instead.
     const isOwn = held.some(({ name, mode }) => name === lockName && mode === 'exclusive');
     if (!isOwn || lockName !== this.lockName) return;
     if (ageMs < this.#browser.now())
@@ -266,7 +267,7 @@ export class Presence {
     else this.#broadcastHello(by);
   }
 
-  /** Finds the other tabs by their locks, so that a tab that is alone knows it at once. */
+  /** Finds other tabs by their locks, so that a lone tab does not have to wait for a timeout. */
   async #discoverPeers(): Promise<void> {
     const { held = [] } = await this.#browser.locks.query();
     const prefix = this.#lockOf('');
@@ -278,8 +279,8 @@ export class Presence {
   }
 
   /**
-   * Opens the channel of the pair. The other tab hears the one that opens it last, and answers: so both
-   * know that their messages arrive.
+   * Opens the pair's channel. The announcement of whichever tab opens it last gets through and is
+   * answered, which confirms both directions.
    */
   #connect(seat: string): void {
     if (!this.#lobby || seat === this.#seat || [...this.peers].some((peer) => peer.seat === seat))
@@ -336,7 +337,7 @@ export class Presence {
     this.#checkComplete();
   }
 
-  /** A tab with the id of one that has ended becomes a member when the lock of the ended one is released. */
+  /** A tab that reuses an id is admitted only once the previous owner's lock is released. */
   #admit(peer: Peer): void {
     const { here, member: before } = peer;
     if (!here) return;
@@ -379,7 +380,10 @@ export class Presence {
     if (this.isComplete) this.#listener.onDiscoveryComplete();
   }
 
-  /** The other tabs cannot hear this one any more, or take it for dead: it takes a new seat at its next beat. */
+  /**
+   * Disconnects after losing a channel or the liveness lock. The next heartbeat rejoins with a new
+   * seat.
+   */
   #lost(code: FaultCode, error: unknown): void {
     if (!this.#lobby) return;
     this.#listener.fault(
@@ -402,5 +406,8 @@ export function isOlder(one: TabRecord, other: TabRecord): boolean {
   return ageMs > 0 || (ageMs === 0 && one.instance < other.instance);
 }
 
-/** Version of the messages. Tabs of different versions have one leader, but are no members for each other. */
+/**
+ * The protocol version. Tabs of different versions share a leader but do not list each other as
+ * members.
+ */
 const VERSION = 1;

@@ -4,13 +4,17 @@ import { watchPage } from '../platform/page-lifecycle.ts';
 import { randomKey } from '../platform/random-key.ts';
 
 /**
- * A key of this tab that survives a reload, for use as the `id` or in the `meta` of its node. It is
- * kept in `sessionStorage` and claimed by a Web Lock, so that a duplicated tab, which gets a copy of
- * that storage, gets a key of its own, as a frame does. The same name gives the same key as long as the page lives.
+ * Returns a key for this tab that survives reloads, for use as a node's `id` or in its `meta`.
  *
- * @param name tells apart several keys of one tab.
- * @throws DoyenError `unsupported` where there are no Web Locks or no session storage (insecure
- * contexts, workers, Node): there a copy could not be told from the original.
+ * The key is stored in `sessionStorage` and claimed with a Web Lock, so a duplicated tab or a frame
+ * gets its own.
+ *
+ * @param name - Distinguishes multiple keys in one tab.
+ * @returns The key, which is stable for a given `name`.
+ * @throws {@link DoyenError} `unsupported` without Web Locks or `sessionStorage`, as in insecure
+ * contexts, workers and Node.js.
+ * @example
+ * const node = await join({ cluster: 'my-app', id: await tabKey() });
  */
 export function tabKey(name = 'doyen'): Promise<string> {
   const known = keys.get(name);
@@ -24,13 +28,13 @@ export function tabKey(name = 'doyen'): Promise<string> {
 
 async function claimKey(name: string): Promise<string> {
   const { storage, locks } = platform();
-  // A frame has the session storage of its tab, and is a member of its own.
+  // A frame shares its tab's session storage, but is a separate member.
   const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
   const stored = storage.getItem(entry);
   if (stored !== null && KEY.test(stored) && (await claim(locks, `${entry}/${stored}`, RELOAD_MS)))
     return stored;
   const key = randomKey();
-  // Claimed before it is stored: else a tab with a copy of the storage could claim the key first.
+  // Claim before storing, or a duplicated tab could claim the key first.
   if (!(await claim(locks, `${entry}/${key}`, GRANT_MS)))
     throw unsupported('no Web Lock was granted');
   storage.setItem(entry, key);
@@ -38,8 +42,8 @@ async function claimKey(name: string): Promise<string> {
 }
 
 /**
- * Holds a lock until the page goes, and again when the page is back. False when the browser has not granted it
- * within `waitMs`, as another page holds it.
+ * Holds a lock until `pagehide`, and reacquires it when the page is restored. Returns `false` if it
+ * is not granted within `waitMs`.
  */
 async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolean> {
   const take = () => hold(locks, lock, () => undefined, waitMs).catch(() => null);
@@ -73,8 +77,8 @@ const keys = new Map<string, Promise<string>>();
 
 const KEY = /^[0-9a-z]{21}$/;
 
-/** A page that reloads lets go of its key before the next one asks; a busy browser is slower. */
+/** How long a busy browser may take to release the previous page's lock after a reload. */
 const RELOAD_MS = 250;
 
-/** No other page asks for the lock of a new key, so only a browser that is very busy takes long to grant it. */
+/** A new key's lock is uncontended, so only an overloaded browser is slow to grant it. */
 const GRANT_MS = 10_000;

@@ -7,12 +7,12 @@ import { countEpoch } from './count-epoch.ts';
 import type { JoinTabsOptions } from './join.ts';
 
 /**
- * Joins the tabs of this browser where it has no Web Locks: they watch each other over messages. The
- * epoch is kept in the same place, so that it rises across restarts of the browser here too.
+ * The fallback without Web Locks: the mesh engine over BroadcastChannel. It uses the same epoch
+ * counter, so epochs still increase across browser restarts.
  */
 export function joinWithoutLocks(options: JoinTabsOptions): Promise<DoyenNode> {
   const store = {
-    // One tab has to lead, also where the browser stores nothing; a `fault` of `write` then tells of that.
+    // Some tab has to lead even without storage. The failing `write` reports the fault.
     read: async () => new TextEncoder().encode(String(await countEpoch(0).catch(() => 0))),
     write: async (_key: string, epoch: Uint8Array) => {
       await countEpoch(Number(new TextDecoder().decode(epoch)) - 1);

@@ -100,7 +100,7 @@ describe('values as bytes', () => {
       { numRuns: 100 },
     );
     const proto = [118, 1, 9, ...new TextEncoder().encode('__proto__'), 118, 1, 1, 120, 120];
-    expect(() => decode(Uint8Array.from(proto))).toThrow('not a value');
+    expect(() => decode(Uint8Array.from(proto))).toThrow('unexpected prototype');
     const tagged = { $: 'constructor', content: 'x' };
     expect(copy(tagged)).toEqual(tagged);
     expect(Object.keys(Object.prototype)).toEqual([]);

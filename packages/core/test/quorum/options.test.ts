@@ -33,13 +33,10 @@ describe('options of quorum()', () => {
     [{ voters, compareEvidence: {} }, 'compareEvidence must be a function, got an object'],
     [{ voters, preVote: 1 }, 'preVote must be true or false, got 1'],
     [{ voters, stickyMs: '3000' }, 'stickyMs must be an integer, 100 or more, got "3000"'],
-    [
-      { voters, electionTimeoutMs: 4000 },
-      'electionTimeoutMs must be an array of a shortest and a longest time, got 4000',
-    ],
+    [{ voters, electionTimeoutMs: 4000 }, 'electionTimeoutMs must be a [min, max] array, got 4000'],
     [
       { voters, electionTimeoutMs: [4000] },
-      'electionTimeoutMs must be an array of a shortest and a longest time, got an array',
+      'electionTimeoutMs must be a [min, max] array, got an array',
     ],
     [
       { voters, removeAfterMs: 'never' },

@@ -35,6 +35,6 @@ it('B9: somebody leads where neither locks nor IndexedDB can be had, and says so
 it('B9: a minEpoch that is no epoch is refused without locks too', async () => {
   const minEpoch = async () => '7' as unknown as number;
   expect(await faultOf('min-epoch-failed', { minEpoch })).toMatch(
-    /must give an integer from 0, gave "7"/,
+    /must return a non-negative integer, got "7"/,
   );
 });
