@@ -55,7 +55,7 @@ test('the page reports missing WebRTC support and offers a retry', async ({ page
   await page.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
   await page.goto(`http://localhost:${demo.port}/#nobody`);
   await expect(page.getByRole('status')).toHaveText('This tab could not join.');
-  await expect(page.locator('#hint')).toContainText('no RTCPeerConnection');
+  await expect(page.locator('#hint')).toContainText('RTCPeerConnection is not available');
   await expect(page.getByRole('button', { name: 'Join again' })).toBeVisible();
 });
 
@@ -66,11 +66,11 @@ test('a tab reports a signaling outage, leads alone, and merges with the others 
   tabs.expectedErrors = /WebSocket connection to/;
   await demo.stopSignaling();
   const first = await tabs.open();
-  await expect(first.page.locator('#hint')).toContainText('No way to ws://');
+  await expect(first.page.locator('#hint')).toContainText('Cannot reach ws://');
   await expect.poll(() => first.isLeader()).toBe(true);
   demo.startSignaling();
   await agree([first, await tabs.open()]);
-  await expect(first.page.locator('#hint')).not.toContainText('No way to');
+  await expect(first.page.locator('#hint')).not.toContainText('Cannot reach');
 });
 
 test('the title, roster and history show the leader', async ({ tabs }) => {

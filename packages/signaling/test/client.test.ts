@@ -435,7 +435,7 @@ test('S25: wrong options are refused by name', () => {
   expect(make({ room: 'short' })).toThrow(/room must be 22 to 64 characters/);
   expect(make({ meta: 'x'.repeat(1_025) })).toThrow(RangeError);
   expect(() => connectSignaling({ url: options.url, room: ROOM })).toThrow(
-    /WebSocket must be given/,
+    /WebSocket is not available/,
   );
 });
 

@@ -196,7 +196,7 @@ export class EvictedDriver extends HubDriver {
   }
 
   protected override hearPings(): void {
-    for (const [socket, at] of this.#pingedAt) this.hub.heard(socket, at);
+    for (const [socket, at] of this.#pingedAt) this.hub.recordPing(socket, at);
   }
 
   protected override run(effects: readonly Effect<string>[]): void {

@@ -208,7 +208,9 @@ describe('on an http server that is already there', () => {
 
   test('S16: closing twice is closing once, and listening twice is refused', async () => {
     const { server } = await start();
-    await expect(server.listen()).rejects.toThrow('A signaling server listens once only.');
+    await expect(server.listen()).rejects.toThrow(
+      'server.listen() was already called. Use attach() to serve another port.',
+    );
     expect(server.close()).toBe(server.close());
     await server.close();
   });

@@ -54,7 +54,7 @@ describe('options of the server', () => {
       'client of a broker in place of a backplane',
       { backplane: { publish: () => undefined, subscribe: () => undefined } },
       TypeError,
-      'backplane.namespace must be 1 to 64 characters of A-Z a-z 0-9 _ -, got undefined: for a client of a broker call redisBackplane() or natsBackplane()',
+      'backplane.namespace must be 1 to 64 characters of A-Z a-z 0-9 _ -, got undefined. Wrap a broker client in redisBackplane() or natsBackplane()',
     ],
     [
       'limit for a backplane',
@@ -93,7 +93,7 @@ describe('options of the server', () => {
       [undefined, 'undefined'],
       [router, 'a function'],
     ] as const) {
-      const message = `server must be an http server, got ${shown}`;
+      const message = `server.attach(): server must be an HTTP server, got ${shown}`;
       const attach = () => server.attach(wrong as unknown as Server);
       expect(refusalOf(attach)).toEqual([TypeError, message]);
     }

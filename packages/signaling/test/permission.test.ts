@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { judge } from '../src/hub/access.ts';
+import { authorizeClient } from '../src/hub/access.ts';
 import { connectSignaling, roomIdOf } from '../src/index.ts';
 import { createSignalingServer } from '../src/node/server.ts';
 import { until } from './once.ts';
@@ -11,13 +11,13 @@ const request = { room: 'r', token: 't', origin: undefined, address: 'a' };
 async function verdictOn(value: unknown) {
   const errors: string[] = [];
   const onError = (error: unknown) => errors.push((error as Error).message);
-  const verdict = await judge({ authorize: () => value as boolean, onError }, request);
+  const verdict = await authorizeClient({ authorize: () => value as boolean, onError }, request);
   return { verdict, errors };
 }
 
 test.each<[unknown, string]>([
-  ['yes', 'authorize must give a boolean or { user, expiresAt }, got "yes"'],
-  [new Response(), 'authorize must give a boolean or { user, expiresAt }, got an object'],
+  ['yes', 'authorize() must return a boolean or { user, expiresAt }, got "yes"'],
+  [new Response(), 'authorize() must return a boolean or { user, expiresAt }, got an object'],
   [{ user: undefined }, 'user must be 1 to 256 characters, got undefined'],
   [{ user: 'x'.repeat(257) }, `user must be 1 to 256 characters, got "${'x'.repeat(64)}"`],
   [{ name: 'alice' }, 'unknown option "name"'],
@@ -37,8 +37,8 @@ test('S28: a permission that has ended already is a refusal, and no error', asyn
 test('S28: members to remove have to be named', async () => {
   const server = createSignalingServer();
   for (const [who, message] of [
-    [undefined, 'members to remove must be { room, user, peer }, or some of these, got undefined'],
-    [{}, 'members to remove must be { room, user, peer }, or some of these, got an object'],
+    [undefined, 'remove() requires at least one of { room, user, peer }, got undefined'],
+    [{}, 'remove() requires at least one of { room, user, peer }, got an object'],
     [{ user: undefined }, 'user must be 1 to 256 characters, got undefined'],
     [{ id: 'x' }, 'unknown option "id"'],
     [{ room: 'x' }, 'room must be 22 to 64 characters of base64url, got "x"'],

@@ -221,10 +221,10 @@ test(
     await new Promise<void>((resolve) => front.listen(0, '127.0.0.1', resolve));
     const REDIS_URL = `redis://127.0.0.1:${(front.address() as AddressInfo).port}`;
     const commands = [1, 2].map(() => run(file, { PORT: '0', REDIS_URL }));
-    await Promise.all(commands.map(({ said }) => said(/waits for Redis: /)));
+    await Promise.all(commands.map(({ said }) => said(/waiting for Redis: /)));
     expect(commands.map(({ output }) => output()).join()).not.toContain('ws:');
     const impatient = run(file, { REDIS_URL });
-    await impatient.said(/waits for Redis: /);
+    await impatient.said(/waiting for Redis: /);
     impatient.child.kill('SIGTERM');
     expect(await impatient.exited).toBe(0);
     const redis = await startRedis({ folder: scratch });
@@ -248,14 +248,14 @@ test('S16: the command says what REDIS_URL lacks, and shows no password', BUSY, 
     const { exited, output } = run(file, { PORT: '0', REDIS_URL });
     expect(await exited).toBe(1);
     expect(output()).toBe(
-      'doyen-signaling: REDIS_URL must be like redis://host:6379 or rediss://user:password@host:6379\n',
+      'doyen-signaling: REDIS_URL must look like redis://host:6379 or rediss://user:password@host:6379\n',
     );
   }
   const alone = await bundleCommand(['redis']);
   const { exited, output } = run(alone, { PORT: '0', REDIS_URL: 'redis://redis' });
   expect(await exited).toBe(1);
   expect(output()).toBe(
-    'doyen-signaling: REDIS_URL needs the package redis beside @doyen/signaling: npm install redis\n',
+    'doyen-signaling: REDIS_URL requires the redis package. Run: npm install redis\n',
   );
 });
 

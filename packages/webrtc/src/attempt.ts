@@ -17,14 +17,14 @@ export interface AttemptOptions {
 let count = 0;
 
 /** Returns an increasing number for an attempt, link or call. The counter survives rejoining. */
-export const mintNumber = (): number => ++count;
+export const nextNumber = (): number => ++count;
 
 /**
  * One attempt to establish a link. Numbers and batches outgoing signals, and filters incoming ones.
  */
 export class Attempt {
   /** The link's key, if the attempt succeeds. */
-  readonly key = `webrtc:${mintNumber()}`;
+  readonly key = `webrtc:${nextNumber()}`;
   readonly id: number;
   readonly route: string;
   readonly link: Link;
@@ -34,7 +34,7 @@ export class Attempt {
   #sent = 0;
   #highestSeq = -1;
   #isDescribed = false;
-  #candidatesHeard = 0;
+  #remoteCandidates = 0;
   #batch: Candidate[] = [];
   /** The first batch does not wait, because ICE cannot start without it. */
   #batchMs = 0;
@@ -74,8 +74,8 @@ export class Attempt {
   #takeCandidates(candidates: readonly Candidate[]): void {
     if (!this.#isDescribed) return;
     for (const candidate of candidates) {
-      this.#candidatesHeard += 1;
-      if (this.#candidatesHeard > MAX_CANDIDATES_HEARD) return;
+      this.#remoteCandidates += 1;
+      if (this.#remoteCandidates > MAX_REMOTE_CANDIDATES) return;
       this.link.signal({ type: 'candidate', candidate });
     }
   }
@@ -112,4 +112,4 @@ type SignalBody =
 const BATCH_MS = 50;
 
 /** A machine with many interfaces and several ICE servers produces a few dozen. */
-const MAX_CANDIDATES_HEARD = 100;
+const MAX_REMOTE_CANDIDATES = 100;

@@ -1,6 +1,6 @@
 import type { Lane, LinkDownReason, SendResult, TransportHandler } from '@doyen/core';
 import { Alarm, Backoff, RateLimiter } from '@doyen/core/internal';
-import { Attempt, mintNumber } from './attempt.ts';
+import { Attempt, nextNumber } from './attempt.ts';
 import type { Link, LinkEvents } from './link.ts';
 import type { Signal } from './signal.ts';
 
@@ -14,12 +14,12 @@ export interface ContactHost {
   /** Whether this node is connected to the signaling server. Otherwise its routes may be out of date. */
   readonly isInRoom: boolean;
   /** Reserves capacity for a new connection, or returns false if there is none. */
-  hasRoom(): boolean;
+  reserveConnection(): boolean;
   /** Creates a link to the instance `other`. */
   connect(other: string, isOffer: boolean, events: LinkEvents): Link;
   readonly post: (route: string, signal: Signal) => void;
   /** A peer claiming this node id failed to prove that it knows the secret. */
-  unproved(id: string): void;
+  unauthenticated(id: string): void;
   /** Checks that the signaling connection is alive, and reconnects if it is not. */
   probeSignaling(): void;
   /** A link opened or closed, or an attempt failed. */
@@ -80,7 +80,7 @@ export class Contact {
 
   /** The instance is in the room, but connecting to it keeps failing. */
   get isUnreachable(): boolean {
-    return this.isPending && this.#failures >= FAILURES_TO_TELL;
+    return this.isPending && this.#failures >= UNREACHABLE_FAILURES;
   }
 
   /** Why the last attempt failed, or `undefined` if it found no network path. */
@@ -99,7 +99,7 @@ export class Contact {
   /** Adds a signaling id for the instance and starts connecting. */
   addRoute(route: string): void {
     this.#routes.add(route);
-    this.nudge();
+    this.retryNow();
     if (this.#open?.route === route) this.#host.handler.hint(this.#open.key, 'present');
   }
 
@@ -123,7 +123,7 @@ export class Contact {
   }
 
   /** Resets the backoff after the peer or the network comes back. */
-  nudge(): void {
+  retryNow(): void {
     this.#backoff.reset();
     if (this.#offers) this.#dial();
     else this.#dialLater();
@@ -142,7 +142,7 @@ export class Contact {
     if (signal.from !== this.instance || signal.to !== this.#host.self) return;
     const { kind, attempt } = signal;
     const isStart = kind === 'call' || (kind === 'offer' && attempt !== this.#attempt?.id);
-    if (isStart) this.#answer(route, signal);
+    if (isStart) this.#handleRequest(route, signal);
     else this.#attempt?.receive(route, signal);
   }
 
@@ -169,9 +169,9 @@ export class Contact {
     const route = this.#route;
     const isHealthy = this.#open && !this.#open.link.isStale;
     if (isHealthy || this.#attempt || route === undefined) return;
-    const attempt = mintNumber();
+    const attempt = nextNumber();
     if (this.#offers) {
-      this.#begin(attempt, route);
+      this.#startAttempt(attempt, route);
       return;
     }
     this.#use(route);
@@ -205,7 +205,7 @@ export class Contact {
    * Handles an offer or call. It supersedes the current attempt, which evidently did not reach the
    * peer.
    */
-  #answer(route: string, signal: Signal): void {
+  #handleRequest(route: string, signal: Signal): void {
     const isCall = signal.kind === 'call';
     if (isCall !== this.#offers) return;
     if (!this.#mayReplace(route, isCall)) {
@@ -214,8 +214,8 @@ export class Contact {
     }
     if (!this.#mayStart(signal.attempt, route)) return;
     this.#endAttempt();
-    if (isCall) this.#begin(mintNumber(), route);
-    else this.#begin(signal.attempt, route)?.receive(route, signal);
+    if (isCall) this.#startAttempt(nextNumber(), route);
+    else this.#startAttempt(signal.attempt, route)?.receive(route, signal);
   }
 
   /**
@@ -236,9 +236,9 @@ export class Contact {
   }
 
   /** Starts an attempt, or retries later if this node is at capacity. */
-  #begin(id: number, route: string): Attempt | undefined {
+  #startAttempt(id: number, route: string): Attempt | undefined {
     const host = this.#host;
-    if (!host.hasRoom()) {
+    if (!host.reserveConnection()) {
       this.#dialLater();
       return undefined;
     }
@@ -250,7 +250,7 @@ export class Contact {
         signal,
         open: () => this.#opened(attempt),
         message: (bytes) => host.handler.message(attempt.key, bytes),
-        unproved: () => host.unproved(this.id),
+        unauthenticated: () => host.unauthenticated(this.id),
         stalled: () => this.#stalled(attempt),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
         down: (why, cause) =>
@@ -308,7 +308,7 @@ export class Contact {
 }
 
 /** One failure may be packet loss; two suggest a network problem. */
-const FAILURES_TO_TELL = 2;
+const UNREACHABLE_FAILURES = 2;
 
 /** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */
 const OFFER_MS = 2_000;

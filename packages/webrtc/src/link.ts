@@ -28,7 +28,7 @@ export interface LinkEvents {
   open(): void;
   message(bytes: Uint8Array): void;
   /** The peer opened the channel but failed authentication. `down` follows. */
-  unproved(): void;
+  unauthenticated(): void;
   /** A ping went unanswered: the path is dead, or the other end is paused. */
   stalled(): void;
   /** ICE is disconnected but may still recover. */
@@ -45,7 +45,7 @@ export interface LinkEvents {
 export class Link {
   readonly #events: LinkEvents;
   readonly #binding: Binding | undefined;
-  readonly #joiner = new Reassembler();
+  readonly #reassembler = new Reassembler();
   readonly #lanes: Lanes;
   readonly #heartbeat = new Heartbeat({
     idle: () => this.#sendByte(PING),
@@ -135,9 +135,9 @@ export class Link {
     });
     peer.on('close', () => this.#down(this.#isClean(code) ? 'closed' : 'failed', cause));
     peer.on('iceStateChange', (ice) => {
-      const isNews = ice === 'disconnected' && this.#ice !== ice && this.#state === 'open';
+      const isNewOutage = ice === 'disconnected' && this.#ice !== ice && this.#state === 'open';
       this.#ice = ice;
-      if (!isNews) return;
+      if (!isNewOutage) return;
       this.#events.unreachable();
       this.#awaitLoss();
     });
@@ -195,12 +195,12 @@ export class Link {
   #receive(chunk: Uint8Array): void {
     // The other end may see the channel open first, so its first message counts as "connect".
     this.#connected();
-    if (this.#state === 'connecting') return this.#judge(chunk);
+    if (this.#state === 'connecting') return this.#verifyProof(chunk);
     if (this.#state !== 'open') return;
     this.#heartbeat.received();
     if (chunk.length === 1 && chunk[0] === PING) return this.#sendByte(PONG);
     if (chunk.length === 1 && chunk[0] === PONG) return;
-    const message = chunk instanceof Uint8Array ? this.#joiner.push(chunk) : 'malformed';
+    const message = chunk instanceof Uint8Array ? this.#reassembler.push(chunk) : 'malformed';
     if (message === 'malformed') this.#fail();
     else if (message !== 'partial') this.#events.message(message);
   }
@@ -211,9 +211,9 @@ export class Link {
   }
 
   /** The peer's first message must be its proof. */
-  #judge(chunk: Uint8Array): void {
+  #verifyProof(chunk: Uint8Array): void {
     if (this.#binding?.isProof(chunk)) return this.#open();
-    this.#events.unproved();
+    this.#events.unauthenticated();
     this.#fail(new Error('the peer did not prove that it knows the secret'));
   }
 

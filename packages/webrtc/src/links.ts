@@ -1,6 +1,6 @@
 import type { FaultCode, Lane, SendResult, TransportHandler } from '@doyen/core';
 import { RateLimiter } from '@doyen/core/internal';
-import { isIceServers, SignalingClient } from '@doyen/signaling';
+import { type ClientErrorCode, isIceServers, SignalingClient } from '@doyen/signaling';
 import { Contact, type ContactHost } from './contact.ts';
 import { type Introduction, parseIntroduction } from './introduction.ts';
 import { Link, type LinkEvents } from './link.ts';
@@ -23,18 +23,18 @@ export class Links implements ContactHost {
   /** By signaling id. */
   readonly #routes = new Map<string, Contact>();
   /** Rate-limits new connections, because peer churn could exhaust the browser's allowance. */
-  readonly #begun: RateLimiter;
+  readonly #connectLimiter: RateLimiter;
   #pending = -1;
   #isClosed = false;
   /** Ongoing faults. Each is reported once until it clears. */
-  readonly #complaints = new Set<string>();
+  readonly #activeFaults = new Set<FaultCode>();
 
   constructor(options: CheckedOptions, room: Room, node: Introduction, handler: TransportHandler) {
     this.#options = options;
     this.#room = room;
     this.self = node.instance;
     this.handler = handler;
-    this.#begun = new RateLimiter(2 * options.maxLinks);
+    this.#connectLimiter = new RateLimiter(2 * options.maxLinks);
     const { signaling: url, token, WebSocket } = options;
     const meta = room.seal(JSON.stringify({ id: node.id, instance: node.instance }));
     this.#signaling = new SignalingClient({ url, room: room.id, meta, token, WebSocket });
@@ -64,9 +64,9 @@ export class Links implements ContactHost {
   }
 
   /** Retries immediately after the network comes back. */
-  nudge(): void {
+  retryNow(): void {
     this.#signaling.reconnectNow();
-    for (const contact of this.#all) contact.nudge();
+    for (const contact of this.#all) contact.retryNow();
   }
 
   /** Closes every link and leaves the room without emitting events. */
@@ -76,13 +76,17 @@ export class Links implements ContactHost {
     await Promise.all(this.#all.map((contact) => contact.close(lingerMs)));
   }
 
-  hasRoom(): boolean {
+  reserveConnection(): boolean {
     const count = this.#all.reduce((sum, c) => sum + c.connectionCount, 0);
     const { maxLinks } = this.#options;
     const isFull = count >= maxLinks;
-    if (isFull) this.#complain('links-exhausted', `No more than ${maxLinks} links; see maxLinks.`);
-    else this.#complaints.delete('links-exhausted');
-    return !isFull && this.#begun.take(performance.now(), BEGUN_MS);
+    if (isFull)
+      this.#reportFault(
+        'links-exhausted',
+        `webrtc() reached its limit of ${maxLinks} links. Raise maxLinks to connect to more peers.`,
+      );
+    else this.#activeFaults.delete('links-exhausted');
+    return !isFull && this.#connectLimiter.take(performance.now(), CONNECT_WINDOW_MS);
   }
 
   connect(other: string, isOffer: boolean, events: LinkEvents): Link {
@@ -96,9 +100,9 @@ export class Links implements ContactHost {
     this.#signaling.probe(PROBE_TIMEOUT_MS);
   }
 
-  unproved(id: string): void {
-    const message = `${id} is in the room, but has not proved that it knows the secret; it was refused.`;
-    this.#complain('peer-unauthenticated', message);
+  unauthenticated(id: string): void {
+    const message = `webrtc() rejected ${id}, which did not prove that it knows the secret.`;
+    this.#reportFault('peer-unauthenticated', message);
   }
 
   changed(): void {
@@ -107,7 +111,7 @@ export class Links implements ContactHost {
     const unreachable = this.#all.find((contact) => contact.isUnreachable);
     // Otherwise this node would seem to be alone.
     if (unreachable) this.#reportUnreachable(unreachable);
-    else this.#complaints.delete('peer-unreachable');
+    else this.#activeFaults.delete('peer-unreachable');
     const pending = this.#all.filter((contact) => contact.isPending).length;
     if (pending === this.#pending) return;
     this.#pending = pending;
@@ -145,7 +149,7 @@ export class Links implements ContactHost {
   #update(): void {
     const { peers } = this.#signaling;
     for (const { peer, meta, away } of peers.values()) {
-      if (!away && !this.#routes.has(peer) && meta !== undefined) this.#meet(peer, meta);
+      if (!away && !this.#routes.has(peer) && meta !== undefined) this.#addPeer(peer, meta);
     }
     for (const [route, contact] of this.#routes) {
       const peer = peers.get(route);
@@ -160,14 +164,14 @@ export class Links implements ContactHost {
     const { state, code, reason } = this.#signaling;
     const { signaling: url } = this.#options;
     if (state === 'ready') {
-      this.#complaints.delete('signaling-unreachable');
-      this.#complaints.delete('signaling-refused');
+      this.#activeFaults.delete('signaling-unreachable');
+      this.#activeFaults.delete('signaling-refused');
     } else if (state === 'waiting') {
       // Browsers cannot distinguish a wrong path from a server that is down.
-      const hint = /\/v1\/*$/.test(new URL(url).pathname) ? '' : ' Does its path lack /v1?';
-      this.#complain('signaling-unreachable', `No way to ${url}; trying on.${hint}`);
+      const hint = /\/v1\/*$/.test(new URL(url).pathname) ? '' : ' Is /v1 missing from the path?';
+      this.#reportFault('signaling-unreachable', `Cannot reach ${url}; retrying.${hint}`);
     } else if (state === 'failed') {
-      this.#refused(`code ${code}${reason && ` (${reason})`}; not trying again`);
+      this.#refused(`code ${code}${reason && ` (${reason})`}; not retrying`);
     }
   }
 
@@ -177,16 +181,16 @@ export class Links implements ContactHost {
         ? 'no network path was found. Some networks need a TURN server: see iceServers'
         : `${String(failureCause)}. Check that the peer is running, and the webrtc() options at both ends`;
     const message = `webrtc() cannot connect to ${id} and will keep retrying: ${detail}.`;
-    this.#complain('peer-unreachable', message, failureCause);
+    this.#reportFault('peer-unreachable', message, failureCause);
   }
 
   #refused(why: string): void {
-    this.#complain('signaling-refused', `${this.#options.signaling}: ${why}.`);
+    this.#reportFault('signaling-refused', `${this.#options.signaling}: ${why}.`);
   }
 
-  #meet(route: string, meta: string): void {
+  #addPeer(route: string, meta: string): void {
     const text = this.#room.unseal(meta);
-    if (text === null) return this.unproved(`peer ${route}`);
+    if (text === null) return this.unauthenticated(`peer ${route}`);
     const introduction = parseIntroduction(text);
     // Skip this node's own previous session, which the server may not have expired yet.
     if (this.#isClosed || !introduction || introduction.instance === this.self) return;
@@ -203,25 +207,25 @@ export class Links implements ContactHost {
     try {
       const servers: unknown = await iceServers();
       if (isIceServers(servers)) return servers;
-      throw new TypeError('it gave no array of { urls }');
+      throw new TypeError('it must return an array of { urls }');
     } catch (error) {
-      this.#complain('ice-servers-failed', `iceServers() failed: ${String(error)}`);
+      this.#reportFault('ice-servers-failed', `iceServers() failed: ${String(error)}`);
     }
     return [];
   }
 
-  #complain(code: FaultCode, message: string, cause?: unknown): void {
-    if (this.#isClosed || this.#complaints.has(code)) return;
-    this.#complaints.add(code);
+  #reportFault(code: FaultCode, message: string, cause?: unknown): void {
+    if (this.#isClosed || this.#activeFaults.has(code)) return;
+    this.#activeFaults.add(code);
     this.handler.fault(code, message, cause);
   }
 }
 
 /** A node may start up to `2 * maxLinks` connections in this window. */
-const BEGUN_MS = 10_000;
+const CONNECT_WINDOW_MS = 10_000;
 
 /** Whatever killed a link's path, such as a new NAT address, may have killed the signaling socket too. */
 const PROBE_TIMEOUT_MS = 2_000;
 
 /** Error codes that mean a signal was not delivered. */
-const UNDELIVERED: ReadonlySet<string> = new Set(['no_such_peer', 'rate_limited']);
+const UNDELIVERED: ReadonlySet<ClientErrorCode> = new Set(['no_such_peer', 'rate_limited']);

@@ -74,18 +74,18 @@ class WebRtcTransport implements Transport {
 
   /** Closes the links when the user leaves the page, and reconnects if it is restored. */
   #watchPage(handler: TransportHandler, open: () => Links): void {
-    let cutKeys: readonly string[] = [];
+    let closedKeys: readonly string[] = [];
     const hide = () => {
-      cutKeys = this.#links?.keys ?? [];
+      closedKeys = this.#links?.keys ?? [];
       void this.#links?.close(0);
       this.#links = null;
     };
     const show = () => {
       // Reported only now, because an unloading page must not react to losing its links.
-      for (const key of cutKeys) handler.linkDown(key, 'closed');
+      for (const key of closedKeys) handler.linkDown(key, 'closed');
       this.#links ??= open();
     };
-    watchPage({ hide, show, online: () => this.#links?.nudge() }, this.#end.signal);
+    watchPage({ hide, show, online: () => this.#links?.retryNow() }, this.#end.signal);
   }
 }
 
@@ -96,13 +96,13 @@ function checkPlatform(options: CheckedOptions): void {
   ] as const;
   for (const [option, name, example] of needs) {
     if (options[option] || Reflect.get(globalThis, name)) continue;
-    const remedy = `give one as option ${option}, in Node from ${example}`;
-    throw new DoyenError('unsupported', `There is no ${name} here: ${remedy}. Nothing started.`);
+    const remedy = `Pass the ${option} option; in Node, use ${example}`;
+    throw new DoyenError('unsupported', `webrtc(): ${name} is not available. ${remedy}.`);
   }
 }
 
 const NOT_LOADED =
-  'The part of @doyen/webrtc for secrets did not load, so this node finds no peers until the page is loaded anew';
+  'webrtc() could not load its encryption module and cannot find peers. Reload the page';
 
 /** How long close() lets final messages flush: half of the time that a leaving node waits. */
 const LINGER_MS = 500;

@@ -212,13 +212,13 @@ describe('links', () => {
     const a = room.start('a', { WebSocket: Foreign });
     await a.until('the fault', () => a.faults.includes('signaling-refused'));
     const [fault] = a.recorder.of('fault');
-    expect(fault?.message).toContain('code 1008 (origin not allowed); not trying again');
+    expect(fault?.message).toContain('code 1008 (origin not allowed); not retrying');
   });
 
   it('W5: an address without the path of the server is told with a hint', async () => {
     const a = room.start('a', { signaling: room.url.replace('/v1', '') });
     await a.until('the fault', () => a.faults.includes('signaling-unreachable'));
-    expect(a.recorder.of('fault')[0]?.message).toContain('Does its path lack /v1?');
+    expect(a.recorder.of('fault')[0]?.message).toContain('Is /v1 missing from the path?');
   });
 
   it('W5: when a peer loses the server its links stay, and the other end hears that it is away', async () => {

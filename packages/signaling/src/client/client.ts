@@ -78,7 +78,7 @@ export class SignalingClient extends SignalingEventTarget {
   readonly #view = new View();
   /** The connect timeout, retry delay or heartbeat interval, depending on the state. */
   #timer: Alarm | undefined;
-  #silence: Alarm | undefined;
+  #pongTimeout: Alarm | undefined;
   /** Runs while the client waits for an answer to `probe()`. */
   #probe: Alarm | undefined;
   #state: SignalingState = 'connecting';
@@ -214,7 +214,7 @@ export class SignalingClient extends SignalingEventTarget {
         if (this.#socket === socket && typeof data === 'string') this.#receive(data);
       });
       socket.addEventListener('close', ({ code, reason }) => {
-        if (this.#socket === socket) this.#closed(code ?? CLOSE.goingAway, reason);
+        if (this.#socket === socket) this.#handleClose(code ?? CLOSE.goingAway, reason);
       });
       // `ws` throws if an error has no listener. A more informative `close` event always follows.
       socket.addEventListener('error', () => undefined);
@@ -226,7 +226,7 @@ export class SignalingClient extends SignalingEventTarget {
   }
 
   #receive(text: string): void {
-    this.#stopSilence();
+    this.#cancelPongTimeouts();
     const message = parseServerMessage(text);
     if (message !== undefined) this.#handle(message);
   }
@@ -234,10 +234,10 @@ export class SignalingClient extends SignalingEventTarget {
   #handle(message: ServerMessage): void {
     switch (message.type) {
       case 'welcome':
-        this.#hello(message);
+        this.#handleWelcome(message);
         return;
       case 'ready':
-        this.#ready(message);
+        this.#handleReady(message);
         return;
       case 'peers':
         for (const event of this.#view.replace(message.peers)) this.dispatchEvent(event);
@@ -267,7 +267,7 @@ export class SignalingClient extends SignalingEventTarget {
     }
   }
 
-  #hello({ heartbeatMs, limits }: Extract<ServerMessage, { type: 'welcome' }>): void {
+  #handleWelcome({ heartbeatMs, limits }: Extract<ServerMessage, { type: 'welcome' }>): void {
     if (this.#state !== 'connecting') return;
     this.#maxMessageBytes = limits.maxMessageBytes;
     this.#heartbeatMs = Math.min(Math.max(heartbeatMs, MIN_HEARTBEAT_MS), MAX_HEARTBEAT_MS);
@@ -277,22 +277,22 @@ export class SignalingClient extends SignalingEventTarget {
     this.#write(JSON.stringify(hello));
   }
 
-  #ready(message: Extract<ServerMessage, { type: 'ready' }>): void {
+  #handleReady(message: Extract<ServerMessage, { type: 'ready' }>): void {
     if (this.#state !== 'connecting') return;
     this.#peer = message.peer;
     this.#resume = message.resume;
     this.#iceServers = message.iceServers;
     this.#view.replace(message.peers);
     this.#readyAtMs = performance.now();
-    this.#after(this.#heartbeatMs, () => this.#beat());
+    this.#after(this.#heartbeatMs, () => this.#heartbeat());
     this.#setState('ready');
     // A listener may have closed the client meanwhile.
     if (this.state === 'ready') this.dispatchEvent(new ReadyEvent());
   }
 
-  #beat(): void {
+  #heartbeat(): void {
     this.#ping();
-    this.#after(this.#heartbeatMs, () => this.#beat());
+    this.#after(this.#heartbeatMs, () => this.#heartbeat());
   }
 
   /** Browsers may close a socket before firing `close`, and log a warning if it is written to. */
@@ -302,10 +302,10 @@ export class SignalingClient extends SignalingEventTarget {
 
   #ping(): void {
     this.#write(PING);
-    this.#silence ??= new Alarm(() => this.#retry(), PONG_TIMEOUT_MS);
+    this.#pongTimeout ??= new Alarm(() => this.#retry(), PONG_TIMEOUT_MS);
   }
 
-  #closed(code: number, reason: string | undefined): void {
+  #handleClose(code: number, reason: string | undefined): void {
     if (NON_RETRYABLE.has(code)) this.#fail(code, reason);
     else this.#retry();
   }
@@ -334,7 +334,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#socket = undefined;
     this.#peer = undefined;
     this.#timer?.cancel();
-    this.#stopSilence();
+    this.#cancelPongTimeouts();
   }
 
   /** Replaces the pending timer. */
@@ -343,9 +343,9 @@ export class SignalingClient extends SignalingEventTarget {
     this.#timer = new Alarm(callback, delayMs);
   }
 
-  #stopSilence(): void {
-    this.#silence?.cancel();
-    this.#silence = undefined;
+  #cancelPongTimeouts(): void {
+    this.#pongTimeout?.cancel();
+    this.#pongTimeout = undefined;
     this.#probe?.cancel();
     this.#probe = undefined;
   }

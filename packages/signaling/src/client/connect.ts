@@ -50,7 +50,9 @@ export function connectSignaling(options: SignalingOptions): SignalingClient {
   if (metaBytes > MAX_META_BYTES)
     throw new RangeError(`meta must be at most ${MAX_META_BYTES} bytes, got ${metaBytes}`);
   if (!options.WebSocket && !globalThis.WebSocket)
-    throw new TypeError('WebSocket must be given: this platform has none of its own');
+    throw new TypeError(
+      'connectSignaling(): WebSocket is not available. Pass the WebSocket option, for example from the ws package.',
+    );
   const client = new SignalingClient(options);
   if (options.signal) closeOnAbort(client, options.signal);
   return client;

@@ -22,12 +22,12 @@ export class View {
     if (type === 'left')
       return this.#peers.delete(peer) ? new LeftEvent(peer, change.reason) : undefined;
     const isAway = type === 'away';
-    const isNews =
+    const hasChanged =
       type === 'joined'
         ? !known && this.#peers.size < MAX_VIEW_PEERS
         : isAway !== (known?.away === true);
     const info = type === 'joined' ? change : known;
-    if (!isNews || !info) return undefined;
+    if (!hasChanged || !info) return undefined;
     const { meta } = info;
     this.#peers.set(peer, {
       peer,

@@ -1,5 +1,5 @@
 import { checkOptions, FUNCTION } from '@doyen/core/internal';
-import { ACCESS, type AccessOptions, addressOf, judge, note } from '../hub/access.ts';
+import { ACCESS, type AccessOptions, addressOf, authorizeClient, emitLog } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
 import { addressKey, checkOrigins, isOriginAllowed } from '../hub/gate.ts';
 import { type Effect, Hub, type HubMetrics, type HubState, LogEvent } from '../hub/hub.ts';
@@ -32,7 +32,7 @@ export interface SignalingRoom {
 }
 
 /** Attached to each socket, so that the application's hooks still have it after hibernation. */
-interface Visitor {
+interface Attachment {
   readonly id: string;
   readonly room: string;
   readonly origin: string | undefined;
@@ -65,7 +65,7 @@ export class DurableRoom implements SignalingRoom {
     this.#ctx = ctx;
     this.#options = options;
     this.#limits = resolveLimits(options.limits);
-    const log = (event: LogEvent): void => void note(options, event);
+    const log = (event: LogEvent): void => void emitLog(options, event);
     this.#hub = new Hub({ limits: this.#limits, randomId, digest: sha256, log });
     ctx.setWebSocketAutoResponse(new WebSocketRequestResponsePair(PING, PONG));
     void ctx.blockConcurrencyWhile(() => this.#wake());
@@ -81,20 +81,20 @@ export class DurableRoom implements SignalingRoom {
     const origin = request.headers.get('origin') ?? undefined;
     const seen = request.headers.get('cf-connecting-ip') ?? '';
     const address = addressOf(this.#options, request, seen);
-    const visitor = { id: randomId(), room, origin, address };
-    if (`${origin}${address}`.length > MAX_VISITOR_LENGTH)
+    const attachment = { id: randomId(), room, origin, address };
+    if (`${origin}${address}`.length > MAX_ATTACHMENT_LENGTH)
       return new Response(null, { status: 431 });
     const { 0: client, 1: socket } = new WebSocketPair();
-    socket.serializeAttachment(visitor);
+    socket.serializeAttachment(attachment);
     this.#ctx.acceptWebSocket(socket);
     const host = request.headers.get('host') ?? undefined;
-    if (isOriginAllowed({ origin, host }, this.#options.origins)) this.#open(socket, visitor);
-    else this.#refuseOrigin(socket, visitor);
-    return switched(request, client);
+    if (isOriginAllowed({ origin, host }, this.#options.origins)) this.#open(socket, attachment);
+    else this.#refuseOrigin(socket, attachment);
+    return upgradeResponse(request, client);
   }
 
   webSocketMessage(socket: RoomSocket, data: string | ArrayBuffer): void {
-    const id = this.#hear(socket);
+    const id = this.#syncPing(socket);
     const now = Date.now();
     const refusal = { ...closing('text only'), now };
     if (typeof data === 'string') this.#apply(this.#hub.message(id, data, now));
@@ -102,18 +102,18 @@ export class DurableRoom implements SignalingRoom {
   }
 
   webSocketClose(socket: RoomSocket, code: number): void {
-    this.#lose(socket, code);
+    this.#handleClose(socket, code);
     // Older runtimes do not complete the closing handshake automatically.
-    if (!UNSPOKEN.has(code)) socket.close(code);
+    if (!RESERVED_CLOSE_CODES.has(code)) socket.close(code);
   }
 
   webSocketError(socket: RoomSocket): void {
-    this.#lose(socket, CLOSE.goingAway);
+    this.#handleClose(socket, CLOSE.goingAway);
   }
 
   async alarm(): Promise<void> {
     this.#alarmAt = Infinity;
-    this.#hearPings();
+    this.#syncPings();
     this.#apply(this.#hub.sweep(Date.now()));
     this.#setAlarm();
     // An object with empty storage costs nothing until the next client connects.
@@ -128,23 +128,24 @@ export class DurableRoom implements SignalingRoom {
     const { storage } = this.#ctx;
     const [state, alarmAt] = await Promise.all([storage.get(STATE), storage.getAlarm()]);
     this.#alarmAt = alarmAt ?? Infinity;
-    for (const socket of this.#ctx.getWebSockets()) this.#sockets.set(visitorOf(socket).id, socket);
+    for (const socket of this.#ctx.getWebSockets())
+      this.#sockets.set(attachmentOf(socket).id, socket);
     const open = new Set(this.#sockets.keys());
     const known = state as HubState<string> | undefined;
     this.#apply(this.#hub.restore(known, { open, now: Date.now() }));
     this.#setAlarm();
   }
 
-  #open(socket: RoomSocket, { id, room, address }: Visitor): void {
+  #open(socket: RoomSocket, { id, room, address }: Attachment): void {
     this.#sockets.set(id, socket);
     this.#apply(this.#hub.open(id, { room, address: addressKey(address), now: Date.now() }));
   }
 
-  #refuseOrigin(socket: RoomSocket, { room, address }: Visitor): void {
+  #refuseOrigin(socket: RoomSocket, { room, address }: Attachment): void {
     const refusal = closing('origin not allowed');
     socket.close(refusal.code, refusal.reason);
     const event = { type: 'refused', ...refusal } as const;
-    void note(this.#options, new LogEvent(event, { room, address: addressKey(address) }));
+    void emitLog(this.#options, new LogEvent(event, { room, address: addressKey(address) }));
   }
 
   #remove(who: unknown): Response {
@@ -153,8 +154,8 @@ export class DurableRoom implements SignalingRoom {
     return new Response(null, { status: 204 });
   }
 
-  #lose(socket: RoomSocket, code: number): void {
-    const id = this.#hear(socket);
+  #handleClose(socket: RoomSocket, code: number): void {
+    const id = this.#syncPing(socket);
     this.#sockets.delete(id);
     this.#apply(this.#hub.close(id, code, Date.now()));
   }
@@ -166,7 +167,7 @@ export class DurableRoom implements SignalingRoom {
       if (socket === undefined) continue;
       if (effect.type === 'send') this.#apply(this.#deliver(socket, effect));
       else if (effect.type === 'close') socket.close(effect.code, effect.reason);
-      else void this.#authorize(visitorOf(socket), effect.hello);
+      else void this.#authorize(attachmentOf(socket), effect.hello);
     }
   }
 
@@ -193,23 +194,23 @@ export class DurableRoom implements SignalingRoom {
     return deliver(this.#hub, socket, effect, { maxBufferedBytes, now: Date.now() });
   }
 
-  async #authorize({ id, ...known }: Visitor, { token, resume }: HelloMessage): Promise<void> {
+  async #authorize({ id, ...known }: Attachment, { token, resume }: HelloMessage): Promise<void> {
     const isReturning = resume !== undefined;
-    const verdict = await judge(this.#options, { ...known, token }, { isReturning });
+    const verdict = await authorizeClient(this.#options, { ...known, token }, { isReturning });
     // A ping on a resumed socket confirms the new resume token, so revoke the previous one first.
-    this.#hearPings();
+    this.#syncPings();
     this.#apply(this.#hub.authorized(id, verdict, Date.now()));
   }
 
-  #hearPings(): void {
-    for (const socket of this.#sockets.values()) this.#hear(socket);
+  #syncPings(): void {
+    for (const socket of this.#sockets.values()) this.#syncPing(socket);
   }
 
   /** Reports the socket's last auto-answered ping to the hub, and returns the socket's id. */
-  #hear(socket: RoomSocket): string {
-    const { id } = visitorOf(socket);
+  #syncPing(socket: RoomSocket): string {
+    const { id } = attachmentOf(socket);
     const at = this.#ctx.getWebSocketAutoResponseTimestamp(socket);
-    if (at !== null) this.#hub.heard(id, at.getTime());
+    if (at !== null) this.#hub.recordPing(id, at.getTime());
     return id;
   }
 }
@@ -223,17 +224,18 @@ declare const WebSocketRequestResponsePair: new (request: string, response: stri
 export const REMOVE_PATH = '/remove';
 
 // These codes are only reported locally and must not be sent (RFC 6455, section 7.4.1).
-const UNSPOKEN: ReadonlySet<number> = new Set([1005, 1006, 1015]);
+const RESERVED_CLOSE_CODES: ReadonlySet<number> = new Set([1005, 1006, 1015]);
 // Socket attachments are limited in size. A browser origin has at most 270 characters.
-const MAX_VISITOR_LENGTH = 1_024;
+const MAX_ATTACHMENT_LENGTH = 1_024;
 // Change this key whenever the stored format changes.
 const STATE = 'doyen.signaling.v1';
 
-const visitorOf = (socket: RoomSocket): Visitor => socket.deserializeAttachment() as Visitor;
+const attachmentOf = (socket: RoomSocket): Attachment =>
+  socket.deserializeAttachment() as Attachment;
 
 const randomId = (): string => base64url(crypto.getRandomValues(new Uint8Array(16)));
 
-function switched(request: Request, client: RoomSocket): Response {
+function upgradeResponse(request: Request, client: RoomSocket): Response {
   const offered = (request.headers.get('sec-websocket-protocol') ?? '').split(/\s*,\s*/);
   const headers = offered.includes(SUBPROTOCOL) ? { 'sec-websocket-protocol': SUBPROTOCOL } : {};
   const init: ResponseInit & { webSocket: RoomSocket } = {

@@ -3,12 +3,12 @@ import type { Removal } from '../hub/presence.ts';
 import { within } from '../hub/within.ts';
 import type { Backplane } from './backplane.ts';
 import {
-  type Beat,
+  type Heartbeat,
   type InstanceMessage,
   MAX_INSTANCES,
   parseInstanceMessage,
   type SocketMessage,
-  type SocketNews,
+  type SocketPayload,
 } from './messages.ts';
 import { Removals } from './removals.ts';
 
@@ -22,7 +22,7 @@ export interface Link {
   /** Local heartbeats since the last one received from the other instance. */
   silence: number;
   /** The sequence number of the other instance's last heartbeat. */
-  beat: number;
+  lastHeartbeat: number;
   /**
    * Message counts for this generation. `announced` is the other end's `sent` as of its last
    * heartbeat.
@@ -39,14 +39,14 @@ export interface InstancesOptions extends Ids {
    * A link was reset because the other instance stopped or a message was lost. Its sockets are now
    * invalid.
    */
-  readonly onBreak: (link: Link) => void;
+  readonly onReset: (link: Link) => void;
   /** The application has removed members at another instance. */
   readonly onRemove: (who: Removal) => void;
   readonly onError: (error: unknown) => void;
 }
 
 /** Stands for the local instance as the owner of a room. */
-export const HERE = 'here';
+export const LOCAL = 'local';
 
 /**
  * Tracks which instances are alive. Each one publishes a heartbeat every second on the `all`
@@ -71,7 +71,7 @@ export class Instances {
   #subscription = new AbortController();
   /** The highest generation of any link so far. An end that does not list a link counts as generation 0. */
   #generation = 1;
-  #beat = 0;
+  #heartbeats = 0;
   /** The last local heartbeat that the broker echoed back. */
   #echo = 0;
   #revision = 0;
@@ -92,8 +92,8 @@ export class Instances {
 
   /** Why this instance is not ready, or `undefined` if it is. */
   get problem(): string | undefined {
-    if (this.#isDeaf)
-      return `the backplane has been silent for ${this.#beat - this.#echo} s, so rooms are not shared`;
+    if (this.#isBackplaneDown)
+      return `the backplane has been silent for ${this.#heartbeats - this.#echo} s, so rooms are not shared`;
     return this.#isSettled ? undefined : 'starting: listening for other instances';
   }
 
@@ -107,7 +107,7 @@ export class Instances {
 
   /** How many instances share the rooms, this one included. */
   get count(): number {
-    return 1 + this.#living.length;
+    return 1 + this.#liveLinks.length;
   }
 
   /**
@@ -115,12 +115,12 @@ export class Instances {
    * the same membership view agree. Returns `undefined` during startup, until the others have been
    * discovered.
    */
-  ownerOf(room: string): Link | typeof HERE | undefined {
+  ownerOf(room: string): Link | typeof LOCAL | undefined {
     if (!this.#isSettled) return undefined;
     const weigh = (id: string): string => this.#options.digest(`${id} ${room}`);
-    let owner: Link | typeof HERE = HERE;
+    let owner: Link | typeof LOCAL = LOCAL;
     let highest = weigh(this.#id);
-    for (const link of this.#living) {
+    for (const link of this.#liveLinks) {
       const weight = weigh(link.id);
       if (weight <= highest) continue;
       owner = link;
@@ -130,25 +130,25 @@ export class Instances {
   }
 
   /** Sends another instance a message about a socket. */
-  send(link: Link, news: SocketNews): void {
+  send(link: Link, payload: SocketPayload): void {
     link.sent += 1;
     const { generation, sent: number } = link;
-    this.#publish(link.id, { ...news, from: this.#id, generation, number });
+    this.#publish(link.id, { ...payload, from: this.#id, generation, number });
   }
 
   /** Publishes a heartbeat and expires silent instances. Call it once per second. */
-  beat(): void {
-    this.#beat += 1;
+  heartbeat(): void {
+    this.#heartbeats += 1;
     this.#countSilence();
-    this.#removals.beat();
-    if (this.#isDeaf) {
+    this.#removals.heartbeat();
+    if (this.#isBackplaneDown) {
       this.#report(new Error(this.problem));
       // Some broker clients silently lose their subscriptions when they reconnect.
-      if ((this.#beat - this.#echo) % SUBSCRIBE_BEATS === 0) void this.#subscribe();
+      if ((this.#heartbeats - this.#echo) % RESUBSCRIBE_HEARTBEATS === 0) void this.#subscribe();
     }
-    const heard = [...this.#links.values()];
-    const links = heard.map(({ id, generation, sent }) => ({ to: id, generation, sent }));
-    void this.#publish('all', { type: 'beat', from: this.#id, number: this.#beat, links });
+    const known = [...this.#links.values()];
+    const links = known.map(({ id, generation, sent }) => ({ to: id, generation, sent }));
+    void this.#publish('all', { type: 'beat', from: this.#id, number: this.#heartbeats, links });
   }
 
   /**
@@ -167,31 +167,31 @@ export class Instances {
     return this.#removals.request(who);
   }
 
-  get #living(): Link[] {
+  get #liveLinks(): Link[] {
     return [...this.#links.values()].filter(({ isUp }) => isUp);
   }
 
-  get #isDeaf(): boolean {
-    return this.#beat - this.#echo > MAX_SILENT_BEATS;
+  get #isBackplaneDown(): boolean {
+    return this.#heartbeats - this.#echo > MAX_MISSED_HEARTBEATS;
   }
 
   get #isSettled(): boolean {
     // Every other instance sends a heartbeat between any two local ones.
-    return this.#echo >= 2 || this.#isDeaf;
+    return this.#echo >= 2 || this.#isBackplaneDown;
   }
 
   #countSilence(): void {
-    for (const [id, beats] of this.#missing) {
+    for (const [id, heartbeats] of this.#missing) {
       // Silence says nothing about another instance while the broker is unreachable.
-      if (this.#isDeaf) this.#missing.set(id, 0);
-      else if (beats < MAX_MISSING_BEATS) this.#missing.set(id, beats + 1);
+      if (this.#isBackplaneDown) this.#missing.set(id, 0);
+      else if (heartbeats < PRESUMED_DEAD_HEARTBEATS) this.#missing.set(id, heartbeats + 1);
       else this.#missing.delete(id);
     }
     for (const link of this.#links.values()) {
       link.silence += 1;
-      if (link.silence <= MAX_SILENT_BEATS) continue;
+      if (link.silence <= MAX_MISSED_HEARTBEATS) continue;
       if (this.#missing.size < MAX_INSTANCES) this.#missing.set(link.id, 0);
-      this.#forget(link);
+      this.#removeLink(link);
     }
   }
 
@@ -202,13 +202,13 @@ export class Instances {
       const expected = 'a message between signaling servers of this version';
       this.#report(
         new Error(
-          `expected ${expected} in namespace ${namespace}, got another text of ${text.length} characters`,
+          `expected ${expected} in namespace ${namespace}, got an unrecognized message of ${text.length} characters`,
         ),
       );
       return;
     }
     if (message.type === 'beat') {
-      this.#hear(message);
+      this.#handleHeartbeat(message);
       return;
     }
     if (message.type === 'remove') {
@@ -226,26 +226,26 @@ export class Instances {
     }
     const link = this.#links.get(message.from);
     if (link === undefined) return;
-    if (message.type === 'leave') this.#forget(link);
-    else this.#take(link, message);
+    if (message.type === 'leave') this.#removeLink(link);
+    else this.#handleSocketMessage(link, message);
   }
 
-  #hear({ from, number, links }: Beat): void {
+  #handleHeartbeat({ from, number, links }: Heartbeat): void {
     if (from === this.#id) {
       this.#echo = Math.max(this.#echo, number);
       return;
     }
-    const link = this.#links.get(from) ?? this.#meet(from);
+    const link = this.#links.get(from) ?? this.#addLink(from);
     // The broker may duplicate or delay a heartbeat.
-    if (link === undefined || number <= link.beat) return;
-    link.beat = number;
+    if (link === undefined || number <= link.lastHeartbeat) return;
+    link.lastHeartbeat = number;
     link.silence = 0;
-    const said = links.find(({ to }) => to === this.#id);
-    const { generation, sent } = said ?? { generation: 0, sent: 0 };
+    const reported = links.find(({ to }) => to === this.#id);
+    const { generation, sent } = reported ?? { generation: 0, sent: 0 };
     const isForgotten = generation < link.generation;
     const isMessageLost = link.received < link.announced;
-    if (generation > link.generation) this.#renew(link, generation);
-    else if (link.isUp && (isForgotten || isMessageLost)) this.#renew(link);
+    if (generation > link.generation) this.#resetLink(link, generation);
+    else if (link.isUp && (isForgotten || isMessageLost)) this.#resetLink(link);
     if (generation !== link.generation) return;
     // Heartbeats use a different channel and may overtake messages, so check for loss at the next
     // one.
@@ -254,41 +254,41 @@ export class Instances {
     link.isUp = true;
   }
 
-  #take(link: Link, message: SocketMessage): void {
+  #handleSocketMessage(link: Link, message: SocketMessage): void {
     const { generation, number } = message;
     // Sent before the other end learned of a reset, or duplicated by the broker.
     if (generation !== link.generation || number <= link.received) return;
     if (number > link.received + 1) {
-      this.#renew(link);
+      this.#resetLink(link);
       return;
     }
     link.received = number;
     this.#options.onMessage(link, message);
   }
 
-  #meet(id: string): Link | undefined {
+  #addLink(id: string): Link | undefined {
     if (this.#links.size >= MAX_INSTANCES) {
       this.#report(new Error(`more than ${MAX_INSTANCES} other instances`));
       return undefined;
     }
-    const counts = { silence: 0, beat: 0, sent: 0, received: 0, announced: 0 };
+    const counts = { silence: 0, lastHeartbeat: 0, sent: 0, received: 0, announced: 0 };
     const link = { id, generation: this.#generation, isUp: false, ...counts };
     this.#links.set(id, link);
     this.#missing.delete(id);
     return link;
   }
 
-  #forget(link: Link): void {
+  #removeLink(link: Link): void {
     this.#links.delete(link.id);
-    this.#renew(link);
+    this.#resetLink(link);
   }
 
   /** Resets a link, either to the other end's generation or to a higher one that it will adopt. */
-  #renew(link: Link, generation = this.#generation + 1): void {
+  #resetLink(link: Link, generation = this.#generation + 1): void {
     this.#generation = Math.max(this.#generation, generation);
     this.#revision += 1;
     Object.assign(link, { generation, isUp: false, sent: 0, received: 0, announced: 0 });
-    this.#options.onBreak(link);
+    this.#options.onReset(link);
   }
 
   async #subscribe(): Promise<void> {
@@ -321,18 +321,18 @@ export class Instances {
 
   /** Reports at most one error per minute, because every message fails during a broker outage. */
   #report(error: unknown): void {
-    if (this.#beat - this.#reportedAt < REPORT_BEATS) return;
-    this.#reportedAt = this.#beat;
+    if (this.#heartbeats - this.#reportedAt < REPORT_HEARTBEATS) return;
+    this.#reportedAt = this.#heartbeats;
     this.#options.onError(error);
   }
 }
 
 // Missing more heartbeats than this marks an instance as dead, or the backplane as down.
-const MAX_SILENT_BEATS = 3;
+const MAX_MISSED_HEARTBEATS = 3;
 // A crash looks like a partition. Without this limit, one crash would make every later removal fail.
-const MAX_MISSING_BEATS = 60;
-const SUBSCRIBE_BEATS = 6;
-const REPORT_BEATS = 60;
+const PRESUMED_DEAD_HEARTBEATS = 60;
+const RESUBSCRIBE_HEARTBEATS = 6;
+const REPORT_HEARTBEATS = 60;
 // Half of the Redis backlog limit. The rest is reserved for messages other than signals.
 const BUSY_LENGTH = 8 * 1024 * 1024;
 // Keeps an unresponsive broker from blocking shutdown.

@@ -81,7 +81,7 @@ const instanceMessage = v.variant('type', [
 /** Any message between instances. */
 export type InstanceMessage = Readonly<v.InferOutput<typeof instanceMessage>>;
 /** Lists the sender's links and how many messages it has sent on each. */
-export type Beat = Extract<InstanceMessage, { type: 'beat' }>;
+export type Heartbeat = Extract<InstanceMessage, { type: 'beat' }>;
 /** A message about one socket. */
 export type SocketMessage = Extract<InstanceMessage, { socket: number }>;
 
@@ -89,7 +89,7 @@ type Unstamped<Message> = Message extends unknown
   ? Omit<Message, 'from' | 'generation' | 'number'>
   : never;
 /** A socket message before `Instances` adds the sender, generation and sequence number. */
-export type SocketNews = Unstamped<SocketMessage>;
+export type SocketPayload = Unstamped<SocketMessage>;
 
 /** @throws RangeError if the limits allow messages that are too large for a backplane. */
 export function checkSharedLimits({ maxRoomPeers, maxMessageBytes }: SignalingLimits): void {

@@ -76,7 +76,10 @@ class RedisBackplane implements Backplane {
   }
 
   async publish(channel: string, text: string): Promise<void> {
-    if (this.#waitingLength > MAX_WAITING_LENGTH) throw new Error('Redis does not answer');
+    if (this.#waitingLength > MAX_WAITING_LENGTH)
+      throw new Error(
+        'Publishing to Redis failed: too many messages are awaiting a reply. Check that Redis is reachable.',
+      );
     this.#waitingLength += text.length;
     try {
       await (this.#publishers.at(-1) ?? this.#client).publish(channel, text);
@@ -94,7 +97,7 @@ class RedisBackplane implements Backplane {
       const [publisher, subscriber] = [this.#client.duplicate(), this.#client.duplicate()];
       for (const connection of [publisher, subscriber]) {
         signal.addEventListener('abort', () => connection.disconnect());
-        connection.on('error', connectsAgain);
+        connection.on('error', ignoreError);
       }
       this.#addPublisher(publisher, signal);
       subscriber.on('message', (_, text) => deliver(text));
@@ -103,7 +106,7 @@ class RedisBackplane implements Backplane {
       const [publisher, subscriber] = [this.#client.duplicate(), this.#client.duplicate()];
       for (const connection of [publisher, subscriber]) {
         signal.addEventListener('abort', () => connection.isOpen && connection.destroy());
-        connection.on('error', connectsAgain);
+        connection.on('error', ignoreError);
       }
       this.#addPublisher(publisher, signal);
       await Promise.all([publisher.connect(), subscriber.connect()]);
@@ -143,4 +146,4 @@ const MAX_WAITING_LENGTH = 16 * 1024 * 1024;
 /**
  * An unhandled error would crash the process. Ignoring it is safe: silence triggers a resubscribe.
  */
-const connectsAgain = (): void => undefined;
+const ignoreError = (): void => undefined;

@@ -9,15 +9,15 @@ import { redisBackplane } from './redis-backplane.ts';
  */
 export async function connectRedis(url: string): Promise<Backplane> {
   const client = createClient(await loadRedis(), url);
-  let isOutageTold = false;
+  let isOutageReported = false;
   client.on('ready', () => {
-    isOutageTold = false;
+    isOutageReported = false;
   });
   client.on('error', (error: NodeJS.ErrnoException) => {
     // If the host name resolves to several addresses, the error has a code but no message.
-    if (!isOutageTold)
-      console.error(`doyen-signaling: waits for Redis: ${error.message || error.code}`);
-    isOutageTold = true;
+    if (!isOutageReported)
+      console.error(`doyen-signaling: waiting for Redis: ${error.message || error.code}`);
+    isOutageReported = true;
   });
   await client.connect();
   return redisBackplane({ client });
@@ -29,7 +29,7 @@ async function loadRedis(): Promise<Redis> {
   try {
     return await import('redis');
   } catch (cause) {
-    const message = 'REDIS_URL needs the package redis beside @doyen/signaling: npm install redis';
+    const message = 'REDIS_URL requires the redis package. Run: npm install redis';
     throw new Error(message, { cause });
   }
 }
@@ -40,7 +40,8 @@ function createClient(redis: Redis, url: string): ReturnType<Redis['createClient
     return redis.createClient({ url: new URL(url).href });
   } catch (cause) {
     // Leave the URL out of the message, because it may contain a password.
-    const message = 'REDIS_URL must be like redis://host:6379 or rediss://user:password@host:6379';
+    const message =
+      'REDIS_URL must look like redis://host:6379 or rediss://user:password@host:6379';
     throw new TypeError(message, { cause });
   }
 }

@@ -5,7 +5,7 @@ interface PendingRemoval {
   readonly confirmedBy: Set<string>;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
-  beats: number;
+  heartbeats: number;
 }
 
 interface RemovalsHost {
@@ -36,7 +36,7 @@ export class Removals {
         confirmedBy: new Set(),
         resolve,
         reject,
-        beats: 0,
+        heartbeats: 0,
       });
       this.#host.send('all', this.#lastRequest, who);
     });
@@ -49,9 +49,9 @@ export class Removals {
     this.#settle(request, removal);
   }
 
-  beat(): void {
+  heartbeat(): void {
     for (const [request, removal] of this.#pending) {
-      removal.beats += 1;
+      removal.heartbeats += 1;
       if (this.#settle(request, removal)) continue;
       for (const instance of this.#unconfirmed(removal))
         this.#host.send(instance, request, removal.who);
@@ -73,11 +73,11 @@ export class Removals {
     const { length } = this.#unconfirmed(removal);
     const problem = this.#host.problem();
     if (length === 0 && problem === undefined) removal.resolve();
-    else if (removal.beats > MAX_REMOVAL_BEATS) {
+    else if (removal.heartbeats > MAX_REMOVAL_HEARTBEATS) {
       const reason = problem ?? `${length} of the instances did not confirm it`;
       removal.reject(
         new Error(
-          `remove() timed out after ${MAX_REMOVAL_BEATS} s: ${reason}. The member may still be connected, so call remove() again.`,
+          `remove() timed out after ${MAX_REMOVAL_HEARTBEATS} s: ${reason}. The member may still be connected, so call remove() again.`,
         ),
       );
     } else return false;
@@ -86,5 +86,5 @@ export class Removals {
   }
 }
 
-const MAX_REMOVAL_BEATS = 5;
+const MAX_REMOVAL_HEARTBEATS = 5;
 const CLOSED = 'remove() failed: this server has closed. Call remove() on another instance.';

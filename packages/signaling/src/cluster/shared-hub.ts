@@ -14,9 +14,9 @@ import { parseClientMessage, refOf } from '../protocol/client-messages.ts';
 import { closing } from '../protocol/closing.ts';
 import { CLOSE } from '../protocol/protocol.ts';
 import type { Backplane } from './backplane.ts';
-import { Guests, nameOf } from './guests.ts';
-import { HERE, Instances, type Link } from './instances.ts';
+import { Instances, type Link, LOCAL } from './instances.ts';
 import { checkSharedLimits, type SocketMessage } from './messages.ts';
+import { nameOf, RemoteSockets } from './remote-sockets.ts';
 
 export interface SharedHubOptions<C> extends HubOptions {
   readonly backplane: Backplane;
@@ -32,7 +32,7 @@ interface Client<C> {
   readonly room: string;
   readonly address: string;
   readonly traffic: Traffic;
-  owner: Link | typeof HERE | undefined;
+  owner: Link | typeof LOCAL | undefined;
   /** `Instances.revision` at the last owner lookup. */
   revision: number;
   /** Identifies the socket to its owner. Reassigned when the owner changes. */
@@ -51,7 +51,7 @@ export class SharedHub<C extends object> {
   readonly #hub: Hub<C | string>;
   readonly #clients = new Map<C, Client<C>>();
   readonly #numbered = new Map<number, Client<C>>();
-  readonly #guests: Guests;
+  readonly #remoteSockets: RemoteSockets;
   #count = 0;
   #left: Promise<void> | undefined;
 
@@ -63,10 +63,10 @@ export class SharedHub<C extends object> {
     this.#instances = new Instances({
       ...options,
       onMessage: (link, message) => this.#options.apply(this.#receive(link, message)),
-      onBreak: (link) => this.#options.apply(this.#break(link)),
+      onReset: (link) => this.#options.apply(this.#handleReset(link)),
       onRemove: (who) => this.#options.apply(this.remove(who)),
     });
-    this.#guests = new Guests((link, news) => this.#instances.send(link, news));
+    this.#remoteSockets = new RemoteSockets((link, payload) => this.#instances.send(link, payload));
   }
 
   /** Counts for the rooms that this instance owns, including their remote sockets. */
@@ -103,7 +103,7 @@ export class SharedHub<C extends object> {
     const place = { owner: undefined, revision: 0, socketNumber: 0, isGreeted: false };
     const client = { socket, room, address, traffic, ...place };
     this.#clients.set(socket, client);
-    return this.#place(client, now);
+    return this.#assignOwner(client, now);
   }
 
   message(socket: C, text: string, now: number): Effect<C>[] {
@@ -111,11 +111,11 @@ export class SharedHub<C extends object> {
     // Without an owner, either the client has not been welcomed yet or the next sweep will close
     // it.
     if (client?.owner === undefined) return [];
-    if (client.owner === HERE) return this.#carry(this.#hub.message(socket, text, now));
+    if (client.owner === LOCAL) return this.#route(this.#hub.message(socket, text, now));
     // The owner also rate-limits, but by then a flood would already have gone through the broker.
     const rateMs = client.traffic.take(byteLength(text), now);
     if (client.traffic.isFlooded) return this.refuse(socket, { ...closing('flood'), now });
-    const retryMs = rateMs || (this.#instances.isBusy && mayWait(text) ? UNSENT_RETRY_MS : 0);
+    const retryMs = rateMs || (this.#instances.isBusy && isSheddable(text) ? UNSENT_RETRY_MS : 0);
     if (retryMs > 0) {
       const ref = refOf(parseClientMessage(text));
       const error = { type: 'error', code: 'rate_limited', ...ref, retryMs };
@@ -128,7 +128,7 @@ export class SharedHub<C extends object> {
   authorized(socket: C, verdict: Verdict, now: number): Effect<C>[] {
     const client = this.#clients.get(socket);
     if (client?.owner === undefined) return [];
-    if (client.owner === HERE) return this.#carry(this.#hub.authorized(socket, verdict, now));
+    if (client.owner === LOCAL) return this.#route(this.#hub.authorized(socket, verdict, now));
     this.#instances.send(client.owner, { type: 'verdict', socket: client.socketNumber, verdict });
     return [];
   }
@@ -138,7 +138,8 @@ export class SharedHub<C extends object> {
     { code, reason, now }: { code: number; reason: string; now: number },
   ): Effect<C>[] {
     const client = this.#clients.get(socket);
-    if (client?.owner === HERE) return this.#carry(this.#hub.refuse(socket, { code, reason, now }));
+    if (client?.owner === LOCAL)
+      return this.#route(this.#hub.refuse(socket, { code, reason, now }));
     if (client === undefined) return [];
     this.#clients.delete(socket);
     this.#withdraw(client, { code, reason });
@@ -148,14 +149,14 @@ export class SharedHub<C extends object> {
   unsent(socket: C, signal: SignalOrigin): Effect<C>[] {
     const client = this.#clients.get(socket);
     if (client?.owner === undefined) return [];
-    if (client.owner === HERE) return this.#carry(this.#hub.unsent(socket, signal));
+    if (client.owner === LOCAL) return this.#route(this.#hub.unsent(socket, signal));
     this.#instances.send(client.owner, { type: 'unsent', socket: client.socketNumber, signal });
     return [];
   }
 
   /** Removes members only from the rooms that this instance owns. */
   remove(who: Removal): Effect<C>[] {
-    return this.#carry(this.#hub.remove(who));
+    return this.#route(this.#hub.remove(who));
   }
 
   /** Removes members on all other instances. Rejects unless all of them confirm in time. */
@@ -167,15 +168,15 @@ export class SharedHub<C extends object> {
     const client = this.#clients.get(socket);
     if (client === undefined) return [];
     this.#clients.delete(socket);
-    if (client.owner === HERE) return this.#carry(this.#hub.close(socket, code, now));
+    if (client.owner === LOCAL) return this.#route(this.#hub.close(socket, code, now));
     this.#withdraw(client, { code });
     return [];
   }
 
   /** Also publishes a heartbeat. Call it once per second. */
   sweep(now: number): Effect<C>[] {
-    this.#instances.beat();
-    return [...this.#carry(this.#hub.sweep(now)), ...this.#move(now)];
+    this.#instances.heartbeat();
+    return [...this.#route(this.#hub.sweep(now)), ...this.#migrate(now)];
   }
 
   shutdown(spreadMs: number): Effect<C>[] {
@@ -183,21 +184,21 @@ export class SharedHub<C extends object> {
     // Skip remote sockets: their instances move them to the next owner.
     const effects: Effect<C>[] = this.#hub.shutdown(spreadMs).filter(isOwn);
     for (const { socket, owner } of this.#clients.values())
-      if (owner !== HERE) effects.push(...sendAway(socket, spreadMs));
+      if (owner !== LOCAL) effects.push(...requestReconnect(socket, spreadMs));
     this.#clients.clear();
     return effects;
   }
 
   /** Registers the socket with its room's owner. If none is known yet, the next sweep retries. */
-  #place(client: Client<C>, now: number): Effect<C>[] {
+  #assignOwner(client: Client<C>, now: number): Effect<C>[] {
     const { socket, room, address } = client;
     // After `shutdown()`, use the local hub, which rejects every socket.
-    client.owner = this.#left === undefined ? this.#instances.ownerOf(room) : HERE;
+    client.owner = this.#left === undefined ? this.#instances.ownerOf(room) : LOCAL;
     client.revision = this.#instances.revision;
     if (client.owner === undefined) return [];
-    if (client.owner === HERE) {
+    if (client.owner === LOCAL) {
       client.isGreeted = true;
-      return this.#carry(this.#hub.open(socket, { room, address, now }));
+      return this.#route(this.#hub.open(socket, { room, address, now }));
     }
     this.#count += 1;
     client.socketNumber = this.#count;
@@ -209,7 +210,7 @@ export class SharedHub<C extends object> {
   /**
    * Migrates sockets whose room has a new owner. Clients that were already welcomed must reconnect.
    */
-  #move(now: number): Effect<C>[] {
+  #migrate(now: number): Effect<C>[] {
     const effects: Effect<C>[] = [];
     const welcomed: C[] = [];
     for (const client of [...this.#clients.values()]) {
@@ -217,12 +218,15 @@ export class SharedHub<C extends object> {
       if (client.isGreeted) welcomed.push(client.socket);
       else {
         this.#withdraw(client, { code: CLOSE.restart });
-        effects.push(...this.#place(client, now));
+        effects.push(...this.#assignOwner(client, now));
       }
     }
     const spreadMs = spreadMsOf(welcomed.length);
     for (const socket of welcomed)
-      effects.push(...this.close(socket, CLOSE.restart, now), ...sendAway(socket, spreadMs));
+      effects.push(
+        ...this.close(socket, CLOSE.restart, now),
+        ...requestReconnect(socket, spreadMs),
+      );
     return effects;
   }
 
@@ -240,18 +244,18 @@ export class SharedHub<C extends object> {
     why: { readonly code: number; readonly reason?: string },
   ): void {
     this.#numbered.delete(socket);
-    if (owner !== undefined && owner !== HERE)
+    if (owner !== undefined && owner !== LOCAL)
       this.#instances.send(owner, { type: 'closed', socket, ...why });
   }
 
   /** Returns the effects for local sockets and forwards the rest. */
-  #carry(effects: readonly Effect<C | string>[]): Effect<C>[] {
+  #route(effects: readonly Effect<C | string>[]): Effect<C>[] {
     const own: Effect<C>[] = [];
     for (const effect of effects) {
       if (isOwn(effect)) own.push(effect);
       else if (effect.type === 'send' && effect.signal && this.#instances.isBusy)
-        own.push(...this.#carry(this.#hub.unsent(effect.socket, effect.signal)));
-      else this.#guests.tell(effect as Effect<string>);
+        own.push(...this.#route(this.#hub.unsent(effect.socket, effect.signal)));
+      else this.#remoteSockets.forward(effect as Effect<string>);
       if (isOwn(effect) && effect.type === 'close') this.#clients.delete(effect.socket);
     }
     return own;
@@ -262,19 +266,19 @@ export class SharedHub<C extends object> {
     const name = nameOf(link, message.socket);
     switch (message.type) {
       case 'open':
-        this.#guests.add(link, message.socket);
-        return this.#carry(this.#hub.open(name, { ...message, now }));
+        this.#remoteSockets.add(link, message.socket);
+        return this.#route(this.#hub.open(name, { ...message, now }));
       case 'message':
-        return this.#carry(this.#hub.message(name, message.text, now));
+        return this.#route(this.#hub.message(name, message.text, now));
       case 'closed':
-        this.#guests.remove(name);
-        return this.#carry(this.#end(name, message, now));
+        this.#remoteSockets.remove(name);
+        return this.#route(this.#end(name, message, now));
       case 'verdict':
-        return this.#carry(this.#hub.authorized(name, message.verdict, now));
+        return this.#route(this.#hub.authorized(name, message.verdict, now));
       case 'unsent':
-        return this.#carry(this.#hub.unsent(name, message.signal));
+        return this.#route(this.#hub.unsent(name, message.signal));
       default:
-        return this.#obey(link, message);
+        return this.#handleEffect(link, message);
     }
   }
 
@@ -289,7 +293,7 @@ export class SharedHub<C extends object> {
   }
 
   /** Maps an effect from a room's owner to the local socket. */
-  #obey(link: Link, effect: Effect<number>): Effect<C>[] {
+  #handleEffect(link: Link, effect: Effect<number>): Effect<C>[] {
     const client = this.#numbered.get(effect.socket);
     if (client?.owner !== link) return [];
     const { socket, socketNumber } = client;
@@ -305,7 +309,7 @@ export class SharedHub<C extends object> {
    * Handles a link reset: closes that instance's sockets and unassigns the local ones that it
    * owned.
    */
-  #break(link: Link): Effect<C>[] {
+  #handleReset(link: Link): Effect<C>[] {
     for (const client of this.#clients.values()) {
       if (client.owner !== link) continue;
       this.#numbered.delete(client.socketNumber);
@@ -313,8 +317,8 @@ export class SharedHub<C extends object> {
     }
     const now = this.#options.now();
     // Remove them all first, or each close would send presence updates to the rest.
-    const lost = this.#guests.removeAll(link);
-    return lost.flatMap((name) => this.#carry(this.#hub.close(name, CLOSE.goingAway, now)));
+    const lost = this.#remoteSockets.removeAll(link);
+    return lost.flatMap((name) => this.#route(this.#hub.close(name, CLOSE.goingAway, now)));
   }
 }
 
@@ -324,7 +328,7 @@ const isOwn = <C extends object>(effect: Effect<C | string>): effect is Effect<C
 /**
  * Whether a message may be shed under load. Pings, which are short, and `hello` must get through.
  */
-function mayWait(text: string): boolean {
+function isSheddable(text: string): boolean {
   const parsed = parseClientMessage(text);
   return text.length > SHORT_LENGTH && !('message' in parsed && parsed.message.type === 'hello');
 }
@@ -332,7 +336,7 @@ function mayWait(text: string): boolean {
 const SHORT_LENGTH = 100;
 
 /** Closes a socket and asks its client to reconnect to any instance. */
-const sendAway = <C>(socket: C, spreadMs: number): Effect<C>[] => [
+const requestReconnect = <C>(socket: C, spreadMs: number): Effect<C>[] => [
   { type: 'send', socket, text: JSON.stringify({ type: 'draining', spreadMs }) },
   { type: 'close', socket, ...closing('restart') },
 ];

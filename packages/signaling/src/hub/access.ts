@@ -83,7 +83,7 @@ export const ACCESS: Rules<AccessOptions> = {
 };
 
 /** Runs the application's `authorize` and `iceServers` hooks for a client. */
-export async function judge(
+export async function authorizeClient(
   options: AccessOptions,
   request: AuthorizeRequest,
   { isReturning } = { isReturning: false },
@@ -117,7 +117,9 @@ async function iceServersFor(
     const given = typeof source === 'function' ? await source(request) : source;
     const servers = read(iceServers, given);
     if (given && !servers)
-      throw new TypeError(`iceServers must give an array of { urls }, got ${formatValue(given)}`);
+      throw new TypeError(
+        `iceServers() must return an array of { urls }, got ${formatValue(given)}`,
+      );
     return servers;
   } catch (error) {
     // Admit the client anyway: it can still reach peers on its own network.
@@ -152,7 +154,7 @@ export function addressOf<Request>(
 }
 
 /** Calls the `log` hook in a microtask, because it may call back into the server. */
-export async function note(options: AccessOptions, event: LogEvent): Promise<void> {
+export async function emitLog(options: AccessOptions, event: LogEvent): Promise<void> {
   if (options.log === undefined) return;
   await undefined;
   try {

@@ -46,7 +46,7 @@ export class AddressBook<C> {
     const isOverJoins = record.joins.take(1, now) > 0;
     const isOverSockets = record.sockets.size >= this.#limits.maxSocketsPerIp;
     if (!isOverJoins && !isOverSockets) record.sockets.add(socket);
-    this.#file(address, record);
+    this.#store(address, record);
     return record.sockets.has(socket);
   }
 
@@ -54,14 +54,14 @@ export class AddressBook<C> {
   readmit(address: string, socket: C, now: number): void {
     const record = this.#record(address, now);
     record.sockets.add(socket);
-    this.#file(address, record);
+    this.#store(address, record);
   }
 
   release(address: string, socket: C): void {
     const record = this.#busy.get(address);
     if (record === undefined) return;
     record.sockets.delete(socket);
-    this.#file(address, record);
+    this.#store(address, record);
   }
 
   /**
@@ -69,23 +69,23 @@ export class AddressBook<C> {
    */
   refused(address: string, now: number): number {
     const record = this.#record(address, now);
-    if (isForgiven(record, now)) record.failures = 0;
+    if (hasNoRecentFailures(record, now)) record.failures = 0;
     const delayMs = this.#limits.authDelayMs * 2 ** Math.min(record.failures, 30);
     record.failures += 1;
     record.failedAt = now;
-    this.#file(address, record);
+    this.#store(address, record);
     return Math.min(delayMs, this.#limits.maxAuthDelayMs);
   }
 
   /** Drops addresses that have no sockets, recent failures or recent joins. */
   sweep(now: number): void {
     for (const [address, record] of this.#idle) {
-      if (isForgiven(record, now) && record.joins.isFull(now)) this.#idle.delete(address);
+      if (hasNoRecentFailures(record, now) && record.joins.isFull(now)) this.#idle.delete(address);
     }
   }
 
   /** The time by which every currently idle address will have expired. */
-  get forgetsAt(): number {
+  get idleExpiresAt(): number {
     let at = 0;
     for (const { joins, failures, failedAt } of this.#idle.values())
       at = Math.max(at, joins.fullAt, failures === 0 ? 0 : failedAt + FAILURE_MEMORY_MS);
@@ -124,7 +124,7 @@ export class AddressBook<C> {
     );
   }
 
-  #file(address: string, record: AddressRecord<C>): void {
+  #store(address: string, record: AddressRecord<C>): void {
     const isBusy = record.sockets.size > 0;
     this.#idle.delete(address);
     if (isBusy) this.#busy.set(address, record);
@@ -139,5 +139,7 @@ export class AddressBook<C> {
   }
 }
 
-const isForgiven = ({ failures, failedAt }: AddressRecord<unknown>, now: number): boolean =>
-  failures === 0 || now - failedAt >= FAILURE_MEMORY_MS;
+const hasNoRecentFailures = (
+  { failures, failedAt }: AddressRecord<unknown>,
+  now: number,
+): boolean => failures === 0 || now - failedAt >= FAILURE_MEMORY_MS;

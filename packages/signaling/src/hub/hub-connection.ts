@@ -57,6 +57,6 @@ export function stateOf<C>(connection: Connection<C>): ConnectionState<C> {
 }
 
 /** How long a client may be silent before the hub pings it. */
-export const askAfterMs = ({ heartbeatMs, idleTimeoutMs }: SignalingLimits): number =>
+export const pingAfterMs = ({ heartbeatMs, idleTimeoutMs }: SignalingLimits): number =>
   // A hidden page may send pings only once a minute, but it answers them immediately.
   Math.min(1.5 * heartbeatMs, (heartbeatMs + idleTimeoutMs) / 2);

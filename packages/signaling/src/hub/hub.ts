@@ -16,7 +16,7 @@ import {
   type ServerMessage,
 } from '../protocol/protocol.ts';
 import type { AllowedVerdict, Effect, SignalOrigin, Verdict } from './effect.ts';
-import { askAfterMs, type Connection, type ConnectionState } from './hub-connection.ts';
+import { type Connection, type ConnectionState, pingAfterMs } from './hub-connection.ts';
 import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';
 import { LogEvent } from './log-event.ts';
@@ -122,7 +122,7 @@ export class Hub<C> {
     state: HubState<C> | undefined,
     { open, now }: { open: ReadonlySet<C>; now: number },
   ): Effect<C>[] {
-    if (state !== undefined) this.#takeBack(state, now);
+    if (state !== undefined) this.#restoreState(state, now);
     for (const socket of open) {
       if (this.#sockets.get(socket) === undefined)
         this.#effects.push({ type: 'close', socket, ...closing('restart') });
@@ -131,7 +131,7 @@ export class Hub<C> {
       if (!open.has(connection.socket)) this.#leave(connection, CLOSE.goingAway, now);
       else if (connection.phase === 'authorizing')
         // The verdict was lost with the previous process, so the client must reconnect.
-        this.#expel(connection, closing('restart'), now);
+        this.#disconnect(connection, closing('restart'), now);
     }
     return this.#drain();
   }
@@ -141,7 +141,7 @@ export class Hub<C> {
     const refusal = this.#admit(socket, arrival);
     if (refusal !== undefined) {
       this.#effects.push({ type: 'close', socket, ...refusal });
-      this.#tell('refused', { address: arrival.address, roomId: arrival.room }, refusal);
+      this.#emitLog('refused', { address: arrival.address, roomId: arrival.room }, refusal);
       return this.#drain();
     }
     this.#revision += 1;
@@ -160,19 +160,19 @@ export class Hub<C> {
   message(socket: C, text: string, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
     if (connection === undefined) return [];
-    this.#hear(connection, now);
+    this.#recordActivity(connection, now);
     const size = byteLength(text);
     if (size > this.#limits.maxMessageBytes)
-      this.#expel(connection, closing('message too large'), now);
+      this.#disconnect(connection, closing('message too large'), now);
     else this.#receive(connection, { text, size, now });
     return this.#drain();
   }
 
   /** Records that the host answered a ping on the hub's behalf at time `at`. */
-  heard(socket: C, at: number): void {
+  recordPing(socket: C, at: number): void {
     const connection = this.#sockets.get(socket);
     if (connection === undefined || at <= connection.heardAt) return;
-    this.#hear(connection, at);
+    this.#recordActivity(connection, at);
     this.#confirm(connection.member);
   }
 
@@ -180,7 +180,7 @@ export class Hub<C> {
   authorized(socket: C, verdict: Verdict, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
     if (connection?.phase !== 'authorizing') return [];
-    if (verdict.isAllowed) this.#enter(connection, verdict, now);
+    if (verdict.isAllowed) this.#join(connection, verdict, now);
     else {
       this.#revision += 1;
       // Both are delayed alike, because `authorize` may also throw for a guessed token.
@@ -198,7 +198,7 @@ export class Hub<C> {
     { code, reason, now }: { code: number; reason: string; now: number },
   ): Effect<C>[] {
     const connection = this.#sockets.get(socket);
-    if (connection !== undefined) this.#expel(connection, { code, reason }, now);
+    if (connection !== undefined) this.#disconnect(connection, { code, reason }, now);
     return this.#drain();
   }
 
@@ -216,7 +216,7 @@ export class Hub<C> {
   /** Removes the matching members and closes their sockets. They cannot resume. */
   remove(who: Removal): Effect<C>[] {
     for (const member of this.#presence.find(who)) {
-      this.#unseat(member.socket, closing('removed'));
+      this.#evict(member.socket, closing('removed'));
       this.#presence.leave(member, 'bye');
       this.#revision += 1;
     }
@@ -236,7 +236,7 @@ export class Hub<C> {
   sweep(now: number): Effect<C>[] {
     for (const connection of this.#sockets.all) {
       if (now >= connection.deadline)
-        this.#expel(connection, closing(EXPIRY[connection.phase]), now);
+        this.#disconnect(connection, closing(EXPIRY[connection.phase]), now);
       else if (connection.phase === 'joined') this.#checkIdle(connection, now);
     }
     if (this.#presence.sweep(now)) this.#revision += 1;
@@ -249,8 +249,8 @@ export class Hub<C> {
    */
   sweepAt(now: number): number | undefined {
     if (this.isEmpty) return undefined;
-    const at = Math.min(this.#sockets.dueAt(now), this.#presence.leavesAt);
-    return at === Infinity ? this.#sockets.forgetsAt : at;
+    const at = Math.min(this.#sockets.dueAt(now), this.#presence.nextExpiryAt);
+    return at === Infinity ? this.#sockets.idleExpiresAt : at;
   }
 
   /**
@@ -272,22 +272,22 @@ export class Hub<C> {
   #admit(socket: C, arrival: Arrival): Closing | undefined {
     if (this.#isDraining) return closing('restart');
     const { isFull } = this.#sockets;
-    const silent = isFull ? this.#sockets.silentFor(arrival.address) : undefined;
-    if (isFull && silent === undefined) return closing('overloaded');
+    const evicted = isFull ? this.#sockets.evictionCandidate(arrival.address) : undefined;
+    if (isFull && evicted === undefined) return closing('overloaded');
     const connection = this.#sockets.add(socket, arrival);
     if (connection === undefined) return closing('too many sockets of this address');
-    if (silent !== undefined) this.#expel(silent, closing('overloaded'), arrival.now);
+    if (evicted !== undefined) this.#disconnect(evicted, closing('overloaded'), arrival.now);
     return undefined;
   }
 
-  #takeBack({ presence, isDraining, ...sockets }: HubState<C>, now: number): void {
+  #restoreState({ presence, isDraining, ...sockets }: HubState<C>, now: number): void {
     this.#isDraining = isDraining;
     this.#sockets.restore(sockets, now);
     const members = this.#presence.restore(presence);
     for (const connection of this.#sockets.all) connection.member = members.get(connection.socket);
   }
 
-  #hear(connection: Connection<C>, now: number): void {
+  #recordActivity(connection: Connection<C>, now: number): void {
     connection.heardAt = now;
     if (connection.isPinged) this.#revision += 1;
     connection.isPinged = false;
@@ -310,7 +310,7 @@ export class Hub<C> {
     const { traffic, socket } = connection;
     const retryMs = traffic.take(size, now);
     if (traffic.isFlooded) {
-      this.#expel(connection, closing('flood'), now);
+      this.#disconnect(connection, closing('flood'), now);
       return;
     }
     const parsed = parseClientMessage(text);
@@ -321,7 +321,7 @@ export class Hub<C> {
     }
     if ('error' in parsed) {
       this.#error(socket, parsed.error, ref);
-      if (parsed.error === 'bad_message') this.#strike(connection, now);
+      if (parsed.error === 'bad_message') this.#countBadMessage(connection, now);
       return;
     }
     this.#confirm(connection.member);
@@ -331,7 +331,7 @@ export class Hub<C> {
   #handle(connection: Connection<C>, message: ClientMessage, now: number): void {
     const { member, socket, phase } = connection;
     if (message.type === 'bye') {
-      this.#expel(connection, closing('bye'), now);
+      this.#disconnect(connection, closing('bye'), now);
       return;
     }
     if (message.type === 'hello') {
@@ -340,12 +340,12 @@ export class Hub<C> {
         return;
       }
       this.#error(socket, 'bad_message');
-      this.#strike(connection, now);
+      this.#countBadMessage(connection, now);
       return;
     }
     if (member === undefined) {
       this.#error(socket, 'unauthorized', refOf({ message }));
-      this.#strike(connection, now);
+      this.#countBadMessage(connection, now);
       return;
     }
     if (message.type === 'ping') this.#effects.push({ type: 'send', socket, text: PONG });
@@ -369,10 +369,10 @@ export class Hub<C> {
     else if (socket !== undefined) this.#error(socket, 'no_such_peer', known);
   }
 
-  #enter(connection: Connection<C>, verdict: AllowedVerdict, now: number): void {
+  #join(connection: Connection<C>, verdict: AllowedVerdict, now: number): void {
     const { user, validMs = FOREVER_MS, iceServers } = verdict;
     if (user !== undefined && !this.#sockets.assign(connection, user, now)) {
-      this.#expel(connection, closing('too many sockets of this user'), now);
+      this.#disconnect(connection, closing('too many sockets of this user'), now);
       return;
     }
     const { roomId, socket, hello, removals } = connection;
@@ -380,21 +380,21 @@ export class Hub<C> {
       (who) => !who.peer && (who.room ?? roomId) === roomId && (who.user ?? user) === user,
     );
     if (isRemoved) {
-      this.#expel(connection, closing('permission expired'), now);
+      this.#disconnect(connection, closing('permission expired'), now);
       return;
     }
-    const seeker = { socket, source: sourceOf(connection) };
-    const resumed = this.#presence.resume(roomId, { ...seeker, token: hello?.resume });
-    const placed = resumed ?? this.#presence.join(roomId, { ...seeker, meta: hello?.meta });
+    const request = { socket, source: sourceOf(connection) };
+    const resumed = this.#presence.resume(roomId, { ...request, token: hello?.resume });
+    const placed = resumed ?? this.#presence.join(roomId, { ...request, meta: hello?.meta });
     if (typeof placed === 'string') {
-      this.#expel(connection, closing(placed), now);
+      this.#disconnect(connection, closing(placed), now);
       return;
     }
-    this.#unseat(placed.replaced, closing(resumed ? 'replaced' : 'room full'));
+    this.#evict(placed.replaced, closing(resumed ? 'replaced' : 'room full'));
     this.#revision += 1;
-    this.#sockets.seat(connection, placed.member, now + validMs);
+    this.#sockets.markJoined(connection, placed.member, now + validMs);
     this.#ready(placed.member, { socket, isBack: resumed !== undefined, iceServers });
-    this.#tell('joined', connection);
+    this.#emitLog('joined', connection);
   }
 
   #ready(
@@ -417,60 +417,60 @@ export class Hub<C> {
   #checkIdle(connection: Connection<C>, now: number): void {
     const quietMs = now - connection.heardAt;
     if (quietMs >= this.#limits.idleTimeoutMs) {
-      this.#expel(connection, closing('idle'), now);
+      this.#disconnect(connection, closing('idle'), now);
       return;
     }
-    if (quietMs < askAfterMs(this.#limits) || connection.isPinged) return;
+    if (quietMs < pingAfterMs(this.#limits) || connection.isPinged) return;
     connection.isPinged = true;
     this.#revision += 1;
     this.#effects.push({ type: 'send', socket: connection.socket, text: PING });
   }
 
-  #strike(connection: Connection<C>, now: number): void {
+  #countBadMessage(connection: Connection<C>, now: number): void {
     connection.badMessages += 1;
     this.#revision += 1;
     if (connection.badMessages >= this.#limits.maxBadMessages)
-      this.#expel(connection, closing('malformed'), now);
+      this.#disconnect(connection, closing('malformed'), now);
   }
 
-  #expel(connection: Connection<C>, why: Closing, now: number): void {
+  #disconnect(connection: Connection<C>, why: Closing, now: number): void {
     this.#end(connection, why);
-    this.#lose(connection.member, why.code, now);
+    this.#detachMember(connection.member, why.code, now);
   }
 
   /** Closes the socket of a member that was replaced or removed. */
-  #unseat(socket: C | undefined, why: Closing): void {
+  #evict(socket: C | undefined, why: Closing): void {
     const connection = socket === undefined ? undefined : this.#sockets.get(socket);
     if (connection !== undefined) this.#end(connection, why);
   }
 
   #end(connection: Connection<C>, why: Closing): void {
-    this.#forget(connection);
+    this.#removeConnection(connection);
     const error = ERRORS.get(why.code);
     if (error !== undefined) this.#error(connection.socket, error);
     this.#effects.push({ type: 'close', socket: connection.socket, ...why });
-    this.#tell(isRefusal(why) ? 'refused' : 'closed', connection, why);
+    this.#emitLog(isRefusal(why) ? 'refused' : 'closed', connection, why);
   }
 
-  #forget(connection: Connection<C>): void {
+  #removeConnection(connection: Connection<C>): void {
     this.#revision += 1;
     this.#sockets.remove(connection);
   }
 
   /** Handles a socket that the hub did not close itself. */
   #leave(connection: Connection<C>, code: number, now: number): void {
-    this.#forget(connection);
-    this.#tell('closed', connection, { code });
-    this.#lose(connection.member, code, now);
+    this.#removeConnection(connection);
+    this.#emitLog('closed', connection, { code });
+    this.#detachMember(connection.member, code, now);
   }
 
-  #lose(member: Member<C> | undefined, code: number, now: number): void {
+  #detachMember(member: Member<C> | undefined, code: number, now: number): void {
     if (member === undefined) return;
     if (code === CLOSE.bye) this.#presence.leave(member, 'bye');
-    else this.#presence.lose(member, now);
+    else this.#presence.markAway(member, now);
   }
 
-  #tell(type: LogEvent['type'], client: LoggedClient, why?: Partial<Closing>): void {
+  #emitLog(type: LogEvent['type'], client: LoggedClient, why?: Partial<Closing>): void {
     const { address, roomId: room, user, member } = client;
     const names = { ...(member && { peer: member.peer }), ...(user !== undefined && { user }) };
     this.#log?.(new LogEvent({ type, ...names, ...why }, { address, room }));

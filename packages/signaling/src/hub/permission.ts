@@ -56,7 +56,7 @@ export function readPermission(given: unknown): Permission | undefined {
   if (!given) return undefined;
   if (given === true) return {};
   checkFields(
-    'authorize must give a boolean or { user, expiresAt }',
+    'authorize() must return a boolean or { user, expiresAt }',
     PERMISSION,
     given,
     'authorize()',
@@ -66,12 +66,7 @@ export function readPermission(given: unknown): Permission | undefined {
 
 /** @throws TypeError or RangeError if the selector is empty or invalid. */
 export function checkRemoval(given: unknown): asserts given is Removal {
-  checkFields(
-    'members to remove must be { room, user, peer }, or some of these',
-    REMOVAL,
-    given,
-    'remove()',
-  );
+  checkFields('remove() requires at least one of { room, user, peer }', REMOVAL, given, 'remove()');
 }
 
 /**

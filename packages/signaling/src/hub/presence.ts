@@ -27,7 +27,7 @@ export interface Placed<C> {
 }
 
 /** A socket that is asking to join a room. */
-export interface Seeker<C> {
+export interface JoinRequest<C> {
   readonly socket: C;
   /** The user or address that the member counts against. See `sourceOf()`. */
   readonly source: string;
@@ -69,7 +69,7 @@ export class Presence<C> {
   /** Adds a member to a room, or returns the reason for rejecting it. */
   join(
     roomId: string,
-    { socket, source, meta }: Seeker<C> & { readonly meta: string | undefined },
+    { socket, source, meta }: JoinRequest<C> & { readonly meta: string | undefined },
   ): Placed<C> | 'too many rooms' | 'room full' {
     const known = this.#rooms.get(roomId);
     if (known === undefined && this.#rooms.size >= this.#limits.maxRooms) return 'too many rooms';
@@ -84,14 +84,14 @@ export class Presence<C> {
     this.#rooms.set(roomId, room);
     room.members.set(peer, member);
     const details = meta === undefined ? { peer } : { peer, meta };
-    this.#tell(member, (seq) => ({ type: 'joined', ...details, seq }));
+    this.#broadcast(member, (seq) => ({ type: 'joined', ...details, seq }));
     return { member, replaced };
   }
 
   /** Moves an existing member to a new socket, even if the old one still looks open. */
   resume(
     roomId: string,
-    { socket, source, token }: Seeker<C> & { readonly token: string | undefined },
+    { socket, source, token }: JoinRequest<C> & { readonly token: string | undefined },
   ): Placed<C> | undefined {
     const room = this.#rooms.get(roomId);
     if (token === undefined || room === undefined) return undefined;
@@ -105,7 +105,7 @@ export class Presence<C> {
     // message.
     member.formerDigest = digest;
     if (this.#away.delete(member))
-      this.#tell(member, (seq) => ({ type: 'back', peer: member.peer, seq }));
+      this.#broadcast(member, (seq) => ({ type: 'back', peer: member.peer, seq }));
     return { member, replaced };
   }
 
@@ -117,11 +117,11 @@ export class Presence<C> {
   }
 
   /** Marks a member as away. It can resume within `resumeWindowMs`. */
-  lose(member: Member<C>, now: number): void {
+  markAway(member: Member<C>, now: number): void {
     member.socket = undefined;
     member.awaySince = now;
     this.#away.add(member);
-    this.#tell(member, (seq) => ({ type: 'away', peer: member.peer, seq }));
+    this.#broadcast(member, (seq) => ({ type: 'away', peer: member.peer, seq }));
     // At most `maxSockets` members may be away. Evict the oldest first.
     for (const oldest of this.#away) {
       if (this.#away.size <= this.#limits.maxSockets) break;
@@ -135,7 +135,7 @@ export class Presence<C> {
     this.#away.delete(member);
     room.members.delete(peer);
     if (room.members.size === 0) this.#rooms.delete(room.id);
-    this.#tell(member, (seq) => ({ type: 'left', peer, reason, seq }));
+    this.#broadcast(member, (seq) => ({ type: 'left', peer, reason, seq }));
   }
 
   /** Returns the members that match a selector. */
@@ -159,7 +159,7 @@ export class Presence<C> {
   }
 
   /** When the next away member expires. */
-  get leavesAt(): number {
+  get nextExpiryAt(): number {
     for (const { awaySince } of this.#away) return awaySince + this.#limits.resumeWindowMs;
     return Infinity;
   }
@@ -197,7 +197,7 @@ export class Presence<C> {
     this.#away.clear();
   }
 
-  #tell(about: Member<C>, message: (seq: number) => ServerMessage): void {
+  #broadcast(about: Member<C>, message: (seq: number) => ServerMessage): void {
     for (const other of about.room.others(about)) {
       if (other.socket === undefined) continue;
       other.seq += 1;

@@ -1,9 +1,9 @@
 import { AddressBook, type AddressState } from './address-book.ts';
 import {
-  askAfterMs,
   type Connection,
   type ConnectionState,
   newConnection,
+  pingAfterMs,
   stateOf,
 } from './hub-connection.ts';
 import type { SignalingLimits } from './limits.ts';
@@ -59,7 +59,7 @@ export class Sockets<C> {
    * is awaiting a delayed rejection. Legitimate clients send `hello` immediately. Sockets from the
    * same address are skipped, so opening more gains nothing.
    */
-  silentFor(address: string): Connection<C> | undefined {
+  evictionCandidate(address: string): Connection<C> | undefined {
     for (const connection of this.#pending)
       if (connection.phase !== 'authorizing' && connection.address !== address) return connection;
     return undefined;
@@ -78,7 +78,7 @@ export class Sockets<C> {
   }
 
   /** Marks the connection as joined until `deadline`. */
-  seat(connection: Connection<C>, member: Member<C>, deadline: number): void {
+  markJoined(connection: Connection<C>, member: Member<C>, deadline: number): void {
     this.#pending.delete(connection);
     Object.assign(connection, { phase: 'joined', hello: undefined, member, deadline });
   }
@@ -106,14 +106,14 @@ export class Sockets<C> {
   dueAt(now: number): number {
     const times = this.all.map(({ deadline }) => deadline);
     // Wake often enough to ping every idle socket before it times out.
-    const idleMs = this.#limits.idleTimeoutMs - askAfterMs(this.#limits);
+    const idleMs = this.#limits.idleTimeoutMs - pingAfterMs(this.#limits);
     if (this.#open.size > this.#pending.size) times.push(now + idleMs);
     return Math.min(...times);
   }
 
   /** The time by which every currently idle address and user will have expired. */
-  get forgetsAt(): number {
-    return this.#book.forgetsAt;
+  get idleExpiresAt(): number {
+    return this.#book.idleExpiresAt;
   }
 
   state(): SocketsState<C> {

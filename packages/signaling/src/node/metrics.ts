@@ -4,13 +4,12 @@ import { ERROR_CODES } from '../protocol/protocol.ts';
 
 // Each instance counts the rooms that it owns, including their sockets on other instances.
 const GAUGES: Readonly<Record<keyof HubMetrics, string>> = {
-  sockets: 'Open sockets to the rooms that this server holds.',
-  pending: 'Open sockets that have not been let into their room yet.',
-  rooms: 'Rooms with members that this server holds.',
-  members: 'Members of the rooms that this server holds, those included that are away.',
-  away: 'Members that have lost their socket and may still come back.',
-  addresses:
-    'Network addresses, and users named by authorize, that are remembered for their limits.',
+  sockets: 'Open sockets to the rooms that this server owns.',
+  pending: 'Open sockets that have not joined their room yet.',
+  rooms: 'Rooms with members that this server owns.',
+  members: 'Members of the rooms that this server owns, including those that are away.',
+  away: 'Disconnected members that can still resume.',
+  addresses: 'Addresses and users tracked for rate limiting.',
 };
 
 /** Reasons for rejecting a client before the WebSocket upgrade. */
@@ -24,9 +23,9 @@ export class Metrics {
   #joins = 0;
   #signals = 0;
   #receivedBytes = 0;
-  readonly #errors = new Tally('code', ERROR_CODES);
-  readonly #closes = new Tally('code', CLOSE_CODES);
-  readonly #refusals = new Tally('reason', [...EARLY_REFUSALS, ...REFUSAL_REASONS]);
+  readonly #errors = new LabeledCounter('code', ERROR_CODES);
+  readonly #closes = new LabeledCounter('code', CLOSE_CODES);
+  readonly #refusals = new LabeledCounter('reason', [...EARLY_REFUSALS, ...REFUSAL_REASONS]);
 
   /** Counts an executed effect. */
   count(effect: Effect<unknown>): void {
@@ -59,12 +58,12 @@ export class Metrics {
       family({ name, type: 'gauge', help, value: state[name as keyof HubMetrics] }),
     );
     const counters = [
-      ['joins', 'Times that a client entered a room, or came back to it.', this.#joins],
-      ['signals', 'Signals passed on.', this.#signals],
+      ['joins', 'Room joins, including resumed sessions.', this.#joins],
+      ['signals', 'Signals relayed.', this.#signals],
       ['received_bytes', 'Bytes of the messages that clients sent.', this.#receivedBytes],
       ['errors', 'Messages answered with an error, by its code.', this.#errors],
       ['closes', 'Sockets that the server has closed, by close code.', this.#closes],
-      ['refusals', 'Clients that the server has turned away, by reason.', this.#refusals],
+      ['refusals', 'Rejected clients, by reason.', this.#refusals],
     ] as const;
     const totals = counters.map(([name, help, value]) =>
       family({ name: `${name}_total`, type: 'counter', help, value }),
@@ -74,7 +73,7 @@ export class Metrics {
 }
 
 /** A counter with one label, such as the close code. */
-class Tally {
+class LabeledCounter {
   readonly #label: string;
   readonly #counts: Map<string | number, number>;
 
@@ -103,7 +102,7 @@ function family({
   name: string;
   type: 'gauge' | 'counter';
   help: string;
-  value: number | Tally;
+  value: number | LabeledCounter;
 }): string {
   const full = `doyen_signaling_${name}`;
   const samples = typeof value === 'number' ? [`${full} ${value}`] : value.samples(full);

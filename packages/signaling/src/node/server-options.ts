@@ -85,7 +85,7 @@ export function checkServerOptions(given: SignalingServerOptions): void {
   // Catches a raw broker client, whose methods have the same names but different parameters.
   if (backplane !== undefined && !isNamespace(backplane.namespace))
     throw new TypeError(
-      `backplane.namespace must be ${expectation}, got ${formatValue(backplane.namespace)}: for a client of a broker call redisBackplane() or natsBackplane()`,
+      `backplane.namespace must be ${expectation}, got ${formatValue(backplane.namespace)}. Wrap a broker client in redisBackplane() or natsBackplane()`,
     );
 }
 
@@ -102,7 +102,7 @@ export function checkHttpServer(server: unknown): void {
   // An Express app has `on` and `listen` like an HTTP server, but no `address`.
   const methods = ['on', 'off', 'listenerCount', 'address'];
   if (hasMethods(server, ...methods)) return;
-  throw new TypeError(`server must be an http server, got ${formatValue(server)}`);
+  throw new TypeError(`server.attach(): server must be an HTTP server, got ${formatValue(server)}`);
 }
 
 const isWhole = (value: unknown, max: number): boolean =>

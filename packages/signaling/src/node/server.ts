@@ -5,7 +5,13 @@ import type { Duplex } from 'node:stream';
 import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
 import type { Backplane } from '../cluster/backplane.ts';
 import { SharedHub } from '../cluster/shared-hub.ts';
-import { type AuthorizeRequest, addressOf, judge, note, report } from '../hub/access.ts';
+import {
+  type AuthorizeRequest,
+  addressOf,
+  authorizeClient,
+  emitLog,
+  report,
+} from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
 import { addressKey, isOriginAllowed, pathOf, roomOf } from '../hub/gate.ts';
 import {
@@ -145,7 +151,7 @@ class NodeSignalingServer implements SignalingServer {
   readonly #metrics = new Metrics();
   readonly #requests = new WeakMap<WebSocket, Omit<AuthorizeRequest, 'token'>>();
   readonly #attached = new Map<Server, (...args: UpgradeArguments) => void>();
-  #own: Server | undefined;
+  #standalone: Server | undefined;
   #sweeper: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
 
@@ -155,14 +161,14 @@ class NodeSignalingServer implements SignalingServer {
     this.#path = options.path ?? '/v1';
     this.#limits = resolveLimits(options.limits);
     this.#sockets = new WebSocketServer(socketOptions(this.#limits));
-    const needs: HubOptions = {
+    const hubOptions: HubOptions = {
       limits: this.#limits,
       randomId: () => randomBytes(16).toString('base64url'),
       digest: (text) => createHash('sha256').update(text).digest('base64url'),
-      log: (event) => void note(options, event),
+      log: (event) => void emitLog(options, event),
     };
-    this.#shared = options.backplane && this.#share(options.backplane, needs);
-    this.#hub = this.#shared ?? new Hub(needs);
+    this.#shared = options.backplane && this.#share(options.backplane, hubOptions);
+    this.#hub = this.#shared ?? new Hub(hubOptions);
   }
 
   attach(server: Server): void {
@@ -176,7 +182,8 @@ class NodeSignalingServer implements SignalingServer {
   async listen(options: ListenOptions = {}): Promise<{ port: number; url: string }> {
     checkListenOptions(options);
     const { port = 0, host = '127.0.0.1' } = options;
-    if (this.#own !== undefined) throw new Error('A signaling server listens once only.');
+    if (this.#standalone !== undefined)
+      throw new Error('server.listen() was already called. Use attach() to serve another port.');
     const onRefusal: OnRefusal = (reason) => this.#metrics.refuse(reason);
     const answer = (request: IncomingMessage, response: ServerResponse): void => {
       if (!this.handle(request, response)) response.writeHead(404).end();
@@ -184,7 +191,7 @@ class NodeSignalingServer implements SignalingServer {
     const server = boundedServer(this.#limits, answer, onRefusal);
     // Behind a proxy all connections come from one address.
     if (this.#options.address === undefined) boundAddresses(server, this.#limits, onRefusal);
-    this.#own = server;
+    this.#standalone = server;
     this.attach(server);
     const onError = (error: Error): void => report(this.#options, error, 'server');
     const bound = await startListening(server, { port, host }, onError);
@@ -235,7 +242,7 @@ class NodeSignalingServer implements SignalingServer {
     for (const [server, onUpgrade] of this.#attached) server.off('upgrade', onUpgrade);
     this.#attached.clear();
     clearInterval(this.#sweeper);
-    const own = this.#own;
+    const own = this.#standalone;
     const stopped = new Promise<void>((resolve) => {
       if (own === undefined) resolve();
       else own.close(() => resolve());
@@ -285,7 +292,7 @@ class NodeSignalingServer implements SignalingServer {
     if (!isOriginAllowed(request.headers, this.#options.origins)) {
       const refusal = closing('origin not allowed');
       this.#apply([{ type: 'close', socket, ...refusal }]);
-      void note(this.#options, new LogEvent({ type: 'refused', ...refusal }, client));
+      void emitLog(this.#options, new LogEvent({ type: 'refused', ...refusal }, client));
       return;
     }
     this.#requests.set(socket, { room, address, origin });
@@ -298,9 +305,9 @@ class NodeSignalingServer implements SignalingServer {
     this.#keepSweeping();
   }
 
-  #share(backplane: Backplane, needs: HubOptions): SharedHub<WebSocket> {
+  #share(backplane: Backplane, hubOptions: HubOptions): SharedHub<WebSocket> {
     const hub = new SharedHub<WebSocket>({
-      ...needs,
+      ...hubOptions,
       backplane,
       now,
       apply: (effects) => this.#apply(effects),
@@ -340,7 +347,11 @@ class NodeSignalingServer implements SignalingServer {
     const known = this.#requests.get(socket);
     if (known === undefined) return;
     const isReturning = hello.resume !== undefined;
-    const verdict = await judge(this.#options, { ...known, token: hello.token }, { isReturning });
+    const verdict = await authorizeClient(
+      this.#options,
+      { ...known, token: hello.token },
+      { isReturning },
+    );
     if (!verdict.isAllowed && !verdict.isRetryable) this.#metrics.refuse('unauthorized');
     this.#apply(this.#hub.authorized(socket, verdict, now()));
   }

@@ -219,7 +219,7 @@ test('S8, S10: garbage on the channels throws nothing, costs nobody a socket, an
   for (const { errors } of [home, owner])
     expect(errors.map(String)).toEqual([
       expect.stringMatching(
-        /^Error: expected a message .* in namespace tests, got another text of/,
+        /^Error: expected a message .* in namespace tests, got an unrecognized message of/,
       ),
     ]);
 });
