@@ -15,7 +15,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A client whose first socket has been made. */
+/** Creates a client and waits for its first socket. */
 async function connect(options: Partial<SignalingOptions> = {}): Promise<SignalingClient> {
   const client = connectSignaling({
     url: 'wss://signal.example/v1',
@@ -41,8 +41,8 @@ function record(client: SignalingClient): string[] {
 
 const sent = (socket: FakeSocket) => socket.sent.map((text) => JSON.parse(text));
 
-describe('entering a room', () => {
-  test('S12: it waits for the welcome, says hello with a fresh token, and is ready', async () => {
+describe('joining a room', () => {
+  test('S12: waits for welcome, sends hello with a fresh token, and becomes ready', async () => {
     let asked = 0;
     const token = async () => `token-${++asked}`;
     const client = await connect({ token, meta: 'me' });
@@ -64,7 +64,7 @@ describe('entering a room', () => {
     ]);
   });
 
-  test('S21: the view follows the room, and each change is told once', async () => {
+  test('S21: tracks presence and emits each change once', async () => {
     const client = await connect();
     const events = record(client);
     const socket = FakeSocket.last;
@@ -82,7 +82,7 @@ describe('entering a room', () => {
     expect(events).toEqual(['ready', 'ready', 'joined', 'away', 'back', 'left']);
   });
 
-  test('S4: a full list replaces the view, and what differs is told', async () => {
+  test('S4: a full peer list replaces the view and emits the differences', async () => {
     const client = await connect();
     FakeSocket.last.admit({ peers: [{ peer: 'a' }, { peer: 'b' }, { peer: 'c', away: true }] });
     const events: string[] = [];
@@ -128,7 +128,7 @@ describe('entering a room', () => {
 });
 
 describe('sending', () => {
-  test('S2: a signal names its receiver only, and what comes is handed over with its sender', async () => {
+  test('S2: outgoing signals name only the recipient, and incoming ones carry the sender', async () => {
     const client = await connect();
     expect(client.send('a', 'early')).toBe(false);
     FakeSocket.last.admit();
@@ -150,7 +150,7 @@ describe('sending', () => {
     ]);
   });
 
-  test('S10: what is too large is refused here, since it would cost the socket there', async () => {
+  test('S10: rejects oversized signals locally to avoid being disconnected', async () => {
     const client = await connect();
     FakeSocket.last.admit();
     const errors: unknown[] = [];
@@ -169,8 +169,8 @@ describe('sending', () => {
   });
 });
 
-describe('losing the socket', () => {
-  test('S22: waits double from 1 s to 30 s with the jitter over the whole wait', async () => {
+describe('reconnecting', () => {
+  test('S22: backs off exponentially from 1 s to 30 s with full jitter', async () => {
     const client = await connect({ random: () => 0.999 });
     const waits: number[] = [];
     for (let i = 0; i < 8; i += 1) {
@@ -184,7 +184,7 @@ describe('losing the socket', () => {
     expect(waits).toEqual([1, 2, 4, 8, 16, 30, 30, 30]);
   });
 
-  test('S22: with the least jitter even the longest wait is next to nothing', async () => {
+  test('S22: jitter can reduce even the longest delay to almost zero', async () => {
     await connect({ random: () => 0 });
     for (let i = 0; i < 10; i += 1) {
       FakeSocket.last.end(1006);
@@ -193,7 +193,7 @@ describe('losing the socket', () => {
     expect(FakeSocket.made.length).toBe(11);
   });
 
-  test('S22: only ten seconds in the room make the next wait short again', async () => {
+  test('S22: resets the backoff only after 10 s in the room', async () => {
     await connect();
     for (let i = 0; i < 4; i += 1) {
       FakeSocket.last.end(1006);
@@ -214,7 +214,7 @@ describe('losing the socket', () => {
     expect(FakeSocket.made.length).toBe(count + 2);
   });
 
-  test('S22: 1003, 1008, 4400, 4401 and 4409 fail for good, all others are retried', async () => {
+  test('S22: close codes 1003, 1008, 4400, 4401 and 4409 are fatal, and all others are retried', async () => {
     const failing: number[] = [];
     for (const code of [
       1000, 1001, 1003, 1006, 1008, 1009, 1012, 1013, 4400, 4401, 4408, 4409, 4429, 4503,
@@ -231,9 +231,9 @@ describe('losing the socket', () => {
     expect(FakeSocket.made.length).toBe(count);
   });
 
-  test('S16: after draining, waits are spread evenly over the time that the server named', async () => {
+  test('S16: spreads reconnects evenly over the window given in draining', async () => {
     let state = 1;
-    // A small generator of evenly spread numbers, the same in every run.
+    // A deterministic uniform generator.
     const random = () => {
       state = (state * 48_271) % 2_147_483_647;
       return state / 2_147_483_647;
@@ -270,7 +270,7 @@ describe('losing the socket', () => {
     }
   });
 
-  test('S22: a server that sends its clients away again and again does not keep them busy', async () => {
+  test('S22: repeated draining cannot cause a tight reconnect loop', async () => {
     await connect();
     for (let i = 0; i < 60; i += 1) {
       const socket = FakeSocket.last;
@@ -284,7 +284,7 @@ describe('losing the socket', () => {
     expect(FakeSocket.made.length).toBeLessThan(12);
   });
 
-  test('S22: an attempt that hangs is given up, before and after the welcome', async () => {
+  test('S22: times out a stalled attempt, before or after welcome', async () => {
     const client = await connect();
     await vi.advanceTimersByTimeAsync(10_000);
     expect([client.state, FakeSocket.last.closedWith]).toEqual(['waiting', 1005]);
@@ -296,7 +296,7 @@ describe('losing the socket', () => {
     expect(client.state).toBe('waiting');
   });
 
-  test('S24: it pings as often as it was told, and gives a socket up that does not answer', async () => {
+  test('S24: pings at the requested interval and drops an unresponsive socket', async () => {
     const client = await connect();
     const socket = FakeSocket.last;
     socket.admit();
@@ -312,14 +312,14 @@ describe('losing the socket', () => {
     expect([client.state, client.peers.size]).toEqual(['waiting', 0]);
   });
 
-  test('S24: it answers a ping of the server', async () => {
+  test('S24: answers server pings', async () => {
     await connect();
     FakeSocket.last.admit();
     FakeSocket.last.tell('{"type":"ping"}');
     expect(FakeSocket.last.sent.at(-1)).toBe('{"type":"pong"}');
   });
 
-  test('S22: reconnectNow skips the wait, and tests a socket that seems open', async () => {
+  test('S22: reconnectNow() skips the backoff, or probes an open socket', async () => {
     const client = await connect();
     FakeSocket.last.end(1006);
     client.reconnectNow();
@@ -333,7 +333,7 @@ describe('losing the socket', () => {
     expect(client.state).toBe('waiting');
   });
 
-  test('S22: a token that fails is told, and asked for again', async () => {
+  test('S22: reports a token() failure and retries', async () => {
     const tokens: (() => string)[] = [
       () => {
         throw new Error('offline');
@@ -356,7 +356,7 @@ describe('losing the socket', () => {
     expect(FakeSocket.made.length).toBe(1);
   });
 
-  test('S10: a token that is no text is told, and nothing is sent', async () => {
+  test('S10: reports a non-string token and sends nothing', async () => {
     const given = { url: 'wss://signal.example', room: ROOM, WebSocket: FakeSocket };
     const client = connectSignaling({ ...given, token: () => null as never });
     clients.push(client);
@@ -367,7 +367,7 @@ describe('losing the socket', () => {
     expect(FakeSocket.made).toEqual([]);
   });
 
-  test('S22: a socket that the page may not open fails for good', async () => {
+  test('S22: fails permanently if the page blocks the socket', async () => {
     class Blocked extends FakeSocket {
       constructor(url: string) {
         super(url);
@@ -383,7 +383,7 @@ describe('losing the socket', () => {
 });
 
 describe('closing', () => {
-  test('S21: close says bye once and ends everything', async () => {
+  test('S21: close() sends bye once and cleans up', async () => {
     const client = await connect();
     const events = record(client);
     const socket = FakeSocket.last;
@@ -401,14 +401,14 @@ describe('closing', () => {
     expect([FakeSocket.made.length, vi.getTimerCount()]).toEqual([1, 0]);
   });
 
-  test('S22: closed while it waits for a token, it opens no socket', async () => {
+  test('S22: opens no socket if closed while waiting for a token', async () => {
     const client = await connect({ token: () => new Promise<string>(() => undefined) });
     client.close();
     await vi.advanceTimersByTimeAsync(60_000);
     expect([FakeSocket.made.length, client.state]).toEqual([0, 'closed']);
   });
 
-  test('S22: an abort closes, also one that came before', async () => {
+  test('S22: closes on abort, even if the signal was already aborted', async () => {
     const controller = new AbortController();
     const client = await connect({ signal: controller.signal });
     FakeSocket.last.admit();
@@ -418,7 +418,7 @@ describe('closing', () => {
     expect([stillborn.state, FakeSocket.made.length]).toEqual(['closed', 1]);
   });
 
-  test('S21: a listener of statechange may close the client', async () => {
+  test('S21: a statechange listener can close the client', async () => {
     const client = await connect();
     const events = record(client);
     client.addEventListener('statechange', () => client.close());
@@ -427,7 +427,7 @@ describe('closing', () => {
   });
 });
 
-test('S25: wrong options are refused by name', () => {
+test('S25: rejects invalid options by name', () => {
   const options = { url: 'wss://signal.example/v1', room: ROOM, WebSocket: FakeSocket };
   const make = (change: object) => () => connectSignaling({ ...options, ...change });
   expect(make({ url: 'signal.example' })).toThrow(/url must be a ws: or wss: address/);
@@ -439,7 +439,7 @@ test('S25: wrong options are refused by name', () => {
   );
 });
 
-test('S25: the address may end with a slash or carry a query', async () => {
+test('S25: accepts a URL with a trailing slash or a query', async () => {
   await connect({ url: 'wss://signal.example/a/v1/?x=1' });
   expect(FakeSocket.last.url).toBe(`wss://signal.example/a/v1/rooms/${ROOM}?x=1`);
 });
@@ -448,7 +448,7 @@ function jsonOrNothing(value: unknown): string {
   try {
     return JSON.stringify(value) ?? '';
   } catch {
-    // Cycles and big integers cannot be sent as JSON at all.
+    // Cycles and BigInts cannot be serialized.
     return '';
   }
 }

@@ -15,7 +15,7 @@ afterEach(async () => {
 
 const NO_ROOM = upgradeOf('/v1/none');
 
-test('S10: a refused upgrade is cut off though the client keeps its side open', async () => {
+test('S10: closes a rejected upgrade even if the client keeps its side open', async () => {
   const { port, connections } = await attached();
   const client = caller(port, { allowHalfOpen: true });
   client.write(NO_ROOM);
@@ -24,7 +24,7 @@ test('S10: a refused upgrade is cut off though the client keeps its side open', 
   await until(async () => (await connections()) === 0);
 });
 
-test('S10: a refused upgrade is cut off though the client reads nothing', async () => {
+test('S10: closes a rejected upgrade even if the client never reads', async () => {
   const { port, connections } = await attached();
   const client = caller(port);
   client.pause();
@@ -33,12 +33,12 @@ test('S10: a refused upgrade is cut off though the client reads nothing', async 
   await until(async () => (await connections()) === 0);
 });
 
-test('S10: who sends half a request has as long as for a hello', async () => {
+test('S10: a partial request times out after helloTimeoutMs', async () => {
   const { port } = await listening({ limits: { helloTimeoutMs: 100 } });
   expect(await rawExchange(port, 'GET /v1/rooms')).toContain('408 Request Timeout');
 });
 
-test('S10: one address cannot take all connections', async () => {
+test('S10: one address cannot exhaust the connection limit', async () => {
   const { port } = await listening({ limits: { maxSocketsPerIp: 2 } });
   let refused = 0;
   for (let i = 0; i < 6; i += 1)
@@ -55,25 +55,22 @@ test('S10: one address cannot take all connections', async () => {
 test.each([
   ['IPv4', (port: number) => `192.0.2.7:${port}`],
   ['IPv6', (port: number) => `[2001:db8::7]:${port}`],
-])(
-  'S10: the port that a proxy names after an %s address tells no clients apart',
-  async (_, from) => {
-    let port = 50_000;
-    const { url } = await listening({
-      address: () => from(++port),
-      limits: { maxSocketsPerIp: 2 },
-    });
-    const open = (): RawSocket => new RawSocket(`${url}/rooms/${roomIdOf('ports')}`);
-    await open().enter();
-    await open().enter();
-    expect(await open().closed).toBe(4429);
-  },
-);
+])('S10: ignores the port that a proxy appends to an %s address', async (_, from) => {
+  let port = 50_000;
+  const { url } = await listening({
+    address: () => from(++port),
+    limits: { maxSocketsPerIp: 2 },
+  });
+  const open = (): RawSocket => new RawSocket(`${url}/rooms/${roomIdOf('ports')}`);
+  await open().enter();
+  await open().enter();
+  expect(await open().closed).toBe(4429);
+});
 
-test('S10: unfinished messages keep no more memory than was sent of them', async () => {
+test('S10: a partial message retains no more memory than its own size', async () => {
   const { url } = await listening({});
   const before = heldBytes();
-  // One byte of a message, and as much as the server reads at once of what it may forget.
+  // One message byte, padded to a full read with frames that the server can discard.
   const piece = Buffer.concat([frame(0x01, 1), ...Array(500).fill(frame(0x8a, 125))]);
   const next = Buffer.concat([frame(0x00, 1), piece.subarray(7)]);
   const raw = new RawSocket(`${url}/rooms/${roomIdOf('fragments')}`);
@@ -82,7 +79,8 @@ test('S10: unfinished messages keep no more memory than was sent of them', async
   const tcp = Reflect.get(raw.socket, '_socket') as Socket;
   for (let i = 0; i < 60; i += 1)
     await new Promise((resolve) => tcp.write(i === 0 ? piece : next, resolve));
-  // Control frames are answered between the fragments: all before this one has been read.
+  // Control frames are answered between fragments, so the pong confirms that all earlier data was
+  // read.
   const answered = new Promise((resolve) => raw.socket.once('pong', resolve));
   tcp.write(frame(0x89, 0));
   await answered;
@@ -100,7 +98,7 @@ function heldBytes(): number {
   return process.memoryUsage().arrayBuffers;
 }
 
-/** Signaling on an http server of ours, which has a page too large for the buffers of a socket. */
+/** Attaches signaling to an HTTP server whose page is larger than a socket's buffers. */
 async function attached() {
   const server = createServer((_request, response) => response.end(Buffer.alloc(32 * 1024 * 1024)));
   createSignalingServer().attach(server);
@@ -117,7 +115,7 @@ async function listening(options: SignalingServerOptions) {
 
 function caller(port: number, options: object = {}): Socket {
   const socket = connect({ port, host: '127.0.0.1', ...options });
-  // Being cut off is what is tested.
+  // A connection reset is expected.
   socket.on('error', () => undefined);
   undo.push(() => socket.destroy());
   return socket;

@@ -19,10 +19,10 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   fc.record({ do: fc.constant('pass' as const), ms: fc.nat(40_000) }),
 );
 
-/** One address, which may come and go as it likes. */
+/** Effectively disables the per-address join limit. */
 export const CROWD_LIMITS = { joinsPerIpPerMin: 1_000_000 };
 
-/** Somebody who comes and goes on one socket after another. */
+/** A user who connects and disconnects repeatedly. */
 interface Person {
   readonly room: string;
   socket: string | undefined;
@@ -30,13 +30,13 @@ interface Person {
   resume: string;
 }
 
-/** Plays random comings and goings of eight people in the given rooms. */
+/** Simulates eight users randomly joining and leaving the given rooms. */
 export class Crowd {
   readonly driver: HubDriver;
   readonly people: Person[];
   readonly roomOfSocket = new Map<string, string>();
   readonly roomOfPeer = new Map<string, string>();
-  /** What each signal was, and between whom. */
+  /** Every signal sent. */
   readonly signals: { readonly from: string; readonly to: string; readonly data: string }[] = [];
   #sockets = 0;
 
@@ -102,6 +102,6 @@ export class Crowd {
   }
 }
 
-/** Names of rooms, some of them awkward. */
+/** Room names, including edge cases. */
 export const rooms = fc.uniqueArray(roomName, { minLength: 1, maxLength: 4 });
 export const acts = fc.array(act, { maxLength: 60 });

@@ -4,14 +4,14 @@ type Listener = (event: SocketEvent) => void;
 
 /** A WebSocket whose other end is the test. */
 export class FakeSocket implements WebSocketLike {
-  /** Every socket made, oldest first. */
+  /** Every socket created, oldest first. */
   static made: FakeSocket[] = [];
   readonly url: string;
   readonly protocol: string | undefined;
   readyState = 0;
   bufferedAmount = 0;
   readonly sent: string[] = [];
-  /** Code of the close that the client asked for. */
+  /** The code that the client passed to `close()`. */
   closedWith: number | undefined;
   readonly #listeners = new Map<string, Listener[]>();
 
@@ -40,20 +40,20 @@ export class FakeSocket implements WebSocketLike {
     this.#listeners.set(type, [...(this.#listeners.get(type) ?? []), listener]);
   }
 
-  /** The server sends, which it can only once the socket is open. */
+  /** Delivers a server message, which implies that the socket is open. */
   tell(message: unknown): void {
     if (this.readyState === 0) this.readyState = 1;
     const data = typeof message === 'string' ? message : JSON.stringify(message);
     this.#fire({ type: 'message', data });
   }
 
-  /** The server greets and lets in. */
+  /** Sends `welcome` and `ready`. */
   admit(fields: object = {}): void {
     this.tell(WELCOME);
     this.tell({ type: 'ready', peer: 'me', resume: 'token-1', peers: [], seq: 0, ...fields });
   }
 
-  /** The socket is gone. */
+  /** Closes the socket from the server side. */
   end(code: number): void {
     this.readyState = 3;
     this.#fire({ type: 'close', code });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { HubDriver } from './hub-driver.ts';
 
-/** Members that come from one address, or from one each. */
+/** Joins `count` members from the given addresses. */
 function crowd(driver: HubDriver, count: number, address: (index: number) => string): void {
   for (let i = 0; i < count; i += 1) driver.enter(`crowd ${i}`, { address: address(i) });
 }
 
 describe('a full room', () => {
-  test('S27: one address that has filled a room makes way for others, its newest member first', () => {
+  test('S27: an address that filled the room yields to others, newest member first', () => {
     const driver = new HubDriver();
     crowd(driver, 64, () => 'greedy');
     driver.enter('honest', { address: 'home' });
@@ -20,7 +20,7 @@ describe('a full room', () => {
     expect(driver.closed.has('honest')).toBe(false);
   });
 
-  test('S27: a member whose network blinks keeps its place, whoever wants it', () => {
+  test('S27: a briefly disconnected member keeps its slot', () => {
     const driver = new HubDriver({ maxRoomPeers: 4 });
     const blinking = driver.enter('blinking', { address: 'home' });
     crowd(driver, 3, (index) => `other ${index}`);
@@ -34,7 +34,7 @@ describe('a full room', () => {
     expect(back.peer).toBe(blinking.peer);
   });
 
-  test('S27: two addresses that want the same place do not take it from each other in turn', () => {
+  test('S27: two addresses competing for a slot do not keep evicting each other', () => {
     const driver = new HubDriver({ maxRoomPeers: 3 });
     crowd(driver, 2, () => 'one');
     driver.enter('other', { address: 'other' });
@@ -43,7 +43,7 @@ describe('a full room', () => {
     expect([...driver.closed]).toEqual([['more', 4503]]);
   });
 
-  test('S27: users count in place of addresses where the application names them', () => {
+  test('S27: fairness is per user when authorize identifies users', () => {
     const driver = new HubDriver({ maxRoomPeers: 3 });
     const enter = (socket: string, user: string): void => {
       driver.verdict = { isAllowed: true, user };
@@ -55,15 +55,15 @@ describe('a full room', () => {
   });
 });
 
-describe('sockets that say nothing', () => {
-  test('S27: silent sockets of many addresses make way for a new one, the oldest first', () => {
+describe('pending sockets', () => {
+  test('S27: silent sockets from many addresses are evicted oldest first', () => {
     const driver = new HubDriver({ maxPendingHello: 100 });
     for (let i = 0; i < 100; i += 1) driver.open(`silent ${i}`, { address: `bot ${i % 10}` });
     driver.enter('honest', { address: 'home' });
     expect([...driver.closed]).toEqual([['silent 0', 1013]]);
   });
 
-  test('S27: sockets that wait to be told of their refusal make way too, but none that may still enter', () => {
+  test('S27: evicts sockets awaiting rejection, but not those awaiting authorization', () => {
     const driver = new HubDriver({ maxPendingHello: 2 });
     driver.verdict = undefined;
     driver.open('patient', { address: 'there' });
@@ -81,7 +81,7 @@ describe('sockets that say nothing', () => {
 });
 
 describe('meta', () => {
-  test('S10: meta that JSON makes much longer is refused, and a long name is not', () => {
+  test('S10: rejects meta that JSON escaping inflates, but accepts a long name', () => {
     const driver = new HubDriver();
     driver.open('a');
     driver.say('a', { type: 'hello', meta: '\0'.repeat(257) });
@@ -91,7 +91,7 @@ describe('meta', () => {
     expect(driver.last('a')).toMatchObject({ type: 'ready' });
   });
 
-  test('S10: the largest meta of all others still leaves a newcomer below the limit for slow readers', () => {
+  test('S10: a full room with maximum meta stays below the slow reader limit', () => {
     const driver = new HubDriver();
     for (let i = 0; i < 63; i += 1) driver.enter(`s${i}`, { meta: '\0'.repeat(256) });
     const { resume } = driver.enter('newcomer', { address: 'home' });

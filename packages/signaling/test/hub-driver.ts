@@ -23,13 +23,13 @@ export interface Entered {
 
 export const ROOM = 'room-of-the-hub-tests-1';
 
-/** Runs one hub in virtual time with sockets that are only names. */
+/** Runs a hub in virtual time, with strings as socket handles. */
 export class HubDriver {
   hub: Hub<string>;
   readonly limits: SignalingLimits;
   readonly told = new Map<string, Told[]>();
   readonly closed = new Map<string, number>();
-  /** What `authorize` says; `undefined` never answers. */
+  /** The result of `authorize`. With `undefined`, it never returns. */
   verdict: Verdict | undefined = { isAllowed: true };
   readonly log: LogEvent[] = [];
   now = 1_000;
@@ -64,7 +64,7 @@ export class HubDriver {
     this.say(socket, PING);
   }
 
-  /** Opens a socket and takes a place in the room. */
+  /** Opens a socket and joins the room. */
   enter(
     socket: string,
     { room = ROOM, address = 'here', ...hello }: Record<string, string> = {},
@@ -85,7 +85,7 @@ export class HubDriver {
     this.run(this.hub.refuse(socket, { code, reason: '', now: this.now }));
   }
 
-  /** Lets time pass with a sweep every second. */
+  /** Advances time, sweeping once per second. */
   pass(ms: number): void {
     for (let left = ms; left > 0; left -= 1_000) {
       this.now += Math.min(1_000, left);
@@ -114,14 +114,14 @@ export class HubDriver {
     return this.of(socket).map(({ type }) => type);
   }
 
-  /** Forgets what was told so far. */
+  /** Clears the recorded messages. */
   clear(): void {
     this.told.clear();
   }
 
-  /** For hosts that answer pings themselves: tells the hub of them. */
+  /** Reports auto-answered pings to the hub. */
   protected hearPings(): void {
-    // This one leaves them to the hub.
+    // This driver lets the hub answer pings.
   }
 
   protected run(effects: readonly Effect<string>[]): void {
@@ -139,15 +139,14 @@ export class HubDriver {
 }
 
 /**
- * A host whose process ends after every single step, while its sockets stay open: the next step finds a
- * new hub, made of what was stored. Pings are answered without any hub, as Cloudflare does.
+ * Simulates eviction after every step: sockets stay open, and a new hub is restored from storage.
+ * Pings are answered without a hub, as on Cloudflare.
  */
 export class EvictedDriver extends HubDriver {
   readonly #open = new Set<string>();
   readonly #pingedAt = new Map<string, number>();
   #stored: HubState<string> | undefined;
   #storedRevision = 0;
-  /** How often something was stored. */
   writes = 0;
 
   override open(socket: string, options: { room?: string; address?: string } = {}): void {
@@ -213,7 +212,7 @@ export class EvictedDriver extends HubDriver {
   }
 
   #evict(): void {
-    // A process that waits for an answer of the application is busy.
+    // A host is not evicted while it awaits `authorize`.
     if (this.verdict === undefined) return;
     this.hub = this.newHub();
     this.#storedRevision = this.hub.revision;

@@ -1,6 +1,6 @@
 import { vi } from 'vitest';
 
-// Every test of the hub once more, with a hub that is ended after each step.
+// Reruns the hub tests, evicting the hub after every step.
 vi.mock('./hub-driver.ts', async (original) => {
   const module = await original<typeof import('./hub-driver.ts')>();
   return { ...module, HubDriver: module.EvictedDriver };

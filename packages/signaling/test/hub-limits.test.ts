@@ -6,7 +6,7 @@ interface LimitCase {
   readonly limits: Partial<SignalingLimits>;
   /** Brings the hub to its limit. */
   readonly reach: (driver: HubDriver) => void;
-  /** Goes one beyond. */
+  /** Exceeds the limit by one. */
   readonly exceed: (driver: HubDriver) => void;
   readonly closed?: readonly [socket: string, code: number];
   readonly error?: readonly [socket: string, code: string];
@@ -201,9 +201,9 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
   },
 };
 
-describe('every limit of a hub', () => {
+describe('hub limits', () => {
   for (const [name, { limits, reach, exceed, closed, error }] of Object.entries(cases)) {
-    test(`S10: ${name} is answered as documented, and not before`, () => {
+    test(`S10: enforces ${name} exactly at the limit`, () => {
       const driver = new HubDriver(limits);
       reach(driver);
       if (closed) expect(driver.closed.has(closed[0])).toBe(false);
@@ -217,7 +217,7 @@ describe('every limit of a hub', () => {
     });
   }
 
-  test('S10: an authorization that never comes ends with 1013', () => {
+  test('S10: an authorization timeout closes with 1013', () => {
     const driver = new HubDriver();
     driver.verdict = undefined;
     driver.open('a');
@@ -242,7 +242,7 @@ describe('every limit of a hub', () => {
     expect(driver.closed.size).toBe(0);
   });
 
-  test('S10: an unknown type is answered unsupported and never costs the socket', () => {
+  test('S10: an unknown type gets unsupported and never closes the socket', () => {
     const driver = new HubDriver();
     driver.enter('a');
     for (let i = 0; i < 10; i += 1) driver.say('a', { type: 'subscribe', ref: 'r' });
@@ -250,7 +250,7 @@ describe('every limit of a hub', () => {
     expect(driver.closed.size).toBe(0);
   });
 
-  test('S10: rate_limited says when to try again, and then it works', () => {
+  test('S10: retrying after the delay in rate_limited succeeds', () => {
     const driver = new HubDriver({ messagesPerSec: 1, messagesBurst: 2 });
     driver.enter('a');
     driver.say('a', { type: 'ping' });
@@ -266,7 +266,7 @@ describe('every limit of a hub', () => {
     expect(driver.last('a')).toEqual({ type: 'pong' });
   });
 
-  test('S12: refusals are forgotten after a quarter of an hour, though others of the address stay', () => {
+  test('S12: authorization failures expire after 15 minutes, even while the address has other sockets', () => {
     const driver = new HubDriver();
     driver.enter('neighbour');
     driver.verdict = { isAllowed: false };
@@ -286,7 +286,7 @@ describe('every limit of a hub', () => {
     expect(driver.closed.get('late')).toBe(4401);
   });
 
-  test('S10: one address over its limits does not shut another out', () => {
+  test("S10: one address's limits do not affect another", () => {
     const driver = new HubDriver();
     for (let i = 0; i < 200; i += 1) driver.open(`s${i}`, { address: 'crowd' });
     expect(driver.enter('other', { address: 'alone' }).peer).toBeDefined();
@@ -295,7 +295,7 @@ describe('every limit of a hub', () => {
     expect(driver.enter('later', { address: 'crowd' }).peer).toBeDefined();
   });
 
-  test('S10: those who are away make room for those who come, the longest away first', () => {
+  test('S10: evicts away members for new ones, longest away first', () => {
     const driver = new HubDriver({ maxRoomPeers: 3 });
     driver.enter('a');
     const b = driver.enter('b');
@@ -311,7 +311,7 @@ describe('every limit of a hub', () => {
     expect(driver.enter('c2', { resume: c.resume }).peer).toBe(c.peer);
   });
 
-  test('S10: no more members are awaited than sockets may be open', () => {
+  test('S10: caps away members at maxSockets', () => {
     const driver = new HubDriver({ maxSockets: 5, maxSocketsPerIp: 5 });
     for (let i = 0; i < 20; i += 1) {
       driver.enter(`s${i}`);
@@ -320,7 +320,7 @@ describe('every limit of a hub', () => {
     expect(driver.hub.metrics()).toMatchObject({ sockets: 0, away: 5, members: 5, rooms: 1 });
   });
 
-  test('S9, S28: a user who has gone is forgotten', () => {
+  test('S9, S28: stops tracking a user who has left', () => {
     const driver = new HubDriver();
     driver.verdict = { isAllowed: true, user: 'alice' };
     driver.enter('a');
@@ -330,7 +330,7 @@ describe('every limit of a hub', () => {
     expect(driver.hub.isEmpty).toBe(true);
   });
 
-  test('S10: addresses that come once are not remembered without bound', () => {
+  test('S10: bounds the number of tracked idle addresses', () => {
     const driver = new HubDriver();
     for (let i = 0; i < 70_000; i += 1) {
       driver.hub.open(`s${i}`, { room: ROOM, address: `address-${i}`, now: driver.now });
@@ -342,14 +342,14 @@ describe('every limit of a hub', () => {
   });
 });
 
-describe('limits as options', () => {
-  test('S10: the burst follows the size of a room unless it is given', () => {
+describe('limit options', () => {
+  test('S10: the default burst scales with the room size', () => {
     expect(resolveLimits().messagesBurst).toBe(512);
     expect(resolveLimits({ maxRoomPeers: 10 }).messagesBurst).toBe(80);
     expect(resolveLimits({ maxRoomPeers: 10, messagesBurst: 7 }).messagesBurst).toBe(7);
   });
 
-  test('S10: wrong limits are refused by name', () => {
+  test('S10: rejects invalid limits by name', () => {
     expect(() => resolveLimits({ maxSockets: 0 })).toThrow(
       new RangeError('limits.maxSockets must be a positive integer, got 0'),
     );

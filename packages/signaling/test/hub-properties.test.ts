@@ -4,7 +4,7 @@ import { SCHEDULES } from '../../../test-support/fault-schedules/schedule-count.
 import { acts, Crowd, rooms } from './crowd.ts';
 import { HubDriver, type Told } from './hub-driver.ts';
 
-test('S1: nothing that names a peer or carries a signal leaves its room, whatever rooms are called', () => {
+test('S1: presence and signals never cross rooms, for any room names', () => {
   fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
@@ -18,7 +18,7 @@ test('S1: nothing that names a peer or carries a signal leaves its room, whateve
   );
 });
 
-test('S2, S3: signals arrive in order, once, and from whom they came', () => {
+test('S2, S3: signals arrive in order, exactly once, with the right sender', () => {
   fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
@@ -35,7 +35,7 @@ test('S2, S3: signals arrive in order, once, and from whom they came', () => {
   );
 });
 
-test('S4, S21: a view has no gap, each peer joins once and leaves once, and it ends true', () => {
+test('S4, S21: presence updates have no gaps or duplicates, and converge', () => {
   fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
@@ -56,7 +56,7 @@ test('S4, S21: a view has no gap, each peer joins once and leaves once, and it e
   );
 });
 
-test('S9: after everybody has left nothing remains', () => {
+test('S9: no state remains after everyone leaves', () => {
   fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
@@ -69,7 +69,7 @@ test('S9: after everybody has left nothing remains', () => {
   );
 });
 
-test('S9: tens of thousands of joins leave nothing behind', { timeout: 60_000 }, () => {
+test('S9: tens of thousands of joins leak no state', { timeout: 60_000 }, () => {
   const driver = new HubDriver({ joinsPerIpPerMin: 1_000_000 });
   for (let i = 0; i < 12_500 * SCHEDULES; i += 1) {
     const room = `room-${i % 100}`;
@@ -104,7 +104,7 @@ const text = fc.oneof(
   fc.constantFrom('', 'null', '[]', '0', '{"type":null}', '{"__proto__":{"type":"bye"}}'),
 );
 
-test('S8: no text makes the hub throw or reaches anybody but the one it is addressed to', () => {
+test('S8: no input makes the hub throw or reaches an unintended recipient', () => {
   fc.assert(
     fc.property(fc.array(text, { maxLength: 30 }), fc.boolean(), (texts, isInside) => {
       const driver = new HubDriver();
@@ -124,7 +124,7 @@ test('S8: no text makes the hub throw or reaches anybody but the one it is addre
   );
 });
 
-test('S8: deep nesting is only one more bad message', () => {
+test('S8: treats deeply nested JSON as a bad message', () => {
   const driver = new HubDriver();
   driver.enter('a');
   driver.say('a', '['.repeat(16_000));
@@ -132,7 +132,7 @@ test('S8: deep nesting is only one more bad message', () => {
   expect(driver.types('a').slice(2)).toEqual(['error', 'error']);
 });
 
-test('S8: a million messages of one socket leave the others alone', { timeout: 60_000 }, () => {
+test('S8: a million messages from one socket do not affect the others', { timeout: 60_000 }, () => {
   const driver = new HubDriver();
   driver.enter('a');
   const b = driver.enter('b');
@@ -162,7 +162,7 @@ function peersNamed({ peer, from, peers = [] }: Told): string[] {
   return [peer, from, ...listed].filter((name) => typeof name === 'string');
 }
 
-/** Applies what one socket was told, checking each step; gives peer → is away. */
+/** Replays and checks one socket's messages. Returns whether each peer is away. */
 function replay(told: readonly Told[]): Map<string, boolean> {
   const view = new Map<string, boolean>();
   let seq = 0;
@@ -190,7 +190,7 @@ function safeStringify(value: unknown): string {
   try {
     return JSON.stringify(value) ?? '';
   } catch {
-    // Cycles and big integers have no JSON; the text of them is junk as good as any.
+    // Cycles and BigInts cannot be serialized, but their string form works as junk too.
     return String(value);
   }
 }

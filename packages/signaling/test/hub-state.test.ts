@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { acts, CROWD_LIMITS, Crowd, rooms } from './crowd.ts';
 import { EvictedDriver, HubDriver } from './hub-driver.ts';
 
-test('S15: a hub that is ended after every step tells everybody the same as one that never is', () => {
+test('S15: evicting the hub after every step does not change its output', () => {
   const traceOf = (
     driver: HubDriver,
     names: readonly string[],
@@ -21,7 +21,7 @@ test('S15: a hub that is ended after every step tells everybody the same as one 
   );
 });
 
-test('S15: those who are away leave in the order in which they went', () => {
+test('S15: away members expire in the order they disconnected', () => {
   const driver = new EvictedDriver();
   driver.enter('a');
   const peers = ['b', 'c', 'd'].map((socket) => driver.enter(socket).peer);
@@ -32,7 +32,7 @@ test('S15: those who are away leave in the order in which they went', () => {
   expect(left.map(({ peer }) => peers.indexOf(String(peer)))).toEqual([2, 0, 1]);
 });
 
-test('S15: signals and pings store nothing', () => {
+test('S15: signals and pings cause no writes', () => {
   const driver = new EvictedDriver();
   driver.enter('a');
   const b = driver.enter('b');
@@ -46,7 +46,7 @@ test('S15: signals and pings store nothing', () => {
   expect(driver.writes).toBe(writes);
 });
 
-test('S15: whoever lost its socket while the host was away is away, and may resume', () => {
+test('S15: a member that disconnected during eviction is away and can resume', () => {
   const driver = new HubDriver();
   driver.enter('a');
   const b = driver.enter('b');
@@ -57,7 +57,7 @@ test('S15: whoever lost its socket while the host was away is away, and may resu
   expect(next.types('a')).toEqual(['back']);
 });
 
-test('S15: whoever waits for a verdict when the host ends, or is not known to it, is told to come again', () => {
+test('S15: unknown sockets and those awaiting a verdict must reconnect after a restore', () => {
   const driver = new HubDriver();
   driver.verdict = undefined;
   driver.open('a');
@@ -73,20 +73,20 @@ test('S15: whoever waits for a verdict when the host ends, or is not known to it
   expect(next.hub.metrics()).toMatchObject({ sockets: 0, pending: 0 });
 });
 
-test('S15: a host that sleeps is told when the next sweep is due', () => {
+test('S15: sweepAt() returns when the next sweep is due', () => {
   const driver = new HubDriver();
   const dueInMs = () => (driver.hub.sweepAt(driver.now) ?? Number.NaN) - driver.now;
   expect(dueInMs()).toBeNaN();
   driver.open('a');
   expect(dueInMs()).toBe(5_000);
   driver.say('a', { type: 'hello' });
-  // It is quiet after 37.5 s, and closed after 60.
+  // The socket is pinged at 37.5 s and closed at 60 s.
   expect(dueInMs()).toBe(22_500);
   driver.drop('a');
   expect(dueInMs()).toBe(30_000);
   driver.pass(30_000);
   expect(dueInMs()).toBeNaN();
-  // An address that was refused is remembered for a quarter of an hour.
+  // A rejected address is tracked for 15 minutes.
   driver.verdict = { isAllowed: false };
   driver.open('b');
   driver.say('b', { type: 'hello' });

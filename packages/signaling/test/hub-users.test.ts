@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { HubDriver } from './hub-driver.ts';
 
-/** Opens a socket for a user, from an address of its own. */
+/** Opens a socket for a user from a unique address. */
 function enterAs(driver: HubDriver, socket: string, user: string, resume = ''): string {
   driver.verdict = { isAllowed: true, user };
   driver.open(socket, { address: `network of ${socket}` });
@@ -9,8 +9,8 @@ function enterAs(driver: HubDriver, socket: string, user: string, resume = ''): 
   return String(driver.of(socket).find(({ type }) => type === 'ready')?.['resume']);
 }
 
-describe('limits of a user', () => {
-  test('S28: a user has as many sockets as an address, wherever they come from', () => {
+describe('per-user limits', () => {
+  test('S28: the socket limit applies to a user across addresses', () => {
     const driver = new HubDriver({ maxSocketsPerIp: 3 });
     for (const socket of ['a', 'b', 'c']) enterAs(driver, socket, 'alice');
     enterAs(driver, 'd', 'alice');
@@ -21,7 +21,7 @@ describe('limits of a user', () => {
     expect(driver.closed.has('f')).toBe(false);
   });
 
-  test('S28: a user joins as often as an address, wherever it comes from', () => {
+  test('S28: the join rate limit applies to a user across addresses', () => {
     const driver = new HubDriver({ joinsPerIpPerMin: 5 });
     for (let i = 0; i < 6; i += 1) {
       enterAs(driver, `s${i}`, 'alice');
@@ -31,8 +31,8 @@ describe('limits of a user', () => {
   });
 });
 
-describe('a permission that ends', () => {
-  test('S28: closes the socket with a code to come back after, and the place is kept', () => {
+describe('an expired permission', () => {
+  test('S28: closes the socket with a retryable code and keeps the membership', () => {
     const driver = new HubDriver();
     driver.enter('watcher');
     driver.verdict = { isAllowed: true, validMs: 3_000 };
@@ -47,8 +47,8 @@ describe('a permission that ends', () => {
   });
 });
 
-describe('members that the application removes', () => {
-  test('S28: are closed with 4401 and told as left, and cannot resume', () => {
+describe('removed members', () => {
+  test('S28: are closed with 4401, announced as left, and cannot resume', () => {
     const driver = new HubDriver();
     driver.enter('watcher');
     const resume = enterAs(driver, 'here', 'mallory');
@@ -65,7 +65,7 @@ describe('members that the application removes', () => {
     expect(driver.types('watcher')).toEqual(['left', 'left', 'joined']);
   });
 
-  test('S28: have every property that the application names, and no others go', () => {
+  test('S28: are exactly those that match every given property', () => {
     const driver = new HubDriver();
     const { peer } = driver.enter('a', { room: 'one' });
     driver.enter('b', { room: 'one' });
@@ -79,7 +79,7 @@ describe('members that the application removes', () => {
     expect([...driver.closed.keys()]).toEqual(['a', 'c']);
   });
 
-  test('S28: cannot enter by a permission from before the removal, but have to ask for another one', () => {
+  test('S28: must reauthorize if their verdict predates the removal', () => {
     const driver = new HubDriver();
     driver.verdict = undefined;
     for (const socket of ['alice', 'mallory']) {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { HubDriver } from './hub-driver.ts';
 
 describe('a room', () => {
-  test('S2, S12: a socket is welcomed, says hello once, and is told who is there', () => {
+  test('S2, S12: a socket gets welcome, sends hello once, and receives the peer list', () => {
     const driver = new HubDriver();
     const a = driver.enter('a', { meta: 'first' });
     driver.enter('b', { meta: 'second' });
@@ -25,7 +25,7 @@ describe('a room', () => {
     expect(driver.last('a')).toEqual({ type: 'error', code: 'bad_message' });
   });
 
-  test('S2: the sender is stamped by the server, whatever the message claims', () => {
+  test('S2: the server sets the sender, regardless of what the message claims', () => {
     const driver = new HubDriver();
     const a = driver.enter('a');
     const b = driver.enter('b');
@@ -40,7 +40,7 @@ describe('a room', () => {
     expect(driver.last('b')).toEqual({ type: 'signal', from: a.peer, data: 'x' });
   });
 
-  test('S12: before it is let in a socket can say hello and nothing else, and learns nothing', () => {
+  test('S12: an unauthorized socket can only send hello and learns nothing', () => {
     const driver = new HubDriver();
     const member = driver.enter('member');
     driver.clear();
@@ -60,7 +60,7 @@ describe('a room', () => {
     expect(driver.of('member')).toEqual([]);
   });
 
-  test('S12: a refused hello is answered after a delay that doubles, and closes 4401', () => {
+  test('S12: a rejected hello closes with 4401 after an exponential delay', () => {
     const driver = new HubDriver({ authDelayMs: 2_000 });
     driver.verdict = { isAllowed: false };
     driver.open('a');
@@ -79,7 +79,7 @@ describe('a room', () => {
     expect(driver.hub.metrics()).toMatchObject({ sockets: 0, pending: 0, rooms: 0 });
   });
 
-  test('S12: a verdict that comes after the socket has gone changes nothing', () => {
+  test('S12: ignores a verdict for a closed socket', () => {
     const driver = new HubDriver();
     driver.verdict = undefined;
     driver.open('a');
@@ -89,7 +89,7 @@ describe('a room', () => {
     expect(driver.hub.metrics()).toMatchObject({ sockets: 0, rooms: 0, members: 0 });
   });
 
-  test('S1: a known id of another room cannot be addressed', () => {
+  test('S1: a peer in another room cannot be addressed', () => {
     const driver = new HubDriver();
     driver.enter('a', { room: 'one' });
     const foreign = driver.enter('b', { room: 'two' });
@@ -99,7 +99,7 @@ describe('a room', () => {
     expect(driver.of('b')).toEqual([]);
   });
 
-  test('S1: a resume token of another room opens nothing', () => {
+  test('S1: a resume token is not valid in another room', () => {
     const driver = new HubDriver();
     const a = driver.enter('a', { room: 'one' });
     const b = driver.enter('b', { room: 'two', resume: a.resume });
@@ -109,7 +109,7 @@ describe('a room', () => {
 });
 
 describe('leaving', () => {
-  test('S4, S21: a bye is told as left at once, and drops the right to resume', () => {
+  test('S4, S21: bye emits left immediately and revokes the resume token', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
@@ -127,7 +127,7 @@ describe('leaving', () => {
     expect(driver.last('a')).toMatchObject({ type: 'left', reason: 'bye' });
   });
 
-  test('S21: a lost socket is told as away at once, as left after the resume window', () => {
+  test('S21: a lost socket emits away immediately, and left after the resume window', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
@@ -139,7 +139,7 @@ describe('leaving', () => {
     expect(driver.last('a')).toEqual({ type: 'left', peer: b.peer, reason: 'timeout', seq: 3 });
   });
 
-  test('S21: whoever comes while another is away is told so', () => {
+  test('S21: a new member sees which peers are away', () => {
     const driver = new HubDriver();
     const a = driver.enter('a');
     driver.enter('c');
@@ -149,7 +149,7 @@ describe('leaving', () => {
     expect(peers).toContainEqual({ peer: a.peer, away: true });
   });
 
-  test('S21: nothing is kept for a peer that is away', () => {
+  test('S21: does not queue signals for an away peer', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
@@ -162,7 +162,7 @@ describe('leaving', () => {
 });
 
 describe('resuming', () => {
-  test('S7: within the window the place is kept under its id, and told as back', () => {
+  test('S7: resuming within the window keeps the id and emits back', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
@@ -176,7 +176,7 @@ describe('resuming', () => {
     expect(driver.types('a')).not.toContain('left');
   });
 
-  test('S7: after the window it is left, and a new member', () => {
+  test('S7: resuming after the window creates a new member', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
@@ -198,7 +198,7 @@ describe('resuming', () => {
     expect(driver.hub.metrics()).toMatchObject({ sockets: 2, members: 2, away: 0 });
   });
 
-  test('S7: of two resumes with one token exactly one wins, the other gets 4409', () => {
+  test('S7: when two sockets resume with one token, one wins and the other gets 4409', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
@@ -214,7 +214,7 @@ describe('resuming', () => {
     expect(driver.of('first')).toEqual([]);
   });
 
-  test('S7: the old token dies as soon as its owner was heard on the new socket', () => {
+  test('S7: the first message on the new socket revokes the old token', () => {
     const driver = new HubDriver();
     const b = driver.enter('b');
     const again = driver.enter('b2', { resume: b.resume });
@@ -224,7 +224,7 @@ describe('resuming', () => {
     expect(driver.enter('b3', { resume: again.resume }).peer).toBe(b.peer);
   });
 
-  test('S4, S7: whoever resumes is given the whole room as it is now', () => {
+  test('S4, S7: a resuming client receives the current peer list', () => {
     const driver = new HubDriver();
     const a = driver.enter('a');
     const b = driver.enter('b');
@@ -247,7 +247,7 @@ describe('liveness', () => {
     expect(driver.last('a')).toEqual({ type: 'pong' });
   });
 
-  test('S24: a quiet socket is asked once, and closed 1001 when it stays quiet', () => {
+  test('S24: an idle socket is pinged once, then closed with 1001', () => {
     const driver = new HubDriver();
     driver.enter('a');
     driver.enter('b');
@@ -261,7 +261,7 @@ describe('liveness', () => {
     expect(driver.last('a')).toMatchObject({ type: 'away' });
   });
 
-  test('S16: shutdown tells everybody how to come back, closes 1012 and lets nobody in', () => {
+  test('S16: shutdown sends draining, closes with 1012 and rejects new sockets', () => {
     const driver = new HubDriver();
     driver.enter('a');
     driver.open('b');

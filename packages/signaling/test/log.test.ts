@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import { HubDriver, ROOM } from './hub-driver.ts';
 
-test('S29: the log is told who comes and goes, and who is turned away and why', () => {
+test('S29: logs joins, disconnects and rejections with their reasons', () => {
   const driver = new HubDriver({ maxSocketsPerIp: 2 });
   driver.verdict = { isAllowed: true, user: 'alice' };
   const { peer } = driver.enter('a');
@@ -18,7 +18,7 @@ test('S29: the log is told who comes and goes, and who is turned away and why', 
   ]);
 });
 
-test('S29: an event names its address and room only to those who ask', () => {
+test('S29: an event exposes its address and room only through getters', () => {
   const driver = new HubDriver();
   driver.enter('a', { address: '192.0.2.7', meta: 'secret', token: 'secret' });
   const [event] = driver.log;

@@ -9,7 +9,7 @@ import { starting } from './start.ts';
 const ROOM = roomIdOf('metrics tests');
 const { start } = starting(ROOM);
 
-/** The metrics that are not 0, without the beginning that all names share. */
+/** Returns the nonzero metrics, without their common prefix. */
 const countsOf = (server: SignalingServer): Record<string, number> =>
   Object.fromEntries(
     [...parsePrometheus(server.metricsText())]
@@ -17,7 +17,7 @@ const countsOf = (server: SignalingServer): Record<string, number> =>
       .map(([name, value]) => [name.replace('doyen_signaling_', ''), value]),
   );
 
-test('S26: before anything happens every count is there, and 0', async () => {
+test('S26: every series starts at 0', async () => {
   const { server } = await start();
   const samples = parsePrometheus(server.metricsText());
   expect([...samples.values()].every((value) => value === 0)).toBe(true);
@@ -51,7 +51,7 @@ test('S26: joins, signals, bytes and errors are counted', async () => {
   });
 });
 
-test('S26: closes are counted by their code, those included that come before the hub', async () => {
+test('S26: counts closes by code, including those that never reach the hub', async () => {
   const { server, open } = await start({ origins: ['https://app.example'] });
   const stranger = open({ origin: 'https://other.example' });
   expect(await stranger.closed).toBe(1008);
@@ -70,7 +70,7 @@ test('S26: closes are counted by their code, those included that come before the
   });
 });
 
-test('S29: whoever is turned away is counted by the reason, with a socket or without', async () => {
+test('S29: counts rejections by reason, before and after the upgrade', async () => {
   const { server, port, open } = await start({
     limits: { maxSocketsPerIp: 1, helloTimeoutMs: 100 },
   });
@@ -88,7 +88,7 @@ test('S29: whoever is turned away is counted by the reason, with a socket or wit
   await until(() => countsOf(server)[cut] === 1);
 });
 
-test('S26: a refused client is counted at once, also when it does not wait for the answer', async () => {
+test('S26: counts a rejected client immediately, even if it disconnects early', async () => {
   const { server, open } = await start({
     authorize: ({ token }) => token === 'right',
     limits: { authDelayMs: 25_000 },
@@ -100,7 +100,7 @@ test('S26: a refused client is counted at once, also when it does not wait for t
   expect(countsOf(server)).not.toHaveProperty('joins_total');
 });
 
-test('S26: a refused client that waits for the answer counts once', async () => {
+test('S26: counts a rejected client once if it waits for the response', async () => {
   const { server, open } = await start({ authorize: () => false, limits: { authDelayMs: 1 } });
   const refused = open();
   await refused.heard('welcome');
@@ -109,7 +109,7 @@ test('S26: a refused client that waits for the answer counts once', async () => 
   expect(countsOf(server)['refusals_total{reason="unauthorized"}']).toBe(1);
 });
 
-test('S26: metrics name no address, no room and no peer', async () => {
+test('S26: metrics contain no addresses, room ids or peer ids', async () => {
   const { server, open } = await start();
   const raw = open();
   const { peer } = await raw.enter({ meta: 'secret' });

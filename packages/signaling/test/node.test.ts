@@ -10,7 +10,7 @@ import { starting } from './start.ts';
 const ROOM = roomIdOf('node tests');
 const { start, undo } = starting(ROOM);
 
-/** Two members, to see that the second lives whatever befalls the first. */
+/** Joins two members, to check that the second is unaffected by what happens to the first. */
 async function pair() {
   const { open } = await start();
   const hostile = open();
@@ -25,8 +25,8 @@ async function expectAlive(raw: RawSocket): Promise<void> {
   await raw.heard('pong');
 }
 
-describe('what a socket may send', () => {
-  test('S8, S10: a frame over 16 KiB closes 1009, whole or in fragments', async () => {
+describe('input validation', () => {
+  test('S8, S10: a message over 16 KiB closes with 1009, even if fragmented', async () => {
     const { hostile, bystander, open } = await pair();
     hostile.say('x'.repeat(16 * 1024 + 1));
     expect(await hostile.closed).toBe(1009);
@@ -37,10 +37,10 @@ describe('what a socket may send', () => {
     await expectAlive(bystander);
   });
 
-  test('S8: broken frames and broken UTF-8 end that socket and nothing else', async () => {
+  test('S8: invalid frames and invalid UTF-8 close only the offending socket', async () => {
     const { hostile, bystander, open } = await pair();
     const tcp = (raw: RawSocket) => Reflect.get(raw.socket, '_socket') as NodeJS.WritableStream;
-    // Reserved bits set in a masked text frame of no length.
+    // An empty masked text frame with the reserved bits set.
     tcp(hostile).write(Buffer.from([0xf1, 0x80, 0, 0, 0, 0]));
     expect(await hostile.closed).toBe(1002);
     const other = open();
@@ -55,7 +55,7 @@ describe('what a socket may send', () => {
     await expectAlive(bystander);
   });
 
-  /** Members of a room in which everybody may say a lot. One of them reads nothing. */
+  /** Sets up a room with high rate limits and one member that never reads. */
   async function slowReader() {
     const { server, open } = await start({
       limits: { bytesPerSec: 10 ** 9, bytesBurst: 10 ** 9, messagesBurst: 10 ** 6 },
@@ -65,7 +65,7 @@ describe('what a socket may send', () => {
     await sender.enter();
     const ready = await other.enter();
     slow.socket.pause();
-    /** Says something again and again until the sender is told a message of this type. */
+    /** Keeps sending until the sender receives a message of this type. */
     const sayUntil = async (type: string, say: () => void): Promise<void> => {
       for (let said = 0; !sender.told.some((message) => message.type === type); said += 1) {
         if (said > 50_000) throw new Error(`the sender was told no '${type}'`);
@@ -84,7 +84,7 @@ describe('what a socket may send', () => {
     return { server, slow, sender, sayUntil, flood, expectPrompt };
   }
 
-  test('S11: signals get no slow reader disconnected, and their sender is told to wait', async () => {
+  test('S11: signals to a slow reader throttle the sender instead of disconnecting the reader', async () => {
     const { slow, sender, flood, expectPrompt } = await slowReader();
     await flood();
     const refusal = { type: 'error', code: 'rate_limited', ref: 'flood', retryMs: 1_000 };
@@ -95,7 +95,7 @@ describe('what a socket may send', () => {
     expect(sender.told.map(({ type }) => type)).not.toContain('away');
   });
 
-  test('S11: a slow reader is cut off at the watermark and delays nobody', async () => {
+  test('S11: disconnects a slow reader at the high-water mark without delaying others', async () => {
     const { server, slow, flood, sayUntil, expectPrompt } = await slowReader();
     await flood();
     const question = { type: 'signal', to: 'nobody', data: '', ref: 'r'.repeat(64) };
@@ -107,8 +107,10 @@ describe('what a socket may send', () => {
   });
 });
 
-describe('sockets that say nothing', () => {
-  test('S8: a socket that never answers a close is cut off', { timeout: 15_000 }, async () => {
+describe('unresponsive sockets', () => {
+  test('S8: terminates a socket that never completes the closing handshake', {
+    timeout: 15_000,
+  }, async () => {
     const { server, port } = await start({ limits: { helloTimeoutMs: 100 } });
     const answer = await rawExchange(port, upgradeOf(`/v1/rooms/${ROOM}`));
     expect(answer).toContain('101 Switching Protocols');
@@ -116,7 +118,7 @@ describe('sockets that say nothing', () => {
   });
 });
 
-describe('on an http server that is already there', () => {
+describe('attached to an existing HTTP server', () => {
   async function host(server: Server): Promise<number> {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     undo.push(() => {
@@ -126,7 +128,7 @@ describe('on an http server that is already there', () => {
     return (server.address() as AddressInfo).port;
   }
 
-  test('S25: rooms are served below the path, other requests and upgrades are left alone', async () => {
+  test('S25: serves rooms under the path and ignores other requests and upgrades', async () => {
     const http = createServer((_request, response) => response.end('page'));
     http.on('upgrade', (request, socket) => {
       if (request.url === '/other') socket.end('HTTP/1.1 418 Teapot\r\n\r\n');
@@ -145,7 +147,7 @@ describe('on an http server that is already there', () => {
     expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('page');
   });
 
-  test('S25: a path that names no room is not found', async () => {
+  test('S25: responds with 404 to a path that is not a room', async () => {
     const { port } = await start({ limits: { helloTimeoutMs: 100 } });
     for (const path of ['/v1/rooms/short', '/v1', `/v1/rooms/${ROOM}/more`, `/v2/rooms/${ROOM}`])
       expect(await rawExchange(port, upgradeOf(path))).toContain('404 Not Found');
@@ -153,7 +155,7 @@ describe('on an http server that is already there', () => {
     expect(await rawExchange(port, upgradeOf(`/v1/rooms/${ROOM}?a=b`))).toContain('101');
   });
 
-  test('S8: bytes that are no HTTP, and sockets that vanish, end nothing', async () => {
+  test('S8: survives invalid HTTP and dropped connections', async () => {
     const { port, open } = await start();
     expect(await rawExchange(port, 'rubbish\r\n\r\n')).toContain('400 Bad Request');
     expect(await rawExchange(port, `GET /${'x'.repeat(100_000)} HTTP/1.1\r\n`)).toContain('431');
@@ -167,7 +169,7 @@ describe('on an http server that is already there', () => {
     await open().enter();
   });
 
-  test('S25, S26: healthz and readyz say that all is well, and nothing of who is there', async () => {
+  test('S25, S26: /healthz and /readyz report ok without revealing members', async () => {
     const { server, port, open } = await start();
     await open().enter();
     for (const path of ['healthz', 'readyz']) {
@@ -179,7 +181,7 @@ describe('on an http server that is already there', () => {
     await expect(fetch(`http://127.0.0.1:${port}/healthz`)).rejects.toThrow();
   });
 
-  test('S16: a server that closes takes no new sockets, waits, and then moves those it has', async () => {
+  test('S16: a closing server rejects new sockets and drains existing ones', async () => {
     const { server, port, open } = await start();
     const status = async (path: string) => (await fetch(`http://127.0.0.1:${port}/${path}`)).status;
     const [member, other] = [open(), open()];
@@ -191,11 +193,11 @@ describe('on an http server that is already there', () => {
     other.say({ type: 'signal', to: peer, data: 'still here' });
     await member.heard('signal');
     for (const { socket } of [member, other]) socket.close(1000);
-    // The wait is over as soon as no socket is left.
+    // Draining ends as soon as no sockets remain.
     await closed;
   });
 
-  test('S16: after the wait of a closing server its members are told to come back', async () => {
+  test('S16: asks the remaining members to reconnect after waitMs', async () => {
     const { server, open } = await start();
     const member = open();
     await member.enter();
@@ -206,7 +208,7 @@ describe('on an http server that is already there', () => {
     await closed;
   });
 
-  test('S16: closing twice is closing once, and listening twice is refused', async () => {
+  test('S16: close() is idempotent, and a second listen() rejects', async () => {
     const { server } = await start();
     await expect(server.listen()).rejects.toThrow(
       'server.listen() was already called. Use attach() to serve another port.',
@@ -215,7 +217,7 @@ describe('on an http server that is already there', () => {
     await server.close();
   });
 
-  test('S13, S26: healthz tells nothing of other instances, and readyz how many there are', async () => {
+  test('S13, S26: /readyz reports the instance count, and /healthz does not', async () => {
     const backplane = { namespace: 'x', publish: async () => 0, subscribe: async () => 0 };
     const { port } = await start({ backplane });
     const answer = async (path: string) => (await fetch(`http://127.0.0.1:${port}/${path}`)).json();
@@ -223,7 +225,7 @@ describe('on an http server that is already there', () => {
     expect(await answer('readyz')).toMatchObject({ instances: 1 });
   });
 
-  test('S13, S16: a server closes although its broker answers nothing', async () => {
+  test('S13, S16: closes even if the broker is unresponsive', async () => {
     const never = new Promise<void>(() => undefined);
     const backplane = { namespace: 'x', publish: () => never, subscribe: () => never };
     const { server, port } = await start({ backplane });
@@ -232,7 +234,7 @@ describe('on an http server that is already there', () => {
     await server.close();
   });
 
-  test('S10: a wrong path or limit is refused by name', () => {
+  test('S10: rejects an invalid path or limit by name', () => {
     const create = (options: object) => () => createSignalingServer(options);
     expect(create({ path: '/v1/' })).toThrow(/path must be/);
     expect(create({ limits: { maxRooms: -1 } })).toThrow(/^limits\.maxRooms must be/);

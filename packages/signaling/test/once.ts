@@ -1,7 +1,7 @@
 import type { SignalingEventMap } from '../src/client/events.ts';
 import type { SignalingClient } from '../src/index.ts';
 
-/** The next event of a kind; fails loudly instead of hanging. */
+/** Resolves with the next event of a type, or rejects on timeout. */
 export function once<K extends keyof SignalingEventMap>(
   client: SignalingClient,
   type: K,
@@ -18,7 +18,7 @@ export function once<K extends keyof SignalingEventMap>(
   return promise;
 }
 
-/** Waits for what only the state of the other side tells. */
+/** Polls a condition that has no event. */
 export async function until(
   condition: () => boolean | Promise<boolean>,
   withinMs = 4_000,

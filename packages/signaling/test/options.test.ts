@@ -13,7 +13,7 @@ import { FakeSocket } from './fake-socket.ts';
 
 const REDIS = new Redis({ lazyConnect: true });
 
-/** What is thrown, by its class and its words. */
+/** Returns the class and message of the thrown error. */
 function refusalOf(act: () => unknown): [unknown, string] {
   try {
     act();
@@ -23,7 +23,7 @@ function refusalOf(act: () => unknown): [unknown, string] {
   throw new Error('expected a refusal');
 }
 
-describe('options of the server', () => {
+describe('server options', () => {
   test.each<[string, object | null, typeof TypeError, string]>([
     ['nothing', null, TypeError, 'options must be an object, got null'],
     ['authorise', { authorise: () => false }, TypeError, 'unknown option "authorise"'],
@@ -62,7 +62,7 @@ describe('options of the server', () => {
       RangeError,
       'limits.maxRoomPeers must be at most 128 with a backplane, got 129',
     ],
-  ])('S10: a wrong %s is refused by name', (_name, options, type, message) => {
+  ])('S10: rejects an invalid server option: %s', (_name, options, type, message) => {
     expect(refusalOf(() => createSignalingServer(options as object))).toEqual([
       type,
       expect.stringContaining(message),
@@ -76,16 +76,19 @@ describe('options of the server', () => {
     [{ port: 1.5 }, RangeError, 'port must be 0 to 65535, got 1.5'],
     [{ host: '' }, RangeError, 'host must be a host name or an address, got ""'],
     [{ hostname: 'x' }, TypeError, 'unknown option "hostname"'],
-  ])('S10: listen(%j) is refused by name, and opens nothing', async (options, type, message) => {
-    const server = createSignalingServer();
-    const error = await server.listen(options as ListenOptions).catch((reason) => reason);
-    expect([error.constructor, error.message]).toEqual([type, expect.stringContaining(message)]);
-    // The refusal was not a first call.
-    await server.listen();
-    await server.close();
-  });
+  ])(
+    'S10: listen(%j) names the invalid option and opens no port',
+    async (options, type, message) => {
+      const server = createSignalingServer();
+      const error = await server.listen(options as ListenOptions).catch((reason) => reason);
+      expect([error.constructor, error.message]).toEqual([type, expect.stringContaining(message)]);
+      // The rejected call does not count as the one allowed listen().
+      await server.listen();
+      await server.close();
+    },
+  );
 
-  test('S10: only an http server can be attached to', async () => {
+  test('S10: attach() requires an HTTP server', async () => {
     const server = createSignalingServer();
     const router = Object.assign(() => undefined, { on: () => undefined, listen: () => undefined });
     for (const [wrong, shown] of [
@@ -101,7 +104,7 @@ describe('options of the server', () => {
     await server.close();
   });
 
-  test('S10: a wrong way to close is refused by name, and closes nothing', async () => {
+  test('S10: close() rejects invalid options and leaves the server open', async () => {
     const server = createSignalingServer();
     const close = (options: object) => refusalOf(() => server.close(options));
     expect(close({ spread: 5 })).toEqual([
@@ -117,7 +120,7 @@ describe('options of the server', () => {
   });
 });
 
-describe('options of backplanes', () => {
+describe('backplane options', () => {
   test.each<[string, () => unknown, typeof TypeError, string]>([
     [
       'address in place of a client',
@@ -137,12 +140,12 @@ describe('options of backplanes', () => {
       RangeError,
       'namespace must be 1 to 64 characters of A-Z a-z 0-9 _ -, got "a.b"',
     ],
-  ])('S10: a wrong %s is refused by name', (_name, make, type, message) => {
+  ])('S10: rejects an invalid backplane option: %s', (_name, make, type, message) => {
     expect(refusalOf(make)).toEqual([type, expect.stringContaining(message)]);
   });
 });
 
-describe('options of the rooms of Durable Objects', () => {
+describe('Durable Object options', () => {
   test.each<[string, object, typeof TypeError, string]>([
     ['path', { path: '/v1' }, TypeError, 'unknown option "path"'],
     ['authorize', { authorize: 'x' }, TypeError, 'authorize must be a function, got "x"'],
@@ -152,19 +155,16 @@ describe('options of the rooms of Durable Objects', () => {
       RangeError,
       'limits.maxRoomPeers must be a positive integer, got 0',
     ],
-  ])(
-    'S10: a wrong %s is refused by name, and no object is made',
-    (_name, options, type, message) => {
-      const Room = signalingRoom(() => options);
-      expect(refusalOf(() => new Room({} as RoomContext, {}))).toEqual([
-        type,
-        expect.stringContaining(message),
-      ]);
-    },
-  );
+  ])('S10: the constructor rejects an invalid %s', (_name, options, type, message) => {
+    const Room = signalingRoom(() => options);
+    expect(refusalOf(() => new Room({} as RoomContext, {}))).toEqual([
+      type,
+      expect.stringContaining(message),
+    ]);
+  });
 });
 
-describe('options of the client', () => {
+describe('client options', () => {
   const right = { url: 'wss://signal.example/v1', room: roomIdOf('x'), WebSocket: FakeSocket };
 
   test.each<[string, unknown, typeof TypeError, string]>([
@@ -182,7 +182,7 @@ describe('options of the client', () => {
       'room must be 22 to 64 characters of base64url, got "orders"',
     ],
   ])(
-    'S10: a wrong %s is refused by name, and connects nothing',
+    'S10: rejects an invalid client option without connecting: %s',
     (_name, options, type, message) => {
       FakeSocket.made = [];
       const connect = () => connectSignaling(options as SignalingOptions);

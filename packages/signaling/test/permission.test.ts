@@ -7,7 +7,7 @@ import { until } from './once.ts';
 
 const request = { room: 'r', token: 't', origin: undefined, address: 'a' };
 
-/** The verdict on a client for which `authorize` gives `value`, and what is reported. */
+/** Returns the verdict and reported errors when `authorize` returns `value`. */
 async function verdictOn(value: unknown) {
   const errors: string[] = [];
   const onError = (error: unknown) => errors.push((error as Error).message);
@@ -22,19 +22,19 @@ test.each<[unknown, string]>([
   [{ user: 'x'.repeat(257) }, `user must be 1 to 256 characters, got "${'x'.repeat(64)}"`],
   [{ name: 'alice' }, 'unknown option "name"'],
   [{ expiresAt: 1_800_000_000 }, 'expiresAt must be a time in ms since 1970, got 1800000000'],
-])('S28: %o from authorize lets nobody in, and is reported', async (value, message) => {
+])('S28: denies access and reports an error when authorize returns %o', async (value, message) => {
   expect(await verdictOn(value)).toEqual({
     verdict: { isAllowed: false },
     errors: [expect.stringContaining(message)],
   });
 });
 
-test('S28: a permission that has ended already is a refusal, and no error', async () => {
+test('S28: an already expired permission denies access without an error', async () => {
   for (const value of [false, undefined, null, '', { expiresAt: Date.now() - 1 }])
     expect(await verdictOn(value)).toEqual({ verdict: { isAllowed: false }, errors: [] });
 });
 
-test('S28: members to remove have to be named', async () => {
+test('S28: remove() requires a valid selector', async () => {
   const server = createSignalingServer();
   for (const [who, message] of [
     [undefined, 'remove() requires at least one of { room, user, peer }, got undefined'],

@@ -29,7 +29,7 @@ afterEach(() => {
 });
 afterAll(() => rm(scratch, { recursive: true }));
 
-/** Bundles TypeScript, so that a process without a loader can run it; `missing` packages are not found there. */
+/** Bundles TypeScript for plain Node. The `missing` packages will fail to resolve. */
 async function bundle(name: string, source: string, missing: string[] = []): Promise<string> {
   const outfile = path.join(scratch, `${name}.cjs`);
   await build({
@@ -51,16 +51,16 @@ async function bundle(name: string, source: string, missing: string[] = []): Pro
   return outfile;
 }
 
-/** The command; `missing` packages are not installed beside it. */
+/** Bundles the command as if the `missing` packages were not installed. */
 async function bundleCommand(missing: string[] = []): Promise<string> {
   return bundle(['cli', ...missing].join('-without-'), "require('./node/cli.ts');", missing);
 }
 
-/** The first example of a document. */
+/** Bundles the first example in a document. */
 async function bundleExample(document: string): Promise<string> {
   const text = await readFile(path.join(sourceFolder, document), 'utf8');
   const example = /```js\n(.*?)```/s.exec(text)?.[1] ?? '';
-  // What it awaits at its top level needs a module, which this bundle is not.
+  // A CommonJS bundle cannot use top-level await.
   const [, imports = '', body = ''] = /^((?:import [^\n]*\n)+)(.*)$/s.exec(example) ?? [];
   return bundle('example', `${imports}void (async () => {${body}})()`);
 }
@@ -93,7 +93,7 @@ const LIMIT = { timeout: 20_000 };
 const BUSY = { timeout: 60_000 };
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  test(`S16: the command prints its address, and ends cleanly on ${signal}`, LIMIT, async () => {
+  test(`S16: the command prints its URL and exits cleanly on ${signal}`, LIMIT, async () => {
     const file = await bundleCommand();
     const { child, exited, said } = run(file, { PORT: '0', HOST: '127.0.0.1' });
     const url = await said(/(ws:\S+)/);
@@ -116,7 +116,7 @@ test('S23: the command takes its origins from the environment', LIMIT, async () 
 });
 
 test(
-  'S26: the command serves metrics on a port of their own, and ends with it',
+  'S26: the command serves metrics on a separate port and still exits cleanly',
   LIMIT,
   async () => {
     const file = await bundleCommand();
@@ -145,7 +145,7 @@ test.each([
     `createSignalingServer(): origins[0] must be 'https://host[:port]' with no path or trailing slash, got "https://app.example/"`,
   ],
 ])(
-  'S16: the command says what is wrong with %s, and waits for no Redis',
+  'S16: the command reports an invalid %s without waiting for Redis',
   async (name, value, message) => {
     const file = await bundleCommand();
     const { exited, output } = run(file, { REDIS_URL: 'redis://127.0.0.1:1', [name]: value });
@@ -184,30 +184,26 @@ test('S16: --version prints the package version and exits', LIMIT, async () => {
   expect(output()).toBe(`${JSON.parse(manifest).version}\n`);
 });
 
-test('S29: the command logs lines of JSON when it is told to', LIMIT, async () => {
+test('S29: LOG=1 prints JSON lines', LIMIT, async () => {
   const { said } = run(await bundleCommand(), { PORT: '0', LOG: '1' });
   const { peer } = await new RawSocket(`${await said(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
   const { time, ...event } = JSON.parse(await said(/^({.*})$/m));
   expect([Date.parse(time) > 0, event]).toEqual([true, { type: 'joined', peer }]);
 });
 
-test(
-  'S16: the command explains itself, and refuses what it does not know with 2',
-  LIMIT,
-  async () => {
-    const file = await bundleCommand();
-    const help = run(file, {}, ['--help']);
-    expect(await help.exited).toBe(0);
-    expect(help.output()).toMatch(
-      /^Usage: doyen-signaling .*HOST.*PORT.*ORIGINS.*TRUST_PROXY.*REDIS_URL.*METRICS_PORT/s,
-    );
-    for (const wrong of ['--prot=80', '--port', '8787']) {
-      const { exited, output } = run(file, { PORT: '0' }, [wrong]);
-      expect(await exited).toBe(2);
-      expect(output()).toMatch(/^doyen-signaling: .*(--prot|--port|8787).*Usage: /s);
-    }
-  },
-);
+test('S16: the command prints help, and exits with 2 on invalid arguments', LIMIT, async () => {
+  const file = await bundleCommand();
+  const help = run(file, {}, ['--help']);
+  expect(await help.exited).toBe(0);
+  expect(help.output()).toMatch(
+    /^Usage: doyen-signaling .*HOST.*PORT.*ORIGINS.*TRUST_PROXY.*REDIS_URL.*METRICS_PORT/s,
+  );
+  for (const wrong of ['--prot=80', '--port', '8787']) {
+    const { exited, output } = run(file, { PORT: '0' }, [wrong]);
+    expect(await exited).toBe(2);
+    expect(output()).toMatch(/^doyen-signaling: .*(--prot|--port|8787).*Usage: /s);
+  }
+});
 
 test(
   'S5, S13: commands with one REDIS_URL wait for Redis, and share their rooms',
@@ -231,7 +227,7 @@ test(
     const urls = await Promise.all(commands.map(({ said }) => said(/(ws:\S+)/)));
     const clients = urls.map((url) => connectSignaling({ url, room: ROOM, WebSocket }));
     await until(() => isWhole(clients), 30_000);
-    // A command that cannot begin ends, although it is connected to Redis.
+    // A command that fails to start exits despite its open Redis connection.
     const PORT = new URL(urls[0] ?? '').port;
     expect(await run(file, { PORT, REDIS_URL }).exited).toBe(1);
     for (const client of clients) client.close();
@@ -242,7 +238,7 @@ test(
   },
 );
 
-test('S16: the command says what REDIS_URL lacks, and shows no password', BUSY, async () => {
+test('S16: the command explains REDIS_URL errors without printing the password', BUSY, async () => {
   const file = await bundleCommand();
   for (const REDIS_URL of ['', 'http://user:secret@redis']) {
     const { exited, output } = run(file, { PORT: '0', REDIS_URL });
@@ -259,12 +255,12 @@ test('S16: the command says what REDIS_URL lacks, and shows no password', BUSY, 
   );
 });
 
-test('S16: what the Dockerfile starts answers its own health check', LIMIT, async () => {
+test("S16: the Dockerfile's command passes its health check", LIMIT, async () => {
   const dockerfile = await readFile(path.join(sourceFolder, '../docker/Dockerfile'), 'utf8');
   const [, HOST = ''] = /^ENV HOST=(\S+)$/m.exec(dockerfile) ?? [];
   const [, checked = ''] = /^HEALTHCHECK CMD \[.*"(http:\S+)"\]$/m.exec(dockerfile) ?? [];
   const { port, pathname } = new URL(checked);
-  // In this form Docker starts the command without a shell, which would not pass SIGTERM on.
+  // The exec form avoids a shell, which would not forward SIGTERM.
   expect(dockerfile).toMatch(/^CMD \["doyen-signaling"\]$/m);
   const file = await bundleCommand();
   expect(await run(file, {}, ['--help']).said(/--port .*\(default: (\d+)\)/)).toBe(port);
@@ -292,18 +288,18 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
   await said(/closed/);
   const start = performance.now();
   expect(await exited).toBe(0);
-  // Every timer that is left behind would take ten seconds or more.
+  // A leaked timer would take at least 10 s.
   expect(performance.now() - start).toBeLessThan(5_000);
 });
 
-test('S2: the example of the README runs as it stands', LIMIT, async () => {
+test('S2: the README example runs unmodified', LIMIT, async () => {
   const { exited, output } = run(await bundleExample('../README.md'));
   expect(await exited).toBe(0);
   expect(output()).toMatch(/^hello from [\w-]{22}\n$/);
 });
 
 test(
-  'S23: the server of docs/guide/SIGNALING.md asks the application, and knows a TURN server',
+  'S23: the server in docs/guide/SIGNALING.md checks tokens and issues TURN credentials',
   LIMIT,
   async () => {
     const app = createServer(({ url, headers }, response) => {

@@ -4,10 +4,10 @@ const TYPE = new RegExp(`^# TYPE (${NAME}) (counter|gauge)$`);
 const SAMPLE = new RegExp(`^(${NAME})(\\{[a-z]+="[^"\\\\]*"\\})? (\\d+)$`);
 
 /**
- * Reads the text format of Prometheus, version 0.0.4, as far as a server of ours uses it: each metric has its
- * HELP, its TYPE and its samples, in this order and in one place. Gives the samples by name and labels.
+ * Parses the subset of the Prometheus 0.0.4 text format that the server emits: HELP, TYPE and
+ * samples, in that order for each metric. Returns the samples keyed by name and labels.
  *
- * @throws Error for the first line that breaks a rule.
+ * @throws Error on the first invalid line.
  */
 export function parsePrometheus(text: string): Map<string, number> {
   if (!text.endsWith('\n')) throw new Error('the last line has no end');

@@ -17,11 +17,11 @@ const MESSAGES: readonly ServerMessage[] = [
   { type: 'pong' },
 ];
 
-test.each(MESSAGES)('S8: of a $type the client reads the known fields and no others', (message) => {
+test.each(MESSAGES)('S8: strips unknown fields from $type', (message) => {
   expect(parseServerMessage(JSON.stringify({ ...message, later: 1 }))).toEqual(message);
 });
 
-test.each(MESSAGES)('S8: a $type with a field of another type is none', (message) => {
+test.each(MESSAGES)('S8: rejects $type with a mistyped field', (message) => {
   for (const name of Object.keys(message))
     for (const wrong of [null, true, {}, [{}]])
       expect(parseServerMessage(JSON.stringify({ ...message, [name]: wrong }))).toBeUndefined();
@@ -36,6 +36,6 @@ test.each<readonly [string, object]>([
   ['no peer', { type: 'away', seq: 1 }],
   ['a list as its type', { type: ['ping'] }],
   ['a type that is a property of every object', { type: 'toString' }],
-])('S8, S10: a message with %s is none', (_, message) => {
+])('S8, S10: rejects a message with %s', (_, message) => {
   expect(parseServerMessage(JSON.stringify(message))).toBeUndefined();
 });

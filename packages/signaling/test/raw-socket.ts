@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { type ClientOptions, WebSocket } from 'ws';
 import type { Told } from './hub-driver.ts';
 
-/** A WebSocket that keeps what it was told: a client without any manners of its own. */
+/** A bare WebSocket that records incoming messages and does nothing automatically. */
 export class RawSocket {
   readonly socket: WebSocket;
   readonly told: Told[] = [];
@@ -11,14 +11,14 @@ export class RawSocket {
   closeReason = '';
   #wake: () => void = () => undefined;
 
-  /** With `isFrameEnough` it is closed when the server says so, without waiting for the end of the connection. */
+  /** With `isFrameEnough`, a close frame counts as closed, without waiting for TCP to end. */
   constructor(url: string, options: ClientOptions = {}, { isFrameEnough = false } = {}) {
     this.socket = new WebSocket(url, 'doyen.signal.v1', options);
     this.socket.on('message', (data) => {
       this.told.push(JSON.parse(data.toString()) as Told);
       this.#wake();
     });
-    // The close that follows tells all that the tests want to know.
+    // Tests only need the close event that follows.
     this.socket.on('error', () => this.#wake());
     this.closed = new Promise((resolve) => {
       const end = (code: number, reason: Buffer): void => {
@@ -34,7 +34,7 @@ export class RawSocket {
     this.socket.send(typeof message === 'string' ? message : JSON.stringify(message));
   }
 
-  /** The first message of a type, waiting for it if need be. */
+  /** Resolves with the first message of a type. */
   async heard(type: string, withinMs = 4_000): Promise<Told> {
     const end = performance.now() + withinMs;
     for (;;) {
@@ -52,7 +52,7 @@ export class RawSocket {
     }
   }
 
-  /** Waits for the welcome, says hello, and gives the `ready`. */
+  /** Completes the handshake and returns the `ready` message. */
   async enter(hello: Record<string, string> = {}): Promise<Told> {
     await this.heard('welcome');
     this.say({ type: 'hello', ...hello });
@@ -60,10 +60,10 @@ export class RawSocket {
   }
 }
 
-/** What reads the frames, and has read the last one when it concludes. */
+/** The frame parser inside `ws`, which emits `conclude` on a close frame. */
 const receiverOf = (socket: WebSocket): EventEmitter => Reflect.get(socket, '_receiver');
 
-/** Sends raw bytes to a port and gives everything that came back until the end. */
+/** Sends raw bytes to a port and returns the full response. */
 export function rawExchange(port: number, bytes: string | Uint8Array): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(bytes));
@@ -76,7 +76,7 @@ export function rawExchange(port: number, bytes: string | Uint8Array): Promise<s
   });
 }
 
-/** A request for a WebSocket, as bytes. */
+/** Builds a raw WebSocket upgrade request. */
 export function upgradeOf(path: string): string {
   return (
     `GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +

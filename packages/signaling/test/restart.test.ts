@@ -23,7 +23,7 @@ function connect(url: string, random = Math.random): SignalingClient {
   return client;
 }
 
-test('S4, S16: after a restart of the server all clients meet again without being asked', async () => {
+test('S4, S16: clients rediscover each other automatically after a server restart', async () => {
   const first = await start();
   const clients = Array.from({ length: 5 }, () => connect(first.url));
   await until(() => isWhole(clients));
@@ -39,7 +39,7 @@ test('S4, S16: after a restart of the server all clients meet again without bein
     for (const peer of peers.keys()) expect(ids.has(peer)).toBe(true);
 });
 
-test('S22: a server that is not there yet is found once it is', async () => {
+test('S22: connects to a server that starts later', async () => {
   const reserved = await start();
   await reserved.server.close();
   const client = connect(reserved.url, () => 0.05);

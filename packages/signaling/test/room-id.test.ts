@@ -16,7 +16,7 @@ test('S25: a room id is the SHA-256 of the prefixed cluster name', () => {
   );
 });
 
-test('S25: a digest is the one of Node, whatever the length of the text', () => {
+test('S25: sha256() matches node:crypto for any input length', () => {
   for (let length = 0; length <= 200; length += 1)
     expect(sha256('é'.repeat(length))).toBe(digestOfNode('é'.repeat(length)));
   fc.assert(
@@ -26,7 +26,7 @@ test('S25: a digest is the one of Node, whatever the length of the text', () => 
   );
 });
 
-test('S25: only 22 to 64 characters of base64url name a room', () => {
+test('S25: a room id must be 22 to 64 base64url characters', () => {
   for (const good of ['a'.repeat(22), 'Z_-9'.repeat(16)]) expect(isRoomId(good)).toBe(true);
   for (const bad of ['a'.repeat(21), 'a'.repeat(65), `${'a'.repeat(30)}/`, `${'a'.repeat(30)}\n`])
     expect(isRoomId(bad)).toBe(false);

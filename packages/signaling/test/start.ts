@@ -2,14 +2,14 @@ import { afterEach } from 'vitest';
 import { createSignalingServer, type SignalingServerOptions } from '../src/node/server.ts';
 import { RawSocket } from './raw-socket.ts';
 
-/** Has each test of a file begin with `start()`, and end whatever it has started, the last first. */
+/** Provides `start()`, and cleans up in reverse order after each test. */
 export function starting(room: string) {
   const undo: (() => unknown)[] = [];
   afterEach(async () => {
     for (const step of undo.splice(0).reverse()) await step();
   });
 
-  /** A server, and clients of one room. */
+  /** Starts a server and returns helpers for connecting to one room. */
   async function start(options: SignalingServerOptions = {}) {
     const server = createSignalingServer(options);
     undo.push(() => server.close());

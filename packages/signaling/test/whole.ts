@@ -1,6 +1,6 @@
 import type { SignalingClient } from '../src/index.ts';
 
-/** Whether each of these clients sees all others of them, and nobody else, in its room. */
+/** Whether every client sees exactly the other given clients. */
 export const isWhole = (clients: readonly SignalingClient[]): boolean =>
   clients.every(({ state, peer, peers }) => {
     const present = [...peers.values()].filter(({ away }) => !away).map((each) => each.peer);

@@ -2,7 +2,7 @@ import { transportContract } from '@doyen/core/testing';
 import { describe, it } from 'vitest';
 import { openRoom } from './room.ts';
 
-// The time-out is no measure: 16 MiB take a second here, and much longer on a busy machine.
+// The timeout is generous: 16 MiB normally takes a second, but much longer under load.
 transportContract({
   suite: {
     describe: (title, body) => describe(`webrtc: ${title}`, body),

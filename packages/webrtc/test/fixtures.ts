@@ -1,4 +1,4 @@
-/** A description of one data section, as Chromium writes it. */
+/** A data-only session description from Chromium. */
 export const SDP = [
   'v=0',
   'o=- 4421295942875754681 2 IN IP4 127.0.0.1',

@@ -5,9 +5,9 @@ import { encodeSignal, type Signal } from '../src/signal.ts';
 import { CANDIDATE, SDP } from './fixtures.ts';
 import { type End, exchange, openRoom, type Room, watchedRtc, watchedSockets } from './room.ts';
 
-// simple-peer ends a live connection on one junk object, one answer too many or one bad candidate.
-// Whoever can enter the room could so cut every link in it.
-describe('a hostile peer of the room', () => {
+// simple-peer destroys a live connection on junk input, a duplicate answer or a bad candidate.
+// Without filtering, anyone in the room could break every link.
+describe('a malicious peer in the room', () => {
   let room: Room;
   let raw: SignalingClient | undefined;
 
@@ -32,7 +32,7 @@ describe('a hostile peer of the room', () => {
     return client;
   }
 
-  /** Sends to everybody, and waits until the server has passed it all on. */
+  /** Sends to every peer and waits until the server has relayed everything. */
   async function attack(client: SignalingClient, texts: readonly string[]): Promise<void> {
     const self = client.peer as string;
     for (const peer of client.peers.keys()) for (const text of texts) client.send(peer, text);
@@ -58,7 +58,7 @@ describe('a hostile peer of the room', () => {
     ];
   });
 
-  it('W1: junk does not hurt a live link', async () => {
+  it('W1: junk does not affect a live link', async () => {
     const [a, b] = await room.pair();
     const client = await enter();
     const junk = ['', 'x', 'null', '[]', '{}', '{"sdp":1}', '{"type":"offer","sdp":"v=0"}'];
@@ -73,37 +73,34 @@ describe('a hostile peer of the room', () => {
     expectUnharmed(a, b);
   });
 
-  it('W1: signals of a stranger do not hurt a live link', async () => {
+  it('W1: third-party signals do not affect a live link', async () => {
     const [a, b] = await room.pair();
     await attack(await enter(), FORGED.map(encodeSignal));
     await exchange(a, b);
     expectUnharmed(a, b);
   });
 
-  it.each(['a', 'b'])(
-    'W1: signals of one who claims to be %s do not hurt its link',
-    async (victim) => {
-      const [a, b] = await room.pair();
-      const client = await enter(JSON.stringify({ id: victim, instance: victim }));
-      await attack(client, FORGED.map(encodeSignal));
-      await exchange(a, b);
-      expectUnharmed(a, b);
-    },
-  );
+  it.each(['a', 'b'])('W1: signals that impersonate %s do not affect its link', async (victim) => {
+    const [a, b] = await room.pair();
+    const client = await enter(JSON.stringify({ id: victim, instance: victim }));
+    await attack(client, FORGED.map(encodeSignal));
+    await exchange(a, b);
+    expectUnharmed(a, b);
+  });
 
-  it('W1: every signal of both ends, sent again over a live link, does not hurt it', async () => {
+  it('W1: replaying every signal does not affect a live link', async () => {
     const [ofA, ofB] = [watchedSockets(), watchedSockets()];
     const [a, b] = await room.pair({ WebSocket: ofA.WebSocket }, { WebSocket: ofB.WebSocket });
     expect(ofA.signals.length).toBeGreaterThan(0);
     expect(ofB.signals.length).toBeGreaterThan(0);
     for (const { resend } of [ofA, ofB, ofA, ofB]) resend();
-    // Signals are passed on in order: what comes after them says that they have come.
+    // Signals are relayed in order, so a later message confirms their delivery.
     await enter();
     await exchange(a, b);
     expectUnharmed(a, b);
   });
 
-  it('W1: an end that sends every signal twice, at once, gets its link', async () => {
+  it('W1: a peer that duplicates every signal still connects', async () => {
     class Doubling extends WebSocket {
       override send(data: string): void {
         super.send(data);
@@ -115,7 +112,7 @@ describe('a hostile peer of the room', () => {
     expectUnharmed(a, b);
   });
 
-  it('W5: a peer that comes and goes again and again does not use up the connections of a browser', async () => {
+  it("W5: peer churn does not exhaust the browser's connections", async () => {
     const { connections, rtc } = watchedRtc();
     const b = room.start('b', { rtc, maxLinks: 2 });
     for (let round = 0; round < 8; round += 1) {
@@ -127,7 +124,7 @@ describe('a hostile peer of the room', () => {
     expect(connections.length).toBe(4);
   });
 
-  it('W1: a peer that never answers holds up discovery only while it is there', async () => {
+  it('W1: an unresponsive peer delays discovery only while it is in the room', async () => {
     const client = await enter(JSON.stringify({ id: 'mute', instance: 'mute' }));
     const a = room.start('a');
     await a.until('one pending', () => a.recorder.of('discovery').at(-1)?.pending === 1);

@@ -13,7 +13,7 @@ describe('links', () => {
 
   afterEach(() => room.close());
 
-  it('W2: two simultaneous joins give exactly one link, and make one connection each, ten times', async () => {
+  it('W2: two simultaneous joins create exactly one link, with one connection per end', async () => {
     for (let round = 0; round < 10; round += 1) {
       const [rtcA, rtcB] = [watchedRtc(), watchedRtc()];
       const [one, two] = [`a${round}`, `b${round}`];
@@ -26,7 +26,7 @@ describe('links', () => {
     }
   });
 
-  it('W2: five that join at once form a full mesh of ten links', async () => {
+  it('W2: five simultaneous joins form a full mesh of ten links', async () => {
     const ends = ['a', 'b', 'c', 'd', 'e'].map((id) => room.start(id));
     await Promise.all(ends.map((end) => end.untilLinks(4)));
     expect(ends.map(({ recorder }) => recorder.of('linkUp').length)).toEqual([4, 4, 4, 4, 4]);
@@ -36,7 +36,7 @@ describe('links', () => {
     }
   });
 
-  it('W2: the greater instance offers, whichever came first', async () => {
+  it('W2: the greater instance offers, regardless of join order', async () => {
     for (const order of [
       ['a', 'b'],
       ['b', 'a'],
@@ -54,7 +54,7 @@ describe('links', () => {
     }
   });
 
-  it('W1: a link costs each end few signals, since candidates go together', async () => {
+  it('W1: batches candidates into a few signals', async () => {
     const [ofA, ofB] = [watchedSockets(), watchedSockets()];
     await room.pair({ WebSocket: ofA.WebSocket }, { WebSocket: ofB.WebSocket });
     // The description, the first candidates, and up to two batches.
@@ -73,7 +73,7 @@ describe('links', () => {
     expect(lengths).toEqual([3, 5_000_000]);
   });
 
-  it('W3: more than a link can carry is refused, and what was accepted arrives in order', async () => {
+  it('W3: rejects messages under backpressure and delivers accepted ones in order', async () => {
     const [a, b] = await room.pair();
     let accepted = 0;
     for (let index = 0; index < 40; index += 1) {
@@ -115,7 +115,7 @@ describe('links', () => {
     expect(b.recorder.of('linkDown')[0]?.why).toBe('closed');
   });
 
-  it('W4: ICE that hears nothing is a hint, once, and the link goes on', async () => {
+  it('W4: an ICE disconnect emits one hint and keeps the link', async () => {
     const { rtc, connections, setIceState } = scriptedRtc();
     const [a, b] = await room.pair({ rtc });
     for (const state of ['disconnected', 'disconnected', 'connected']) {
@@ -126,7 +126,7 @@ describe('links', () => {
     await exchange(a, b);
   });
 
-  it('W5: a link that one end lost without the other noticing is replaced, under a new key', async () => {
+  it('W5: replaces a half-open link under a new key', async () => {
     const { rtc, connections } = watchedRtc();
     const [a, b] = await room.pair({ rtc });
     const [oldA, oldB] = [a.key, b.key];
@@ -136,7 +136,7 @@ describe('links', () => {
     await exchange(a, b);
   });
 
-  it('W5: an offer that gets lost is made anew when the other end calls', async () => {
+  it('W5: resends a lost offer when the peer calls', async () => {
     let lost = 0;
     class Lossy extends WebSocket {
       override send(data: string): void {
@@ -165,7 +165,7 @@ describe('links', () => {
     expect(hasCalled).toBe(true);
   });
 
-  it('W5: with the server gone, links carry on; with a new one, they stay and others can join', async () => {
+  it('W5: links survive a server outage, and new peers can join after a restart', async () => {
     const [a, b] = await room.pair();
     await room.stopServer();
     await a.until('the fault', () => a.faults.includes('signaling-unreachable'));
@@ -177,7 +177,7 @@ describe('links', () => {
     expect(a.faults).toEqual(['signaling-unreachable']);
   });
 
-  it('W5: without a server the transport says so once, tries on, and finds its peers later', async () => {
+  it('W5: reports an unreachable server once and keeps retrying until it finds its peers', async () => {
     await room.stopServer();
     const a = room.start('a');
     const b = room.start('b');
@@ -188,7 +188,7 @@ describe('links', () => {
     expect(a.faults).toEqual(['signaling-unreachable']);
   });
 
-  it('W5: a token that cannot be had is told, and asked for again', async () => {
+  it('W5: reports a token() failure and retries', async () => {
     let asked = 0;
     const token = () => {
       asked += 1;
@@ -203,7 +203,7 @@ describe('links', () => {
     await exchange(a, b);
   });
 
-  it('W5: a page whose origin is not allowed is told so', async () => {
+  it('W5: reports a disallowed origin', async () => {
     class Foreign extends WebSocket {
       constructor(url: string, protocol?: string) {
         super(url, protocol, { origin: 'https://elsewhere.example' });
@@ -215,13 +215,13 @@ describe('links', () => {
     expect(fault?.message).toContain('code 1008 (origin not allowed); not retrying');
   });
 
-  it('W5: an address without the path of the server is told with a hint', async () => {
+  it('W5: suggests /v1 when the URL lacks it', async () => {
     const a = room.start('a', { signaling: room.url.replace('/v1', '') });
     await a.until('the fault', () => a.faults.includes('signaling-unreachable'));
     expect(a.recorder.of('fault')[0]?.message).toContain('Is /v1 missing from the path?');
   });
 
-  it('W5: when a peer loses the server its links stay, and the other end hears that it is away', async () => {
+  it('W5: a peer that loses the server is reported away but keeps its links', async () => {
     const sockets = watchedSockets();
     const [a, b] = await room.pair({ WebSocket: sockets.WebSocket });
     sockets.sockets[0]?.terminate();
@@ -231,7 +231,7 @@ describe('links', () => {
     expect(b.recorder.of('linkUp').length).toBe(1);
   });
 
-  it('W5: at the limit of links no more are made, and it is said once', async () => {
+  it('W5: stops connecting at maxLinks and reports it once', async () => {
     const a = room.start('a', { maxLinks: 1 });
     const b = room.start('b');
     await a.untilLinks(1);
@@ -242,7 +242,7 @@ describe('links', () => {
     expect(a.faults).toEqual(['links-exhausted']);
   });
 
-  it('W5: a connection that the platform refuses is tried again', async () => {
+  it('W5: retries a connection that the platform refused', async () => {
     const { rtc } = watchedRtc();
     let refused = 0;
     class Scarce extends rtc.RTCPeerConnection {
@@ -259,7 +259,7 @@ describe('links', () => {
     await exchange(a, b);
   });
 
-  it('W5: ICE servers that cannot be had do not prevent links of one network', async () => {
+  it('W5: an iceServers() failure does not prevent local links', async () => {
     const iceServers = () => Promise.reject(new Error('no credentials'));
     const [a, b] = await room.pair({ iceServers });
     expect(a.faults).toEqual(['ice-servers-failed']);
@@ -290,7 +290,7 @@ describe('links', () => {
     expect(b.recorder.of('fault')[0]?.message).toContain('TURN');
   });
 
-  it('W5: a peer of the room to which no link comes up is told of, once, until one does', async () => {
+  it('W5: reports an unreachable peer once until it connects', async () => {
     const { rtc } = watchedRtc();
     let isBlocked = true;
     class Blocked extends rtc.RTCPeerConnection {
@@ -302,7 +302,7 @@ describe('links', () => {
     const blocked = { rtc: { ...rtc, RTCPeerConnection: Blocked } };
     const [a, b] = [room.start('a', blocked), room.start('b', blocked)];
     const isTold = ({ faults }: typeof a) => faults.includes('peer-unreachable');
-    // The one that offers sees its tries fail at once, the other when its time is up.
+    // The offerer fails immediately, while the answerer has to time out.
     await Promise.race([a, b].map((end) => end.until('the fault', () => isTold(end))));
     isBlocked = false;
     await Promise.all([a.untilLinks(1), b.untilLinks(1)]);

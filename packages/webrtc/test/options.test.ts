@@ -43,21 +43,21 @@ describe('options', () => {
       `${SECRET}, got a text that can be guessed`,
     ],
     [{ signaling, signalling: 1 }, TypeError, 'unknown option "signalling"'],
-  ])('W7: the wrong options %j are named', (options, type, message) => {
+  ])('W7: rejects the invalid options %j by name', (options, type, message) => {
     expect(refusalOf(() => webrtc(options as WebRtcOptions))).toEqual([
       type,
       expect.stringContaining(message),
     ]);
   });
 
-  it('W6: no secret that createSecret() makes is refused', () => {
+  it('W6: accepts every secret from createSecret()', () => {
     for (let count = 0; count < 1_000; count += 1) webrtc({ signaling, secret: createSecret() });
   });
 
   it.each<readonly [string, Partial<WebRtcOptions>]>([
     ['option rtc', { WebSocket }],
     ['option WebSocket', { rtc: wrtc }],
-  ])('W7: what the platform lacks is named with the %s that gives it', (name, options) => {
+  ])('W7: suggests the %s option when the platform lacks the API', (name, options) => {
     const platform = globalThis as { WebSocket?: unknown };
     const own = platform.WebSocket;
     platform.WebSocket = undefined;
@@ -75,7 +75,7 @@ describe('options', () => {
   });
 });
 
-/** What is thrown, by its class and its words. */
+/** Returns the class and message of the thrown error. */
 function refusalOf(act: () => unknown): [unknown, string] {
   try {
     act();

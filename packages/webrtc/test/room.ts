@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../src/index.ts';
 
-/** A signaling server and transports that meet on it, with WebRTC as Chromium has it. */
+/** A signaling server and its transports, using Chromium's WebRTC implementation. */
 export class Room {
   readonly cluster = 'room';
   #server: SignalingServer;
@@ -26,7 +26,7 @@ export class Room {
     return webrtc({ signaling: this.url, rtc: wrtc, WebSocket, ...options });
   }
 
-  /** A started transport. Of two instances the greater one offers. */
+  /** Starts a transport. The greater of two instances makes the offer. */
   start(id: string, { instance = id, ...options }: StartOptions = {}): End {
     const end = new End(this.transport(id, options), instance);
     const { signal } = new AbortController();
@@ -42,12 +42,12 @@ export class Room {
     return ends;
   }
 
-  /** The server goes, with every socket and all that it knew. */
+  /** Stops the server, dropping all sockets and state. */
   async stopServer(): Promise<void> {
     await this.#server.close({ spreadMs: 0 });
   }
 
-  /** A new server at the same address. */
+  /** Starts a new server at the same address. */
   async startServer(): Promise<void> {
     this.#server = createSignalingServer();
     await this.#server.listen({ port: this.#port });
@@ -67,7 +67,7 @@ export async function openRoom(): Promise<Room> {
   return new Room(server, port);
 }
 
-/** A transport with what it reported. */
+/** A transport and its recorded events. */
 export class End {
   readonly recorder = new Recorder();
   readonly transport: Transport;
@@ -130,7 +130,7 @@ export async function exchange(one: End, two: End): Promise<void> {
   }
 }
 
-/** WebRTC that remembers the connections that it made. */
+/** A WebRTC implementation that records its connections. */
 export function watchedRtc() {
   const connections: RTCPeerConnection[] = [];
   class Watched extends wrtc.RTCPeerConnection {
@@ -142,7 +142,7 @@ export function watchedRtc() {
   return { connections, rtc: { ...wrtc, RTCPeerConnection: Watched } };
 }
 
-/** The same, with an ICE state that a test can set: real networks take seconds to fail. */
+/** Also lets tests set the ICE state, because real networks take seconds to fail. */
 export function scriptedRtc() {
   const { connections, rtc } = watchedRtc();
   let iceState: string | undefined;
@@ -170,7 +170,7 @@ interface WatchedSockets {
   resend(): void;
 }
 
-/** WebSockets that remember the signals that they sent, and can send them again. */
+/** WebSockets that record outgoing signals and can replay them. */
 export function watchedSockets(): WatchedSockets {
   const sockets: WebSocket[] = [];
   const signals: string[] = [];

@@ -32,7 +32,7 @@ describe('a room with a secret', () => {
     await room.close();
   });
 
-  /** Takes a place in the private room, as somebody can who knows no more than its id. */
+  /** Joins the private room as an attacker who knows only its id. */
   async function enter(meta?: string): Promise<SignalingClient> {
     const { id } = new PrivateRoom(new SharedSecret(secret), room.cluster);
     const stranger = connectSignaling({
@@ -46,7 +46,7 @@ describe('a room with a secret', () => {
     return stranger;
   }
 
-  it('W6: nodes that know it link, and the server reads neither names nor signals', async () => {
+  it('W6: nodes with the secret connect, and the server cannot read names or signals', async () => {
     const { WebSocket, sockets, signals } = watchedSockets();
     const seen: string[] = [];
     class Watched extends WebSocket {
@@ -64,7 +64,7 @@ describe('a room with a secret', () => {
     expect(seen.join()).not.toMatch(/its-name|sdp|offer|candidate/);
   });
 
-  it('W6: a peer that another secret has led into the room gets no link, and is told of', async () => {
+  it('W6: rejects and reports a peer with a different secret', async () => {
     const signaling = server.url;
     const [a, b] = await room.pair({ secret, signaling }, { secret, signaling });
     const stranger = room.start('c', { secret: createSecret(), signaling });
@@ -78,7 +78,7 @@ describe('a room with a secret', () => {
     expect(stranger.links).toEqual([]);
   });
 
-  it('S18: signals sent again, late, to other nodes and in another order neither cut a link nor make one', async () => {
+  it('S18: replayed, delayed, redirected and reordered signals neither break nor create links', async () => {
     const signaling = server.url;
     const past: PassingSignal[] = [];
     server.tamper = (signal) => {
@@ -88,7 +88,7 @@ describe('a room with a secret', () => {
     };
     const ends = ['a', 'b', 'c'].map((id) => room.start(id, { secret, signaling }));
     await Promise.all(ends.map((end) => end.untilLinks(2)));
-    // A fourth node brings signals, and with them all the old ones, to nodes whose links are open.
+    // A fourth node's signals trigger a replay of all earlier ones to nodes with open links.
     const last = room.start('d', { secret, signaling });
     await last.untilLinks(3);
     for (const { recorder } of ends) {
@@ -97,7 +97,7 @@ describe('a room with a secret', () => {
     }
   });
 
-  it('S18: a call that the server holds back until there is a link brings no other one', async () => {
+  it('S18: a call delayed until after the link opens does not create another', async () => {
     const signaling = server.url;
     const routes = new Set<string>();
     server.tamper = (signal) => {
@@ -109,14 +109,14 @@ describe('a room with a secret', () => {
     const [a, b] = await room.pair({ secret, signaling }, { secret, signaling, rtc, WebSocket });
     const call = { kind: 'call', attempt: 1, from: 'a', to: 'b', seq: 0 } as const;
     const data = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(encodeSignal(call));
-    // The end that offers is the first that sends a signal.
+    // The offerer sends the first signal.
     const [, from] = routes;
     sockets[0]?.emit('message', JSON.stringify({ type: 'signal', from, data }), false);
     await exchange(a, b);
     expect(connections.length).toBe(1);
   });
 
-  it('S18: old offers to which the server gives a new sender do no harm to a link, and are no fault', async () => {
+  it('S18: old offers replayed under a new sender are silently ignored', async () => {
     const signaling = server.url;
     const offers: PassingSignal[] = [];
     server.tamper = (signal) => {
@@ -150,7 +150,7 @@ describe('a room with a secret', () => {
     expect(a.faults).toEqual([]);
   });
 
-  it('S18: an offer that comes late, and from a stranger, does not hold up a newer one', async () => {
+  it('S18: a late offer replayed by an attacker does not block a newer one', async () => {
     const signaling = server.url;
     const { WebSocket, sockets, signals } = watchedSockets();
     const meta = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(
@@ -159,7 +159,7 @@ describe('a room with a secret', () => {
     const { peer: from = '' } = await enter(meta);
     server.tamper = (offer) => {
       server.tamper = (signal) => [signal];
-      // The end that offers is told that its offer did not arrive, and so makes a newer one.
+      // Report the offer as undelivered, so that the offerer makes a new one.
       const { ref } = JSON.parse(signals[0] ?? '');
       const error = JSON.stringify({ type: 'error', code: 'no_such_peer', ref });
       sockets[0]?.emit('message', error, false);
@@ -170,7 +170,7 @@ describe('a room with a secret', () => {
     await a.until('a link', () => a.links.length === 1, 5_000);
   });
 
-  it('W5: a lost link comes back though strangers say of themselves what its ends said', async () => {
+  it('W5: a lost link recovers even if impostors copy both introductions', async () => {
     const { connections, rtc } = watchedRtc();
     const [, b] = await room.pair({ secret }, { secret, rtc });
     const { peers } = await enter();
@@ -190,14 +190,14 @@ function connect(
   peer.on('signal', (signal) => link.signal(signal as LinkSignal));
 }
 
-describe('a channel', () => {
+describe('channel binding', () => {
   const ends: { close(): unknown }[] = [];
 
   afterEach(() => {
     for (const end of ends.splice(0)) void end.close();
   });
 
-  /** A link that is to be bound by a secret, with what happened to it. */
+  /** Creates a link bound to a secret and records its events. */
   function open(self: string, knows: string | null) {
     const events: string[] = [];
     const signals: { receive?: (signal: LinkSignal) => void } = {};
@@ -235,7 +235,7 @@ describe('a channel', () => {
     return peer;
   }
 
-  /** A server that has put its own fingerprints into the signals, and passes on every byte. */
+  /** A man in the middle that substitutes its own fingerprints and relays every byte. */
   async function throughTheMiddle(knows: string | null) {
     const [a, b] = [open('a', knows), open('b', knows)];
     const [toA, toB] = [meet(true), meet(false)];
@@ -248,11 +248,11 @@ describe('a channel', () => {
     return [a.events, b.events];
   }
 
-  it('S17: a server that swaps fingerprints sits unseen in a link without a secret', async () => {
+  it('S17: without a secret, a man in the middle goes undetected', async () => {
     expect(await throughTheMiddle(null)).toEqual([['open'], ['open']]);
   });
 
-  it('S17: with a secret both ends find it out before the first message', async () => {
+  it('S17: with a secret, both ends detect a man in the middle before the first message', async () => {
     const refused = ['unproved', 'down'];
     expect(await throughTheMiddle(secret)).toEqual([refused, refused]);
   });
@@ -262,7 +262,7 @@ describe('a channel', () => {
     ['sends back the proof that it got', (proof: Uint8Array) => proof],
     ['sends a message first', () => Uint8Array.of(0, 1, 2)],
     ['sends half of a proof', (proof: Uint8Array) => proof.subarray(16)],
-  ])('W6: one whose other end %s does not open', async (_, answer) => {
+  ])('W6: the link does not open if the peer %s', async (_, answer) => {
     const { link, signals, events, settled } = open('a', secret);
     const attacker = meet(true);
     connect(link, attacker, signals);

@@ -8,7 +8,7 @@ import { CANDIDATE, SDP } from './fixtures.ts';
 const HEADER = { attempt: 7, from: 'b', to: 'a', seq: 0 };
 const OFFER: Signal = { ...HEADER, kind: 'offer', sdp: SDP };
 
-describe('the form of a signal', () => {
+describe('signal parsing', () => {
   it.each<Signal>([
     OFFER,
     { ...HEADER, kind: 'answer', sdp: SDP },
@@ -42,7 +42,7 @@ describe('the form of a signal', () => {
       JSON.stringify({ ...HEADER, v: 1, kind: 'ice', candidates: [CANDIDATE, { candidate: 'x' }] }),
     ],
     ['no text', 7],
-  ])('W1: a signal with %s is none', (_, data) => {
+  ])('W1: rejects a signal with %s', (_, data) => {
     expect(parseSignal(data)).toBeNull();
   });
 
@@ -51,7 +51,7 @@ describe('the form of a signal', () => {
     'candidate:0 1 UDP 2122252543 5c3a61d1-0ac9-4b4b-8d46-c2a8d2f2c3f7.local 44323 typ host',
     'candidate:842163049 1 udp 1677729535 203.0.113.7 46154 typ srflx raddr 0.0.0.0 rport 0 generation 0 ufrag a+/b network-cost 999',
     'candidate:1 1 tcp 1518280447 fd00::2 9 typ host tcptype active generation 0',
-  ])('W1: a candidate as browsers write it passes: %s', (candidate) => {
+  ])('W1: accepts a browser candidate: %s', (candidate) => {
     expect(parseCandidate({ candidate, sdpMid: '0', sdpMLineIndex: 0 })).not.toBeNull();
   });
 
@@ -62,11 +62,11 @@ describe('the form of a signal', () => {
     'candidate:1 9 udp 2122252543 192.0.2.2 44323 typ host',
     'candidate:1 1 udp x 192.0.2.2 44323 typ host',
     `candidate:1 1 udp 1 192.0.2.2 44323 typ host ${'x'.repeat(600)}`,
-  ])('W1: anything else is no candidate: %j', (candidate) => {
+  ])('W1: rejects an invalid candidate: %j', (candidate) => {
     expect(parseCandidate({ candidate, sdpMid: '0', sdpMLineIndex: 0 })).toBeNull();
   });
 
-  it('W1: no text whatever throws, or passes as a signal with fields of another type', () => {
+  it('W1: arbitrary input never throws or yields mistyped fields', () => {
     const field = fc.oneof(
       fc.jsonValue(),
       fc.constantFrom('a', 0, 'ice', 'offer', SDP, [CANDIDATE]),
@@ -82,7 +82,7 @@ describe('the form of a signal', () => {
   });
 });
 
-describe('the gate before the connection', () => {
+describe('signal filtering', () => {
   function gate(isOffer: boolean) {
     const reached: string[] = [];
     const link = { signal: ({ type }: LinkSignal) => reached.push(type) } as unknown as Link;
@@ -119,14 +119,14 @@ describe('the gate before the connection', () => {
     expect(reached).toEqual([]);
   });
 
-  it('W1: duplicates, late ones and second descriptions do not reach the connection', () => {
+  it('W1: drops duplicates, late signals and second descriptions', () => {
     const { attempt, reached } = gate(true);
     const signals = [answer, answer, ice(2), ice(2), ice(1), { ...answer, seq: 3 }];
     for (const signal of signals) attempt.receive('r', signal);
     expect(reached).toEqual(['answer', 'candidate']);
   });
 
-  it('W1: nothing reaches a connection whose set-up is over', () => {
+  it('W1: drops all signals once the attempt has ended', () => {
     const { attempt, reached } = gate(true);
     attempt.receive('r', answer);
     attempt.end();
@@ -134,7 +134,7 @@ describe('the gate before the connection', () => {
     expect(reached).toEqual(['answer']);
   });
 
-  it('W1: candidates without end do not reach the connection', () => {
+  it('W1: limits the number of remote candidates', () => {
     const { attempt, reached } = gate(true);
     attempt.receive('r', answer);
     for (let seq = 1; seq < 1_000; seq += 1) attempt.receive('r', ice(seq));

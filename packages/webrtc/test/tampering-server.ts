@@ -9,11 +9,11 @@ export interface PassingSignal {
   readonly data: string;
 }
 
-/** Stands between nodes and an honest signaling server, and does what a hostile one could. */
+/** A proxy in front of a real signaling server that simulates a malicious one. */
 export class TamperingServer {
-  /** Path of the room into which all nodes are led: the one for which the first has asked. */
+  /** Every node is redirected to the room that the first one requested. */
   #room: string | undefined;
-  /** Gives what a node gets instead of a signal. */
+  /** Returns the signals to deliver in place of the original. */
   tamper: (signal: PassingSignal) => readonly PassingSignal[] = (signal) => [signal];
   readonly #server: WebSocketServer;
 

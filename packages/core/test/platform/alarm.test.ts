@@ -30,7 +30,7 @@ class FakeWorker {
     this.isTerminated = true;
   }
 
-  /** Answers everything, as if all the time had passed. */
+  /** Fires every requested timer immediately. */
   fireAll(): void {
     for (const [data] of this.requests.splice(0)) this.onmessage?.({ data });
   }
@@ -52,7 +52,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-test('W5: alarms of a hidden page are rung by a worker, also those set before', () => {
+test("W5: a worker fires a hidden page's alarms, including those set earlier", () => {
   const fired: string[] = [];
   new Alarm(() => fired.push('before'), 9_000);
   new Alarm(() => fired.push('cancelled'), 9_000).cancel();
@@ -71,7 +71,7 @@ test('W5: alarms of a hidden page are rung by a worker, also those set before', 
   expect(worker?.isTerminated).toBe(true);
 });
 
-test('W5: a page that may have no worker asks for one once, and keeps the time itself', () => {
+test('W5: alarms try a blocked worker once, then fall back to plain timers', () => {
   let fired = 0;
   page.show(false);
   new Alarm(() => (fired += 1), 1_000);

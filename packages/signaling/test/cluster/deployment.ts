@@ -22,7 +22,7 @@ const {
   logLevel: 'error',
 });
 
-/** One instance in a process of its own. */
+/** A server instance in a child process. */
 export class Instance {
   readonly url: string;
   readonly #child: ChildProcess;
@@ -32,13 +32,15 @@ export class Instance {
     this.#child = child;
   }
 
-  /** What `/readyz` answers. */
+  /** Fetches `/readyz`. */
   async readiness(): Promise<{ code: number; status: string; instances: number }> {
     const response = await fetch(`${this.url.replace('ws', 'http').replace('/v1', '')}/readyz`);
     return { code: response.status, ...(await response.json()) };
   }
 
-  /** `SIGTERM` asks the process to close. The other signals kill, pause or resume it, without its doing. */
+  /**
+   * `SIGTERM` requests a graceful shutdown. The other signals kill, pause or resume the process.
+   */
   async signal(name: 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Promise<void> {
     const exited = once(this.#child, 'exit');
     this.#child.kill(name);
@@ -46,10 +48,10 @@ export class Instance {
   }
 }
 
-/** Instances with a real broker, and clients that come to any of them. */
+/** Server instances on a real broker, with load-balanced clients. */
 export class Deployment {
   readonly broker: Broker;
-  /** The instances to which `connect()` brings clients in turn. */
+  /** The round-robin pool for `connect()`. */
   readonly instances: Instance[] = [];
   readonly #folder: string;
   readonly #children: ChildProcess[] = [];
@@ -84,7 +86,7 @@ export class Deployment {
     return instance;
   }
 
-  /** Brings no more clients to an instance. */
+  /** Takes an instance out of the pool. */
   remove(instance: Instance): void {
     this.instances.splice(this.instances.indexOf(instance), 1);
   }
@@ -101,7 +103,7 @@ export class Deployment {
     );
   }
 
-  /** A client that connects to the instance `at`; without `at`, to the next one at each attempt. */
+  /** Connects a client to `at`, or by default to the next instance on each attempt. */
   connect(room: string, at?: Instance): SignalingClient {
     const next = (): string => {
       this.#turn += 1;
@@ -125,5 +127,5 @@ export class Deployment {
   }
 }
 
-/** Stands for the next instance, as the address of a balancer does. */
+/** A placeholder for the load balancer's URL. */
 const ANY = 'ws://any.example/v1';

@@ -5,10 +5,10 @@ import { until } from '../once.ts';
 import { isWhole } from '../whole.ts';
 import { Deployment, type Instance } from './deployment.ts';
 
-// Real brokers and real processes, which are killed, paused and started again. Each test has its own, and
-// mostly waits for them, so several tests run at a time.
+// These tests kill, pause and restart real brokers and processes. They share nothing and mostly
+// wait, so they run concurrently.
 
-/** Far longer than it takes, for busy machines. The tests in virtual time check how long it takes. */
+/** Generous, for busy machines. The virtual-time tests check the actual timing. */
 const WHOLE_MS = 30_000;
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -22,7 +22,7 @@ async function deploy(
   return deployment;
 }
 
-/** So many rooms that each instance holds some, with a client at every instance in each. */
+/** Creates enough rooms for every instance to own some, each with one client per instance. */
 async function fill(deployment: Deployment): Promise<SignalingClient[][]> {
   const rooms = Array.from({ length: 12 }, (_, index) => {
     const room = roomIdOf(`room ${index}`);
@@ -37,8 +37,8 @@ const twoAtEach = (deployment: Deployment, name: string): SignalingClient[] =>
     deployment.connect(roomIdOf(name), instance),
   );
 
-describe.each(['redis', 'ioredis', 'nats'] as const)('with the client %s', (client) => {
-  test.concurrent('S5, S13: without the broker each instance goes on alone, and with it rooms are one again', async (context) => {
+describe.each(['redis', 'ioredis', 'nats'] as const)('with the %s client', (client) => {
+  test.concurrent('S5, S13: instances keep serving during a broker outage, and rooms merge afterward', async (context) => {
     const deployment = await deploy(context, client, 2);
     const rooms = await fill(deployment);
     await deployment.broker.kill();
@@ -52,7 +52,7 @@ describe.each(['redis', 'ioredis', 'nats'] as const)('with the client %s', (clie
     await deployment.agreed();
   });
 
-  test.concurrent('S14: deployments with different namespaces on one broker exchange nothing', async (context) => {
+  test.concurrent('S14: namespaces on the same broker are isolated', async (context) => {
     const deployment = await deploy(context, client, 1);
     const [ours] = deployment.instances as [Instance];
     const theirs = await deployment.add('another');
@@ -64,7 +64,7 @@ describe.each(['redis', 'ioredis', 'nats'] as const)('with the client %s', (clie
   });
 });
 
-test.concurrent('S5, S6: when an instance crashes, its rooms and its clients are whole again at the others', async (context) => {
+test.concurrent('S5, S6: rooms and clients fail over when an instance crashes', async (context) => {
   const deployment = await deploy(context, 'redis', 3);
   const rooms = await fill(deployment);
   const [victim] = deployment.instances as [Instance];
@@ -73,7 +73,7 @@ test.concurrent('S5, S6: when an instance crashes, its rooms and its clients are
   await until(() => rooms.every(isWhole), WHOLE_MS);
 });
 
-test.concurrent('S5: an instance that stood still is given up by the others, and joins them when it goes on', async (context) => {
+test.concurrent('S5: a paused instance is dropped, and rejoins when it resumes', async (context) => {
   const deployment = await deploy(context, 'redis', 2);
   const rooms = await fill(deployment);
   const [sleeper, other] = deployment.instances as [Instance, Instance];
@@ -84,7 +84,7 @@ test.concurrent('S5: an instance that stood still is given up by the others, and
   await until(() => rooms.every(isWhole), WHOLE_MS);
 });
 
-test.concurrent('S16: instances can be replaced one after another while clients stay together', async (context) => {
+test.concurrent('S16: a rolling restart keeps clients together', async (context) => {
   const deployment = await deploy(context, 'redis', 2);
   const rooms = await fill(deployment);
   for (const old of [...deployment.instances]) {
@@ -96,7 +96,7 @@ test.concurrent('S16: instances can be replaced one after another while clients 
   }
 });
 
-test.concurrent('S8: garbage on the channels of a real broker parts nobody', async (context) => {
+test.concurrent('S8: garbage on a real broker does not separate clients', async (context) => {
   const deployment = await deploy(context, 'redis', 2);
   const rooms = await fill(deployment);
   const rogue = await deployment.broker.backplane();
@@ -107,8 +107,8 @@ test.concurrent('S8: garbage on the channels of a real broker parts nobody', asy
   await until(() => beats.length >= 4);
   listening.abort();
   for (const beat of beats.slice(0, 4)) {
-    // Publishes each beat again, whole and cut short, and junk: to all instances, and to the sender of the
-    // beat.
+    // Replays each heartbeat, intact and truncated, along with junk, to all instances and to its
+    // sender.
     const { from } = JSON.parse(beat);
     for (const text of [beat, beat.slice(0, -9), '', '{"type":"open"}', '\0'.repeat(2_000_000)])
       for (const to of ['all', from]) await rogue.publish(`${channel}.${to}`, text);

@@ -11,16 +11,13 @@ interface Waiting {
   readonly text: string;
 }
 
-/** A broker whose faults tests decide. Nothing arrives before `deliver()`. */
+/** A broker with injectable faults. Nothing arrives until `deliver()` is called. */
 export class FakeBroker {
-  /** While the broker is down, all that instances publish is lost. */
+  /** While set, published messages are lost. */
   isDown = false;
-  /**
-   * How often the broker delivers each of the next texts that are for one instance; it delivers later ones
-   * once.
-   */
+  /** How many times to deliver each upcoming unicast message. Later ones are delivered once. */
   copies: readonly number[] = [];
-  /** All that was published, so that tests can publish it again. */
+  /** Every published message, for replay. */
   readonly heard: { readonly channel: string; readonly text: string }[] = [];
   readonly #listeners = new Set<Listener>();
   readonly #paused = new Set<string>();
@@ -50,7 +47,7 @@ export class FakeBroker {
         for (let i = 0; i < copies; i += 1) this.#waiting.push({ listener, text });
   }
 
-  /** Delivers all texts, and those that are published in answer, but none to paused instances. */
+  /** Delivers all messages and their responses, except to paused instances. */
   deliver(): void {
     for (let i = 0; i < 100_000; i += 1) {
       const index = this.#waiting.findIndex(({ listener }) => !this.isPaused(listener.owner));
@@ -65,7 +62,7 @@ export class FakeBroker {
     this.#paused.add(owner);
   }
 
-  /** Ends a pause. The next `deliver()` brings what was sent to the instance meanwhile. */
+  /** Resumes an instance. The next `deliver()` flushes its backlog. */
   wake(owner: string): void {
     this.#paused.delete(owner);
   }
@@ -74,7 +71,7 @@ export class FakeBroker {
     return this.#paused.has(owner);
   }
 
-  /** Drops the subscriptions of an instance, which then hears nothing. */
+  /** Silently drops an instance's subscriptions. */
   cut(owner: string): void {
     this.#paused.delete(owner);
     for (const listener of this.#listeners)

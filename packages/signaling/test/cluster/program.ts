@@ -1,4 +1,4 @@
-/** One instance in a process of its own, for tests that kill and pause it. */
+/** Runs one instance as a child process that tests can kill or pause. */
 import { createSignalingServer } from '../../src/node/server.ts';
 import { type ClientName, CONNECT } from '../hosts/backplanes.ts';
 

@@ -8,10 +8,9 @@ const seconds = fc.integer({ min: 1, max: 12 });
 const ROOMS = ['one', 'two', 'three', 'four'].map(roomIdOf);
 const room = fc.constantFrom(...ROOMS);
 
-/** How often the broker delivers each of the next messages. */
+/** How many times the broker delivers each upcoming message. */
 const copies = fc.array(fc.constantFrom(1, 1, 1, 0, 2), { maxLength: 12 });
 
-/** What befalls a deployment. */
 const fault = fc.oneof(
   fc.record({ type: fc.constant('enter' as const), room, copies }),
   fc.record({ type: fc.constant('wait' as const), seconds }),
@@ -49,7 +48,7 @@ function play(simulation: Simulation, event: Fault): void {
   }
 }
 
-test('S5: whatever happened, after 16 s everybody sees exactly those who are in the room', () => {
+test('S5: presence converges within 16 s after any sequence of faults', () => {
   fc.assert(
     fc.property(fc.array(fault, { maxLength: 20 }), (events) => {
       const simulation = new Simulation(3);

@@ -6,7 +6,7 @@ import { type Instance, type Person, Simulation } from './simulation.ts';
 
 const ROOMS = Array.from({ length: 60 }, (_, index) => roomIdOf(`${index}`));
 
-/** Two instances, and a client at one of them in a room that the other holds. */
+/** Sets up two instances, with a client on one in a room that the other owns. */
 function apart() {
   const simulation = new Simulation(2);
   const [home, owner] = simulation.instances as [Instance, Instance];
@@ -16,7 +16,7 @@ function apart() {
   return { simulation, home, owner, room: person.room, person };
 }
 
-test('S5: all instances find the same owner, each owns its share, and only the rooms of one that goes move', () => {
+test("S5: room ownership is consistent and balanced, and only a departing instance's rooms move", () => {
   const simulation = new Simulation(3);
   const people = ROOMS.map((room) => simulation.enter(room));
   const rooms = simulation.instances.map((instance) => instance.hub.metrics().rooms);
@@ -31,7 +31,7 @@ test('S5: all instances find the same owner, each owns its share, and only the r
     if (!connected.has(person)) expect(person.closed).toEqual(moved.includes(person) ? [1012] : []);
 });
 
-test('S5: a lost message is noticed, and costs nobody but the clients of that link one return', () => {
+test('S5: a lost message causes one reconnect, and only for clients on that link', () => {
   const { simulation, owner, room, person } = apart();
   const neighbour = simulation.enter(room, owner);
   simulation.broker.copies = [0];
@@ -43,7 +43,7 @@ test('S5: a lost message is noticed, and costs nobody but the clients of that li
   expect(neighbour.closed).toEqual([]);
 });
 
-test('S3: what the broker brings twice arrives once', () => {
+test('S3: deduplicates broker messages', () => {
   const { simulation, home, owner, room, person } = apart();
   const neighbour = simulation.enter(room, owner);
   simulation.broker.copies = Array(20).fill(2);
@@ -55,7 +55,7 @@ test('S3: what the broker brings twice arrives once', () => {
   expect(person.closed).toEqual([]);
 });
 
-test('S11: a signal that is left out at one instance is told to its sender at another', () => {
+test('S11: reports a dropped signal to its sender on another instance', () => {
   const { simulation, owner, room, person } = apart();
   const neighbour = simulation.enter(room, owner);
   person.isSlow = true;
@@ -66,7 +66,7 @@ test('S11: a signal that is left out at one instance is told to its sender at an
   expect([person.signals, person.closed]).toEqual([[], []]);
 });
 
-test('S11: signals leave the broker room for what cannot wait, and their senders are told', () => {
+test('S11: sheds signals when the broker is backed up, and notifies their senders', () => {
   const { simulation, home, owner, room, person } = apart();
   const lengthOf = (flood: () => void): number => {
     simulation.broker.heard.length = 0;
@@ -89,7 +89,7 @@ test('S11: signals leave the broker room for what cannot wait, and their senders
   }
 });
 
-test('S29: the instance that holds a room logs why another one has closed a socket there', () => {
+test("S29: a room's owner logs why another instance closed a socket", () => {
   const { simulation, home, owner, person } = apart();
   const { peer, socket } = person;
   owner.log.length = 0;
@@ -100,7 +100,7 @@ test('S29: the instance that holds a room logs why another one has closed a sock
   expect({ ...event }).toEqual({ type: 'refused', peer, ...closing('slow reader') });
 });
 
-test('S6: the members of a crashed instance are away after four beats, and late messages do not bring them back', () => {
+test("S6: a crashed instance's members are away after four heartbeats, despite late messages", () => {
   const { simulation, home, owner, room, person } = apart();
   const neighbour = simulation.enter(room, owner);
   const { peer } = person;
@@ -109,7 +109,7 @@ test('S6: the members of a crashed instance are away after four beats, and late 
   const said = simulation.broker.heard.filter(({ text }) => text.includes(`"from":"${home.id}"`));
   simulation.kill(home);
   for (let i = 0; i < 40; i += 1) {
-    // The broker first repeats only the last message of the crashed instance, later all that it ever said.
+    // Replay the crashed instance's last message first, and later all of its messages.
     for (const { channel, text } of i < 4 ? said.slice(-1) : said)
       simulation.broker.publish(channel, text);
     simulation.pass(1);
@@ -120,7 +120,7 @@ test('S6: the members of a crashed instance are away after four beats, and late 
   expect(neighbour.closed).toEqual([]);
 });
 
-test('S6: what an instance said before its link began anew is void', () => {
+test('S6: ignores messages sent before a link reset', () => {
   const { simulation, home, owner, room } = apart();
   simulation.pass(1);
   const before = owner.hub.metrics();
@@ -137,7 +137,7 @@ test('S6: what an instance said before its link began anew is void', () => {
   expect(owner.hub.metrics().sockets).toBe(before.sockets + 1);
 });
 
-test('S13: without the backplane an instance goes on alone, says so, and tells the application once a minute', () => {
+test('S13: during a backplane outage, an instance keeps serving and reports it once per minute', () => {
   const { simulation, owner, home, room, person } = apart();
   const neighbour = simulation.enter(room, owner);
   simulation.broker.isDown = true;
@@ -154,7 +154,7 @@ test('S13: without the backplane an instance goes on alone, says so, and tells t
   expect(person.socket).toBeDefined();
 });
 
-test('S13: an instance whose subscriptions the broker has lost without a word subscribes again', () => {
+test('S13: resubscribes when the broker silently loses its subscriptions', () => {
   const { simulation, home } = apart();
   simulation.broker.cut(home.name);
   simulation.pass(5);
@@ -173,7 +173,7 @@ test('S16: when an instance is shut down, the others take over its rooms within 
   expect(friends[0]?.closed).toEqual([1012]);
 });
 
-test('S5: an instance that starts lets its clients wait until it has heard the others', () => {
+test('S5: a starting instance holds its clients until it has discovered the others', () => {
   const { simulation, room, person } = apart();
   const late = simulation.add();
   const newcomer = simulation.enter(room, late);
@@ -188,7 +188,7 @@ test('S5: an instance that starts lets its clients wait until it has heard the o
 
 const TYPES = 'beat leave remove open message closed verdict unsent send close'.split(' ');
 
-test('S8, S10: garbage on the channels throws nothing, costs nobody a socket, and is told once', () => {
+test('S8, S10: garbage on the backplane is reported once and disconnects no one', () => {
   const { simulation, home, owner, room } = apart();
   simulation.enter(room, owner);
   const channels = [...new Set(simulation.broker.heard.map(({ channel }) => channel))];
@@ -224,7 +224,7 @@ test('S8, S10: garbage on the channels throws nothing, costs nobody a socket, an
     ]);
 });
 
-test('S10: an instance knows 128 others, and says when there are more', () => {
+test('S10: tracks up to 128 other instances and reports any more', () => {
   const { simulation, home } = apart();
   const beat = { type: 'beat', number: 1, links: [] };
   const [channel = ''] = simulation.broker.heard.map((each) => each.channel);

@@ -11,7 +11,7 @@ import { FakeBroker } from './fake-broker.ts';
 
 const GIVE_UP_MS = 10_000;
 
-/** A client that comes back whenever its socket is closed, to another instance each time. */
+/** A client that reconnects to a different instance whenever its socket closes. */
 export class Person {
   readonly room: string;
   socket: Socket | undefined;
@@ -19,11 +19,10 @@ export class Person {
   resume: string | undefined;
   view = new View();
   readonly signals: string[] = [];
-  /** Errors that the server answered with. */
   readonly errors: ServerMessage[] = [];
-  /** Whether so much waits for its socket that signals are left out. */
+  /** Simulates a full send buffer, so that signals are dropped. */
   isSlow = false;
-  /** Codes with which its sockets were closed. */
+  /** The close codes received so far. */
   readonly closed: number[] = [];
 
   constructor(room: string) {
@@ -41,7 +40,7 @@ interface Socket {
   readonly openedAt: number;
 }
 
-/** One instance, without any network. */
+/** An in-memory server instance. */
 export class Instance {
   readonly name: string;
   readonly hub: SharedHub<Socket>;
@@ -155,14 +154,14 @@ export class Simulation {
     return instance;
   }
 
-  /** The instance crashes: it tells the other instances nothing, and its sockets are lost. */
+  /** Crashes an instance: its sockets are lost and the others are not notified. */
   kill(instance: Instance): void {
     this.instances.splice(this.instances.indexOf(instance), 1);
     this.broker.cut(instance.name);
     for (const { person } of instance.sockets) person.socket = undefined;
   }
 
-  /** The instance is shut down, and tells the others. */
+  /** Shuts an instance down gracefully. */
   close(instance: Instance): void {
     this.instances.splice(this.instances.indexOf(instance), 1);
     instance.apply(instance.hub.shutdown(0));
@@ -191,7 +190,7 @@ export class Simulation {
     return this.instances.filter(({ name }) => peers.some((peer) => peer.startsWith(`${name}-`)));
   }
 
-  /** Seconds pass: every instance that is awake sweeps, and clients without a socket come back. */
+  /** Advances time. Running instances sweep, and disconnected clients reconnect. */
   pass(seconds: number): void {
     for (let i = 0; i < seconds; i += 1) {
       this.now += 1_000;
@@ -205,9 +204,7 @@ export class Simulation {
     }
   }
 
-  /**
-   * Each client that does not see exactly the others of its room, with what it sees and what it should see.
-   */
+  /** Describes each client whose peer list is wrong. */
   get mistakes(): string[] {
     return this.people.flatMap((person) => {
       const others = this.people.filter((one) => one.room === person.room && one !== person);

@@ -5,22 +5,22 @@ import { type Backplane, natsBackplane, redisBackplane } from '../../src/node/se
 
 /** The address of a broker, and the namespace of the instances that share rooms there. */
 export interface Place {
-  /** A socket of Redis, or a port of NATS. */
+  /** A Redis socket path or a NATS port. */
   readonly at: string;
   readonly namespace: string;
 }
 
-/** A backplane, and how to end its connection. */
+/** A backplane and its cleanup function. */
 export interface Connected {
   readonly backplane: Backplane;
   end(): unknown;
 }
 
-/** Connects with each client library that is supported, set up as the documents say. */
+/** A connector for each supported client library, configured as documented. */
 export const CONNECT = {
   async redis({ at, namespace }) {
     const client = createClient({ socket: { path: at, tls: false } });
-    // The client reports each attempt to connect again.
+    // The client emits an error for every failed reconnect.
     client.on('error', () => undefined);
     await client.connect();
     return { backplane: redisBackplane({ client, namespace }), end: () => client.destroy() };

@@ -2,7 +2,7 @@ import { Broker as BrokerProgram } from '../../../../test-support/brokers/broker
 import type { Backplane } from '../../src/node/server.ts';
 import { type ClientName, CONNECT, type Connected } from './backplanes.ts';
 
-/** A real broker, and the connections of one kind of client to it. */
+/** A real broker and its connections from one client library. */
 export class Broker extends BrokerProgram {
   readonly client: ClientName;
   readonly #connected: Connected[] = [];
@@ -18,7 +18,7 @@ export class Broker extends BrokerProgram {
     this.client = client;
   }
 
-  /** Over a connection of its own, as each process has. */
+  /** Creates a backplane on a separate connection, as each process would. */
   async backplane(namespace = 'default'): Promise<Backplane> {
     const connected = await CONNECT[this.client]({ at: this.at, namespace });
     this.#connected.push(connected);

@@ -6,7 +6,10 @@ import { RawSocket } from '../raw-socket.ts';
 import type { Host } from './host.ts';
 import type { OptionsName } from './options.ts';
 
-/** The contract of all hosts of signaling. Each host has a test file of its own, so that they run side by side. */
+/**
+ * The contract for every signaling host. Each host has its own test file so that they run in
+ * parallel.
+ */
 export function signalingContract(startHost: () => Promise<Host>): void {
   let host: Host;
   let rooms = 0;
@@ -20,7 +23,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
   });
   afterAll(() => host.close());
 
-  /** A room that nobody has been in. */
+  /** Sets up an unused room. */
   async function start(options: OptionsName = 'none') {
     const url = await host.serve(options);
     rooms += 1;
@@ -40,7 +43,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     return { url, port, room, open, connect, metrics: () => host.metrics(url, room) };
   }
 
-  /** Two members, to see that the second lives whatever befalls the first. */
+  /** Joins two members, to check that the second is unaffected by what happens to the first. */
   async function pair(options?: OptionsName) {
     const running = await start(options);
     const hostile = running.open();
@@ -56,8 +59,8 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     return raw.closed;
   }
 
-  describe('what a socket may send', () => {
-    test('S8, S10: malformed messages get bad_message, the third closes 4400', async () => {
+  describe('input validation', () => {
+    test('S8, S10: malformed messages get bad_message, and the third closes with 4400', async () => {
       const { hostile, bystander } = await pair();
       hostile.say('not json');
       expect(await hostile.heard('error')).toEqual({ type: 'error', code: 'bad_message' });
@@ -68,14 +71,14 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(bystander.told.map(({ type }) => type)).toContain('away');
     });
 
-    test('S8, S10: a frame over 16 KiB closes 1009', async () => {
+    test('S8, S10: a frame over 16 KiB closes with 1009', async () => {
       const { hostile, bystander } = await pair();
       hostile.say('x'.repeat(16 * 1024 + 1));
       expect(await hostile.closed).toBe(1009);
       await expectAlive(bystander);
     });
 
-    test('S8, S10: a binary frame closes 1003', async () => {
+    test('S8, S10: a binary frame closes with 1003', async () => {
       const { hostile, bystander } = await pair();
       hostile.socket.send(Buffer.from('{"type":"ping"}'), { binary: true });
       expect(await hostile.closed).toBe(1003);
@@ -92,13 +95,13 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     });
   });
 
-  describe('sockets that say nothing', () => {
-    test('S10: without a hello a socket is closed 4408', async () => {
+  describe('idle sockets', () => {
+    test('S10: a socket that never sends hello is closed with 4408', async () => {
       const { open } = await start('hasty');
       expect(await open().closed).toBe(4408);
     });
 
-    test('S24: a silent member is asked for a sign of life, then closed 1001', async () => {
+    test('S24: a silent member is pinged, then closed with 1001', async () => {
       const { open } = await start('watchful');
       const silent = open();
       await silent.enter();
@@ -106,7 +109,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await silent.closed).toBe(1001);
     });
 
-    test('S24: a member that pings stays, and its peers are told nothing', async () => {
+    test('S24: pings keep a member connected and are invisible to its peers', async () => {
       const { open } = await start('watchful');
       const members = [open(), open()];
       for (const member of members) await member.enter();
@@ -121,7 +124,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
   });
 
   describe('presence', () => {
-    test('S7: a second socket with the token takes over, the first is closed 4409', async () => {
+    test('S7: resuming on a second socket closes the first with 4409', async () => {
       const { open } = await start();
       const watcher = open();
       await watcher.enter();
@@ -134,7 +137,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(watcher.told.map(({ type }) => type)).toEqual(['welcome', 'ready', 'joined']);
     });
 
-    test('S7: of many sockets racing with one token exactly one stays', async () => {
+    test('S7: exactly one of many sockets racing with the same token survives', async () => {
       const { metrics, open } = await start();
       const first = open();
       const ready = await first.enter();
@@ -149,19 +152,19 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await metrics()).toMatchObject({ sockets: 1, members: 1, away: 0 });
     });
 
-    test('S7: a token is dead once its owner was heard on the new socket, if only by a ping', async () => {
+    test('S7: any message on the resumed socket, even a ping, revokes the old token', async () => {
       const { open } = await start();
       const ready = await open().enter();
       const second = open();
       await second.enter({ resume: String(ready['resume']) });
-      // Clocks count whole milliseconds.
+      // Timestamps have millisecond resolution.
       await new Promise((resolve) => setTimeout(resolve, 10));
       await expectAlive(second);
       const thief = await open().enter({ resume: String(ready['resume']) });
       expect(thief['peer']).not.toBe(ready['peer']);
     });
 
-    test('S21: a socket cut off without a goodbye is away at once, and back when it resumes', async () => {
+    test('S21: a dropped member is away immediately, and back when it resumes', async () => {
       const { open } = await start();
       const watcher = open();
       await watcher.enter();
@@ -173,14 +176,14 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await watcher.heard('back')).toMatchObject({ peer: ready['peer'], seq: 3 });
     });
 
-    test('S21: whoever does not come back in time has left', async () => {
+    test('S21: a member that does not resume in time leaves', async () => {
       const { hostile: leaver, bystander } = await pair('forgetful');
       leaver.socket.terminate();
       await bystander.heard('away');
       expect(await bystander.heard('left')).toMatchObject({ reason: 'timeout', seq: 2 });
     });
 
-    test('S21: bye is told as left at once, and so is a close with 1000', async () => {
+    test('S21: bye or close code 1000 emits left immediately', async () => {
       const { hostile: leaver, bystander, open } = await pair();
       leaver.say({ type: 'bye' });
       expect(await bystander.heard('left')).toMatchObject({ reason: 'bye' });
@@ -210,7 +213,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       await until(async () => (await metrics()).sockets === 1);
     });
 
-    test('S7: a client whose socket is cut resumes under its id, and its peer sees away and back', async () => {
+    test('S7: a dropped client resumes with the same id, and its peer sees away and back', async () => {
       const { connect, metrics } = await start();
       const sockets: WebSocket[] = [];
       class Tracked extends WebSocket {
@@ -236,7 +239,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await metrics()).toMatchObject({ sockets: 2, members: 2, away: 0 });
     });
 
-    test('S9: after everybody has left nothing remains', async () => {
+    test('S9: no state remains after everyone leaves', async () => {
       const { hostile, bystander, metrics } = await pair('forgetful');
       hostile.say({ type: 'bye' });
       bystander.socket.terminate();
@@ -244,7 +247,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       await vi.waitFor(async () => expect(await metrics()).toMatchObject(none), { timeout: 5_000 });
     });
 
-    test('S10, S22: a full room is told, and entered when there is a place', async () => {
+    test('S10, S22: a client reports a full room and joins when a slot opens', async () => {
       const { open, connect } = await start('single');
       const holder = open();
       await holder.enter();
@@ -256,8 +259,8 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     });
   });
 
-  describe('who may connect', () => {
-    test('S23: an origin that is not listed is closed 1008, before a welcome', async () => {
+  describe('access control', () => {
+    test('S23: an unlisted origin is closed with 1008 before welcome', async () => {
       const { open } = await start('listed');
       const stranger = open({ origin: 'https://app.example.evil.example' });
       expect(await stranger.closed).toBe(1008);
@@ -266,19 +269,19 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       await open({ origin: 'https://app.example' }).enter();
     });
 
-    test('S23: without a list pages of the same host may connect, and only they', async () => {
+    test('S23: only same-host origins are allowed by default', async () => {
       const { open, port } = await start();
       await open({ origin: `http://127.0.0.1:${port}` }).enter();
       expect(await open({ origin: `http://127.0.0.1:${port + 1}` }).closed).toBe(1008);
       expect(await open({ origin: 'null' }).closed).toBe(1008);
     });
 
-    test('S23: with * every page may connect', async () => {
+    test('S23: * allows every origin', async () => {
       const { open } = await start('everywhere');
       await open({ origin: 'https://anywhere.example' }).enter();
     });
 
-    test('S12: authorize sees room, token, origin and address, and decides', async () => {
+    test('S12: authorize receives the room, token, origin and address, and controls access', async () => {
       const { open, room } = await start('guarded');
       const origin = 'https://app.example';
       await open({ origin }).enter({ token: 'good' });
@@ -289,13 +292,13 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await refused.heard('error')).toMatchObject({ code: 'unauthorized' });
     });
 
-    test('S10, S12: authorize may take its time, but not for ever', async () => {
+    test('S10, S12: authorize may be slow but eventually times out', async () => {
       const { open } = await start('slow');
       await open().enter({ token: '300' });
       expect(await refusalOf(open(), { token: '3000' })).toBe(1013);
     });
 
-    test('S22: a refused token fails for good, and says with which code', async () => {
+    test('S22: a rejected token fails permanently and exposes the close code', async () => {
       const { connect } = await start('guardedHere');
       const client = connect({ token: () => 'bad' });
       expect(await once(client, 'error')).toMatchObject({ code: 'unauthorized' });
@@ -303,14 +306,14 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(client.code).toBe(4401);
     });
 
-    test('S23: without an origin a token is required where there is somebody to check it', async () => {
+    test('S23: with authorize, a client without an origin needs a token', async () => {
       const { open } = await start('guardedHere');
       expect(await refusalOf(open())).toBe(4401);
       expect(await host.heard()).toEqual([]);
       await open().enter({ token: 'good' });
     });
 
-    test('S8, S12: hooks that throw refuse, are reported, and end nothing', async () => {
+    test('S8, S12: a throwing hook rejects the client and is reported without crashing the server', async () => {
       const { open } = await start('throwing');
       expect(await refusalOf(open(), { token: 'boom' })).toBe(4401);
       expect(await host.heard()).toEqual([['authorize', true]]);
@@ -318,7 +321,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await host.heard()).toEqual([['iceServers', true]]);
     });
 
-    test('S12: ICE servers are handed to whoever was let in', async () => {
+    test('S12: admitted clients receive the ICE servers', async () => {
       const iceServers = [{ urls: ['stun:stun.example'] }];
       for (const options of ['iceListed', 'iceAsked'] as const) {
         const { open } = await start(options);
@@ -326,14 +329,14 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       }
     });
 
-    test('S10: addresses of one IPv6 network, and of one proxy header, count as one', async () => {
+    test('S10: clients with the same IPv6 prefix or forwarded address share a limit', async () => {
       const { open } = await start('twoEach');
       await open({ 'x-address': '2001:db8:1:2::1' }).enter();
       await open({ 'x-address': '2001:db8:1:2:ffff::' }).enter();
       expect(await open({ 'x-address': '2001:db8:1:2::abc' }).closed).toBe(4429);
     });
 
-    test('S28: a member that the application removes is closed 4401, and cannot resume', async () => {
+    test('S28: a removed member is closed with 4401 and cannot resume', async () => {
       const { open, url, room } = await start('named');
       const watcher = open();
       await watcher.enter({ token: 'alice' });
@@ -348,7 +351,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       await expectAlive(watcher);
     });
 
-    test('S28: a client whose permission ends comes back with a fresh token, under its id', async () => {
+    test('S28: a client whose permission expires resumes with a fresh token and the same id', async () => {
       const { connect } = await start('named');
       const tokens = ['alice 1000', 'alice'];
       const client = connect({ token: () => tokens.shift() ?? 'alice' });
@@ -359,7 +362,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect([client.peer, tokens]).toEqual([peer, []]);
     });
 
-    test('S29: the log is told who comes, goes and is turned away, and names no address', async () => {
+    test('S29: logs joins, disconnects and rejections without addresses', async () => {
       const { open } = await start('logged');
       const [hostile, leaver] = [open(), open()];
       const [first, second] = [await hostile.enter(), await leaver.enter()];
@@ -381,7 +384,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       ]);
     });
 
-    test('S20: a session leaves nothing in the log', async () => {
+    test('S20: a session logs nothing by default', async () => {
       host.printed();
       const { hostile, bystander, peer } = await pair();
       hostile.say({ type: 'signal', to: peer, data: 'v=0 o=- secret' });
@@ -391,7 +394,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(host.printed()).toBe('');
     });
 
-    test('S25: a path that names no room is not found', async () => {
+    test('S25: responds with 404 to a path that is not a room', async () => {
       const { url, room } = await start();
       for (const path of ['/rooms/short', '', `/rooms/${room}/more`, `/rooms/${'x'.repeat(65)}`])
         expect(await statusOf(url + path)).toBe(404);
@@ -409,7 +412,7 @@ async function expectAlive(raw: RawSocket): Promise<void> {
   await raw.heard('pong');
 }
 
-/** The status with which an upgrade is refused. */
+/** Returns the HTTP status of a rejected upgrade. */
 function statusOf(url: string): Promise<number | undefined> {
   const socket = new WebSocket(url);
   return new Promise((resolve, reject) => {

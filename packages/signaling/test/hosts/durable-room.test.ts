@@ -5,8 +5,8 @@ import { RawSocket } from '../raw-socket.ts';
 import type { OptionsName } from './options.ts';
 import { startWorkerdHost, type WorkerdHost } from './workerd-host.ts';
 
-// The runtime puts an object to sleep 10 s after its last event: the alarm for a hello, after 5 s. The
-// next alarm comes after 27.5 s.
+// An object hibernates 10 s after its last event, which is the hello alarm at 5 s. The next alarm
+// is at 27.5 s.
 const ASLEEP_MS = 20_000;
 
 let host: WorkerdHost;
@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => host.close());
 
-/** Three members of a room; `tokens` are theirs. */
+/** Joins three members and records their resume tokens. */
 async function room(name: string, options: OptionsName = 'none') {
   const url = await host.serve(options);
   const id = roomIdOf(name);
@@ -36,7 +36,7 @@ async function room(name: string, options: OptionsName = 'none') {
 const seqs = ({ told }: RawSocket) =>
   told.filter(({ type }) => type !== 'signal').flatMap(({ seq }) => seq ?? []);
 
-test.concurrent('S15: an object that has slept knows its members, their numbers and who is away', async () => {
+test.concurrent('S15: members, sequence numbers and away status survive hibernation', async () => {
   const [signaled, left, resumed] = await Promise.all([
     room('signaled'),
     room('left'),
@@ -65,13 +65,14 @@ test.concurrent('S15: an object that has slept knows its members, their numbers 
   }
 });
 
-test.concurrent('S15, S24: pings wake no object, and count when it looks after quiet sockets', async () => {
+test.concurrent('S15, S24: pings do not wake an object but still count as activity', async () => {
   const { members, makes } = await room('pings', 'drowsy');
   const ping = setInterval(() => {
     for (const member of members) member.say({ type: 'ping' });
   }, 500);
   try {
-    // An object sleeps once it had no event for 10 s, so pings are no events to one that is made again.
+    // Hibernation takes 10 s without events, so a second construction shows that pings are not
+    // events.
     await vi.waitUntil(async () => (await makes()) === 2, { timeout: 35_000 });
     await new Promise((resolve) => setTimeout(resolve, 1_000));
   } finally {
@@ -81,7 +82,7 @@ test.concurrent('S15, S24: pings wake no object, and count when it looks after q
   expect([...types]).toEqual(['welcome', 'ready', 'joined', 'pong']);
 });
 
-test('S7, S15: members of a runtime that died come back under their ids', async () => {
+test('S7, S15: members resume with the same ids after a runtime crash', async () => {
   const { members, open, peers, tokens } = await room('killed');
   await host.restart();
   for (const { closed } of members) expect(await closed).toBe(1006);
@@ -98,14 +99,14 @@ test('S7, S15: members of a runtime that died come back under their ids', async 
   expect(await first.heard('back')).toMatchObject({ peer: peers[1] });
 });
 
-test('S9: an object that nobody needs has nothing stored', async () => {
+test('S9: an unused object clears its storage', async () => {
   const { members, metrics } = await room('emptied');
   for (const member of members) member.say({ type: 'bye' });
   const none = { members: 0, addresses: 0, stored: 0 };
   await vi.waitFor(async () => expect(await metrics()).toMatchObject(none), { timeout: 5_000 });
 });
 
-test('S10: a request that is no WebSocket, or says too much of itself, is refused', async () => {
+test('S10: rejects non-WebSocket requests and oversized headers', async () => {
   const url = `${await host.serve('none')}/rooms/${roomIdOf('refused')}`;
   expect((await fetch(url.replace('ws', 'http'))).status).toBe(426);
   const raw = new RawSocket(url, { headers: { origin: `https://${'x'.repeat(1_024)}` } });
@@ -113,11 +114,11 @@ test('S10: a request that is no WebSocket, or says too much of itself, is refuse
   expect(String(error)).toContain('431');
 });
 
-test('S8: broken frames end that socket and nothing else, broken UTF-8 is a bad message', async () => {
+test('S8: an invalid frame closes only its socket, and invalid UTF-8 is a bad message', async () => {
   const { members } = await room('broken');
   const [first, second, third] = members;
   const tcp = ({ socket }: RawSocket) => Reflect.get(socket, '_socket') as NodeJS.WritableStream;
-  // Reserved bits set in a masked text frame of no length.
+  // An empty masked text frame with the reserved bits set.
   tcp(first).write(Buffer.from([0xf1, 0x80, 0, 0, 0, 0]));
   expect(await first.closed).toBe(1002);
   // A masked text frame with the byte 0xff.

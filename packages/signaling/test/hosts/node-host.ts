@@ -8,7 +8,7 @@ import { heard, OPTIONS } from './options.ts';
 export const addressOf = ({ headers, socket }: IncomingMessage): string =>
   String(headers['x-address'] ?? socket.remoteAddress);
 
-/** A server in this process for each address. */
+/** Runs one in-process server per URL. */
 export async function startNode(): Promise<Host> {
   const servers = new Map<string, SignalingServer>();
   const spies = (['log', 'warn', 'error', 'info', 'debug'] as const).map((name) =>

@@ -1,17 +1,17 @@
 import type { AccessOptions, AuthorizeRequest } from '../../src/hub/access.ts';
 
-/** What the hooks below were told since the last look. */
+/** What the hooks below have received since this was last drained. */
 export const heard: unknown[] = [];
 
 const iceServers = [{ urls: ['stun:stun.example'] }];
 
-/** Options by name, for hosts that run elsewhere and cannot be handed any functions. */
+/** Named option sets, because functions cannot be passed to a host in another process. */
 export const OPTIONS = {
   none: {},
   slowRefill: { limits: { messagesPerSec: 1 } },
   hasty: { limits: { helloTimeoutMs: 500 } },
   watchful: { limits: { heartbeatMs: 500, idleTimeoutMs: 2_500 } },
-  /** Looks after quiet sockets every 12.5 s: between, there is time to sleep. */
+  /** Checks idle sockets every 12.5 s, which leaves time to hibernate. */
   drowsy: { limits: { heartbeatMs: 1_000, idleTimeoutMs: 14_000 } },
   forgetful: { limits: { resumeWindowMs: 500 } },
   single: { limits: { maxRoomPeers: 1 } },
@@ -33,7 +33,7 @@ export const OPTIONS = {
     iceServers: () => [{ urls: 5 as unknown as string }],
     onError: (error, where) => void heard.push([where, error instanceof Error]),
   },
-  /** A token says who comes, and for how many ms that holds. */
+  /** The token encodes the user and the permission's lifetime in milliseconds. */
   named: {
     authorize: ({ token }) => {
       const [user = '', validMs = 60_000] = String(token).split(' ');

@@ -14,8 +14,7 @@ import { addressOf, startNode } from './node-host.ts';
 import { OPTIONS, type OptionsName } from './options.ts';
 
 const INSTANCES = 3;
-// How many groups of instances start in advance, by their options. A group needs two seconds until its
-// instances have found each other, for which each test would wait.
+// How many groups to prestart per option set. Otherwise every test would wait 2 s for discovery.
 const GROUPS = { none: 14, others: 2 };
 
 /** Instances in this process that share their rooms over a real broker. */
@@ -53,7 +52,7 @@ export async function startShared(client: ClientName): Promise<Host> {
   };
 }
 
-/** Instances behind one address, which brings each client to the next of them. */
+/** Instances behind a round-robin load balancer. */
 class Group {
   readonly #front = createServer();
   readonly #servers: readonly SignalingServer[];
@@ -88,7 +87,7 @@ class Group {
     return sum as unknown as HubMetrics;
   }
 
-  /** Asks the next instance, which need not be the one that holds the room. */
+  /** Uses the next instance, which may not own the room. */
   async remove(who: Removal): Promise<void> {
     this.#turn += 1;
     await this.#servers[this.#turn % this.#servers.length]?.remove(who);
@@ -100,7 +99,7 @@ class Group {
   }
 }
 
-/** What `/readyz` answers. */
+/** Returns the `/readyz` response. */
 function readiness(server: SignalingServer): Record<string, unknown> {
   let body = '';
   const response = { writeHead: () => undefined, end: (text: string) => (body = text) };

@@ -8,10 +8,9 @@ import {
 } from '../../src/cloudflare/worker.ts';
 import { heard, OPTIONS, type OptionsName } from './options.ts';
 
-// The worker of the tests. Rooms with other options are objects of another class, and stand under
-// `/{options}/v1`.
+// The test worker. Each option set has its own Durable Object class, served at `/{options}/v1`.
 
-/** How often each object was made: again when it wakes. */
+/** How many times each object was constructed. Waking from hibernation counts. */
 const makes = new Map<string, number>();
 
 type Context = RoomContext & {
@@ -20,7 +19,7 @@ type Context = RoomContext & {
 };
 type Class = new (ctx: Context, env: unknown) => SignalingRoom;
 
-/** The class for some options. It tells its counts, too. */
+/** Creates the room class for an option set, with a metrics endpoint. */
 export function roomWith(options: OptionsName): Class {
   const address = ({ headers }: Request) =>
     headers.get('x-address') ?? headers.get('cf-connecting-ip') ?? '';
@@ -57,7 +56,7 @@ export default {
       return new Response();
     }
     url.pathname = rest.join('/');
-    // Cloudflare says so of every request.
+    // Cloudflare sets this header on every request.
     const headers = new Headers(request.headers);
     headers.set('cf-connecting-ip', '127.0.0.1');
     const forwarded = new Request(url, new Request(request, { headers }));

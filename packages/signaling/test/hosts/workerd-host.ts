@@ -6,16 +6,16 @@ import type { HubMetrics } from '../../src/hub/hub.ts';
 import type { Host } from './host.ts';
 import { OPTIONS } from './options.ts';
 
-/** Durable Objects in the runtime of Cloudflare. */
+/** Durable Objects running in workerd. */
 export interface WorkerdHost extends Host {
-  /** Also the id of the object of the room, and how many records it has stored. */
+  /** Also returns the object's id and its number of stored records. */
   metrics(
     url: string,
     room: string,
   ): Promise<HubMetrics & { readonly id: string; readonly stored: number }>;
-  /** How often the object was made, which does not wake it. */
+  /** Returns how many times the object was constructed, without waking it. */
   makes(id: string): Promise<number>;
-  /** Ends the runtime without a word, and starts it again with what was stored. */
+  /** Kills the runtime and restarts it with the same storage. */
   restart(): Promise<void>;
 }
 
@@ -29,7 +29,7 @@ export async function startWorkerdHost(): Promise<WorkerdHost> {
   const base = `127.0.0.1:${port}`;
   const ask = async (place: string) => (await fetch(`http://${base}/${place}`)).json() as never;
   return {
-    // It waits for the next event of the object, or for its sleep.
+    // workerd hangs up only on the object's next event or hibernation.
     isLateToHangUp: true,
     serve: async (options) => `ws://${base}/${options}/v1`,
     metrics: async (url, room) => ask(`${url.split('/')[3]}/metrics/${room}`),

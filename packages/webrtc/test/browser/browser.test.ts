@@ -25,7 +25,9 @@ declare const member: TestMember;
 
 const DETECTION = { heartbeatIntervalMs: 500, suspicionMs: 8_000, minLeaderSuspicionMs: 1_000 };
 
-/** As wrtc itself in some runs: it tells that its state has changed, and shows the old one. */
+/**
+ * Reproduces an intermittent wrtc bug: the change event fires while the old state is still visible.
+ */
 const HidingConnection = new Proxy(wrtc.RTCPeerConnection, {
   construct: (made, options) =>
     new Proxy(Reflect.construct(made, options) as RTCPeerConnection, {
@@ -66,7 +68,7 @@ describe('Chromium', () => {
       async ({ signaling, ...options }) => {
         const node = await page.join({ ...options, transport: page.webrtc({ signaling }) });
         page.nodes.push(node);
-        // The first leader stays leader, so the tests start the next node only when this one knows who leads.
+        // Wait for a leader before starting the next node, so that the first node always wins.
         await node.leadership.waitForLeader();
       },
       { id, startedAt, cluster, detection: DETECTION, signaling: site.signaling },
@@ -86,7 +88,7 @@ describe('Chromium', () => {
     return node;
   }
 
-  /** A Node process that joins; gives how to kill it. */
+  /** Joins from a Node process and returns a function that kills it. */
   async function startPeer(options: object): Promise<() => void> {
     const given = JSON.stringify({
       ...options,
@@ -141,14 +143,14 @@ describe('Chromium', () => {
       expect(next).toBeGreaterThan(epoch);
     });
 
-    it('W4: a page that goes away says goodbye: it has left, and is not suspected first', async () => {
+    it('W4: a page that unloads leaves cleanly without being suspected', async () => {
       const tab = await joinPage('tab', 1, 'goodbye');
       const node = await joinNode('node', 2, 'goodbye');
       await untilNode(node, 'tab', 2);
       const seen: string[] = [];
       node.addEventListener('membersuspect', () => seen.push('suspect'));
       node.addEventListener('memberleave', ({ reason }) => seen.push(reason));
-      // Not by closing the tab: on a busy machine Chromium may end it before its handlers have run.
+      // Navigate instead of closing: under load, Chromium may kill a tab before its handlers run.
       await tab.goto('about:blank');
       await untilNode(node, 'node', 1);
       await tab.close();
@@ -184,11 +186,11 @@ describe('Chromium', () => {
       expect(await countConnections()).toEqual(before);
     });
 
-    it('W4: a page in the back/forward cache has no links, and has them again when it is back', async () => {
+    it('W4: a page drops its links in the back/forward cache and reconnects when restored', async () => {
       const tab = await joinPage('tab', 1, 'cache');
       const node = await joinNode('node', 2, 'cache');
       await untilNode(node, 'tab', 2);
-      // A page under automation does not enter that cache: it is told that it does.
+      // Automated pages never enter the cache, so simulate its events.
       const tell = (type: string) =>
         tab.evaluate(
           (name) => dispatchEvent(new PageTransitionEvent(name, { persisted: true })),
@@ -206,7 +208,7 @@ describe('Chromium', () => {
       await tab.waitForFunction(() => page.nodes[0]?.members.length === 2);
     });
 
-    it('W5: with the signaling server gone, everything goes on', async () => {
+    it('W5: the cluster keeps working without the signaling server', async () => {
       const one = await joinPage('one', 1, 'alone');
       const two = await joinPage('two', 2, 'alone');
       const node = await joinNode('node', 3, 'alone');
@@ -224,7 +226,7 @@ describe('Chromium', () => {
       await untilLeader(late, 'two', 3);
     });
 
-    it('W3: 5 MB and an order of small messages cross between tabs on both lanes', async () => {
+    it('W3: tabs exchange 5 MB and ordered small messages on both lanes', async () => {
       const one = await joinPage('one', 1, 'bulk');
       const two = await joinPage('two', 2, 'bulk');
       await Promise.all([untilLeader(one, 'one', 2), untilLeader(two, 'one', 2)]);
@@ -266,13 +268,11 @@ describe('Chromium', () => {
     });
   });
 
-  // ICE takes 17 s to give a link up: the tests wait for it together, each with an `expect` of its own.
+  // ICE takes 17 s to fail, so these tests run concurrently, each with its own `expect`.
   describe.concurrent('crashed tabs', () => {
     afterAll(clear);
 
-    it('W4: a crashed tab says nothing, and is replaced before its link has ended', async ({
-      expect,
-    }) => {
+    it('W4: a crashed tab is replaced before its link fails', async ({ expect }) => {
       const tab = await joinPage('tab', 1, 'crash');
       const downs: string[] = [];
       const inner = webrtc({ signaling: site.signaling, rtc: wrtc, WebSocket });
@@ -298,7 +298,7 @@ describe('Chromium', () => {
       await untilNode(node, 'node', 1);
     });
 
-    it('W4: a crashed tab is away at once, and its link fails in the end, even if ICE hides it', async ({
+    it('W4: a crashed tab is away immediately, and its link eventually fails even if ICE hides it', async ({
       expect,
     }) => {
       const tab = await joinPage('tab', 1, 'hints');

@@ -5,9 +5,9 @@ import {
   type Tab,
 } from '../../../../test-support/browsers/lifecycle-chromium.ts';
 
-// What other tests rely on: that a tab really is what they have made of it.
+// Verifies that the fixture really puts tabs into the states that other tests rely on.
 
-describe('a tab of Chromium', () => {
+describe('a Chromium tab', () => {
   let chromium: Chromium;
 
   beforeAll(async () => {
@@ -18,7 +18,7 @@ describe('a tab of Chromium', () => {
 
   afterEach(() => chromium.closeTabs());
 
-  it('has timers once a minute when it was hidden for some seconds', async () => {
+  it('throttles timers to once a minute after a few seconds hidden', async () => {
     const tab = await openTicking(chromium);
     await tab.hide();
     await tab.until(() => performance.now() - ticking.lastMs > 3_000);
@@ -26,7 +26,7 @@ describe('a tab of Chromium', () => {
     await tab.until(() => performance.now() - ticking.lastMs < 500);
   });
 
-  it('runs nothing while it is frozen, and goes on when it is thawed', async () => {
+  it('runs nothing while frozen and continues when resumed', async () => {
     const tab = await openTicking(chromium);
     await expect(tab.freeze()).rejects.toThrow('hide it first');
     await tab.hide();
@@ -36,7 +36,7 @@ describe('a tab of Chromium', () => {
     await tab.until(() => ticking.events.at(-1) === 'resume');
   });
 
-  it('stops with its process, which is its own, and is killed', async () => {
+  it('has its own process, which can be paused and killed', async () => {
     const tab = await openTicking(chromium);
     const other = await openTicking(chromium);
     await tab.stop();
@@ -45,7 +45,7 @@ describe('a tab of Chromium', () => {
     expect(await isAnswered()).toBe('other answered');
     tab.resume();
     expect(await answered).toBe('answered');
-    // Resolves when the browser tells that the tab has crashed.
+    // Resolves when the browser reports the crash.
     await tab.kill();
     expect(await other.page.evaluate(() => 1)).toBe(1);
   });
@@ -53,7 +53,7 @@ describe('a tab of Chromium', () => {
 
 declare const ticking: { lastMs: number; events: string[] };
 
-/** A tab that writes down when its timers came last, and how its life goes. */
+/** Opens a tab that records its timer ticks and lifecycle events. */
 async function openTicking(chromium: Chromium): Promise<Tab> {
   const tab = await chromium.open('about:blank');
   await tab.page.evaluate(() => {

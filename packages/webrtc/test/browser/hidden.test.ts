@@ -14,15 +14,15 @@ import type { TestPage } from './app/main.ts';
 import { serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
-/** When a client of the page last asked for a token. */
+/** The times at which the page's client requested a token. */
 declare const triesMs: number[];
 
-/** The longest back-off, and one set-up. A timer of the page may come a minute late. */
+/** Covers the backoff and one connection setup. A throttled timer could be a minute late. */
 const REDIAL_MS = 10_000;
-/** The back-off, and the second that a page of some browsers rounds timers up to. */
+/** The backoff, plus the second that some browsers round timers up to. */
 const GAP_MS = 12_000;
 
-describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, () => {
+describe('a hidden tab with timers throttled to once a minute', { timeout: 150_000 }, () => {
   let chromium: Chromium;
   let site: Site;
   let one: Tab;
@@ -46,14 +46,14 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     expect(chromium.pageErrors.splice(0)).toEqual([]);
   });
 
-  /** A tab in which timers follow from one another, as in any that does something. */
+  /** Opens a tab with chained timers, like any active page. */
   async function openTicking(): Promise<Tab> {
     const tab = await chromium.open(site.origin);
     await tab.tick();
     return tab;
   }
 
-  /** A hidden tab, seen to be throttled. */
+  /** Opens a hidden tab and verifies that it is throttled. */
   async function openHidden(): Promise<Tab> {
     const tab = await openTicking();
     await tab.hide();
@@ -75,10 +75,10 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     return node;
   }
 
-  it('W5: two of them that lose their last link dial again within ten seconds', async () => {
+  it('W5: two hidden tabs reconnect within 10 s of losing their last link', async () => {
     await Promise.all([joinIn(one, 'one', 'pair'), joinIn(two, 'two', 'pair')]);
     await untilLinked(one, 'two');
-    // If a timer of the minute happens to help the first time, none is left for the second.
+    // Two rounds, because a throttled tick could coincide with one but not both.
     for (let round = 0; round < 2; round += 1) {
       await cut(one);
       await untilLinked(one, 'two', REDIAL_MS);
@@ -86,7 +86,7 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     }
   });
 
-  it('W5, S22: one that has lost the server too finds back to both', async () => {
+  it('W5, S22: reconnects to both the server and its peer', async () => {
     await joinIn(one, 'one', 'outage');
     const other = await joinNode('node', 'outage');
     await untilLinked(one, 'node');
@@ -97,8 +97,8 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     await expect.poll(() => linksOf(other)).toBe('node self,one direct');
   });
 
-  it('W5, S22: one whose tries all fail goes on at the pace of its back-off', async () => {
-    // In the room, and mute: nothing comes of it that could remind the tab.
+  it('W5, S22: keeps retrying on its backoff schedule', async () => {
+    // A silent peer, so that no incoming message can wake the tab.
     const mute = connectSignaling({
       url: site.signaling,
       room: roomIdOf('mute'),
@@ -107,7 +107,7 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     });
     try {
       await Promise.all([failToDial(one), failToEnter(two)]);
-      // Timers come once a minute from the sixth on that follows from timers alone.
+      // Intensive throttling starts with the sixth chained timer.
       await Promise.all([
         one.until(() => page.connections.dialsMs.length > 8, { withinMs: 120_000 }),
         two.until(() => triesMs.length > 8, { withinMs: 120_000 }),
@@ -121,7 +121,7 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     }
   });
 
-  /** The tab is the one that offers, and its browser gives it no connection. */
+  /** Makes the tab the offerer while its browser refuses new connections. */
   async function failToDial(tab: Tab): Promise<void> {
     await tab.page.evaluate((signaling) => {
       Object.assign(page.connections, { isRefused: true, dialsMs: [] });
@@ -139,13 +139,13 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
         tries.push(performance.now());
         throw new Error('no token');
       };
-      // Low, so that many tries do not take long.
+      // Keeps the backoff delays short.
       const random = () => 0.1;
       page.connectSignaling({ url, room: 'x'.repeat(22), random, token, signal: page.end.signal });
     }, site.signaling);
   }
 
-  it('W5: what a tab waited for when it was hidden comes in time', async () => {
+  it('W5: fires a timer on time that was set before the tab was hidden', async () => {
     const tab = await openTicking();
     await tab.page.evaluate(() => {
       const ring = () => Object.assign(globalThis, { hasRung: true });
@@ -159,15 +159,15 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
     await tab.until(() => 'hasRung' in globalThis, { withinMs: 15_000 });
   });
 
-  it('W5: one that may have no worker is called by the other end', async () => {
+  it("W5: reconnects at its peer's request if workers are blocked", async () => {
     await strict.page.evaluate(() => {
       const policy = document.createElement('meta');
       policy.httpEquiv = 'Content-Security-Policy';
       policy.content = "worker-src 'none'";
       document.head.append(policy);
     });
-    // Of two instances the greater offers: the tab, which would have to remember to do so. Both are drawn anew,
-    // since a node may have drawn one that hardly any tab exceeds.
+    // The tab needs the greater instance id so that it is the offerer. Regenerate both ids, because
+    // the node's may be too high to beat.
     let instance = '';
     do {
       await Promise.all([node?.leave(), leaveIn(strict)]);
@@ -182,7 +182,7 @@ describe('a hidden tab whose timers come once a minute', { timeout: 150_000 }, (
   });
 });
 
-/** Ends all connections of a tab, as a network does that changes under it. */
+/** Closes all of a tab's connections, as a network change would. */
 async function cut(tab: Tab): Promise<void> {
   await tab.page.evaluate(() => {
     for (const connection of page.connections.made) connection.close();

@@ -5,13 +5,12 @@ import { connectSignaling } from '@doyen/signaling';
 import { Recorder } from '../../../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../../../src/index.ts';
 
-/** What a test knows of the connections of a page. */
+/** Records the page's peer connections. */
 const connections = {
-  /** Those that were made. */
   made: [] as RTCPeerConnection[],
-  /** When one was asked for, made or not. */
+  /** The time of every attempt, successful or not. */
   dialsMs: [] as number[],
-  /** As where a browser gives no more. */
+  /** Simulates a browser that has run out of connections. */
   isRefused: false,
 };
 
@@ -39,7 +38,7 @@ async function startMember(cluster: string, id: string, options: WebRtcOptions) 
 
 export type TestMember = Awaited<ReturnType<typeof startMember>>;
 
-/** What tests do in a page. */
+/** The API that tests call inside the page. */
 const page = {
   join,
   /** Sets the global `member`. */
@@ -51,7 +50,7 @@ const page = {
   Alarm,
   Recorder,
   nodes: [] as DoyenNode[],
-  /** Ends what is not a node. */
+  /** Stops everything other than nodes. */
   end: new AbortController(),
   rtc: { RTCPeerConnection: RecordedConnection, RTCSessionDescription, RTCIceCandidate },
   connections,
