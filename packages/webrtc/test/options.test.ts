@@ -55,9 +55,9 @@ describe('options', () => {
   });
 
   it.each<readonly [string, Partial<WebRtcOptions>]>([
-    ['option rtc', { WebSocket }],
-    ['option WebSocket', { rtc: wrtc }],
-  ])('W7: suggests the %s option when the platform lacks the API', (name, options) => {
+    ['rtc option', { WebSocket }],
+    ['WebSocket option', { rtc: wrtc }],
+  ])('W7: suggests the %s when the platform lacks the API', (name, options) => {
     const platform = globalThis as { WebSocket?: unknown };
     const own = platform.WebSocket;
     platform.WebSocket = undefined;

@@ -216,7 +216,7 @@ describe('channel binding', () => {
           signal: (signal) => signals.receive?.(signal),
           open: () => note('open'),
           message: () => note('message'),
-          unproved: () => note('unproved'),
+          unauthenticated: () => note('unauthenticated'),
           stalled: () => undefined,
           unreachable: () => undefined,
           down: () => note('down'),
@@ -253,7 +253,7 @@ describe('channel binding', () => {
   });
 
   it('S17: with a secret, both ends detect a man in the middle before the first message', async () => {
-    const refused = ['unproved', 'down'];
+    const refused = ['unauthenticated', 'down'];
     expect(await throughTheMiddle(secret)).toEqual([refused, refused]);
   });
 
@@ -268,6 +268,6 @@ describe('channel binding', () => {
     connect(link, attacker, signals);
     attacker.on('data', (proof) => attacker.send(answer(proof)));
     await settled;
-    expect(events).toEqual(['unproved', 'down']);
+    expect(events).toEqual(['unauthenticated', 'down']);
   });
 });

@@ -3,10 +3,10 @@ import { Alarm } from '../../src/platform/worker-timer.ts';
 
 /** A page that a test hides and shows. */
 class Page extends EventTarget {
-  hidden = false;
+  visibilityState = 'visible';
 
   show(isShown: boolean): void {
-    this.hidden = !isShown;
+    this.visibilityState = isShown ? 'visible' : 'hidden';
     this.dispatchEvent(new Event('visibilitychange'));
   }
 }
