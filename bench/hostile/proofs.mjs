@@ -1,8 +1,9 @@
+import { SharedSecret } from '../../packages/core/dist/transport/proof.js';
 import { PrivateRoom } from '../../packages/webrtc/dist/private-room.js';
 import { description } from './descriptions.mjs';
 
 const PAIRS = 64;
-const room = new PrivateRoom('a secret that both ends know', 'bench');
+const room = new PrivateRoom(new SharedSecret('a secret that both ends know'), 'bench');
 
 /** Fuzzes the authentication proof that starts a private data channel. */
 export class ProofTarget {

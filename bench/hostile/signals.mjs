@@ -1,3 +1,4 @@
+import { SharedSecret } from '../../packages/core/dist/transport/proof.js';
 import { parseIntroduction } from '../../packages/webrtc/dist/introduction.js';
 import { PrivateRoom } from '../../packages/webrtc/dist/private-room.js';
 import { encodeSignal, parseSignal } from '../../packages/webrtc/dist/signal.js';
@@ -7,7 +8,7 @@ import { candidate, description } from './descriptions.mjs';
 const NONCE_LETTERS = 32;
 const SEALED = 256;
 
-const room = new PrivateRoom('a secret that all nodes of the room know', 'bench');
+const room = new PrivateRoom(new SharedSecret('a secret that all nodes of the room know'), 'bench');
 
 /** Encodes a signal or an introduction. */
 function textOf(message) {
