@@ -120,7 +120,10 @@ export class Machine {
     this.election.setIneligible('outnumbered', isIneligible);
     if (!isIneligible || !isDuplicate(view)) return;
     this.election.leave();
-    this.#enter('failed', { code: 'duplicate-id', message: 'this id is used by two nodes' });
+    this.#enter('failed', {
+      code: 'duplicate-id',
+      message: `Another node already uses the id "${view.options.id}". Give each node a unique id.`,
+    });
   }
 
   #enter(state: NodeState, error?: Failure): void {
@@ -245,7 +248,7 @@ export class Machine {
   /** Returns whether an epoch from the application is plausible, and emits a fault if not (E11). */
   checkEpoch(epoch: number, consequence: string): boolean {
     if (isPlausible(this.#view, epoch)) return true;
-    const message = `no cluster can have reached epoch ${epoch}: ${consequence}`;
+    const message = `Epoch ${epoch} is implausibly high: ${consequence}`;
     emit(this.#view, { type: 'fault', code: 'epoch-out-of-reach', message });
     return false;
   }

@@ -14,7 +14,7 @@ import {
 } from '../../src/machine/election/by-vote/voter-state.ts';
 
 describe('a config', () => {
-  it('Q9: who takes one enters the epoch that it was written in, and stands above it', () => {
+  it('Q9: advances its receiver to its epoch, so the next campaign is higher', () => {
     const config = { epoch: 4, version: 2, voters: votersOf('abc') };
     const fresh = createVoterState('c', 'c-1', blankRecord('c1'));
     const taken = stored(receiveConfig(fresh, 'group', config).voterState).voterState;
@@ -22,7 +22,7 @@ describe('a config', () => {
     expect(startCampaign(taken, 0).voterState.record.epoch).toBe(5);
   });
 
-  it('Q8, Q9: one of a higher epoch ends a term, one of its own epoch does not', () => {
+  it('Q8, Q9: ends a term only if it comes from a higher epoch', () => {
     const leader = leaderOf('a');
     const config = (epoch: number) => ({ epoch, version: 2, voters: votersOf('ab') });
     expect(receiveConfig(leader, 'group', config(1)).voterState).toBe(leader);
@@ -31,9 +31,9 @@ describe('a config', () => {
     expect(effects.map(({ type }) => type)).toEqual(['follow', 'store']);
   });
 
-  it('Q2: who is no voter in its own does not even elect itself', () => {
-    const stranger = ballotOf('b', configOf('a'));
-    const { voterState, effects } = stored(startCampaign(stranger, 0).voterState);
+  it('Q2: must list a candidate for its own vote to count', () => {
+    const nonVoter = voterStateOf('b', configOf('a'));
+    const { voterState, effects } = stored(startCampaign(nonVoter, 0).voterState);
     expect([voterState.role, voterState.grants, effects]).toEqual([
       'candidate',
       [],
@@ -54,14 +54,14 @@ describe('a config', () => {
     ],
     ['one more', votersOf('abcd'), null],
     ['one less', votersOf('ab'), null],
-  ])('Q9: the voters are changed by one at a time: %s', (_, voters, refusal) => {
+  ])('Q9: changes by one voter at a time: %s', (_, voters, refusal) => {
     const leader = leaderOf('abc');
     expect(refusalOf({ ...leader, holders: votersOf('ab') }, voters)).toBe(refusal);
     expect(refusalOf(leader, voters)).toBe(refusal ?? 'config-quorum');
   });
 });
 
-// A row: what each voter says, the candidate itself being the first that says yes.
+// One character per voter: yes, no or no response. The first yes is the candidate.
 describe('a tally', () => {
   it.each([
     ['y', 'won'],
@@ -77,7 +77,7 @@ describe('a tally', () => {
     ['yyny_ny', 'won'],
     ['yy_nynn', 'open'],
     ['yynynnn', 'lost'],
-    // One round of questions.
+    // A single round of requests.
     ['y__', 'open'],
     ['ynn', 'lost'],
     ['yyyyy', 'won'],
@@ -90,7 +90,7 @@ describe('a tally', () => {
     const voters = votersOf('abcdefg'.slice(0, answers.length));
     const self = voters[answers.indexOf('y')] as Voter;
     const config = { epoch: 0, version: 1, voters };
-    let voterState = stored(startCampaign(ballotOf(self.id, config), 0).voterState).voterState;
+    let voterState = stored(startCampaign(voterStateOf(self.id, config), 0).voterState).voterState;
     const about = { isPreVote: false, epoch: 1, permit: null, evidence: '', group: 'group' };
     const campaign = new Campaign(
       { type: 'request-vote', ...about, config, candidate: voterState.self },
@@ -99,7 +99,7 @@ describe('a tally', () => {
     for (const [index, voter] of voters.entries()) {
       if (voter === self || answers[index] === '_') continue;
       const vote = voteOf(voter.id, voterState, answers[index] === 'y' ? null : 'voted');
-      // What comes twice counts once.
+      // Duplicates count once.
       for (const answer of [vote, vote]) campaign.count(answer);
       voterState = receiveVote(receiveVote(voterState, vote).voterState, vote).voterState;
     }
@@ -110,7 +110,7 @@ describe('a tally', () => {
 
 function leaderOf(ids: string): VoterState {
   const candidate = stored(
-    startCampaign(ballotOf(ids.charAt(0), configOf(ids)), 0).voterState,
+    startCampaign(voterStateOf(ids.charAt(0), configOf(ids)), 0).voterState,
   ).voterState;
   const others = [...ids].slice(1);
   const elect = others.reduce(
@@ -120,7 +120,7 @@ function leaderOf(ids: string): VoterState {
   return stored(elect).voterState;
 }
 
-function ballotOf(id: string, config: VoterConfig): VoterState {
+function voterStateOf(id: string, config: VoterConfig): VoterState {
   return createVoterState(id, `${id}-1`, { ...blankRecord(`${id}1`), group: 'group', config });
 }
 

@@ -1,24 +1,24 @@
 import type { SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
 
-/** How large a world is, and what can happen in it. */
+/** The size of the model and the failures it includes. */
 export interface Bounds {
   readonly voters: number;
   readonly epochs: number;
-  /** Versions of the config, that of the founding being the first. */
+  /** The number of config versions, including the initial one. */
   readonly versions: number;
-  /** Whether the last voter may lose its storage, once; it comes back with a new one. */
+  /** Whether the last voter may lose its storage once and restart with a new one. */
   readonly hasLoss: boolean;
-  /** Whether there is a fence at which whoever leads may act at any time. */
+  /** Whether leaders may write through a fence at any time. */
   readonly hasFence: boolean;
-  /** Whether others may act while a voter writes; if not, the end of the write comes at once. */
+  /** Whether other voters can act during a write. Otherwise writes finish in the same step. */
   readonly hasOpenWrites: boolean;
-  /** Whether nobody crashes, ends a candidacy, or hears what was not said to it: far fewer states. */
+  /** Omits crashes, abandoned campaigns and gossip, which greatly reduces the state space. */
   readonly isCalm: boolean;
-  /** Whether states that differ only in the names of voters are one. */
+  /** Whether to merge states that differ only in voter names. */
   readonly hasSymmetry: boolean;
 }
 
-/** All that the rules are checked for in the long run. */
+/** The default bounds for a full run. */
 export const BOUNDS: Bounds = {
   voters: 3,
   epochs: 3,
@@ -30,13 +30,13 @@ export const BOUNDS: Bounds = {
   hasSymmetry: true,
 };
 
-/** What is watched: that no epoch is won twice, what a fence admits, what a disk holds. */
+/** The invariants: one winner per epoch, a monotonic fence, and monotonic persistent state. */
 export type Watch = 'wins' | 'fence' | 'disk';
 
 export const WATCHED: readonly Watch[] = ['wins', 'fence', 'disk'];
 
 export interface WorldOptions extends Partial<Bounds> {
-  /** @defaultValue those that are shipped */
+  /** @defaultValue the production rules */
   readonly rules?: SafetyRules;
   /** @defaultValue all */
   readonly watched?: readonly Watch[];

@@ -2,52 +2,51 @@ import { majorityOf } from '../../src/machine/election/by-vote/voter-config.ts';
 import { SAFETY_RULES, type SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
 import type { WorldOptions } from './bounds.ts';
 
-/** A rule that is taken away. */
+/** A safety rule that is disabled to produce a counterexample. */
 export interface BrokenRule {
-  /** The member of the rules that it takes. */
   readonly name: keyof SafetyRules;
-  /** When two lead in one epoch then. */
+  /** Describes what allows two leaders in one epoch. */
   readonly when: string;
-  /** The smallest world in which that is found. */
+  /** The smallest model that contains the counterexample. */
   readonly world: WorldOptions;
 }
 
 export const BROKEN_RULES: readonly BrokenRule[] = [
   broken('votesByConfig', 'a candidate with an older config gets votes', { votesByConfig: false }),
-  broken('needsHolders', 'a change does not wait until the config before it is held', {
+  broken('needsHolders', 'a change does not wait for the previous config to commit', {
     needsHolders: false,
   }),
-  broken('countsOwnEpoch', 'it counts as held by voters that are in another epoch', {
+  broken('countsOwnEpoch', 'acknowledgments from another epoch commit a config', {
     countsOwnEpoch: false,
   }),
   broken('maxDifference', 'the voters change by more than one at a time', {
     maxDifference: Number.POSITIVE_INFINITY,
   }),
-  broken('clearsHolders', 'who holds a config counts for the next one too', {
+  broken('clearsHolders', 'acknowledgments carry over to the next config', {
     clearsHolders: false,
   }),
   broken('votesOnce', 'a voter votes twice in one epoch', { votesOnce: false }),
   broken(
     'hasVoter',
-    'a voter that has lost its storage votes on under its id',
+    'a voter keeps voting after losing its storage',
     { hasVoter: (config, { id }) => config?.voters.some((voter) => voter.id === id) ?? false },
     { hasLoss: true },
   ),
   broken(
     'majorityOf',
-    'a majority is one of the two voters that are in view, of four',
+    'two of four voters count as a majority',
     { majorityOf: () => majorityOf(2) },
     { voters: 4 },
   ),
   broken(
     'compareConfigs',
-    'the order of configs is that of their versions alone',
+    'configs are ordered by version alone',
     { compareConfigs: (a, b) => a.version - b.version, rewritesConfig: false },
     { epochs: 3, isCalm: true },
   ),
   broken(
     'entersConfigEpoch',
-    'who takes a config stands in the epoch in which it was written',
+    'a voter campaigns in the epoch of a config it adopted',
     { entersConfigEpoch: false },
     { epochs: 1, hasLoss: true },
   ),

@@ -4,7 +4,7 @@ import {
   type Voter,
 } from '../../src/machine/election/by-vote/voter-config.ts';
 import { refusalOf, type SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
-import { breachOf } from './disk.ts';
+import { violationOf } from './disk.ts';
 import { Interner } from './interner.ts';
 import { diskOf, type Input, type ModelVoter, type Outcome, outcomeOf } from './model-voter.ts';
 import type { Packet } from './packet.ts';
@@ -19,25 +19,25 @@ export interface CatalogueOptions {
   readonly isCalm: boolean;
 }
 
-/** What comes of an input, in numbers of the catalogue. */
+/** A transition of one voter, expressed in interned ids. */
 export interface Move {
-  /** The same for inputs that come to the same. */
+  /** Shared by inputs with the same outcome. */
   readonly number: number;
   readonly input: number;
   readonly state: number;
-  /** In order. */
+  /** Sorted. */
   readonly sent: readonly number[];
-  /** The epoch that is won by it; 0 for none. */
+  /** The epoch won by this move, or 0. */
   readonly won: number;
-  /** What the disk must never do; `null` as long as it does not. */
-  readonly breach: string | null;
+  /** The violated storage invariant, if any. */
+  readonly violation: string | null;
 }
 
 type Kind = Omit<Move, 'number' | 'input'>;
 
 /**
- * Every state that one voter was ever seen in, every packet, and what each does to each: the shipped
- * functions run once for each pair, and the search goes on with numbers.
+ * Interns voter states and packets, and memoizes transitions. The production code runs once per
+ * pair, and the search works on integers.
  */
 export class Catalogue {
   readonly states = new Interner<ModelVoter>();
@@ -48,7 +48,7 @@ export class Catalogue {
   /** By state. */
   readonly #ownMoves: (readonly Move[])[] = [];
   /** By state and packet; dense, since a sparse array is slow. */
-  readonly #hearMoves: (readonly Move[] | null)[][] = [];
+  readonly #receiveMoves: (readonly Move[] | null)[][] = [];
   /** By state: for each packet 1 where it is relevant, else 0. */
   readonly #relevance: Uint8Array[] = [];
   #capacity = 256;
@@ -79,17 +79,19 @@ export class Catalogue {
     return number;
   }
 
-  /** For each packet 1 where it is relevant in this state; good until the next new packet. */
+  /**
+   * Returns 1 for each packet that is relevant in `state`. Valid until a new packet is interned.
+   */
   relevance(state: number): Uint8Array {
     return this.#relevance[state] as Uint8Array;
   }
 
-  /** How many moves there are that do not come to the same. */
+  /** The number of distinct moves. */
   get moveCount(): number {
     return this.#kinds.size;
   }
 
-  /** What may come to pass at a voter in this state without a packet. */
+  /** Returns the moves that need no incoming packet. */
   ownMoves(state: number): readonly Move[] {
     this.#ownMoves[state] ??= this.#inputsOf(this.states.value(state)).flatMap((input) =>
       this.#movesOf(state, input),
@@ -97,23 +99,23 @@ export class Catalogue {
     return this.#ownMoves[state];
   }
 
-  /** What comes of a packet in this state; while a record is being written, packets wait. */
-  hearMoves(state: number, packet: number): readonly Move[] {
-    this.#hearMoves[state] ??= [];
-    const row = this.#hearMoves[state];
+  /** Returns the moves for receiving a packet. There are none during a write. */
+  receiveMoves(state: number, packet: number): readonly Move[] {
+    this.#receiveMoves[state] ??= [];
+    const row = this.#receiveMoves[state];
     while (row.length <= packet) row.push(null);
-    row[packet] ??= this.#hear(state, packet);
+    row[packet] ??= this.#receive(state, packet);
     return row[packet];
   }
 
-  #hear(state: number, packet: number): readonly Move[] {
+  #receive(state: number, packet: number): readonly Move[] {
     const isDeaf = this.states.value(state).voterState.isStoring;
     if (isDeaf || this.relevance(state)[packet] === 0) return [];
-    const heard = this.packets.value(packet);
-    const hasEvidence = heard.type === 'request-vote' && !this.#options.isCalm;
+    const received = this.packets.value(packet);
+    const hasEvidence = received.type === 'request-vote' && !this.#options.isCalm;
     const ways = hasEvidence ? [true, false] : [true];
     return ways.flatMap((isRecent) =>
-      this.#movesOf(state, { type: 'hear', packet: heard, isRecent }),
+      this.#movesOf(state, { type: 'receive', packet: received, isRecent }),
     );
   }
 
@@ -121,9 +123,9 @@ export class Catalogue {
     const { role, record, isStoring } = voterState;
     const { isCalm, rules } = this.#options;
     const inputs: Input[] = isCalm ? [] : [{ type: 'crash', isWritten: true }];
-    // While a record is being written, only the end of a lease is acted upon.
+    // During a write, a voter steps down only because its lease expired.
     const isLeaving = isCalm || isStoring ? role === 'leader' : role !== 'follower';
-    if (isLeaving) inputs.push({ type: 'stand-down' });
+    if (isLeaving) inputs.push({ type: 'step-down' });
     if (isStoring) return [...inputs, { type: 'crash', isWritten: false }, { type: 'stored' }];
     const isFree = role === 'follower' || role === 'candidate';
     if (isFree && record.config) inputs.push({ type: 'campaign' });
@@ -132,7 +134,9 @@ export class Catalogue {
     return [...inputs, ...allowed.map((voters) => ({ type: 'reconfigure', voters }) as const)];
   }
 
-  /** Every other set of voters; who comes with a new storage introduces itself. */
+  /**
+   * Returns every other voter set. A voter with new storage is added through `introduce` instead.
+   */
   #changesOf(voters: readonly Voter[]): Voter[][] {
     const isIn = (one: Voter) => voters.some((voter) => isSameVoter(voter, one));
     const others = this.#options.founders.filter((founder) => !isIn(founder));
@@ -146,28 +150,28 @@ export class Catalogue {
   #movesOf(state: number, input: Input): Move[] {
     const value = this.states.value(state);
     const outcome = outcomeOf(value, input, this.#options.rules);
-    const breach = breachOf(diskOf(value), diskOf(outcome.state));
+    const violation = violationOf(diskOf(value), diskOf(outcome.state));
     const number = this.inputs.number(input);
-    // What neither changes the voter nor says anything is no move.
-    return this.#endsOf(outcome, breach)
+    // Discard no-ops.
+    return this.#endsOf(outcome, violation)
       .filter((kind) => kind.state !== state || kind.sent.length > 0 || kind.won > 0)
       .map((kind) => ({ ...kind, number: this.#kinds.number(kind), input: number }));
   }
 
-  /** The write is over at once, or the voter crashes before it, or after it without an answer. */
-  #endsOf({ state, sent, won }: Outcome, breach: string | null): Kind[] {
+  /** A write either completes, is lost in a crash, or is followed by a crash before the reply. */
+  #endsOf({ state, sent, won }: Outcome, violation: string | null): Kind[] {
     if (!this.#isWithin(state)) return [];
     const { hasOpenWrites, isCalm, rules } = this.#options;
     if (hasOpenWrites || !state.voterState.isStoring) {
       const packets = new Set(sent.map((packet) => this.packet(packet)));
       const inOrder = [...packets].sort((a, b) => a - b);
-      return [{ state: this.state(state), sent: inOrder, won, breach }];
+      return [{ state: this.state(state), sent: inOrder, won, violation }];
     }
     const ends = isCalm ? ENDS_OF_WRITE.slice(0, 1) : ENDS_OF_WRITE;
     return ends.flatMap((end) => {
       const next = outcomeOf(state, end, rules);
       const both = { ...next, sent: [...sent, ...next.sent], won: won || next.won };
-      return this.#endsOf(both, breach ?? breachOf(diskOf(state), diskOf(next.state)));
+      return this.#endsOf(both, violation ?? violationOf(diskOf(state), diskOf(next.state)));
     });
   }
 
@@ -178,8 +182,8 @@ export class Catalogue {
 
   #judge(packet: number, state: ModelVoter): number {
     const value = this.packets.value(packet);
-    const isHearsay = value.type === 'config' || value.type === 'epoch';
-    if (isHearsay && this.#options.isCalm) return 0;
+    const isGossip = value.type === 'config' || value.type === 'epoch';
+    if (isGossip && this.#options.isCalm) return 0;
     return Number(isRelevant(value, state, this.#options.rules));
   }
 

@@ -1,7 +1,7 @@
-// Visits every state that ballots can come to, within bounds:
+// Runs the bounded model checker on the voter state machine:
 //   npm run check [-- --voters 3 --epochs 3 --versions 3 --fence --loss --open-writes]
-//   npm run check -- --without votesOnce       how two win one epoch without a rule
-// Without bounds all that RESULT.txt shows, which takes some minutes.
+//   npm run check -- --without votesOnce       prints the counterexample for a disabled rule
+// Without arguments, it reproduces RESULT.txt, which takes several minutes.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

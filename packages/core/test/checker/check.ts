@@ -7,14 +7,14 @@ import { search } from './search.ts';
 import { traceOf } from './trace.ts';
 import { World } from './world.ts';
 
-// The long run, started by check.mjs: without bounds on the command line, all of these.
+// The model checker's CLI, launched by check.mjs.
 
-/** Together they hold everything that the rules are about; each takes a minute or some. */
+/** The models checked by default. Each takes up to a few minutes. */
 const WORLDS: readonly (readonly [string, WorldOptions])[] = [
   ['with a fence', { hasFence: true }],
-  ['with others at work while a voter writes', { epochs: 2, hasOpenWrites: true }],
+  ['with interleaved writes', { epochs: 2, hasOpenWrites: true }],
   ['with a voter that loses its storage', { epochs: 2, hasLoss: true }],
-  ['with one voter more', { voters: 4, epochs: 2, versions: 2 }],
+  ['with a fourth voter', { voters: 4, epochs: 2, versions: 2 }],
 ];
 
 const { values } = parseArgs({
@@ -31,7 +31,7 @@ const { values } = parseArgs({
 
 console.log(machine());
 if (values.without) checkWithout(values.without);
-else if (process.argv.length > 2) check('as bounded', boundsGiven());
+else if (process.argv.length > 2) check('with custom bounds', boundsGiven());
 else {
   for (const [name, options] of WORLDS) check(name, options);
   for (const { name } of BROKEN_RULES) checkWithout(name);
@@ -47,10 +47,10 @@ function check(name: string, options: WorldOptions): void {
   const seconds = (performance.now() - started) / 1000;
   const { states, named, depth, transitions, isExhausted, finding } = result;
   console.log(
-    `  ${text(states)} distinct states up to the names of voters, ${text(named)} by name\n` +
+    `  ${text(states)} distinct states after symmetry reduction, ${text(named)} before\n` +
       `  ${text(transitions)} transitions, ${depth} steps deep, ${isExhausted ? '' : 'not '}exhausted\n` +
-      `  ${text(states / seconds)} states a second, ${seconds.toFixed(1)} s, ${memory()}\n` +
-      `  ${finding ? `broken:\n${traceOf(world, finding)}` : 'no epoch is won twice, no fence and no disk goes back'}`,
+      `  ${text(states / seconds)} states per second, ${seconds.toFixed(1)} s, ${memory()}\n` +
+      `  ${finding ? `broken:\n${traceOf(world, finding)}` : 'one winner per epoch; fence and storage are monotonic'}`,
   );
   if (finding) process.exitCode = 1;
 }
@@ -61,8 +61,10 @@ function checkWithout(name: string): void {
   if (!broken) throw new RangeError(`--without must be one of ${names}, got ${name}`);
   const world = new World({ ...broken.world, watched: ['wins'] });
   const { states, finding } = search(world);
-  console.log(`\nwithout ${name}: two win one epoch when ${broken.when}; ${text(states)} states`);
-  console.log(finding ? traceOf(world, finding) : 'nothing was found');
+  console.log(
+    `\nwithout ${name}: an epoch has two winners when ${broken.when}; ${text(states)} states`,
+  );
+  console.log(finding ? traceOf(world, finding) : 'no counterexample found');
   if (!finding) process.exitCode = 1;
 }
 

@@ -6,73 +6,70 @@ import { type Finding, type Result, search } from './search.ts';
 import { traceOf } from './trace.ts';
 import { World } from './world.ts';
 
-// Every state that ballots can come to, within bounds; `npm run check` goes farther.
+// Model-checks the voter state machine. `npm run check` uses larger bounds.
 
-/** On a busy machine; a calm one takes a tenth. */
+/** Allows for a busy machine. An idle one needs a tenth of this. */
 const LIMIT_MS = 300_000;
 
 describe('every state of three voters', { timeout: LIMIT_MS }, () => {
-  it('Q3, Q8, Q9: no epoch is won twice, and no disk goes back, in more than a million of them', () => {
+  it('Q3, Q8, Q9: each epoch has one winner and storage is monotonic in over a million states', () => {
     expect(exhausted({ versions: 2 }).named).toBeGreaterThan(1_000_000);
   });
 
-  it('X1, Q8, Q9: no fence goes back, or sees two holders of an epoch, while the voters change twice', () => {
+  it('X1, Q8, Q9: the fence is monotonic with one holder per epoch across two voter changes', () => {
     exhausted({ epochs: 2, hasFence: true });
   });
 
-  it('Q2, Q8, Q9: nor does a voter that has lost its storage make a second winner, as it is or added anew', () => {
+  it('Q2, Q8, Q9: losing storage never causes a second winner', () => {
     exhausted({ epochs: 1, hasLoss: true });
   });
 
-  it('Q1, Q8, Q9: nor do crashes between an input, the end of its write, and the answer', () => {
+  it('Q1, Q8, Q9: crashing during a write never causes a second winner', () => {
     exhausted({ epochs: 2, versions: 2, hasOpenWrites: true });
   });
 });
 
-describe('without a rule', { timeout: LIMIT_MS }, () => {
+describe('with a safety rule disabled', { timeout: LIMIT_MS }, () => {
   const cases = BROKEN_RULES.map((broken) => [broken.when, broken] as const);
 
-  it.each(cases)('Q2, Q3, Q8, Q9: two win one epoch when %s', (_when, { name, world }) => {
+  it.each(cases)('Q2, Q3, Q8, Q9: an epoch has two winners when %s', (_when, { name, world }) => {
     const { states, finding } = found({ ...world, watched: ['wins'] });
-    expect(finding.breach).toMatch(/^epoch \d is won by \w\d-1 and by \w\d-1$/);
+    expect(finding.violation).toMatch(/^epoch \d is won by \w\d-1 and by \w\d-1$/);
     console.info(`without ${name}: ${finding.steps.length} steps, found in ${states} states`);
   });
 
   it.each<[Watch, RegExp]>([
     ['fence', /^fence: \w1-1 and \w1-1 in epoch 1$/],
     ['disk', /^disk: two votes in epoch 1$/],
-  ])('Q3, X1: what is watched of a %s is seen to break', (watch, breach) => {
+  ])('Q3, X1: detects a violation of the %s invariant', (watch, violation) => {
     const { world } = BROKEN_RULES.find(({ name }) => name === 'votesOnce') as BrokenRule;
     const bounds = { epochs: 1, versions: 1, hasFence: true };
-    expect(found({ ...world, ...bounds, watched: [watch] }).finding.breach).toMatch(breach);
+    expect(found({ ...world, ...bounds, watched: [watch] }).finding.violation).toMatch(violation);
   });
 
-  it('Q8: what is found is told step by step', () => {
+  it('Q8: prints the counterexample step by step', () => {
     const { world } = BROKEN_RULES.find(({ name }) => name === 'votesOnce') as BrokenRule;
     const checked = new World({ ...world, watched: ['wins'] });
     const lines = traceOf(checked, search(checked).finding as Finding).split('\n');
     expect(lines[0]).toMatch(
-      /^ {2}1\. A stands +A: epoch 1, 0\.1\{A B C\}, voted for A, candidate/,
+      /^ {2}1\. A campaigns +A: epoch 1, 0\.1\{A B C\}, voted for A, candidate/,
     );
     expect(lines.at(-1)).toMatch(/^ +epoch 1 is won by .+ \(6 steps\)$/);
   });
 });
 
-describe('what makes the states fewer', { timeout: LIMIT_MS }, () => {
+describe('state space reduction', { timeout: LIMIT_MS }, () => {
   it.each<[WorldOptions]>([
     [{ epochs: 2, versions: 1 }],
     [{ epochs: 1 }],
     [{ epochs: 1, hasLoss: true }],
-  ])(
-    'Q8, Q9: where names are exchanged, one state stands for as many as there are: %o',
-    (bounds) => {
-      const all = exhausted({ ...bounds, hasSymmetry: false });
-      expect(exhausted(bounds).named).toBe(all.states);
-    },
-  );
+  ])('Q8, Q9: symmetry reduction accounts for every state: %o', (bounds) => {
+    const all = exhausted({ ...bounds, hasSymmetry: false });
+    expect(exhausted(bounds).named).toBe(all.states);
+  });
 
   it.each<[WorldOptions]>([[{ voters: 2, epochs: 2 }], [{ epochs: 1, versions: 2 }]])(
-    'Q8, Q9: where a write ends at once, voters come to the same as with others in between: %o',
+    'Q8, Q9: atomic and interleaved writes reach the same states: %o',
     (bounds) => {
       const apart = statesAtRest({ ...bounds, hasOpenWrites: true });
       expect(apart.size).toBeGreaterThan(1000);
@@ -93,11 +90,11 @@ function exhausted(options: WorldOptions): Result {
 
 function found(options: WorldOptions): { readonly states: number; readonly finding: Finding } {
   const { states, finding } = search(new World(options));
-  if (!finding) throw new Error('nothing was found');
+  if (!finding) throw new Error('no counterexample found');
   return { states, finding };
 }
 
-/** Every state in which nobody writes, as text that does not depend on how it was come to. */
+/** Returns a canonical string for every state with no pending write. */
 function statesAtRest(options: WorldOptions): ReadonlySet<string> {
   const world = new World({ ...options, hasSymmetry: false });
   const texts = new Set<string>();

@@ -1,8 +1,8 @@
 import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
 import type { CandidateId, VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
 
-/** What a disk must never do from one record to the next (Q1, Q3); `null` when it does not. */
-export function breachOf(before: VoterRecord, after: VoterRecord): string | null {
+/** Returns the storage invariant that a write violates, or `null` (Q1, Q3). */
+export function violationOf(before: VoterRecord, after: VoterRecord): string | null {
   if (after.epoch < before.epoch) return `disk: epoch ${before.epoch}, then ${after.epoch}`;
   const isTaken = after.epoch === before.epoch && before.votedFor !== null;
   if (isTaken && !isSame(before.votedFor, after.votedFor)) {

@@ -3,22 +3,22 @@ import type { VoterState } from '../../src/machine/election/by-vote/voter-state.
 import { Interner } from './interner.ts';
 import { GROUP } from './model-voter.ts';
 
-/** What has happened and no voter knows. */
+/** History variables: global facts that the invariants need but no voter knows. */
 export interface History {
   /** By epoch: the instance that has won it. */
   readonly wonBy: readonly (string | null)[];
-  /** Whose effect the fence has admitted last. */
+  /** The fence's high-water mark. */
   readonly mark: { readonly epoch: number; readonly holder: string } | null;
   readonly hasLost: boolean;
 }
 
-/** The history as it goes on, and what should not have happened. */
+/** The next history and the violated invariant, if any. */
 export interface Event {
   readonly history: number;
-  readonly breach: string | null;
+  readonly violation: string | null;
 }
 
-/** Every history that there was, and how one follows from another. */
+/** Interns histories and memoizes their transitions. */
 export class Histories {
   readonly #values = new Interner<History>();
   readonly #events = new Map<number, Event>();
@@ -46,19 +46,21 @@ export class Histories {
     return this.#values.number(history);
   }
 
-  /** An epoch is won; never twice, by whomever (Q8). */
+  /** Records a win. An epoch must never be won twice (Q8). */
   win(number: number, epoch: number, { self }: VoterState): Event {
     const { instance } = self;
     return this.#remember(number, 2 * epoch, instance, (history) => {
       const before = history.wonBy[epoch] ?? null;
       return {
         history: this.number({ ...history, wonBy: history.wonBy.with(epoch, instance) }),
-        breach: before && `epoch ${epoch} is won by ${before} and by ${instance}`,
+        violation: before && `epoch ${epoch} is won by ${before} and by ${instance}`,
       };
     });
   }
 
-  /** A leader uses what a fence guards: its mark never goes down, and has one holder an epoch. */
+  /**
+   * Records a fenced write. The high-water mark must not decrease or have two holders in one epoch.
+   */
   act(number: number, { record, self }: VoterState): Event {
     const { epoch } = record;
     const holder = self.instance;
@@ -69,13 +71,13 @@ export class Histories {
       if (verdict === 'conflict') {
         return {
           history: number,
-          breach: `fence: ${mark?.holder} and ${holder} in epoch ${epoch}`,
+          violation: `fence: ${mark?.holder} and ${holder} in epoch ${epoch}`,
         };
       }
-      if (verdict !== 'admitted') return { history: number, breach: null };
+      if (verdict !== 'admitted') return { history: number, violation: null };
       const isLower = mark !== null && mark.epoch > epoch;
       const next = this.number({ ...history, mark: { epoch, holder } });
-      return { history: next, breach: isLower ? 'fence: its mark goes down' : null };
+      return { history: next, violation: isLower ? 'fence: the high-water mark decreased' : null };
     });
   }
 
@@ -100,5 +102,5 @@ export class Histories {
   }
 }
 
-/** Far more than there are in any world that can be searched. */
+/** Far more than any tractable model has. */
 const MAX_HISTORIES = 2 ** 24;

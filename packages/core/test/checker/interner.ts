@@ -1,4 +1,4 @@
-/** Gives equal values one small number, so that states of the world are short rows of numbers. */
+/** Maps equal values to the same small integer, so that a model state is a short array. */
 export class Interner<Value> {
   readonly #values: Value[] = [];
   readonly #numbers = new Map<string, number>();
@@ -23,7 +23,7 @@ export class Interner<Value> {
   }
 }
 
-/** JSON whose text does not depend on the order in which properties were set. */
+/** Serializes to JSON with sorted keys. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value, (_key, part: unknown) => {
     if (part === null || typeof part !== 'object' || Array.isArray(part)) return part;

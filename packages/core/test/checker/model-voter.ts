@@ -20,31 +20,33 @@ import {
   type VoterState,
   type VoterStep,
 } from '../../src/machine/election/by-vote/voter-state.ts';
-import { hearsayOf, type Packet, packetsOf } from './packet.ts';
+import { gossipOf, type Packet, packetsOf } from './packet.ts';
 
-/** One voter of the checked world: the shipped ballot, and its disk. */
+/** A voter in the model: the production state plus its disk. */
 export interface ModelVoter {
   readonly voterState: VoterState;
-  /** What the disk holds while the ballot's record is being written; `null` at other times. */
+  /** The previous record while a write is pending, otherwise `null`. */
   readonly disk: VoterRecord | null;
 }
 
 export type Input =
-  /** `isRecent`: the evidence of whoever asks is as recent as the voter's. */
-  | { readonly type: 'hear'; readonly packet: Packet; readonly isRecent: boolean }
-  /** Its time is up. Epochs that it leaps over are as good as those in which it stood unheard. */
+  /** `isRecent` is whether the candidate's evidence is at least as new as the voter's. */
+  | { readonly type: 'receive'; readonly packet: Packet; readonly isRecent: boolean }
+  /**
+   * An election timeout. Skipping epochs is equivalent to campaigns whose requests were all lost.
+   */
   | { readonly type: 'campaign' }
-  | { readonly type: 'stand-down' }
+  | { readonly type: 'step-down' }
   | { readonly type: 'reconfigure'; readonly voters: readonly Voter[] }
   | { readonly type: 'stored' }
-  /** `isWritten`: what was being written has reached the disk. */
+  /** `isWritten` is whether the pending write reached the disk. */
   | { readonly type: 'crash'; readonly isWritten: boolean };
 
-/** What comes of one input. */
+/** The result of one input. */
 export interface Outcome {
   readonly state: ModelVoter;
   readonly sent: readonly Packet[];
-  /** The epoch that it has won; 0 for none. */
+  /** The epoch won, or 0. */
   readonly won: number;
 }
 
@@ -52,14 +54,14 @@ export function diskOf({ voterState, disk }: ModelVoter): VoterRecord {
   return disk ?? voterState.record;
 }
 
-/** The shipped functions at work. While a record is being written nothing is heard: that waits. */
+/** Applies an input using the production code. Callers must not deliver packets during a write. */
 export function outcomeOf(state: ModelVoter, input: Input, rules: SafetyRules): Outcome {
   if (input.type === 'crash') return crash(state, input.isWritten);
   const { voterState, effects } = stepOf(state.voterState, input, rules);
-  const isOver = input.type === 'stored';
-  const before = isOver ? state.voterState.record : diskOf(state);
+  const isStored = input.type === 'stored';
+  const before = isStored ? state.voterState.record : diskOf(state);
   const sent = effects.flatMap((effect) => sentWith(effect, state.voterState));
-  const news = isOver ? [...hearsayOf(before), ...beatsOf(voterState)] : [];
+  const news = isStored ? [...gossipOf(before), ...heartbeatsOf(voterState)] : [];
   return {
     state: { voterState, disk: voterState.isStoring ? before : null },
     sent: [...sent, ...news],
@@ -67,32 +69,32 @@ export function outcomeOf(state: ModelVoter, input: Input, rules: SafetyRules): 
   };
 }
 
-/** A new instance starts; the world says why it keeps the name of the old one. */
+/** Restarts a voter. See `World` for why it keeps its instance name. */
 function crash({ voterState, disk }: ModelVoter, isWritten: boolean): Outcome {
   const { id, instance } = voterState.self;
   const record = isWritten || !disk ? voterState.record : disk;
   const state = { voterState: createVoterState(id, instance, record), disk: null };
-  return { state, sent: isWritten ? hearsayOf(record) : [], won: 0 };
+  return { state, sent: isWritten ? gossipOf(record) : [], won: 0 };
 }
 
 function stepOf(voterState: VoterState, input: Input, rules: SafetyRules): VoterStep {
   switch (input.type) {
-    case 'hear':
-      return hear(voterState, input.packet, input.isRecent, rules);
+    case 'receive':
+      return receive(voterState, input.packet, input.isRecent, rules);
     case 'campaign':
       return startCampaign(voterState, 0);
-    case 'stand-down':
+    case 'step-down':
       return { voterState: stepDown(voterState), effects: [] };
     case 'reconfigure':
       return reconfigure(voterState, input.voters, rules);
     case 'stored':
       return stored(voterState, rules);
     case 'crash':
-      throw new TypeError('a crash is no step of a ballot');
+      throw new TypeError('a crash is not a voter transition');
   }
 }
 
-function hear(
+function receive(
   voterState: VoterState,
   packet: Packet,
   isRecent: boolean,
@@ -127,7 +129,7 @@ function add(voterState: VoterState, voter: Voter, rules: SafetyRules): VoterSte
   return reconfigure(voterState, [...voters, voter], rules);
 }
 
-/** The late answer to some older candidacy, which says no more than how far the voter is. */
+/** A late denial from an old campaign, which conveys only the voter's epoch. */
 function refusalAt(reached: number): VoteMessage {
   return {
     type: 'vote',
@@ -147,21 +149,21 @@ function sentWith(effect: VoterEffect, { self, record }: VoterState): Packet[] {
   if (effect.type === 'reply') return packetsOf(effect);
   const { config, epoch } = record;
   if (effect.type !== 'solicit' || !config) return [];
-  const question = {
+  const request = {
     type: 'request-vote',
     group: GROUP,
     isPreVote: false,
     epoch,
     candidate: self,
   } as const;
-  return [{ ...question, config, evidence: '', permit: null }];
+  return [{ ...request, config, evidence: '', permit: null }];
 }
 
-/** With its config, and without: whoever has acknowledged it is not told again. */
-function beatsOf({ role, isStoring, self, record }: VoterState): HeartbeatMessage[] {
+/** Heartbeats with and without the config, which the leader omits once acknowledged. */
+function heartbeatsOf({ role, isStoring, self, record }: VoterState): HeartbeatMessage[] {
   const { config, epoch } = record;
   if (role !== 'leader' || isStoring || !config) return [];
-  const beat = {
+  const heartbeat = {
     type: 'heartbeat',
     group: GROUP,
     epoch,
@@ -169,8 +171,8 @@ function beatsOf({ role, isStoring, self, record }: VoterState): HeartbeatMessag
     round: 0,
   } as const;
   return [
-    { ...beat, config },
-    { ...beat, config: null },
+    { ...heartbeat, config },
+    { ...heartbeat, config: null },
   ];
 }
 
@@ -179,5 +181,5 @@ function wonIn(effects: readonly VoterEffect[]): number {
   return 0;
 }
 
-/** Name of the one founding. */
+/** The model has a single voter group. */
 export const GROUP = 'group';

@@ -1,4 +1,4 @@
-/** Rows of numbers of any length, each kept once: two equal rows have one number. */
+/** Interns integer arrays of any length. */
 export class NumberSets {
   readonly #rows: number[][] = [];
   #table = new Int32Array(1 << 12).fill(EMPTY);
@@ -11,7 +11,7 @@ export class NumberSets {
     return this.#rows[number] as number[];
   }
 
-  /** Number of a row; it is copied when it is new. */
+  /** Returns the id of `row`, copying the row if it is new. */
   number(row: readonly number[]): number {
     let at = hashOf(row) & (this.#table.length - 1);
     for (;;) {

@@ -9,30 +9,30 @@ import type { VoterEffect } from '../../src/machine/election/by-vote/voter-state
 export type Reply = Extract<VoterEffect, { type: 'reply' }>;
 
 /**
- * What is under way. `config` and `epoch` are hearsay: they stand for all messages that say so (a
- * refusal, an answer to a beat, a config that is passed on), and anybody may hear them of anybody.
+ * A message in flight. `config` and `epoch` are gossip: they abstract every message that carries
+ * that information, and any voter may receive them.
  */
 export type Packet =
   | RequestVoteMessage
   | HeartbeatMessage
   | Reply
-  /** Of a voter with a new storage, which may be added. */
+  /** Announces a voter with new storage, which the leader may add. */
   | { readonly type: 'introduce'; readonly voter: Voter }
   | { readonly type: 'config'; readonly config: VoterConfig }
   | { readonly type: 'epoch'; readonly epoch: number };
 
-/** What a voter that has stored this may tell anybody. */
-export function hearsayOf({ epoch, config }: Pick<VoterRecord, 'epoch' | 'config'>): Packet[] {
+/** Returns the gossip that a voter with this record can send. */
+export function gossipOf({ epoch, config }: Pick<VoterRecord, 'epoch' | 'config'>): Packet[] {
   const packets: Packet[] = [];
   if (epoch > 0) packets.push({ type: 'epoch', epoch });
   if (config) packets.push({ type: 'config', config });
   return packets;
 }
 
-/** An answer as it travels; of a refusal no more matters than its epoch and its config. */
+/** Converts a reply to packets. A denial is reduced to its epoch and config. */
 export function packetsOf(reply: Reply): Packet[] {
   const { message } = reply;
   if (message.type === 'ack') return [reply, { type: 'epoch', epoch: message.epoch }];
   const { denial, reached, config } = message;
-  return [...(denial === null ? [reply] : []), ...hearsayOf({ epoch: reached, config })];
+  return [...(denial === null ? [reply] : []), ...gossipOf({ epoch: reached, config })];
 }

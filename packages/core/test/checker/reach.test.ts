@@ -3,15 +3,17 @@ import ts from 'typescript-6';
 import { expect, it } from 'vitest';
 import { files, parse, place, read, root, visit } from '../../../../scripts/test/source.ts';
 
-// Tests alone can take a rule away: nothing that ships hands others in, or lets an application do so.
+// Only tests may disable a safety rule. Neither production code nor applications can override one.
 
-const BALLOT = 'packages/core/src/machine/election/by-vote/voter-state.ts';
+const VOTER_STATE = 'packages/core/src/machine/election/by-vote/voter-state.ts';
 
-it('Q8: no shipped file but the ballot names its rules, or hands any in', () => {
-  const takers = takersOf(BALLOT);
-  expect([...takers.keys()]).toContain('receiveAsk');
+it('Q8: no production file overrides the safety rules', () => {
+  const takers = takersOf(VOTER_STATE);
+  expect([...takers.keys()]).toContain('receiveRequestVote');
   const shipped = files.filter((file) => /^packages\/[^/]+\/src\/.*\.ts$/.test(file));
-  const importers = shipped.filter((file) => file !== BALLOT && importsOf(file).includes(BALLOT));
+  const importers = shipped.filter(
+    (file) => file !== VOTER_STATE && importsOf(file).includes(VOTER_STATE),
+  );
   expect(importers).not.toEqual([]);
   const found: string[] = [];
   for (const file of importers) {
@@ -19,19 +21,19 @@ it('Q8: no shipped file but the ballot names its rules, or hands any in', () => 
       if (!ts.isIdentifier(node)) return;
       const at = takers.get(node.text);
       const isHanding = at !== undefined && isUsed(node) && !isCalledWithAtMost(node, at);
-      if (isHanding || /^(BALLOT_RULES|BallotRules)$/.test(node.text)) found.push(place(node));
+      if (isHanding || /^(SAFETY_RULES|SafetyRules)$/.test(node.text)) found.push(place(node));
     });
   }
   expect(found).toEqual([]);
 });
 
-it('Q8: no entry point exports the ballot', async () => {
+it('Q8: no entry point exports the voter state machine', async () => {
   const { exports } = JSON.parse(read('packages/core/package.json'));
   const sources = Object.values<{ 'doyen-source'?: string }>(exports).flatMap((entry) => {
     return entry['doyen-source'] ?? [];
   });
   expect(sources).toContain('./src/index.ts');
-  const hidden = new Set(['BALLOT_RULES', ...takersOf(BALLOT).keys()]);
+  const hidden = new Set(['SAFETY_RULES', ...takersOf(VOTER_STATE).keys()]);
   for (const source of sources) {
     const file = path.join(root, 'packages/core', source);
     const names = Object.keys(await import(/* @vite-ignore */ file));
@@ -40,7 +42,7 @@ it('Q8: no entry point exports the ballot', async () => {
   }
 });
 
-/** Exported functions that take rules, and the place of these among their parameters. */
+/** Maps each exported function with a `rules` parameter to that parameter's index. */
 function takersOf(file: string): ReadonlyMap<string, number> {
   const takers = new Map<string, number>();
   visit(parse(file), (node) => {
@@ -63,7 +65,7 @@ function importsOf(file: string): string[] {
   return imports;
 }
 
-/** Not where it is imported, nor a member of the same name. */
+/** Excludes plain imports and unrelated members with the same name. */
 function isUsed(node: ts.Identifier): boolean {
   const { parent } = node;
   if (ts.isImportSpecifier(parent)) return parent.propertyName !== undefined;

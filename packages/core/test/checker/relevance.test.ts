@@ -6,9 +6,9 @@ import type { Packet } from './packet.ts';
 import { search } from './search.ts';
 import { World } from './world.ts';
 
-// What the checker leaves out must be what nobody would miss.
+// Verifies that pruning irrelevant packets is sound.
 
-it('Q8, Q9: a packet that is left out changes nobody, and never will', { timeout: 120_000 }, () => {
+it('Q8, Q9: a pruned packet can never affect a voter', { timeout: 120_000 }, () => {
   const world = new World({ epochs: 2, versions: 2 });
   search(world);
   const { catalogue } = world;
@@ -22,27 +22,27 @@ it('Q8, Q9: a packet that is left out changes nobody, and never will', { timeout
       const pair = [catalogue.packets.value(packet), catalogue.states.value(state)] as const;
       if (!canCome(...pair)) continue;
       idleCount += 1;
-      const isForGood = later.every((next) => catalogue.relevance(next)[packet] === 0);
-      if (!isIdle(...pair) || !isForGood) missed.push(pair);
+      const isPermanent = later.every((next) => catalogue.relevance(next)[packet] === 0);
+      if (!isIdle(...pair) || !isPermanent) missed.push(pair);
     }
   }
   expect(missed.slice(0, 3)).toEqual([]);
   expect(idleCount).toBeGreaterThan(10_000);
 });
 
-/** What can become of a voter in one step, whatever it may hear. */
+/** Returns every state that a voter can reach in one step. */
 function successorsOf({ catalogue }: World, state: number, packetCount: number): number[] {
   const moves = [...catalogue.ownMoves(state)];
   for (let packet = 0; packet < packetCount; packet += 1) {
-    moves.push(...catalogue.hearMoves(state, packet));
+    moves.push(...catalogue.receiveMoves(state, packet));
   }
   return moves.map((move) => move.state);
 }
 
-/** Whether hearing it leaves the voter as it is, and gives no vote. */
+/** Whether receiving the packet leaves the voter unchanged and grants no vote. */
 function isIdle(packet: Packet, state: ModelVoter): boolean {
   return [true, false].every((isRecent) => {
-    const outcome = outcomeOf(state, { type: 'hear', packet, isRecent }, SAFETY_RULES);
+    const outcome = outcomeOf(state, { type: 'receive', packet, isRecent }, SAFETY_RULES);
     const votes = outcome.sent.filter(
       (sent) => sent.type === 'reply' && sent.message.type === 'vote',
     );
@@ -50,7 +50,7 @@ function isIdle(packet: Packet, state: ModelVoter): boolean {
   });
 }
 
-/** An answer comes to who has asked, and after it has reached the epoch and the config in question. */
+/** A reply can only reach the requester, and only after it reached the reply's epoch and config. */
 function canCome(packet: Packet, { voterState }: ModelVoter): boolean {
   const { epoch, config } = voterState.record;
   if (packet.type !== 'reply') return true;

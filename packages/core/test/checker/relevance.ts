@@ -8,8 +8,8 @@ import type { ModelVoter } from './model-voter.ts';
 import type { Packet, Reply } from './packet.ts';
 
 /**
- * Whether a packet can still change anything at a voter. Epochs and configs on a disk only grow, so
- * what matters to nobody never will again, and need not be remembered as being under way.
+ * Whether a packet can still affect a voter. Stored epochs and configs only increase, so a packet
+ * that is irrelevant to every voter stays irrelevant and can be pruned.
  */
 export function isRelevant(packet: Packet, state: ModelVoter, rules: SafetyRules): boolean {
   const { voterState, disk } = state;
@@ -24,7 +24,7 @@ export function isRelevant(packet: Packet, state: ModelVoter, rules: SafetyRules
     case 'config':
       return isNews(packet.config);
     case 'heartbeat':
-      // All that is no news to a voter does the same beat without a config.
+      // Unless the config is newer, this is equivalent to the heartbeat without a config.
       if (packet.config) return isNews(packet.config);
       return !rules.countsOwnEpoch || records.some(({ epoch }) => epoch <= packet.epoch);
     case 'reply':
@@ -42,7 +42,9 @@ export function isRelevant(packet: Packet, state: ModelVoter, rules: SafetyRules
   }
 }
 
-/** A vote while its candidacy lasts, an acknowledgement while its config is in force; each once. */
+/**
+ * A vote counts once during its campaign, and an acknowledgment once while its config is current.
+ */
 function isAwaited(
   { to, message }: Reply,
   { voterState }: ModelVoter,

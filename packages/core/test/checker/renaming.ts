@@ -1,10 +1,10 @@
-/** Exchanges the names of voters in whatever is built of them. */
+/** Permutes voter names throughout a value. */
 export class Renaming {
-  /** By voter: who bears its name afterwards. */
+  /** The inverse permutation: which voter ends up with each name. */
   readonly bearers: readonly number[];
   readonly #names: ReadonlyMap<string, string>;
 
-  /** `order`: by voter, whose name it gets. */
+  /** Voter `i` gets the name of voter `order[i]`. */
   constructor(ids: readonly string[], order: readonly number[]) {
     this.bearers = ids.map((_id, voter) => order.indexOf(voter));
     this.#names = new Map(ids.map((id, voter) => [id, ids[order[voter] as number] as string]));
@@ -17,19 +17,19 @@ export class Renaming {
   #rename(value: unknown): unknown {
     if (typeof value === 'string') return this.#renameText(value);
     if (value === null || typeof value !== 'object') return value;
-    // Voters stand in the order of their ids, wherever they are listed.
+    // Voter lists must stay sorted by id.
     if (Array.isArray(value)) return value.map((part) => this.#rename(part)).sort(compareIds);
     const parts = Object.entries(value).map(([key, part]) => [key, this.#rename(part)]);
     return Object.fromEntries(parts);
   }
 
-  /** The names of storages and instances begin with the id; nothing else begins so. */
+  /** Only ids, storage ids and instances start with a voter's letter. */
   #renameText(text: string): string {
     return (this.#names.get(text.charAt(0)) ?? text.charAt(0)) + text.slice(1);
   }
 }
 
-/** Every way to exchange the names of all but the last `fixed` of them, but for the idle one. */
+/** Returns every non-identity permutation that leaves the last `fixed` names in place. */
 export function renamingsOf(ids: readonly string[], fixed: number): Renaming[] {
   const free = ids.length - fixed;
   const last = ids.map((_id, voter) => voter).slice(free);
@@ -38,7 +38,7 @@ export function renamingsOf(ids: readonly string[], fixed: number): Renaming[] {
     .slice(1);
 }
 
-/** Every order of so many numbers, the natural one first. */
+/** Returns all permutations of `count` indexes, starting with the identity. */
 function orders(count: number): number[][] {
   if (count === 0) return [[]];
   const shorter = orders(count - 1);
@@ -46,7 +46,7 @@ function orders(count: number): number[][] {
   return places.flatMap((at) => shorter.map((order) => order.toSpliced(at, 0, count - 1)));
 }
 
-/** What is no voter stays where it is. */
+/** Values that are not voters keep their order. */
 function compareIds(a: unknown, b: unknown): number {
   const [{ id: one }, { id: other }] = [a ?? {}, b ?? {}] as [{ id?: string }, { id?: string }];
   if (one === undefined || other === undefined || one === other) return 0;

@@ -9,49 +9,49 @@ export interface Step {
 }
 
 export interface Finding {
-  readonly breach: string;
+  readonly violation: string;
   readonly steps: readonly Step[];
 }
 
 export interface Result {
-  /** Distinct states, of those that differ in the names of voters alone one. */
+  /** Distinct states after symmetry reduction. */
   readonly states: number;
-  /** Distinct states for which these stand. */
+  /** Distinct states before symmetry reduction. */
   readonly named: number;
-  /** Steps to the state that is farthest. */
+  /** The distance to the farthest state. */
   readonly depth: number;
   readonly transitions: number;
-  /** Whether there is no state beyond: nothing was found, and no limit met. */
+  /** Whether every reachable state was visited without a violation. */
   readonly isExhausted: boolean;
-  /** By the shortest way; `null` when nothing ever breaks. */
+  /** The shortest counterexample, or `null`. */
   readonly finding: Finding | null;
 }
 
 export interface SearchOptions {
   /** @defaultValue no limit */
-  readonly statesMax?: number;
-  /** Told each state when its turn comes; it is lent. */
+  readonly maxStates?: number;
+  /** Called for each state. The array is reused, so copy it to keep it. */
   readonly onVisit?: (state: Int32Array) => void;
 }
 
-/** Visits every state that can be reached, nearest first, until something breaks. */
+/** Searches reachable states breadth-first until an invariant is violated. */
 export function search(world: World, options: SearchOptions = {}): Result {
-  const { statesMax = Number.POSITIVE_INFINITY, onVisit } = options;
+  const { maxStates = Number.POSITIVE_INFINITY, onVisit } = options;
   const known = new StateSet(world.initial.length);
   known.add(world.initial, -1);
   const state = new Int32Array(world.initial.length);
   const least = new Int32Array(world.initial.length);
   let [at, depth, levelEnd, named, transitions, isSound] = [0, 0, 1, 1, 0, true];
-  for (; at < known.size && isSound && known.size < statesMax; at += 1) {
+  for (; at < known.size && isSound && known.size < maxStates; at += 1) {
     if (at === levelEnd) {
       depth += 1;
       levelEnd = known.size;
     }
     known.read(at, state);
     onVisit?.(state);
-    world.forEachNext(state, (next, _actor, _input, breach) => {
+    world.forEachNext(state, (next, _actor, _input, violation) => {
       transitions += 1;
-      if (breach !== null) isSound = false;
+      if (violation !== null) isSound = false;
       least.set(next);
       world.reduce(least);
       if (known.add(least, at)) named += world.weight(least);
@@ -62,7 +62,7 @@ export function search(world: World, options: SearchOptions = {}): Result {
   return { states: known.size, named, depth, transitions, isExhausted, finding };
 }
 
-/** The way to a state after which something breaks. */
+/** Reconstructs the path to a violation. */
 function findingAt(world: World, known: StateSet, last: number): Finding {
   const way: number[] = [];
   for (let number = last; number > 0; number = known.parent(number)) way.unshift(number);
@@ -76,15 +76,15 @@ function findingAt(world: World, known: StateSet, last: number): Finding {
     state = step.state;
   }
   let finding: Finding | null = null;
-  world.forEachNext(state, (next, actor, input, breach) => {
-    if (breach === null) return;
-    finding ??= { breach, steps: [...steps, { actor, input, state: next.slice() }] };
+  world.forEachNext(state, (next, actor, input, violation) => {
+    if (violation === null) return;
+    finding ??= { violation, steps: [...steps, { actor, input, state: next.slice() }] };
   });
-  if (!finding) throw new Error('what was found is not there any more');
+  if (!finding) throw new Error('could not reproduce the violation');
   return finding;
 }
 
-/** How one state led to another was not kept, and the names may differ: it is found again. */
+/** Recomputes a step, because the search stores only canonical states and not their inputs. */
 function stepTo(world: World, before: Int32Array, least: Int32Array): Step {
   let step: Step | null = null;
   world.forEachNext(before, (next, actor, input) => {

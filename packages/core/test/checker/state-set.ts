@@ -1,9 +1,9 @@
 import { mix } from './number-sets.ts';
 
-/** States of the world in the order in which they were found, each with the one that led to it. */
+/** Visited states in discovery order, each with its parent. */
 export class StateSet {
   readonly #width: number;
-  /** Each holds the rows of so many states: a state, and behind it its parent. */
+  /** Each block holds `BLOCK` rows, and each row is a state followed by its parent. */
   readonly #blocks: Int32Array[] = [];
   #table = new Int32Array(1 << 16).fill(EMPTY);
   #size = 0;
@@ -16,7 +16,7 @@ export class StateSet {
     return this.#size;
   }
 
-  /** Whether it is new. */
+  /** Returns whether the state is new. */
   add(state: Int32Array, parent: number): boolean {
     if (this.#size * 3 > this.#table.length * 2) this.#growTable();
     const mask = this.#table.length - 1;
@@ -41,7 +41,7 @@ export class StateSet {
     }
   }
 
-  /** Number of the state from which this one was found; -1 for the first. */
+  /** Returns the parent's id, or -1 for the initial state. */
   parent(number: number): number {
     const block = this.#blocks[Math.floor(number / BLOCK)] as Int32Array;
     return block[(number % BLOCK) * (this.#width + 1) + this.#width] as number;
@@ -88,5 +88,5 @@ export class StateSet {
 }
 
 const EMPTY = -1;
-/** States a block: large enough to be few, small enough that the last one wastes little. */
+/** States per block, balancing allocation count against unused space. */
 const BLOCK = 1 << 16;

@@ -1,6 +1,6 @@
 import type { Renaming } from './renaming.ts';
 
-/** How each part of a state of the world looks under other names; numbers go in, numbers come out. */
+/** Applies a renaming to each interned part of a model state. */
 export interface Renamed {
   state(number: number, renaming: Renaming): number;
   packet(number: number, renaming: Renaming): number;
@@ -9,9 +9,9 @@ export interface Renamed {
 }
 
 /**
- * States that differ in the names of voters alone are one. Ballots ask whether names are equal, and
- * put voters in order for a fixed form only; all founders begin alike. So whatever can happen can
- * happen with the names exchanged, and the least of these states may stand for all of them.
+ * Symmetry reduction. All initial voters start alike, and names are only compared for equality or
+ * sorted for a canonical form. Permuting names therefore preserves behavior, so the smallest
+ * permutation of a state represents all of them.
  */
 export class Symmetry {
   readonly #voters: number;
@@ -24,7 +24,7 @@ export class Symmetry {
     this.#best = new Int32Array(voters + 2);
   }
 
-  /** Puts the least in the place of a state. */
+  /** Replaces a state with its canonical representative, in place. */
   reduce(state: Int32Array): void {
     const best = this.#best;
     best.set(state);
@@ -32,7 +32,7 @@ export class Symmetry {
     state.set(best);
   }
 
-  /** How many states there are that differ from it in names alone, itself included. */
+  /** Returns the number of distinct permutations of a state, including itself. */
   weight(state: Int32Array): number {
     let idle = 1;
     for (const view of this.#views) if (this.#isSame(view, state)) idle += 1;
@@ -67,7 +67,7 @@ export class Symmetry {
   }
 }
 
-/** The world under other names, as far as it has been looked at. */
+/** A memoized view of the model under one renaming. */
 class View {
   readonly #bearers: readonly number[];
   readonly #state: (number: number) => number;
@@ -75,11 +75,11 @@ class View {
   readonly history: (number: number) => number;
 
   constructor(renaming: Renaming, renamed: Renamed) {
-    const packet = remembered((number) => renamed.packet(number, renaming));
+    const packet = memoize((number) => renamed.packet(number, renaming));
     this.#bearers = renaming.bearers;
-    this.#state = remembered((number) => renamed.state(number, renaming));
-    this.net = remembered((number) => renamed.net(number, packet));
-    this.history = remembered((number) => renamed.history(number, renaming));
+    this.#state = memoize((number) => renamed.state(number, renaming));
+    this.net = memoize((number) => renamed.net(number, packet));
+    this.history = memoize((number) => renamed.history(number, renaming));
   }
 
   voter(state: Int32Array, voter: number): number {
@@ -87,8 +87,8 @@ class View {
   }
 }
 
-/** A function of small numbers that is asked again and again. */
-function remembered(compute: (number: number) => number): (number: number) => number {
+/** Memoizes a function of small integers. */
+function memoize(compute: (number: number) => number): (number: number) => number {
   const known: number[] = [];
   return (number) => {
     while (known.length <= number) known.push(UNKNOWN);

@@ -4,13 +4,13 @@ import type { Packet } from './packet.ts';
 import type { Finding, Step } from './search.ts';
 import { ACTS, LOSES, type World } from './world.ts';
 
-/** A counterexample to read: what has happened, and what the voter is in afterwards. */
-export function traceOf(world: World, { breach, steps }: Finding): string {
+/** Formats a counterexample with one action and the resulting voter state per line. */
+export function traceOf(world: World, { violation, steps }: Finding): string {
   const lines = steps.map((step, index) => {
     const number = String(index + 1).padStart(3);
     return `${number}. ${causeOf(world, step).padEnd(58)} ${after(world, step)}`;
   });
-  return [...lines, `     ${breach} (${steps.length} steps)`].join('\n');
+  return [...lines, `     ${violation} (${steps.length} steps)`].join('\n');
 }
 
 function causeOf(world: World, { actor, input, state }: Step): string {
@@ -22,28 +22,28 @@ function causeOf(world: World, { actor, input, state }: Step): string {
 
 function cause(input: Input): string {
   switch (input.type) {
-    case 'hear':
+    case 'receive':
       return `hears ${packetText(input.packet)}${input.isRecent ? '' : ', with older evidence'}`;
     case 'campaign':
-      return 'stands';
-    case 'stand-down':
-      return 'stands down';
+      return 'campaigns';
+    case 'step-down':
+      return 'steps down';
     case 'reconfigure':
       return `changes the voters to ${namesOf(input.voters)}`;
     case 'stored':
       return 'has written its record';
     case 'crash':
-      return input.isWritten ? 'restarts' : 'restarts, the write being lost';
+      return input.isWritten ? 'restarts' : 'restarts and loses the write';
   }
 }
 
 function packetText(packet: Packet): string {
   switch (packet.type) {
     case 'request-vote':
-      return `${nameOf(packet.candidate)} ask in epoch ${packet.epoch} with ${configText(packet.config)}`;
+      return `${nameOf(packet.candidate)} campaign in epoch ${packet.epoch} with ${configText(packet.config)}`;
     case 'heartbeat': {
       const { leader, epoch, config } = packet;
-      return `the beat of ${nameOf(leader)} in epoch ${epoch}${config ? ` with ${configText(config)}` : ''}`;
+      return `heartbeat from ${nameOf(leader)} in epoch ${epoch}${config ? ` with ${configText(config)}` : ''}`;
     }
     case 'reply': {
       const { message } = packet;
@@ -81,7 +81,7 @@ function namesOf(voters: readonly Voter[]): string {
   return `{${voters.map(nameOf).join(' ')}}`;
 }
 
-/** The first storage goes without saying. */
+/** Shows the storage id only after a storage loss. */
 function nameOf({ id, storageId }: Voter): string {
   return storageId === `${id}1` ? id : storageId;
 }

@@ -10,23 +10,30 @@ import type { Packet } from './packet.ts';
 import { renamingsOf } from './renaming.ts';
 import { Symmetry } from './symmetry.ts';
 
-/** Told each next state, which is lent, whose step it is, its input, and what breaks by it. */
-export type Visit = (next: Int32Array, actor: number, input: number, breach: string | null) => void;
+/**
+ * Receives each successor state with its actor, input and violation. The `next` array is reused.
+ */
+export type Visit = (
+  next: Int32Array,
+  actor: number,
+  input: number,
+  violation: string | null,
+) => void;
 
-/** In place of an input of the catalogue. */
+/** Pseudo-inputs for a fenced write and a storage loss. */
 export const ACTS = -1;
 export const LOSES = -2;
 
 /**
- * Voters and all that is under way between them. A state is a row of numbers: one for each voter,
- * one for the set of packets, one for the history.
+ * The model of the voters and their network. A state is an integer array with one entry per voter,
+ * one for the packet set and one for the history.
  *
- * Whatever was sent may be heard at any time, any number of times, or never: packets are a set that
- * only grows. That is loss, delay, reordering and duplication in one, without a step for any of them.
- * Only what can change nothing at anybody any more is left out, so that states do not differ by it.
+ * A sent packet can be received at any time, any number of times, or never. This covers loss,
+ * delay, reordering and duplication without extra steps. Packets are removed only when they can no
+ * longer affect any voter.
  *
- * A voter that restarts keeps the name of its instance: late answers to the instance before are then
- * answers to it, which only adds to what can happen.
+ * A restarted voter keeps its instance name, so it also receives replies meant for its previous
+ * run. This only adds behaviors.
  */
 export class World {
   readonly bounds: Bounds;
@@ -42,7 +49,7 @@ export class World {
   readonly #historyAt: number;
   readonly #next: Int32Array;
   readonly #net: number[] = [];
-  /** By number of a move: in which turn it was made last. */
+  /** The turn in which each move was last made. */
   #madeAt = new Int32Array(1 << 10);
   #turn = 0;
 
@@ -58,7 +65,7 @@ export class World {
     this.#netAt = voters;
     this.#historyAt = voters + 1;
     this.#next = new Int32Array(voters + 2);
-    this.initial = this.#found(founders);
+    this.initial = this.#bootstrap(founders);
   }
 
   forEachNext(state: Int32Array, visit: Visit): void {
@@ -69,19 +76,20 @@ export class World {
       this.#turn += 1;
       for (const move of catalogue.ownMoves(own)) this.#make(state, actor, move, visit);
       for (const packet of net) {
-        for (const move of catalogue.hearMoves(own, packet)) this.#make(state, actor, move, visit);
+        for (const move of catalogue.receiveMoves(own, packet))
+          this.#make(state, actor, move, visit);
       }
       if (bounds.hasFence) this.#act(state, actor, visit);
     }
     if (bounds.hasLoss) this.#lose(state, visit);
   }
 
-  /** Puts in the place of a state the one that stands for all that differ from it in names alone. */
+  /** Replaces a state with its canonical representative, in place. */
   reduce(state: Int32Array): void {
     this.#symmetry.reduce(state);
   }
 
-  /** For how many states it stands. */
+  /** Returns how many states a canonical state represents. */
   weight(state: Int32Array): number {
     return this.#symmetry.weight(state);
   }
@@ -110,11 +118,11 @@ export class World {
     this.#next[actor] = move.state;
     this.#deliver(state, move.sent);
     const isWatched = this.#watched.has('disk');
-    const breach = this.#win(state, actor, move.won) ?? (isWatched ? move.breach : null);
-    visit(this.#next, actor, move.input, breach);
+    const violation = this.#win(state, actor, move.won) ?? (isWatched ? move.violation : null);
+    visit(this.#next, actor, move.input, violation);
   }
 
-  /** Whether the actor has made this move in this turn, after another input. */
+  /** Whether a different input already produced this move in this turn. */
   #isMade(move: number): boolean {
     if (move >= this.#madeAt.length) {
       const longer = new Int32Array(2 * this.catalogue.moveCount);
@@ -126,7 +134,7 @@ export class World {
     return false;
   }
 
-  /** What is under way in the next state: all that was, and what is sent, if it matters to anybody. */
+  /** Adds `sent` to the next state's network and prunes irrelevant packets. */
   #deliver(state: Int32Array, sent: readonly number[]): void {
     const before = this.nets.row(state[this.#netAt] as number);
     const after = this.#net;
@@ -146,7 +154,9 @@ export class World {
     if (!isSame) this.#next[this.#netAt] = this.nets.number(after);
   }
 
-  /** What matters to a voter in the next state; behind the last, to one that will have lost all. */
+  /**
+   * Returns a voter's relevant packets. Indexes past the last voter model a future storage loss.
+   */
   #relevance(voter: number): Uint8Array {
     if (voter < this.#netAt) return this.catalogue.relevance(this.#next[voter] as number);
     const isAhead = this.bounds.hasLoss && !this.history(this.#next).hasLost;
@@ -156,22 +166,22 @@ export class World {
   #win(state: Int32Array, actor: number, epoch: number): string | null {
     if (epoch === 0) return null;
     const before = state[this.#historyAt] as number;
-    const { history, breach } = this.histories.win(
+    const { history, violation } = this.histories.win(
       before,
       epoch,
       this.voter(state, actor).voterState,
     );
     this.#next[this.#historyAt] = history;
-    return this.#watched.has('wins') ? breach : null;
+    return this.#watched.has('wins') ? violation : null;
   }
 
   #act(state: Int32Array, actor: number, visit: Visit): void {
     const { voterState } = this.voter(state, actor);
     if (voterState.role !== 'leader') return;
-    const { history, breach } = this.histories.act(state[this.#historyAt] as number, voterState);
+    const { history, violation } = this.histories.act(state[this.#historyAt] as number, voterState);
     this.#next.set(state);
     this.#next[this.#historyAt] = history;
-    visit(this.#next, actor, ACTS, this.#watched.has('fence') ? breach : null);
+    visit(this.#next, actor, ACTS, this.#watched.has('fence') ? violation : null);
   }
 
   #lose(state: Int32Array, visit: Visit): void {
@@ -186,8 +196,8 @@ export class World {
     visit(this.#next, actor, LOSES, null);
   }
 
-  /** All have stored the first config, and nobody has voted yet. */
-  #found(voters: readonly Voter[]): Int32Array {
+  /** Builds the state right after bootstrap, before any vote. */
+  #bootstrap(voters: readonly Voter[]): Int32Array {
     const config: VoterConfig = { epoch: 0, version: 1, voters };
     const states = voters.map(({ id, storageId }) => {
       const record = { ...blankRecord(storageId), group: GROUP, config };
@@ -198,7 +208,7 @@ export class World {
     return Int32Array.of(...states, net, this.histories.initial);
   }
 
-  /** Who may lose its storage is not like the others, and keeps its name. */
+  /** The voter that can lose its storage is not symmetric to the others, so it keeps its name. */
   #symmetryOf(voters: readonly Voter[]): Symmetry {
     const ids = voters.map(({ id }) => id);
     const { catalogue, histories, nets } = this;
@@ -212,7 +222,7 @@ export class World {
   }
 }
 
-/** A voter that has lost what it had stored is another one (Q2). */
+/** A voter that loses its storage becomes a different voter (Q2). */
 function blankState(id: string): ModelVoter {
   const storageId = `${id}2`;
   const voterState = createVoterState(id, instanceOf(storageId), blankRecord(storageId));
@@ -223,7 +233,7 @@ function instanceOf(storageId: string): string {
   return `${storageId}-1`;
 }
 
-/** Into a row in order; whether it was not there. */
+/** Inserts into a sorted array. Returns false if the value was already present. */
 function insert(row: number[], value: number): boolean {
   let at = row.length;
   while (at > 0 && (row[at - 1] as number) > value) at -= 1;

@@ -22,8 +22,8 @@ const voters = Array.from({ length: MAX_VOTERS }, (_, index) => ({
   id: long(String.fromCharCode(97 + index)),
   storageId: long('storage'),
 }));
-/** The largest ask that there is. */
-const ask: RequestVoteMessage = {
+/** The largest valid RequestVote. */
+const request: RequestVoteMessage = {
   type: 'request-vote',
   group: long('group'),
   isPreVote: false,
@@ -42,13 +42,13 @@ const introduce: IntroduceMessage = {
 
 const isRefused = (message: BallotMessage) =>
   expect(() => decodeBallot(encodeBallot(message))).toThrow(CodecError);
-const askOf = (some: RequestVoteMessage['config']['voters']): RequestVoteMessage => ({
-  ...ask,
-  config: { ...ask.config, voters: some },
+const requestOf = (some: RequestVoteMessage['config']['voters']): RequestVoteMessage => ({
+  ...request,
+  config: { ...request.config, voters: some },
 });
 
 describe('ballot codec', () => {
-  it('M11: every message of voters comes back as it was', () => {
+  it('M11: round-trips every voter message', () => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(ballots, (message) => {
@@ -60,16 +60,16 @@ describe('ballot codec', () => {
     expect(seen.size).toBe(6);
   });
 
-  it('M11: the largest message of voters fits its bound', () => {
-    const bytes = encodeBallot(ask);
+  it('M11: the largest voter message fits the size limit', () => {
+    const bytes = encodeBallot(request);
     expect(bytes.length).toBeLessThan(MAX_BALLOT_BYTES);
-    expect(decodeBallot(bytes)).toEqual(ask);
+    expect(decodeBallot(bytes)).toEqual(request);
     const padded = new Uint8Array(MAX_BALLOT_BYTES + 1);
     padded.set(bytes);
-    expect(() => decodeBallot(padded)).toThrow(`above ${MAX_BALLOT_BYTES} bytes`);
+    expect(() => decodeBallot(padded)).toThrow(`message exceeds ${MAX_BALLOT_BYTES} bytes`);
   });
 
-  it('M11: a message of voters cut short anywhere, or with a byte more, is refused', () => {
+  it('M11: rejects a voter message that is truncated or has trailing bytes', () => {
     for (const message of fc.sample(ballots, { numRuns: 30, seed: 2 })) {
       const whole = encodeBallot(message);
       for (let length = 0; length < whole.length; length++) {
@@ -79,15 +79,15 @@ describe('ballot codec', () => {
     }
   });
 
-  it('M11: what voters say out of bounds is refused', () => {
-    isRefused({ ...ask, epoch: 2 ** 53 - 2 ** 32 + 1 });
-    isRefused({ ...ask, group: `${long('group')}x` });
-    isRefused({ ...ask, candidate: { ...ask.candidate, id: '' } });
-    isRefused({ ...ask, candidate: { ...ask.candidate, storageId: '' } });
-    isRefused({ ...ask, candidate: { ...ask.candidate, instance: '' } });
-    isRefused({ ...ask, config: { ...ask.config, version: 2 ** 32 + 1 } });
-    isRefused({ ...ask, evidence: `${ask.evidence} ` });
-    isRefused({ ...ask, evidence: '{' });
+  it('M11: rejects out-of-range fields', () => {
+    isRefused({ ...request, epoch: 2 ** 53 - 2 ** 32 + 1 });
+    isRefused({ ...request, group: `${long('group')}x` });
+    isRefused({ ...request, candidate: { ...request.candidate, id: '' } });
+    isRefused({ ...request, candidate: { ...request.candidate, storageId: '' } });
+    isRefused({ ...request, candidate: { ...request.candidate, instance: '' } });
+    isRefused({ ...request, config: { ...request.config, version: 2 ** 32 + 1 } });
+    isRefused({ ...request, evidence: `${request.evidence} ` });
+    isRefused({ ...request, evidence: '{' });
     isRefused({ ...introduce, founders: Array.from({ length: 16 }, (_, at) => `n${at + 10}`) });
     expect(() => decodeBallot(Uint8Array.of(2, 4, 0, 1))).toThrow('version');
     expect(() => decodeBallot(Uint8Array.of(1, 7, 0, 1))).toThrow(CodecError);
@@ -97,22 +97,22 @@ describe('ballot codec', () => {
     }
   });
 
-  it('Q8: voters out of order, twice, none or too many are refused', () => {
+  it('Q8: rejects unsorted, duplicate, empty and oversized voter lists', () => {
     const [a, b] = [
       { id: 'a', storageId: 's' },
       { id: 'b', storageId: 's' },
     ];
-    expect(decodeBallot(encodeBallot(askOf([a, b])))).toEqual(askOf([a, b]));
-    isRefused(askOf([b, a]));
-    isRefused(askOf([a, a]));
-    isRefused(askOf([a, { ...a, storageId: 't' }]));
-    isRefused(askOf([]));
-    isRefused(askOf([...voters, { id: 'z', storageId: 's' }]));
+    expect(decodeBallot(encodeBallot(requestOf([a, b])))).toEqual(requestOf([a, b]));
+    isRefused(requestOf([b, a]));
+    isRefused(requestOf([a, a]));
+    isRefused(requestOf([a, { ...a, storageId: 't' }]));
+    isRefused(requestOf([]));
+    isRefused(requestOf([...voters, { id: 'z', storageId: 's' }]));
     isRefused({ ...introduce, founders: ['b', 'a'] });
     isRefused({ ...introduce, founders: ['a', 'a'] });
   });
 
-  it('M11: tens of thousands of mutations are each a message no larger than its bytes, or a CodecError', () => {
+  it('M11: mutated bytes either decode without growing or throw CodecError', () => {
     const random = seededRandom(1, 0);
     const wholes = fc.sample(ballots, { numRuns: 200, seed: 3 }).map(encodeBallot);
     let taken = 0;
@@ -133,12 +133,12 @@ function isTaken(bytes: Uint8Array): boolean {
     if (!(error instanceof CodecError)) throw error;
     return false;
   }
-  // All that a message holds goes back into as many bytes, so it cannot hold more.
+  // The re-encoded size bounds how much data the message holds.
   if (encodeBallot(message).length > bytes.length) throw new Error('grown');
   return true;
 }
 
-/** One to three times a byte changed, put in, or taken out, or the tail lost. */
+/** Applies one to three mutations: replace, insert or delete a byte, or truncate. */
 function mutated(whole: Uint8Array, random: () => number): Uint8Array {
   let bytes = whole;
   for (let left = between(random, [1, 3]); left > 0; left--) {

@@ -31,18 +31,18 @@ function vote(patch: Partial<VoteMessage>): VoteMessage {
   };
 }
 
-describe('a vote', () => {
-  test('Q3: of a majority wins', () => {
+describe('vote counting', () => {
+  test('Q3: a majority of votes wins', () => {
     expect(receiveVote(candidate(), vote({})).voterState.role).toBe('elect');
   });
 
-  test('Q4: what a trial was answered is none, however late it comes', () => {
+  test('Q4: ignores a late pre-vote response', () => {
     expect(receiveVote(candidate(), vote({ isPreVote: true, reached: 0 })).voterState.role).toBe(
       'candidate',
     );
   });
 
-  test('Q8: for another epoch, for another start, or of a lost storage is none', () => {
+  test('Q8: ignores votes with the wrong epoch, instance or storage id', () => {
     const others = [
       { epoch: 2 },
       { candidate: 'a-0' },
@@ -54,7 +54,7 @@ describe('a vote', () => {
     }
   });
 
-  test('Q8: counted twice is one', () => {
+  test('Q8: counts a duplicate vote once', () => {
     const five = [...voters, { id: 'd', storageId: 'd-disk' }, { id: 'e', storageId: 'e-disk' }];
     const config = { epoch: 0, version: 1, voters: five };
     const record = { group: 'g', storageId: 'a-disk', epoch: 0, votedFor: null, config };

@@ -3,7 +3,7 @@ import { asMessage } from '../../src/machine/wire/message.ts';
 import { MachineNetwork } from './machine-network.ts';
 
 describe('a crashed leader that signaling has lost', () => {
-  /** How long `x` takes to lead when the `dead` fall silent. */
+  /** Returns how long `x` takes to become the leader after the `dead` nodes go silent. */
   function failoverMs(dead: string[], then: string): number {
     const network = new MachineNetwork();
     const all = [...dead, 'x', 'y'];
@@ -20,7 +20,7 @@ describe('a crashed leader that signaling has lost', () => {
         if (then === 'an earlier close')
           network.at(to).input(begun, (it) => it.linkDown(id, 'closed'));
         network.at(to).input(begun, (it) => it.hint(id, 'away'));
-        if (then === 'a late packet') network.tell(id, to, asMessage());
+        if (then === 'a late packet') network.deliver(id, to, asMessage());
         if (then === 'a close') network.at(to).input(begun, (it) => it.linkDown(id, 'closed'));
       }
     }
@@ -29,15 +29,18 @@ describe('a crashed leader that signaling has lost', () => {
   }
 
   const sequels = ['nothing', 'a late packet', 'a close'];
-  it.each(sequels)('M17: is succeeded within 1.5 s when %s follows the hint', (then) => {
+  it.each(sequels)('M17: is replaced within 1.5 s when %s follows the hint', (then) => {
     expect(failoverMs(['a'], then)).toBeLessThan(1500);
   });
 
-  it('M17, W11: is succeeded within 1.5 s when its links close just before the hint', () => {
+  it('M17, W11: is replaced within 1.5 s when its links close just before the hint', () => {
     expect(failoverMs(['a'], 'an earlier close')).toBeLessThan(1500);
   });
 
-  it.each(sequels)('M10: with its whole browser, within 5 s when %s follows', (then) => {
-    expect(failoverMs(['a', 'b', 'c'], then)).toBeLessThan(5000);
-  });
+  it.each(sequels)(
+    'M10: is replaced within 5 s when its whole browser crashes and %s follows',
+    (then) => {
+      expect(failoverMs(['a', 'b', 'c'], then)).toBeLessThan(5000);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-// One peer speaks in the name of a member, or takes its id.
+// A peer impersonates a member or takes its id.
 import { describe, expect, it } from 'vitest';
 import { asMessage, encode, type Message } from '../../src/machine/wire/message.ts';
 import { hello, record } from './bench.ts';
@@ -13,22 +13,25 @@ const relayed = (origin: string, target: string, message: Message): Message => {
 describe('a single peer', () => {
   const replaced = record({ ...A, incarnation: 9, status: 'replaced' });
 
-  it.each(['hello', 'relay'])('M1: ends no member by "replaced" in a %s in its name', (way) => {
-    const network = linkedTrio();
-    if (way === 'hello') {
-      network.at('b-1').input(network.now, (it) => it.linkUp('h-1'));
-      network.tell('h-1', 'b-1', hello({ self: replaced, records: [] }));
-    } else {
-      network.addLiar(LIAR, 'b-1');
-      network.tell('h-1', 'b-1', relayed('a-1', 'b-1', asMessage(replaced)));
-    }
-    network.removeLiar('h-1', 'b-1');
-    network.run(120_000);
-    expect(instancesOf(network.at('b-1'))).toContain('a-1');
-  });
+  it.each(['hello', 'relay'])(
+    'M1: cannot remove a member with a forged "replaced" in a %s',
+    (way) => {
+      const network = linkedTrio();
+      if (way === 'hello') {
+        network.at('b-1').input(network.now, (it) => it.linkUp('h-1'));
+        network.deliver('h-1', 'b-1', hello({ self: replaced, records: [] }));
+      } else {
+        network.addLiar(LIAR, 'b-1');
+        network.deliver('h-1', 'b-1', relayed('a-1', 'b-1', asMessage(replaced)));
+      }
+      network.removeLiar('h-1', 'b-1');
+      network.run(120_000);
+      expect(instancesOf(network.at('b-1'))).toContain('a-1');
+    },
+  );
 
   it.each([9, 2 ** 40])(
-    'M7: a leave in the name of a member without a link is outbid, at incarnation %d',
+    'M7: cannot remove a relayed member with a forged leave at incarnation %d',
     (incarnation) => {
       const network = linkedTrio();
       network.at('a-1').input(network.now, (it) => it.linkDown('b-1', 'closed'));
@@ -36,43 +39,43 @@ describe('a single peer', () => {
       network.run(5000);
       network.addLiar(LIAR, 'b-1');
       const left = record({ ...A, incarnation, status: 'left' });
-      network.tell('h-1', 'b-1', relayed('a-1', 'b-1', asMessage(left)));
+      network.deliver('h-1', 'b-1', relayed('a-1', 'b-1', asMessage(left)));
       network.removeLiar('h-1', 'b-1');
       network.run(5000);
       expect(instancesOf(network.at('b-1'))).toContain('a-1');
     },
   );
 
-  it('M18: ends no node by taking its id with the lowest birth', () => {
+  it('M18: cannot displace a node by claiming its id with the lowest birth', () => {
     const network = linkedTrio();
     const self = record({ id: 'a', instance: '0', birth: 1 });
     for (const to of ['b-1', 'c-1']) network.addLiar(self, to);
     for (let second = 0; second < 30; second++) {
       network.run(1000);
-      for (const to of ['b-1', 'c-1']) network.tell('0', to, asMessage(self));
+      for (const to of ['b-1', 'c-1']) network.deliver('0', to, asMessage(self));
     }
     expect(network.at('a-1').state).toBe('joined');
     expect(network.at('b-1').leader?.instance).toBe('a-1');
   });
 
   it.each(['left', 'replaced'] as const)(
-    'M8: does not keep a newcomer from a member by calling that %s',
+    'M8: cannot hide a member from a newcomer by reporting it as %s',
     (status) => {
       const network = linkedTrio();
       const newcomer = network.add('d', 'd-1', 9000);
       network.addLiar(LIAR, 'd-1');
-      network.tell('h-1', 'd-1', asMessage(record({ ...A, incarnation: 9, status })));
+      network.deliver('h-1', 'd-1', asMessage(record({ ...A, incarnation: 9, status })));
       network.link('d-1', 'a-1', 'b-1', 'c-1');
       network.run(5000);
       expect(newcomer.leader?.instance).toBe('a-1');
     },
   );
 
-  it('M8: does not keep a newcomer from a member by burying its instance under another id', () => {
+  it('M8: cannot hide a member from a newcomer with a tombstone under another id', () => {
     const network = linkedTrio();
     const newcomer = network.add('d', 'd-1', 9000);
     network.addLiar(LIAR, 'd-1');
-    network.tell(
+    network.deliver(
       'h-1',
       'd-1',
       asMessage(record({ ...A, id: 'x', incarnation: 9, status: 'dead' })),
@@ -82,25 +85,25 @@ describe('a single peer', () => {
     expect(newcomer.leader?.instance).toBe('a-1');
   });
 
-  it('E12: ends no lead by a hello with another election and invented members', () => {
+  it('E12: cannot depose the leader with a different election and fake members', () => {
     const network = linkedTrio();
     const records = Array.from({ length: 32 }, (_, at) =>
       record({ id: `g${at}`, instance: `g${at}`, claimed: 9 }),
     );
     for (const to of ['a-1', 'b-1', 'c-1']) {
       network.at(to).input(network.now, (it) => it.linkUp('h-1'));
-      network.tell('h-1', to, hello({ fingerprint: 'other', self: LIAR, records }));
+      network.deliver('h-1', to, hello({ fingerprint: 'other', self: LIAR, records }));
     }
     network.run(5000);
     for (const at of ['a-1', 'b-1', 'c-1'])
       expect(network.at(at)).toMatchObject({ state: 'joined', epoch: 1, leader: { id: 'a' } });
   });
 
-  it('M5: does not make a dead leader immortal by "you were replaced" in its name', () => {
+  it('M5: cannot keep a dead leader in office by forging a rejection from it', () => {
     const network = linkedTrio();
     network.addLiar(LIAR, 'b-1');
     const lie = asMessage(record({ id: 'b', instance: 'b-1', status: 'replaced' }));
-    network.tell('h-1', 'b-1', relayed('a-1', 'b-1', lie));
+    network.deliver('h-1', 'b-1', relayed('a-1', 'b-1', lie));
     network.removeLiar('h-1', 'b-1');
     for (const peer of ['b-1', 'c-1'])
       network.at('a-1').input(network.now, (it) => it.linkDown(peer, 'closed'));
@@ -109,7 +112,7 @@ describe('a single peer', () => {
   });
 });
 
-it('M18: when two groups meet that each have a node of one id, all keep the same one', () => {
+it('M18: merging groups agree on which of two nodes with the same id stays', () => {
   const network = linkedTrio();
   network.add('x', 'x-1', 9000);
   network.link('x-1', 'a-1', 'b-1', 'c-1');
@@ -128,31 +131,28 @@ it.each([
   'b-c@0 a1-b@500 b-d@4500 a2-d@4500 a1-c@4530',
   'a1-a2@0 b-c@0 a1-b@30 a2-d@30 a2-c@4030 c-d@8030',
   'a1-b@0 a2-b@500 a2-d@500 c-d@500 a1-a2@4500 b-c@4500',
-])(
-  'M18, E6: two nodes with one id cost few epochs, and all others agree, over the links %s',
-  (links) => {
-    const network = new MachineNetwork();
-    for (const [at, name] of ['a1', 'a2', 'b', 'c', 'd'].entries())
-      network.add(name.slice(0, 1), name, 1000 + at);
-    for (const link of links.split(' ')) {
-      const [one = '', other = '', at] = link.split(/[-@]/);
-      network.run(Number(at) - network.now);
-      network.link(one, other);
-    }
-    for (let second = 0; second < 60; second++) {
-      network.run(1000);
-      expect(network.at('d').epoch).toBeLessThan(30);
-    }
-    const leaders = new Set(['b', 'c', 'd'].map((name) => network.at(name).leader?.instance));
-    expect([...leaders]).toEqual([expect.any(String)]);
-  },
-);
+])('M18, E6: a duplicate id costs few epochs and the others converge, with links %s', (links) => {
+  const network = new MachineNetwork();
+  for (const [at, name] of ['a1', 'a2', 'b', 'c', 'd'].entries())
+    network.add(name.slice(0, 1), name, 1000 + at);
+  for (const link of links.split(' ')) {
+    const [one = '', other = '', at] = link.split(/[-@]/);
+    network.run(Number(at) - network.now);
+    network.link(one, other);
+  }
+  for (let second = 0; second < 60; second++) {
+    network.run(1000);
+    expect(network.at('d').epoch).toBeLessThan(30);
+  }
+  const leaders = new Set(['b', 'c', 'd'].map((name) => network.at(name).leader?.instance));
+  expect([...leaders]).toEqual([expect.any(String)]);
+});
 
-it.each([true, false])('M3: a record of over 2^20 changes is believed, linked: %s', (isLinked) => {
+it.each([true, false])('M3: accepts an incarnation above 2^20 (direct link: %s)', (isLinked) => {
   const network = linkedTrio();
   // Faster than a million calls of setMeta().
   for (const incarnation of [2 ** 20, 2 ** 20 + 9])
-    network.tell('b-1', 'a-1', asMessage(record({ ...A, incarnation, status: 'dead' })));
+    network.deliver('b-1', 'a-1', asMessage(record({ ...A, incarnation, status: 'dead' })));
   network.run(1000);
   const newcomer = network.add('d', 'd-1', 9000);
   network.link('d-1', 'b-1', 'c-1', ...(isLinked ? ['a-1'] : []));

@@ -1,14 +1,14 @@
-// One member that keeps to the format and lies: what it says must bind nobody but itself, and what
-// damage it does must be over soon after it has gone.
+// A member sends well-formed but false records. They must not override what other members say about
+// themselves, and the cluster must recover soon after the liar leaves.
 import { describe, expect, it } from 'vitest';
 import type { MemberRecord } from '../../src/machine/wire/record.ts';
-import { hello, paired, record, tell } from './bench.ts';
+import { deliver, hello, paired, record } from './bench.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from './machine-network.ts';
 
 const TRIO = ['a-1', 'b-1', 'c-1'];
 const ROW = [...TRIO, 'd-1'];
 
-/** The trio, and a liar whom only `b-1` has a link to. */
+/** Three members, plus a liar linked only to `b-1`. */
 function trioWithLiar(self: Partial<MemberRecord> = {}): MachineNetwork {
   const network = linkedTrio();
   network.addLiar(record({ id: 'h', instance: 'h-1', birth: 5, startedAt: 5000, ...self }), 'b-1');
@@ -16,14 +16,14 @@ function trioWithLiar(self: Partial<MemberRecord> = {}): MachineNetwork {
   return network;
 }
 
-/** The liar has said what it had to say, goes, and two minutes pass. */
+/** Disconnects the liar and runs for two minutes. */
 function pass(network: MachineNetwork): void {
   network.removeLiar('h-1', 'b-1');
   network.run(120_000);
 }
 
-/** Everybody follows `a-1` at one epoch, which does not move any more. */
-function expectPeaceUnderA(network: MachineNetwork): void {
+/** Asserts that all members follow `a-1` in one stable epoch. */
+function expectStableUnderA(network: MachineNetwork): void {
   const epochs = () => TRIO.map((instance) => network.at(instance).epoch);
   const leaders = TRIO.map((instance) => network.at(instance).leader?.instance);
   const before = epochs();
@@ -34,29 +34,29 @@ function expectPeaceUnderA(network: MachineNetwork): void {
 }
 
 describe('lies about others', () => {
-  it('M3: an absurd incarnation told of the leader changes nobody’s view of it', () => {
+  it('M3: a huge incarnation forged for the leader has no effect', () => {
     const network = trioWithLiar();
     const of = { id: 'a', instance: 'a-1', startedAt: 0, candidate: false, incarnation: 2 ** 31 };
-    network.tell('h-1', 'b-1', { type: 'records', records: [record(of)] });
+    network.deliver('h-1', 'b-1', { type: 'records', records: [record(of)] });
     pass(network);
-    expectPeaceUnderA(network);
+    expectStableUnderA(network);
   });
 
-  it('M7: a leave that a third party tells of does not evict who is heard', () => {
+  it('M7: a leave reported by a third party does not evict a reachable member', () => {
     const network = trioWithLiar();
     const left = record({ id: 'c', instance: 'c-1', startedAt: 3000, status: 'left' });
-    network.tell('h-1', 'b-1', { type: 'records', records: [left] });
+    network.deliver('h-1', 'b-1', { type: 'records', records: [left] });
     pass(network);
     expect(instancesOf(network.at('a-1'))).toContain('c-1');
   });
 
-  it('M7: a leave over a second link in the name of a member does not evict who is heard', () => {
+  it('M7: a leave forged on a second link does not evict a reachable member', () => {
     const network = linkedTrio();
     const self = record({ id: 'c', instance: 'c-1', startedAt: 3000, incarnation: 2 });
     network.at('b-1').linkUp('second link', network.now);
-    network.tell('second link', 'b-1', hello({ self, records: [] }));
+    network.deliver('second link', 'b-1', hello({ self, records: [] }));
     const left = { ...self, incarnation: 3, status: 'left' } as const;
-    network.tell('second link', 'b-1', { type: 'records', records: [left] });
+    network.deliver('second link', 'b-1', { type: 'records', records: [left] });
     network.run(5000);
     for (const instance of TRIO) expect(instancesOf(network.at(instance))).toContain('c-1');
     expect(network.at('c-1').state).toBe('joined');
@@ -68,44 +68,44 @@ describe('lies about others', () => {
     const b = network.at('b-1');
     network.addLiar(self, 'b-1');
     b.input(network.now, (it) => it.linkUp('second link'));
-    network.tell('second link', 'b-1', hello({ self, records: [] }));
+    network.deliver('second link', 'b-1', hello({ self, records: [] }));
     const left = { ...self, status: 'left' } as const;
-    network.tell('second link', 'b-1', { type: 'records', records: [left] });
+    network.deliver('second link', 'b-1', { type: 'records', records: [left] });
     b.input(network.now, (it) => it.linkDown('second link', 'closed'));
     expect(instancesOf(b)).toContain('d-1');
     network.removeLiar('d-1', 'b-1');
     expect(instancesOf(b)).toEqual(TRIO);
   });
 
-  it('E3: a claim of a far epoch in the name of the leader leaves one leader and one epoch', () => {
+  it('E3: the cluster converges after a high epoch is forged for the leader', () => {
     const network = trioWithLiar();
     const of = { id: 'a', instance: 'a-1', startedAt: 1000, incarnation: 9, claimed: 9 };
-    network.tell('h-1', 'b-1', { type: 'records', records: [record(of)] });
+    network.deliver('h-1', 'b-1', { type: 'records', records: [record(of)] });
     pass(network);
-    expectPeaceUnderA(network);
+    expectStableUnderA(network);
   });
 
-  it('M3: that the leader has given up, told by a third party, changes nothing', () => {
+  it('M3: a third-party report that the leader stepped down has no effect', () => {
     const network = trioWithLiar();
     const of = { id: 'a', instance: 'a-1', startedAt: 1000, incarnation: 9, yielded: 1 };
-    network.tell('h-1', 'b-1', { type: 'records', records: [record(of)] });
+    network.deliver('h-1', 'b-1', { type: 'records', records: [record(of)] });
     pass(network);
-    expectPeaceUnderA(network);
+    expectStableUnderA(network);
     expect(network.at('b-1').epoch).toBe(1);
   });
 });
 
-describe('lies about what is over', () => {
-  it('M7: acknowledgements that come before the leave do not count', () => {
+describe('lies about departures', () => {
+  it('M7: ignores acknowledgments that precede the leave', () => {
     const network = linkedTrio();
     const left = record({ id: 'a', instance: 'a-1', startedAt: 1000, status: 'left' });
     for (const from of ['b-1', 'c-1'])
-      network.tell(from, 'a-1', { type: 'records', records: [left] });
+      network.deliver(from, 'a-1', { type: 'records', records: [left] });
     network.at('a-1').input(network.now, (it) => it.leave());
     expect(network.at('a-1').state).toBe('joined');
   });
 
-  it('M8: a leader that a thousand others have died after does not come back to life', () => {
+  it('M8: a former leader is not revived after its tombstone is dropped', () => {
     const network = linkedTrio();
     const b = network.at('b-1');
     for (const instance of ['b-1', 'c-1'])
@@ -115,7 +115,7 @@ describe('lies about what is over', () => {
     for (let at = 0; at < 1100; at += 100) {
       const dead = Array.from({ length: 100 }, (_, n) => `dead-${at + n}`);
       const records = dead.map((id) => record({ id, instance: id, status: 'dead' }));
-      network.tell('c-1', 'b-1', { type: 'records', records });
+      network.deliver('c-1', 'b-1', { type: 'records', records });
     }
     b.input(network.now, (it) => it.linkDown('a-1', 'closed'));
     const newcomer = network.add('d', 'd-1', 9000);
@@ -128,7 +128,7 @@ describe('lies about what is over', () => {
 });
 
 describe('lies about others in a large cluster', () => {
-  it('M7: a leave that a third party tells of does not evict who is seldom asked', () => {
+  it('M7: a leave reported by a third party does not evict an unwatched member', () => {
     const network = new MachineNetwork();
     const instances = Array.from({ length: 20 }, (_, at) => `m${10 + at}-1`);
     for (const [at, instance] of instances.entries()) {
@@ -138,17 +138,17 @@ describe('lies about others in a large cluster', () => {
     network.run(20_000);
     const of = { id: 'm21', instance: 'm21-1', startedAt: 12_000, incarnation: 2 };
     const left = record({ ...of, status: 'left' });
-    // m11 and m21 do not watch each other, so they speak every few seconds (M13).
+    // m11 and m21 do not watch each other, so they ping only every few seconds (M13).
     for (let count = 0; count < 20; count++) {
-      network.tell('m13-1', 'm11-1', { type: 'records', records: [left] });
+      network.deliver('m13-1', 'm11-1', { type: 'records', records: [left] });
       network.run(500);
     }
     for (const instance of instances) expect(instancesOf(network.at(instance))).toEqual(instances);
   });
 });
 
-describe('lies about others, told where nobody has a link to them', () => {
-  /** `a-1`, which leads, `b-1`, `c-1` and `d-1`, each linked to the next one alone, and a liar beside `d-1`. */
+describe('lies about members without a direct link', () => {
+  /** A chain of `a-1` (the leader), `b-1`, `c-1`, `d-1` and a liar. */
   function rowWithLiar(): MachineNetwork {
     const network = new MachineNetwork();
     for (const [at, instance] of ROW.entries())
@@ -160,10 +160,13 @@ describe('lies about others, told where nobody has a link to them', () => {
     return network;
   }
 
-  /** The liar says this of a member, and goes; two minutes later all agree about everything. */
+  /** Sends a forged record, disconnects the liar, and expects convergence within two minutes. */
   function expectForgotten(of: Partial<MemberRecord>): void {
     const network = rowWithLiar();
-    network.tell('h-1', 'd-1', { type: 'records', records: [record({ incarnation: 9, ...of })] });
+    network.deliver('h-1', 'd-1', {
+      type: 'records',
+      records: [record({ incarnation: 9, ...of })],
+    });
     network.run(100);
     network.removeLiar('h-1', 'd-1');
     network.run(120_000);
@@ -174,34 +177,34 @@ describe('lies about others, told where nobody has a link to them', () => {
     expect(views).toEqual(ROW.map(() => ({ ...views[0], leader: 'a-1', count: 4 })));
   }
 
-  it('E3: a claim of a far epoch in the name of the leader leaves one leader and one epoch', () => {
+  it('E3: the cluster converges after a high epoch is forged for the leader', () => {
     expectForgotten({ id: 'a', instance: 'a-1', startedAt: 1000, claimed: 9 });
   });
 
-  it('E3: so does one in the name of a member that does not lead', () => {
+  it('E3: the cluster converges after a high epoch is forged for a follower', () => {
     for (const [id, startedAt] of [['b', 2000] as const, ['c', 3000] as const])
       expectForgotten({ id, instance: `${id}-1`, startedAt, claimed: 9 });
   });
 
-  it('M3: that the leader has given up is refuted by it', () => {
+  it('M3: the leader refutes a report that it stepped down', () => {
     expectForgotten({ id: 'a', instance: 'a-1', startedAt: 1000, claimed: 1, yielded: 9 });
   });
 
-  it('M1: that its only neighbour is replaced does not cut a member off', () => {
+  it('M1: a member stays connected when its only neighbor is reported replaced', () => {
     expectForgotten({ id: 'c', instance: 'c-1', startedAt: 3000, status: 'replaced' });
   });
 });
 
-it('E4, E6: that a rival has given up, told by a third party, makes nobody follow it in the same epoch', () => {
+it('E4, E6: a third-party report that a rival stepped down does not make it the leader', () => {
   const machine = paired();
   for (const now of [1000, 2000, 3000]) {
-    tell(machine, 'link', hello(), now);
+    deliver(machine, 'link', hello(), now);
   }
   const rival = record({ id: 'z', instance: 'z-1', startedAt: 3000, claimed: machine.epoch });
   machine.input(3000, (it) => it.election.resign());
   machine.input(3000, (it) => it.linkUp('z'));
-  tell(machine, 'z', hello({ self: rival }), 3000);
-  tell(
+  deliver(machine, 'z', hello({ self: rival }), 3000);
+  deliver(
     machine,
     'link',
     { type: 'records', records: [{ ...rival, incarnation: 2, yielded: 1 }] },
@@ -211,17 +214,17 @@ it('E4, E6: that a rival has given up, told by a third party, makes nobody follo
 });
 
 describe('lies about oneself', () => {
-  it('M1: a member that says that it has the id of another one does not take its place', () => {
+  it('M1: a member cannot displace another by switching to its id', () => {
     const network = trioWithLiar();
     const self = record({ id: 'a', instance: 'h-1', birth: 5, startedAt: 5000, incarnation: 2 });
-    network.tell('h-1', 'b-1', { type: 'records', records: [self] });
+    network.deliver('h-1', 'b-1', { type: 'records', records: [self] });
     network.run(1000);
     expect(network.at('b-1').members.map(({ id }) => id)).toEqual(['a', 'b', 'c', 'h']);
     pass(network);
-    expectPeaceUnderA(network);
+    expectStableUnderA(network);
   });
 
-  it('M11: the greatest birth that can be written keeps no newcomer out', () => {
+  it('M11: the largest encodable birth does not block newcomers', () => {
     const network = trioWithLiar({ birth: Number.MAX_SAFE_INTEGER });
     network.add('d', 'd-1', 9000);
     network.link('d-1', ...TRIO);
@@ -229,10 +232,10 @@ describe('lies about oneself', () => {
     expect(instancesOf(network.at('a-1'))).toContain('d-1');
   });
 
-  it('M11: a refusal from somebody who is not in a position to refuse ends nobody', () => {
+  it('M11: a rejection from a single peer does not fail a node', () => {
     const network = trioWithLiar();
     const replaced = record({ id: 'b', instance: 'b-1', startedAt: 2000, status: 'replaced' });
-    network.tell('h-1', 'b-1', { type: 'records', records: [replaced] });
+    network.deliver('h-1', 'b-1', { type: 'records', records: [replaced] });
     pass(network);
     expect(network.at('b-1').state).toBe('joined');
   });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { decode } from '../../src/machine/wire/message.ts';
 import { paired } from './bench.ts';
 
-it('B2: while its page is frozen a node wants no timer', () => {
+it('B2: a frozen node schedules no timer', () => {
   const machine = paired();
   machine.input(300, (it) => it.lifecycle('freeze'));
   expect(machine.nextDeadline()).toBe(Number.POSITIVE_INFINITY);
@@ -10,7 +10,7 @@ it('B2: while its page is frozen a node wants no timer', () => {
   expect(machine.nextDeadline()).toBeLessThan(2000);
 });
 
-it('B2, M7: a node that leaves while its page is frozen repeats its goodbye', () => {
+it('B2, M7: a node that leaves while frozen still retries its leave', () => {
   const machine = paired();
   machine.input(300, (it) => it.lifecycle('freeze'));
   machine.input(400, (it) => it.leave());
@@ -19,7 +19,7 @@ it('B2, M7: a node that leaves while its page is frozen repeats its goodbye', ()
   expect(machine.state).toBe('left');
 });
 
-it('B2: a page that goes away for good says goodbye within its own task', () => {
+it('B2: an unloading page sends its leave synchronously', () => {
   const machine = paired();
   machine.input(300, (it) => it.lifecycle('pagehide'));
   const sent = machine.drain().flatMap((e) => (e.type === 'send' ? [decode(e.bytes)] : []));

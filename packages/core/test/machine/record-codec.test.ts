@@ -15,22 +15,22 @@ const voted: VoterRecord = {
   votedFor: { id: 'b', storageId: 's-b', instance: 'i-b' },
   config: { epoch: 299, version: 2, voters: [self, { id: 'b', storageId: 's-b' }] },
 };
-const founded: VoterRecord = { ...voted, epoch: 0, votedFor: null };
-const records = [blank, founded, voted];
+const bootstrapped: VoterRecord = { ...voted, epoch: 0, votedFor: null };
+const records = [blank, bootstrapped, voted];
 
-/** Why a record is refused. */
+/** Classifies the decoding error. */
 function codeOf(bytes: Uint8Array, reader = owner): string {
   try {
     decodeRecord(bytes, reader);
   } catch (error) {
     if (!(error instanceof CodecError)) throw error;
-    if (error.message.startsWith('of version')) return 'version';
-    return error.message.startsWith('that of') ? 'foreign' : 'corrupt';
+    if (error.message.startsWith('unsupported version')) return 'version';
+    return error.message.startsWith('it belongs to') ? 'foreign' : 'corrupt';
   }
   return 'none';
 }
 
-/** The checksum of `body` by another way, with polynomials as numbers, to be put behind it. */
+/** Appends a CRC-32 from an independent implementation. */
 function sealed(...body: number[]): Uint8Array {
   let rest = 0xffffffffn;
   for (const value of body) {
@@ -46,7 +46,7 @@ function sealed(...body: number[]): Uint8Array {
 const bodyOf = (record: VoterRecord) => [...encodeRecord(record, owner).subarray(0, -4)];
 
 describe('record codec', () => {
-  it('Q1: every record comes back as it was', () => {
+  it('Q1: round-trips every record', () => {
     fc.assert(
       fc.property(voterRecords, name, name, (record, cluster, id) => {
         expect(decodeRecord(encodeRecord(record, { cluster, id }), { cluster, id })).toEqual(
@@ -61,17 +61,17 @@ describe('record codec', () => {
     expect([...encodeRecord(blank, owner)]).toEqual([
       ...sealed(1, 4, 115, 104, 111, 112, 1, 97, 0, 3, 115, 45, 97, 0, 0, 0),
     ]);
-    // The check value that catalogues give for this checksum.
+    // The standard check value for CRC-32.
     const digits = [...new TextEncoder().encode('123456789')];
     expect([...sealed(...digits).subarray(-4)]).toEqual([0x26, 0x39, 0xf4, 0xcb]);
   });
 
-  it('Q1: a record that lost its end, however much of it, is corrupt', () => {
+  it('Q1: a record truncated at any length is corrupt', () => {
     for (const record of records) {
       const whole = encodeRecord(record, owner);
       for (let length = 0; length < whole.length; length++) {
         expect(codeOf(whole.subarray(0, length))).toBe('corrupt');
-        // Where a file was made longer before it was written, zeros follow.
+        // A file that was extended before the write finished ends in zeros.
         const torn = new Uint8Array(whole.length);
         torn.set(whole.subarray(0, length));
         if (whole.subarray(length).some((value) => value !== 0))
@@ -92,7 +92,7 @@ describe('record codec', () => {
     }
   });
 
-  it('Q1: a record with bytes behind it, or twice, is corrupt', () => {
+  it('Q1: a record with trailing bytes is corrupt', () => {
     for (const record of records) {
       const whole = encodeRecord(record, owner);
       for (let value = 0; value < 256; value++) {
@@ -103,7 +103,7 @@ describe('record codec', () => {
     }
   });
 
-  it('Q1: a record is corrupt whose checksum holds and whose fields do not', () => {
+  it('Q1: a record with a valid checksum but invalid fields is corrupt', () => {
     const body = bodyOf(voted);
     for (let length = 2; length < body.length; length++) {
       expect(codeOf(sealed(...body.slice(0, length)))).toBe('corrupt');
@@ -116,27 +116,25 @@ describe('record codec', () => {
     }
   });
 
-  it('Q1: a record of another node or cluster is foreign', () => {
+  it('Q1: rejects a record from another node or cluster', () => {
     const whole = encodeRecord(voted, owner);
     expect(codeOf(whole, { cluster: 'shop', id: 'b' })).toBe('foreign');
     expect(codeOf(whole, { cluster: 'shops', id: 'a' })).toBe('foreign');
     expect(() => decodeRecord(whole, { cluster: 'shop', id: 'b' })).toThrow(
-      'that of a in shop, not of b in shop',
+      'it belongs to a in shop, not to b in shop',
     );
   });
 
-  it('Q1: a record of another version is told apart from a corrupt one', () => {
+  it('Q1: distinguishes an unsupported version from corruption', () => {
     const later = sealed(2, ...bodyOf(voted).slice(1));
     expect(codeOf(later)).toBe('version');
-    expect(() => decodeRecord(later, owner)).toThrow('of version 2, not 1');
+    expect(() => decodeRecord(later, owner)).toThrow('unsupported version 2, expected 1');
     expect(codeOf(sealed(7))).toBe('version');
     expect(codeOf(new Uint8Array())).toBe('corrupt');
-    expect(() => decodeRecord(Uint8Array.of(1, 2, 3, 4, 5), owner)).toThrow(
-      'damaged, as its checksum is wrong',
-    );
+    expect(() => decodeRecord(Uint8Array.of(1, 2, 3, 4, 5), owner)).toThrow('checksum mismatch');
   });
 
-  it('Q1: a record is read out of the midst of a buffer, and only there', () => {
+  it("Q1: reads only the record's slice of a shared buffer", () => {
     const whole = encodeRecord(voted, owner);
     const buffer = new Uint8Array(whole.length + 16).fill(1);
     buffer.set(whole, 8);

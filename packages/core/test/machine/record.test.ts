@@ -41,7 +41,7 @@ it('M2: records that compare equal are equal', () => {
   );
 });
 
-it('M2: the order in which a record was put together makes no other record of it', () => {
+it('M2: property order does not affect comparison', () => {
   fc.assert(
     fc.property(records, (record) => {
       const copy = Object.fromEntries(Object.entries(record).reverse()) as unknown as MemberRecord;
@@ -50,7 +50,7 @@ it('M2: the order in which a record was put together makes no other record of it
   );
 });
 
-it('M7: left beats suspicion and death of the same instance, unless the member has outbid it', () => {
+it('M7: left overrides alive and dead unless their incarnation is higher', () => {
   fc.assert(
     fc.property(records, records, (a, b) => {
       const left = { ...a, status: 'left' as const };
@@ -60,7 +60,7 @@ it('M7: left beats suspicion and death of the same instance, unless the member h
   );
 });
 
-it('M2, M13: rosters in which several members are one incarnation behind have other digests', () => {
+it('M2, M13: incarnation changes of two members do not cancel out in the digest', () => {
   const member = (n: number, incarnation: number) =>
     ({ instance: `instance-${n}`, incarnation }) as MemberRecord;
   let cancelled = 0;

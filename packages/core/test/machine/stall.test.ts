@@ -4,15 +4,15 @@ import { Stall } from '../../src/machine/members/stall.ts';
 const INTERVAL_MS = 1000;
 const MINUTE_MS = 60_000;
 
-describe('a page whose timers come once a minute', () => {
-  it('M19: that hears nothing in between learns that a minute of silence is no stall of its own', () => {
+describe('a page whose timers fire once per minute', () => {
+  it('M19: learns that a minute without input is not a stall', () => {
     const stall = new Stall(INTERVAL_MS, 0);
     const stalls = [1, 2, 3].map((minute) => timer(stall, minute * MINUTE_MS));
     expect(stalls).toEqual([MINUTE_MS, MINUTE_MS, 0]);
     expect(stall.gridMs).toBe(MINUTE_MS);
   });
 
-  it('M19: that hears from another such page learns the longest silence between the two', () => {
+  it('M19: learns the longest gap when its peer is throttled too', () => {
     const stall = new Stall(INTERVAL_MS, 0);
     for (let minute = 0; minute < 5; minute++) {
       for (const afterMs of [50, 10_000, 10_050]) stall.input(minute * MINUTE_MS + afterMs);
@@ -21,12 +21,12 @@ describe('a page whose timers come once a minute', () => {
     expect(stall.gridMs).toBe(MINUTE_MS - 10_050);
   });
 
-  it('M19: that hears others all the time takes no stalls for its grid, however many', () => {
+  it('M19: never mistakes repeated stalls for throttling while messages arrive', () => {
     const stall = new Stall(INTERVAL_MS, 0);
     const stalls: number[] = [];
     for (let minute = 0; minute < 10; minute++) {
       for (let ms = 400; ms < MINUTE_MS; ms += 400) {
-        // Half of each minute it stands still.
+        // The page is paused for half of each minute.
         if (ms < 20_000 || ms > 50_000) stalls.push(stall.input(minute * MINUTE_MS + ms));
       }
       timer(stall, (minute + 1) * MINUTE_MS);
@@ -37,7 +37,7 @@ describe('a page whose timers come once a minute', () => {
   });
 });
 
-/** A timer on the grid of a minute, which was due one interval after the last; gives the stall. */
+/** Fires a timer throttled to one minute and returns the stall length. */
 function timer(stall: Stall, now: number): number {
   return stall.input(now, MINUTE_MS - INTERVAL_MS);
 }

@@ -34,7 +34,7 @@ const evidence = fc.oneof(
   fc.constant(''),
   fc.json({ maxDepth: 1 }).filter((text) => byteLength(text) <= MAX_EVIDENCE_BYTES),
 );
-/** All of them: the compiler refuses a denial too few. */
+/** A `Record`, so that a missing denial is a compile error. */
 const denials: Record<Denial, true> = {
   epoch: true,
   voted: true,

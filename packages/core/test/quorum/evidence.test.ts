@@ -99,7 +99,9 @@ describe('evidence', () => {
     const sim = knowing({ n1: 'text', n2: 7, n3: ['list'] });
     await sim.run(30_000);
     expect(leaderOf(sim)).toBeNull();
-    expect(violationsOf(sim, 'n1')).toEqual(['Q3: the comparison gave NaN']);
+    expect(violationsOf(sim, 'n1')).toEqual([
+      'Q3: compareEvidence() returned an invalid value: NaN',
+    ]);
   });
 
   it('Q3: newer evidence beats rank: whoever has it is elected within some rank steps', async () => {

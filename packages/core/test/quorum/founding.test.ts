@@ -59,7 +59,7 @@ describe('founding', () => {
     await sim.run(30_000);
     expect(sim.ids.map((id) => sim.node(id).voters.config)).toEqual([null, null, null]);
     const [violation] = eventsOf(sim, 'n1', 'violation');
-    const reason = 'n3 founds with n1, n3, and this node with n1, n2, n3';
+    const reason = 'n3 lists the voters n1, n3, but this node lists n1, n2, n3';
     expect(violation).toMatchObject({ code: 'Q0', reason });
   });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { asMessage } from '../../src/machine/wire/message.ts';
 import { votingOf } from '../../src/mesh/voters.ts';
-import { claim, record, tell } from '../machine/bench.ts';
+import { claim, deliver, record } from '../machine/bench.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
 
 /** It leads in epoch 5, with the vote of `you`. */
@@ -44,7 +44,7 @@ describe('one voter that stands', () => {
   it('Q5, M17: when the signaling server has lost the leader, it waits only until its promise is over', () => {
     const station = new PollingStation();
     station.hear(beat(5));
-    tell(station.machine, 'you', claim(5), station.now);
+    deliver(station.machine, 'you', claim(5), station.now);
     const heardAt = station.now;
     station.silent = 'you';
     station.machine.input(heardAt, (machine) => machine.hint('you', 'away'));
@@ -178,7 +178,7 @@ describe('candidates', () => {
   it('E13: one in whose name a claim was forged leads when it wins, and can resign', () => {
     const [station, epoch] = standing();
     const forged = record({ id: 'me', instance: 'me-1', claimed: epoch });
-    tell(station.machine, 'she', asMessage(forged), station.now);
+    deliver(station.machine, 'she', asMessage(forged), station.now);
     elect(station, epoch);
     expect(station.machine.leader?.id).toBe('me');
     station.machine.input(station.now, (it) => it.election.resign());

@@ -29,7 +29,7 @@ export function handleHello(view: View, hello: wire.Message<'hello'>, link: Link
   const isFirst = link.instance === '';
   if (isFirst && instance !== view.self.instance) bindLink(view, link, instance);
   if (link.instance !== instance) {
-    return violation(view, link.peer, 'M1', `hello of instance ${instance}`);
+    return violation(view, link.peer, 'M1', `unexpected hello from instance ${instance}`);
   }
   if (fingerprint !== view.options.fingerprint) return refuseElection(view, hello, link);
   if (id === view.options.id) {
@@ -95,7 +95,7 @@ function refuseElection(view: View, hello: wire.Message<'hello'>, link: Link): v
   const own = view.options.fingerprint;
   const isOtherLed = isLed([...hello.records, hello.self]);
   const isAhead = isOtherLed === (view.claim !== null) ? hello.fingerprint < own : isOtherLed;
-  const message = `a node elects by "${hello.fingerprint}", and this one by "${own}"`;
+  const message = `A peer uses the election "${hello.fingerprint}", but this node uses "${own}". Use the same election on every node.`;
   refuse(view, link, { code: 'election-mismatch', isAhead }, message);
 }
 

@@ -24,7 +24,12 @@ export function refuse(view: View, link: Link, refusal: Refusal, message: string
 }
 
 export function refuseDuplicate(view: View, link: Link, id: string, isAhead: boolean): void {
-  refuse(view, link, { code: 'duplicate-id', isAhead }, `id "${id}" is used by two nodes`);
+  refuse(
+    view,
+    link,
+    { code: 'duplicate-id', isAhead },
+    `Two nodes use the id "${id}". Give each node a unique id.`,
+  );
 }
 
 /**

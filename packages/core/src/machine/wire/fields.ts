@@ -45,7 +45,7 @@ export function fromBytes<T>(field: Field<T>, from: Uint8Array): T {
   at = 0;
   try {
     const value = field.read();
-    if (at < from.length) throw new CodecError('bytes after the end');
+    if (at < from.length) throw new CodecError('unexpected trailing bytes');
     return value;
   } catch (error) {
     throw error instanceof CodecError ? error : new CodecError(String(error));
@@ -92,7 +92,7 @@ export function uint(max = 2 ** 53 - 1): Field<number> {
       for (let unit = 1; ; unit *= 128) {
         const next = byte.read();
         value += (next & 127) * unit;
-        if (value > max || unit > 2 ** 53) throw new CodecError(`number above ${max}`);
+        if (value > max || unit > 2 ** 53) throw new CodecError(`number exceeds ${max}`);
         if (next < 128) return value;
       }
     },
@@ -136,7 +136,7 @@ export function text(maxBytes: number, check = (_text: string): unknown => true)
     },
     read: () => {
       const value = decoder.decode(utf8.read());
-      if (!check(value)) throw new CodecError(`text not allowed here: "${value.slice(0, 32)}"`);
+      if (!check(value)) throw new CodecError(`invalid string: "${value.slice(0, 32)}"`);
       return value;
     },
   };

@@ -24,7 +24,8 @@ export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESS
 
 /** Decodes exactly one voter message, or throws `CodecError`. */
 export function decodeBallot(bytes: Uint8Array): BallotMessage {
-  if (bytes.length > MAX_BALLOT_BYTES) throw new CodecError(`above ${MAX_BALLOT_BYTES} bytes`);
+  if (bytes.length > MAX_BALLOT_BYTES)
+    throw new CodecError(`message exceeds ${MAX_BALLOT_BYTES} bytes`);
   return fromBytes(MESSAGE, bytes);
 }
 
@@ -131,7 +132,8 @@ function inOrder<T>(
         const before = values[index - 1];
         return before === undefined || compareText(idOf(before), idOf(value)) < 0;
       });
-      if (!isSorted || values.length < minCount) throw new CodecError('ids out of order, or none');
+      if (!isSorted || values.length < minCount)
+        throw new CodecError('the voter list is empty, unsorted or has duplicates');
       return values;
     },
   };

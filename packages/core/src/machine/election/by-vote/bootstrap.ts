@@ -64,7 +64,7 @@ export class Bootstrap {
   #agrees({ voter, founders }: IntroduceMessage): boolean {
     const own = this.#parts.settings.voters;
     if (founders.length === 0 || founders.join('\n') === own.join('\n')) return true;
-    const detail = `${voter.id} founds with ${founders.join(', ')}, and this node with ${own.join(', ')}`;
+    const detail = `${voter.id} lists the voters ${founders.join(', ')}, but this node lists ${own.join(', ')}`;
     violation(this.#parts.view, '', 'Q0', detail);
     return false;
   }

@@ -182,7 +182,7 @@ export class QuorumElection extends Election implements Voting {
       return this.#durable.whenStored(() => this.#handleTransfer(own.epoch, from, link));
     }
     if (own.type === 'fenced') {
-      return violation(this.view, link.peer, 'E12', '"fenced", where voters decide');
+      return violation(this.view, link.peer, 'E12', 'received "fenced" in a quorum election');
     }
     const group = this.#durable.voterState?.record.group ?? '';
     const message = this.#messages.read(own.payload, sender, group, link.peer);
@@ -246,7 +246,12 @@ export class QuorumElection extends Election implements Voting {
     if (epoch < reached) return;
     if (epoch === reached && from === this.#asFollower.leader)
       return this.#asCandidate.permitted({ epoch, instance: from });
-    violation(this.view, link.peer, 'Q10', 'an offer of a node that does not lead');
+    violation(
+      this.view,
+      link.peer,
+      'Q10',
+      'received a transfer from a node that is not the leader',
+    );
   }
 
   // Shared helpers.
@@ -296,7 +301,7 @@ export class QuorumElection extends Election implements Voting {
   }
 
   protected rival({ claimed }: MemberRecord, link: Link): void {
-    violation(this.view, link.peer, 'Q8', `two leaders of epoch ${claimed}`);
+    violation(this.view, link.peer, 'Q8', `two leaders claimed epoch ${claimed}`);
   }
 
   /** Emits `voterschange` if the config or this node's role changed. */

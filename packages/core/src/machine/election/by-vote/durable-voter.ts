@@ -94,7 +94,7 @@ export class DurableVoter {
       if (!bytes) this.#store(record);
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
-      this.fail('storage-corrupt', `the stored record is unusable: ${error.message}`);
+      this.fail('storage-corrupt', `Cannot load the stored voter record: ${error.message}`);
     }
   }
 
@@ -102,7 +102,7 @@ export class DurableVoter {
     const record = decodeRecord(bytes, this.#context.options);
     const reached = Math.max(record.epoch, record.config?.epoch ?? 0);
     if (reached === 0 || isPlausible(this.#context, reached)) return record;
-    throw new CodecError(`no cluster can have reached epoch ${reached}`);
+    throw new CodecError(`epoch ${reached} is implausibly high`);
   }
 
   /** Permanently demotes this node to an observer after a storage failure (Q2). */
@@ -112,7 +112,7 @@ export class DurableVoter {
     this.#knownConfig = this.config;
     this.#voterState = null;
     this.#deferred = [];
-    const detail = `this node only observes from now on: ${message}`;
+    const detail = `This node cannot vote until it restarts with a working store. ${message}`;
     emit(this.#context, { type: 'fault', code: problem, message: detail });
   }
 

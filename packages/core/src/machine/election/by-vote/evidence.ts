@@ -57,7 +57,7 @@ export class Evidence {
   #order(a: string, b: string): number | null {
     const { compareEvidence } = this.#settings;
     const compare = () => compareEvidence(JSON.parse(a), JSON.parse(b));
-    return this.#call('the comparison', compare, isNumber);
+    return this.#call('compareEvidence()', compare, isNumber);
   }
 
   /**
@@ -69,7 +69,7 @@ export class Evidence {
     try {
       const value = call();
       if (isUsable(value)) return value;
-      problem = `gave ${String(value).slice(0, MAX_EVIDENCE_LENGTH)}`;
+      problem = `returned an invalid value: ${String(value).slice(0, MAX_EVIDENCE_LENGTH)}`;
     } catch (error) {
       problem = `threw ${error instanceof Error ? error.message : typeof error}`;
     }

@@ -19,11 +19,12 @@ export function encodeRecord(record: VoterRecord, { cluster, id }: RecordOwner):
 /** Decodes a record. Throws `CodecError` if it is corrupt or has a different version or owner. */
 export function decodeRecord(bytes: Uint8Array, owner: RecordOwner): VoterRecord {
   // Check this first, so that corruption is not misreported as a different version or owner.
-  if (checksumOf(bytes) !== INTACT) throw new CodecError('damaged, as its checksum is wrong');
-  if (bytes[0] !== VERSION) throw new CodecError(`of version ${bytes[0]}, not ${VERSION}`);
+  if (checksumOf(bytes) !== INTACT) throw new CodecError('checksum mismatch');
+  if (bytes[0] !== VERSION)
+    throw new CodecError(`unsupported version ${bytes[0]}, expected ${VERSION}`);
   const { cluster, id, record } = fromBytes(LAYOUT, bytes.subarray(0, -4));
   if (cluster === owner.cluster && id === owner.id) return record;
-  throw new CodecError(`that of ${id} in ${cluster}, not of ${owner.id} in ${owner.cluster}`);
+  throw new CodecError(`it belongs to ${id} in ${cluster}, not to ${owner.id} in ${owner.cluster}`);
 }
 
 /** The layout version. Every version starts with this byte and ends with the checksum. */

@@ -51,12 +51,13 @@ export class VoterMessages {
     const { voter, leader, candidate, epoch = 0, reached = 0, config } = message as Claims;
     const { id, instance } = { ...sender, ...(voter ?? leader ?? candidate) };
     if (id !== sender.id || instance !== sender.instance) {
-      return `of ${id} (${instance}), from ${sender.id} (${sender.instance})`;
+      return `names ${id} (${instance}) but was sent by ${sender.id} (${sender.instance})`;
     }
     const highest = Math.max(epoch, reached, config?.epoch ?? 0);
-    if (highest > 0 && !isPlausible(this.#view, highest)) return `of epoch ${highest}`;
+    if (highest > 0 && !isPlausible(this.#view, highest))
+      return `has the implausible epoch ${highest}`;
     const isApart = message.type !== 'introduce' && group !== '' && message.group !== group;
-    return isApart ? 'of voters that were founded apart' : null;
+    return isApart ? 'is from a separately bootstrapped voter group' : null;
   }
 }
 
