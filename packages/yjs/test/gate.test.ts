@@ -67,7 +67,7 @@ describe('the gate', () => {
     const older = connect({ epoch: 1, holder: 'a' });
     const newer = connect({ epoch: 2, holder: 'b' });
     expect([older.isAdmitted, newer.isAdmitted]).toEqual([true, true]);
-    const reason = { verdict: 'stale', highestEpoch: 2, isHeld: true };
+    const reason = { verdict: 'stale', high: 2, isHeld: true };
     expect(older.closed).toEqual({ code: 4409, reason });
     expect(newer.closed).toBeNull();
     expect(guard.counts).toEqual({ leaders: 1, guests: 0, remembered: 0, fenced: 1 });
@@ -92,7 +92,7 @@ describe('the gate', () => {
     connect({ epoch: 7, holder: 'b' });
     const late = connect({ epoch: 6, holder: 'a' });
     expect(late.isAdmitted).toBe(false);
-    const reason = { verdict: 'stale', highestEpoch: 7, isHeld: true };
+    const reason = { verdict: 'stale', high: 7, isHeld: true };
     expect(late.closed).toEqual({ code: 4409, reason });
     expect(guard.counts).toMatchObject({ leaders: 1, fenced: 1 });
   });
@@ -103,7 +103,7 @@ describe('the gate', () => {
     const second = connect({ epoch: 3, holder: 'b' });
     expect([second.isAdmitted, second.closed?.reason]).toEqual([
       false,
-      { verdict: 'conflict', highestEpoch: 3, isHeld: true },
+      { verdict: 'conflict', high: 3, isHeld: true },
     ]);
     expect(first.closed).toBeNull();
   });
@@ -160,7 +160,7 @@ describe('what the gate remembers', () => {
     const { guard, connect } = open();
     connect({ epoch: 4 }).end();
     vi.advanceTimersByTime(4_000);
-    const reason = { verdict: 'stale', highestEpoch: 4, isHeld: false, forgetMs: 6_000 };
+    const reason = { verdict: 'stale', high: 4, isHeld: false, forgetMs: 6_000 };
     expect(connect({ epoch: 3, holder: 'b' }).closed?.reason).toEqual(reason);
     expect(guard.highestEpoch({ cluster: 'c', room: 'r' })).toBe(4);
     vi.advanceTimersByTime(6_000);
@@ -173,7 +173,7 @@ describe('what the gate remembers', () => {
     const { connect } = open({ rememberMs: Number.POSITIVE_INFINITY });
     connect({ epoch: 4 }).end();
     vi.advanceTimersByTime(1e9);
-    const reason = { verdict: 'stale', highestEpoch: 4, isHeld: false };
+    const reason = { verdict: 'stale', high: 4, isHeld: false };
     expect(connect({ epoch: 3, holder: 'b' }).closed?.reason).toEqual(reason);
   });
 

@@ -29,7 +29,7 @@ export const CLOSE = {
 /** Why a gate refuses a leader. */
 export interface Refusal {
   readonly verdict: 'stale' | 'conflict';
-  /** The highest epoch that was admitted. */
+  /** The highest admitted epoch. Named `high` on the wire. */
   readonly highestEpoch: number;
   /** Whether that epoch's holder is connected. If not, the gate forgets the epoch in `forgetMs`. */
   readonly isHeld: boolean;
@@ -38,18 +38,18 @@ export interface Refusal {
 
 /** The result must fit in a close frame's 123-byte reason. */
 export function encodeRefusal({ verdict, highestEpoch, isHeld, forgetMs }: Refusal): string {
-  return JSON.stringify({ verdict, highestEpoch, isHeld, forgetMs });
+  return JSON.stringify({ verdict, high: highestEpoch, isHeld, forgetMs });
 }
 
 /** Returns `undefined` if the close reason is not a valid refusal. */
 export function decodeRefusal(reason: string): Refusal | undefined {
-  let value: Partial<Refusal> | null;
+  let value: Record<string, unknown> | null;
   try {
     value = JSON.parse(reason);
   } catch (_notJson) {
     return undefined;
   }
-  const { verdict, highestEpoch, isHeld, forgetMs } = value ?? {};
+  const { verdict, high: highestEpoch, isHeld, forgetMs } = value ?? {};
   if (verdict !== 'stale' && verdict !== 'conflict') return undefined;
   if (!Number.isSafeInteger(highestEpoch) || typeof isHeld !== 'boolean') return undefined;
   const wait = typeof forgetMs === 'number' && forgetMs >= 0 ? { forgetMs } : {};
