@@ -7,7 +7,7 @@ import { createSecret, type WebRtcOptions, webrtc } from '../src/index.ts';
 
 const signaling = 'ws://127.0.0.1:9/v1';
 
-const SECRET = 'secret must be 32 random bytes as createSecret() makes them';
+const SECRET = 'secret must be 32 random bytes from createSecret()';
 const PHRASE = 'correct-horse-battery-staple-and-many-words';
 
 describe('options', () => {
@@ -35,12 +35,16 @@ describe('options', () => {
     ],
     [{ signaling, WebSocket: {} }, TypeError, 'WebSocket must be a class, got an object'],
     [{ signaling, secret: 7 }, TypeError, `${SECRET}, got 7`],
-    [{ signaling, secret: 'hunter2' }, RangeError, `${SECRET}, got another text of 7 characters`],
-    [{ signaling, secret: PHRASE }, RangeError, `${SECRET}, got a text that can be guessed`],
+    [
+      { signaling, secret: 'hunter2' },
+      RangeError,
+      `${SECRET}, got a malformed string of 7 characters`,
+    ],
+    [{ signaling, secret: PHRASE }, RangeError, `${SECRET}, got a guessable string`],
     [
       { signaling, secret: 'aB'.repeat(22).slice(1) },
       RangeError,
-      `${SECRET}, got a text that can be guessed`,
+      `${SECRET}, got a guessable string`,
     ],
     [{ signaling, signalling: 1 }, TypeError, 'unknown option "signalling"'],
   ])('W7: rejects the invalid options %j by name', (options, type, message) => {

@@ -9,24 +9,29 @@ import type {
 } from './transport.ts';
 
 /**
- * One transport out of several, such as `combine(tabs(), webrtc(…))`: one cluster over all of them. A node
- * may then have several links to another. It sends over the cheapest one that answers (that of `tabs()`
- * before others), and of equal ones over the fastest. When that link fails, the node goes on over another at
- * once, and first sends again what may have got lost. So a member gets every message of a channel, once and
- * in order, while one way to it works (M14).
+ * Combines several transports into one, so that a cluster can span all of them.
  *
- * Discovery has answered once it has in every transport. When one transport cannot start, `start` closes the
- * others and throws its error.
+ * Given several links to a peer, a node uses the cheapest responsive one (`tabs()` first), with
+ * latency as the tiebreaker. If that link fails, the node switches immediately and resends anything
+ * that may have been lost. Channel messages arrive once and in order as long as one route works
+ * (M14).
  *
- * @throws TypeError when nothing is given, or something that is no transport, or one twice.
+ * Discovery completes when it has completed on every transport. If one transport fails to start,
+ * `start()` closes the others and rethrows the error.
+ *
+ * @param transports - One or more transports that have not been started.
+ * @returns A transport for one node.
+ * @throws TypeError if there are no arguments, or if one is repeated or is not a transport.
+ * @example
+ * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example' }));
  */
 export function combine(...transports: readonly Transport[]): Transport {
   const isTransport = withMethods('start', 'send', 'close');
   for (const transport of transports)
     checkValue('every transport', transport, isTransport, 'combine()');
-  if (transports.length === 0) throw new TypeError('combine: expected one transport or more');
+  if (transports.length === 0) throw new TypeError('combine(): pass at least one transport.');
   if (new Set(transports).size < transports.length) {
-    throw new TypeError('combine: a transport was given twice; each serves one node once');
+    throw new TypeError('combine(): the same transport was passed twice. Remove the duplicate.');
   }
   return new CombinedTransport(transports);
 }
@@ -40,9 +45,9 @@ class CombinedTransport implements Transport {
   readonly #transports: readonly Transport[];
   #redelivery: Redelivery | undefined;
   readonly #end = new AbortController();
-  /** By transport: how many named peers are still being linked; `null` before the first answer. */
+  /** Each transport's number of pending peers, or `null` until its discovery first reports. */
   readonly #pending: (number | null)[];
-  #told: number | null = null;
+  #reportedPending: number | null = null;
 
   constructor(transports: readonly Transport[]) {
     this.#transports = transports;
@@ -80,7 +85,7 @@ class CombinedTransport implements Transport {
     await Promise.all(closing);
   }
 
-  /** Links of different transports may have the same key: each gets the number of its transport. */
+  /** Prefixes link keys with the transport's index, since keys are only unique per transport. */
   #handlerOf(index: number, handler: TransportHandler): TransportHandler {
     const keyOf = (peer: string) => index + SEPARATOR + peer;
     return {
@@ -103,8 +108,8 @@ class CombinedTransport implements Transport {
       if (pending === null) return;
       sum += pending;
     }
-    if (sum === this.#told) return;
-    this.#told = sum;
+    if (sum === this.#reportedPending) return;
+    this.#reportedPending = sum;
     handler.discovery(sum);
   }
 }

@@ -1,23 +1,20 @@
 import type { Lane } from './transport.ts';
 
-/**
- * Largest whole message of either lane. The core promises its applications 16 MiB, and puts a header of
- * its own before that.
- */
+/** The maximum message size on either lane: 16 MiB of application data plus headers. */
 export const MAX_WHOLE_BYTES = 16 * 1024 * 1024 + 64 * 1024;
 
 /**
- * Largest frame on the channel. Every browser takes 64 KiB; above that the limits differ, and a
- * frame in flight is the longest that a heartbeat can have to wait.
+ * The maximum frame size. Every browser supports 64 KiB, and larger frames would delay heartbeats
+ * for longer.
  */
 export const MAX_FRAME_BYTES = 64 * 1024;
 
-// The first byte of a frame: bit 0 is the lane, bit 1 says that the message goes on in the next
-// frame of the same lane. Frames of the other lane may come in between.
+// In a frame's first byte, bit 0 is the lane, and bit 1 means that the message continues in that
+// lane's next frame. Frames from the two lanes may interleave.
 const LANES: readonly Lane[] = ['control', 'data'];
 const MORE = 2;
 
-/** Cuts a message into frames, each made when it is asked for. */
+/** Lazily splits a message into frames. */
 export function* cut(message: Uint8Array, lane: Lane): Generator<Uint8Array, void> {
   let start = 0;
   do {
@@ -31,30 +28,41 @@ export function* cut(message: Uint8Array, lane: Lane): Generator<Uint8Array, voi
 }
 
 /**
- * Joins the frames of one link into messages. Whatever the other end sends, this keeps at most
- * `MAX_WHOLE_BYTES` for each lane.
+ * Reassembles the frames that `Lanes` sends on one link. It buffers at most one maximum-size
+ * message per lane, whatever the peer sends.
+ *
+ * @example
+ * const result = reassembler.push(frame);
+ * if (result === 'malformed') socket.close();
+ * else if (result !== 'partial') handler.message(peer, result);
  */
 export class Reassembler {
   readonly #parts: readonly Uint8Array[][] = [[], []];
   readonly #lengths = [0, 0];
 
-  /** The message that `bytes` completes; `malformed` when no honest end can have sent them. */
+  /**
+   * Consumes the next frame.
+   *
+   * @param bytes - The frame, which must not be modified afterward.
+   * @returns The completed message, `partial` if more frames are needed, or `malformed` on a
+   * protocol violation.
+   */
   push(bytes: Uint8Array): Uint8Array | 'partial' | 'malformed' {
     const head = bytes[0] ?? NaN;
     const lane = head & 1;
     const parts = this.#parts[lane];
     const length = (this.#lengths[lane] ?? 0) + bytes.length - 1;
-    // Every frame but the last is full: empty ones would let the list grow for nothing.
+    // Only the last frame may be short. Otherwise empty frames could grow the list without bound.
     const isShort = head & MORE && bytes.length < MAX_FRAME_BYTES;
     if (!parts || !(head < 4) || isShort || length > MAX_WHOLE_BYTES) return 'malformed';
-    // A plain array over the same memory, whatever subclass came in.
+    // Create a plain view, even if the input is a subclass such as Buffer.
     parts.push(new Uint8Array(bytes.buffer, bytes.byteOffset + 1, bytes.length - 1));
     this.#lengths[lane] = head & MORE ? length : 0;
-    return head & MORE ? 'partial' : joined(parts.splice(0), length);
+    return head & MORE ? 'partial' : concat(parts.splice(0), length);
   }
 }
 
-function joined(parts: readonly Uint8Array[], length: number): Uint8Array {
+function concat(parts: readonly Uint8Array[], length: number): Uint8Array {
   const [first] = parts;
   if (first?.length === length) return first;
   const message = new Uint8Array(length);

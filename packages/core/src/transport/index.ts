@@ -1,6 +1,5 @@
 /**
- * Helps applications to write a transport of their own: two priorities over one channel, and pauses
- * between tries to connect.
+ * Building blocks for custom transports: priority lanes, framing and reconnect backoff.
  *
  * @packageDocumentation
  */

@@ -1,19 +1,23 @@
 import { cut, MAX_FRAME_BYTES, MAX_WHOLE_BYTES } from './frames.ts';
 import type { Lane, SendResult } from './transport.ts';
 
-/** What the lanes need of the channel under them. Neither method throws. */
+/** The ordered channel underneath {@link Lanes}. Its methods must not throw. */
 export interface FrameChannel {
-  /** Bytes that wait in the channel itself, where control frames can no longer overtake them. */
+  /** Bytes buffered in the channel itself, which control frames can no longer overtake. */
   readonly bufferedBytes: number;
-  /** False when the channel did not take the frame. */
+  /** Returns `false` if the channel rejected the frame. */
   send(frame: Uint8Array): boolean;
-  /** Sends, and calls back once the channel has drained below `MAX_CHANNEL_BYTES`. */
+  /** Sends a frame and calls `drained` once the buffer falls below 64 KiB. */
   sendThen(frame: Uint8Array, drained: () => void): void;
 }
 
 /**
- * Two priorities over one ordered channel. Control frames go into the channel at once. Data waits here while
- * more than `MAX_CHANNEL_BYTES` are in the channel, so that control frames can overtake it.
+ * Multiplexes two priorities over one ordered channel. Control frames are sent immediately. Data is
+ * queued while the channel buffers more than 64 KiB, so that control frames can overtake it.
+ *
+ * @example
+ * const lanes = new Lanes(channel);
+ * const result = lanes.send(bytes, 'data');
  */
 export class Lanes {
   readonly #channel: FrameChannel;
@@ -21,8 +25,8 @@ export class Lanes {
   #waitingBytes = 0;
   #isDraining = false;
   /**
-   * Bytes that the channel took and does not count. WebRTC for Node (@roamhq/wrtc) counts only what
-   * is beyond its inner buffer; a burst into that loses packets, and the link stalls for seconds.
+   * Bytes that the channel accepted but does not report. @roamhq/wrtc only reports what exceeds its
+   * internal buffer, and a burst into that buffer loses packets and stalls the link for seconds.
    */
   #unseenBytes = 0;
 
@@ -30,7 +34,7 @@ export class Lanes {
     this.#channel = channel;
   }
 
-  /** True while data waits for its turn in the channel. */
+  /** Whether data is queued. */
   get isBusy(): boolean {
     return this.#waiting.length > 0;
   }
@@ -62,18 +66,18 @@ export class Lanes {
   #pump(): void {
     for (let frame = this.#next(); frame; frame = this.#next()) {
       const ahead = Math.max(this.#channel.bufferedBytes, this.#unseenBytes);
-      if (ahead + frame.length <= MAX_CHANNEL_BYTES) this.#hand(frame);
-      else this.#handAndWait(frame);
+      if (ahead + frame.length <= MAX_CHANNEL_BYTES) this.#write(frame);
+      else this.#writeAndWait(frame);
     }
   }
 
-  #hand(frame: Uint8Array): void {
+  #write(frame: Uint8Array): void {
     this.#channel.send(frame);
-    // A channel that counts correctly includes the frame that it has just taken.
+    // An accurate channel would include the frame that was just sent.
     if (this.#channel.bufferedBytes === 0) this.#unseenBytes += frame.length;
   }
 
-  #handAndWait(frame: Uint8Array): void {
+  #writeAndWait(frame: Uint8Array): void {
     this.#isDraining = true;
     this.#channel.sendThen(frame, () => {
       this.#isDraining = false;
@@ -82,7 +86,7 @@ export class Lanes {
     });
   }
 
-  /** The next frame to go, while frames may go. */
+  /** Dequeues the next frame, unless the channel is draining. */
   #next(): Uint8Array | undefined {
     const head = this.#isDraining ? undefined : this.#waiting[0];
     if (!head) return undefined;
@@ -104,11 +108,11 @@ interface Waiting {
   readonly bytes: number;
 }
 
-/** A heartbeat may have to wait behind so many bytes: 64 KiB take half a second at 1 Mbit/s. */
+/** Bounds the data ahead of a heartbeat. 64 KiB takes half a second at 1 Mbit/s. */
 const MAX_CHANNEL_BYTES = MAX_FRAME_BYTES;
 
 /**
- * Chromium's channel refuses at 16 MiB; a control message that waits behind so much comes too late anyway.
+ * Stays below Chromium's 16 MiB limit. A control message behind this much data is too late anyway.
  */
 const MAX_CONTROL_BYTES = 4 * 1024 * 1024;
 

@@ -7,16 +7,23 @@ import type {
   TransportStartOptions,
 } from './transport.ts';
 
-/** Options of {@link memory}. */
+/** Options for {@link memory}. */
 export interface MemoryOptions {
-  /** Only nodes on the same network meet. @defaultValue one network shared by the whole process */
+  /**
+   * Only nodes on the same network connect. @defaultValue one network shared by the whole process
+   */
   readonly network?: MemoryNetwork;
 }
 
 /**
- * A transport between nodes of one process: for tests, examples, and several nodes in one page. It links
- * each node with all others that have the same cluster name and the same network.
- * @throws TypeError that names a wrong option.
+ * Creates an in-process transport, for tests, examples or several nodes in one page. It links all
+ * nodes that share a cluster name and a network.
+ *
+ * @param options - Optionally selects an isolated network.
+ * @returns A transport for one node.
+ * @throws TypeError if an option is unknown or invalid.
+ * @example
+ * const node = await join({ cluster: 'test', transport: memory() });
  */
 export function memory(options: MemoryOptions = {}): Transport {
   checkOptions(RULES, options, 'memory()');
@@ -27,23 +34,23 @@ const RULES: Rules<MemoryOptions> = {
   network: ['MemoryNetwork', 'a MemoryNetwork', (value) => value instanceof MemoryNetwork],
 };
 
-/** A place where memory transports meet. Two networks know nothing of each other. */
+/** An isolated network for {@link memory} transports. */
 export class MemoryNetwork {
   /** @internal */
   readonly transports = new Map<MemoryTransport, TransportStartOptions>();
 }
 
-/** A link, as one of its ends sees it. */
+/** One end of a link. */
 interface Link {
   readonly to: MemoryTransport;
-  /** Bytes on their way to the other end. */
+  /** Bytes in flight to the peer. */
   bytes: number;
 }
 
 /** @internal */
 class MemoryTransport implements Transport {
   readonly #network: MemoryNetwork;
-  /** By `peer`: both ends of a link call it the same. */
+  /** Both ends of a link use the same key. */
   readonly #links = new Map<string, Link>();
   #handler: TransportHandler | null = null;
   #isStarted = false;
@@ -53,7 +60,8 @@ class MemoryTransport implements Transport {
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {
-    if (this.#isStarted) throw new TypeError('a memory transport serves one node');
+    if (this.#isStarted)
+      throw new TypeError('memory(): already started. Create one transport per node.');
     this.#isStarted = true;
     if (options.signal.aborted) return;
     this.#handler = handler;
@@ -61,7 +69,7 @@ class MemoryTransport implements Transport {
     const { transports } = this.#network;
     for (const [other, { cluster, id, instance }] of transports) {
       if (cluster !== options.cluster) continue;
-      // Two transports have one link in all their lives.
+      // This key is unique, because a pair of transports links only once.
       const peer = `${instance} ${options.instance}`;
       this.#open(peer, other, id);
       other.#open(peer, this, options.id);
@@ -70,12 +78,12 @@ class MemoryTransport implements Transport {
     queueMicrotask(() => this.#handler?.discovery(0));
   }
 
-  /** Both lanes are one queue: order across lanes is more than the contract asks for. */
+  /** Both lanes share one queue, which is a stronger ordering than the contract requires. */
   send(peer: string, bytes: Uint8Array, _lane: Lane): SendResult {
     const link = this.#links.get(peer);
     if (!link || link.bytes + bytes.length > MAX_BUFFER_BYTES) return 'dropped';
     link.bytes += bytes.length;
-    // A copy: two nodes must not see each other's memory, as they would not over a network.
+    // Copy, as a real network would, so that nodes never share memory.
     const copy = bytes.slice();
     queueMicrotask(() => {
       link.bytes -= copy.length;
@@ -91,13 +99,13 @@ class MemoryTransport implements Transport {
     this.#links.clear();
   }
 
-  /** `id`: of the node at the other end. */
+  /** @param id - The remote node's ID. */
   #open(peer: string, to: MemoryTransport, id: string): void {
     this.#links.set(peer, { to, bytes: 0 });
     queueMicrotask(() => this.#reporter(peer)?.linkUp(peer, { id }));
   }
 
-  /** The node that hears of a link; `null` once the node has closed it. */
+  /** Returns the handler to notify about a link, or `null` if the link is closed. */
   #reporter(peer: string): TransportHandler | null {
     return this.#links.has(peer) ? this.#handler : null;
   }
@@ -108,9 +116,9 @@ class MemoryTransport implements Transport {
   }
 }
 
-/** Over this a sender is told `queued`: as with data channels, a megabyte is ample pipelining. */
+/** Above this, `send()` returns `queued`. One megabyte is enough for pipelining. */
 const BUFFER_HIGH_BYTES = 1024 * 1024;
-/** Over this messages are dropped: room for a few of the largest channel messages (16 MiB). */
+/** Above this, messages are dropped. Fits a few maximum-size (16 MiB) channel messages. */
 const MAX_BUFFER_BYTES = 64 * 1024 * 1024;
 
 const processNetwork = new MemoryNetwork();

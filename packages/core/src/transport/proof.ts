@@ -1,6 +1,6 @@
 /**
- * Nodes prove to each other that they know the secret of their cluster. They need `@noble/hashes` for that, because
- * `crypto.subtle` is missing on plain http. Applications without a secret do not load this module.
+ * Authenticates peers with an HMAC keyed by the cluster's secret. Uses `@noble/hashes` because
+ * `crypto.subtle` is unavailable over plain HTTP. Only loaded if there is a secret.
  *
  * @packageDocumentation
  * @internal Shared with `@doyen/webrtc`.
@@ -16,14 +16,14 @@ export class SharedSecret {
     this.#key = new TextEncoder().encode(text);
   }
 
-  /** 32 bytes that show others who know the secret that the sender of `parts` knows it, too. */
+  /** Returns the HMAC-SHA-256 of `parts`. */
   prove(...parts: readonly string[]): Uint8Array<ArrayBuffer> {
-    // As JSON, no two lists of parts are the same text.
+    // JSON keeps the boundaries between parts unambiguous.
     const text = new TextEncoder().encode(JSON.stringify(['doyen.v1', ...parts]));
     return new Uint8Array(hmac(sha256, this.#key, text));
   }
 
-  /** Takes the same time wherever the bytes differ from the proof, so that it cannot be found byte by byte. */
+  /** Verifies a proof in constant time, to prevent timing attacks. */
   isProof(bytes: Uint8Array, ...parts: readonly string[]): boolean {
     const proof = this.prove(...parts);
     const difference = proof.reduce((all, byte, at) => all | (byte ^ (bytes[at] ?? 0)), 0);

@@ -1,8 +1,13 @@
 import { formatValue } from '../base/validation.ts';
 
 /**
- * A new secret for `webrtc({ secret })` and `websocket({ secret })`: 32 random bytes as 43 letters, to be
- * shared by a link or a QR code. Everybody who has it can join the cluster and become its leader.
+ * Generates a secret for `webrtc({ secret })` or `websocket({ secret })`, to share by link or QR
+ * code. Anyone who has it can join the cluster and become the leader.
+ *
+ * @returns 32 random bytes, encoded as 43 base64url characters.
+ * @example
+ * const secret = createSecret();
+ * const invitation = `${location.origin}/#${secret}`;
  */
 export function createSecret(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(32));
@@ -11,10 +16,10 @@ export function createSecret(): string {
 }
 
 /**
- * Refuses a secret that a person may have chosen: the signaling server could find it by trying many. The
- * error does not show it.
+ * Rejects secrets that look hand-picked, which the signaling server could brute-force. Error
+ * messages never include the secret.
  *
- * @throws TypeError when it is no text, else RangeError.
+ * @throws TypeError if the secret is not a string, or RangeError if it is malformed or guessable.
  */
 export function checkSecret(secret: unknown, operation: string): void {
   if (secret === undefined) {
@@ -22,18 +27,20 @@ export function checkSecret(secret: unknown, operation: string): void {
       `${operation}: secret is undefined. Pass the result of createSecret(), or omit the option to let anyone join.`,
     );
   }
-  const expected = 'secret must be 32 random bytes as createSecret() makes them';
+  const expected = `${operation}: secret must be 32 random bytes from createSecret()`;
   if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${formatValue(secret)}`);
   if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret))
-    throw new RangeError(`${expected}, got another text of ${secret.length} characters`);
-  if (!isRandom(secret)) throw new RangeError(`${expected}, got a text that can be guessed`);
+    throw new RangeError(`${expected}, got a malformed string of ${secret.length} characters`);
+  if (!isRandom(secret)) throw new RangeError(`${expected}, got a guessable string`);
 }
 
-/** Of all texts that `createSecret()` makes, fewer than one in 10^9 fail this. */
+/** Fewer than one in 10^9 results of `createSecret()` fail this check. */
 function isRandom(secret: string): boolean {
-  return /[a-z]/.test(secret) && /[A-Z]/.test(secret) && new Set(secret).size >= MIN_SIGNS;
+  return (
+    /[a-z]/.test(secret) && /[A-Z]/.test(secret) && new Set(secret).size >= MIN_DISTINCT_CHARACTERS
+  );
 }
 
 const SECRET_LENGTH = 43;
-/** 43 random letters out of 64 hold 31 different ones on average. */
-const MIN_SIGNS = 16;
+/** A random secret has 31 distinct characters on average. */
+const MIN_DISTINCT_CHARACTERS = 16;

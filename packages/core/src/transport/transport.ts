@@ -5,77 +5,79 @@ import type { Redeliver } from '../machine/members/redelivery.ts';
 export type { Hint, Lane, Lifecycle, LinkDownReason, SendResult };
 
 /**
- * Makes the links of one node to the others, and carries its messages. The core uses no other network.
+ * Connects one node to its peers and carries all of its messages.
  *
  * A **link** is one connection to another node. Its key, `peer`, is an opaque string that the
- * transport mints for each link and never uses again: a new connection to the same node gets a new
- * key, so that the late close of an old link cannot down a newer one.
+ * transport must never reuse. A reconnect gets a new key, so that a late close event for the old
+ * link cannot take down the new one.
  */
 export interface Transport {
   /**
-   * Begins to find peers and to make links, until `options.signal` aborts or `close()` is called.
-   * Never throws for what the network does: failures show as links that do not come up, and in
-   * `discovery`. Throws `DoyenError` when the platform lacks what the transport needs.
+   * Discovers peers and opens links until `options.signal` aborts or `close()` is called. Network
+   * failures never throw. They appear as missing links and in `discovery()`.
+   *
+   * @throws DoyenError if the platform lacks a required API.
    */
   start(handler: TransportHandler, options: TransportStartOptions): void;
 
   /**
-   * Hands one message to a link; whole messages arrive, in order within a lane, or not at all.
-   * Never throws. `bytes` must not be changed afterwards.
+   * Sends a message over a link. Messages arrive whole or not at all, and in order within a lane.
+   * Never throws. The caller must not modify `bytes` afterward.
    */
   send(peer: string, bytes: Uint8Array, lane: Lane): SendResult;
 
-  /** Closes every link cleanly and stops. Idempotent; nothing is reported afterwards. */
+  /** Closes every link cleanly. Idempotent. The handler is not called afterward. */
   close(): Promise<void>;
 
   /**
-   * Calls back once after at least `delayMs`, in hidden pages too; returns how to cancel. A node times its
-   * heartbeats with these timers where its transport has them.
+   * Sets a timeout that is not throttled in hidden pages, and returns a function that cancels it.
+   * If present, the node uses it for heartbeats.
    */
   timer?(callback: () => void, delayMs: number): () => void;
 
-  /** Sends again over another link what one may have lost; see `combine()`. @internal */
+  /** Resends possibly lost messages over another link. See `combine()`. @internal */
   readonly redeliver?: Redeliver;
 }
 
-/** The node that starts the transport. */
+/** Identifies the node that starts the transport. */
 export interface TransportStartOptions {
-  /** Name of the cluster: transports with the same name meet. */
+  /** The cluster name. Only transports with the same name connect. */
   readonly cluster: string;
-  /** Id of this node. */
+  /** This node's ID. */
   readonly id: string;
-  /** Random uid of this start of the node. */
+  /** A random ID that changes each time the node starts. */
   readonly instance: string;
-  /** Abort means `close()`. */
+  /** Aborting is equivalent to `close()`. */
   readonly signal: AbortSignal;
 }
 
-/** What a transport knows of a link. */
+/** Optional details about a link. */
 export interface LinkInfo {
-  /** Id of the node at the other end, when the transport knows it. The core does not rely on it. */
+  /** The remote node's ID, if known. The core does not rely on it. */
   readonly id?: string;
   /**
-   * What messages over this link cost, compared with other links to the same node. The core sends over the
-   * cheapest link that answers, and of equal ones over the fastest. @defaultValue 1
+   * The cost relative to other links to the same node. The core uses the cheapest responsive link,
+   * with latency as the tiebreaker. @defaultValue 1
    */
   readonly cost?: number;
 }
 
-/** What a transport reports. The runtime implements it; no method throws. */
+/** Receives a transport's events. Doyen implements it, and no method throws. */
 export interface TransportHandler {
   /** A link is open for both lanes. */
   linkUp(peer: string, info?: LinkInfo): void;
   linkDown(peer: string, why: LinkDownReason): void;
-  /** `bytes` must not be changed afterwards: the application gets a view of them. */
+  /** Delivers a message. Do not modify `bytes` afterward: the application receives a view of it. */
   message(peer: string, bytes: Uint8Array): void;
   /** Reports what is known about the node behind a link. `away` may also follow `linkDown(peer, 'closed')`. */
   hint(peer: string, kind: Hint): void;
   /**
-   * Discovery has answered, and `pending` of the peers that it named are still being linked. Called
-   * again when the number changes. A node that is told `0` and has no link knows that it is alone.
+   * Reports that discovery has completed and `pending` discovered peers are still connecting. Call
+   * it again whenever the number changes. A node with no links and no pending peers knows it is
+   * alone.
    */
   discovery(pending: number): void;
-  /** The transport knows that the page or process of this node stops or goes on (fault injection, tabs). */
+  /** Reports that this node's page or process is pausing or resuming. */
   lifecycle(kind: Lifecycle): void;
   /** Reports a problem that does not stop the node. `cause` is the underlying error, if there is one. */
   fault(code: FaultCode, message: string, cause?: unknown): void;

@@ -142,13 +142,13 @@ describe('combine', () => {
 
   it('refuses what is no transport, nothing at all, and one twice', () => {
     const one = new Puppet();
-    expect(() => combine()).toThrow(new TypeError('combine: expected one transport or more'));
+    expect(() => combine()).toThrow(new TypeError('combine(): pass at least one transport.'));
     const expected = 'combine(): every transport must be an object with start, send, close';
     expect(() => combine(one, {} as Transport)).toThrow(
       new TypeError(`${expected}, got an object`),
     );
     expect(() => combine(null as never)).toThrow(new TypeError(`${expected}, got null`));
-    expect(() => combine(one, one)).toThrow('given twice');
+    expect(() => combine(one, one)).toThrow('passed twice');
   });
 });
 

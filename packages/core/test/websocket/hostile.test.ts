@@ -82,7 +82,7 @@ describe('what sockets may do', () => {
     const dialer = start(endpoint.dialer({ WebSocket: Moody }), 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 10_000);
     expect(dialer.of('fault').map(({ message }) => message)).toEqual([
-      `no link to ${endpoint.url} (1006, Error: not now); it is dialled again`,
+      `websocket(): cannot connect to ${endpoint.url} (1006, Error: not now). Retrying.`,
     ]);
   });
 

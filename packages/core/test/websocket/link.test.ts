@@ -15,7 +15,7 @@ it('W8: a link that closes does not wait for its data once the other end has gon
     socket: socket as never,
     own,
     secret: undefined,
-    hasDialled: false,
+    isDialer: false,
     timer: (callback) => {
       timers.push(callback);
       return () => undefined;

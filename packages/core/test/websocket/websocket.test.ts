@@ -166,7 +166,7 @@ describe('WebSocket links', () => {
 
   it('W8: wrong options are refused by name', () => {
     expect(() => websocket({ url: 'https://example.org' })).toThrow(
-      'url must be an address with ws: or wss:',
+      'url must be a ws: or wss: URL',
     );
     expect(() => websocket({ maxLinks: 0 })).toThrow('maxLinks must be');
     expect(() => websocket({ address: 'ws://a' } as never)).toThrow('unknown option "address"');

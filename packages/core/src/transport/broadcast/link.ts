@@ -2,33 +2,31 @@ import { randomKey } from '../../platform/random-key.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { type LinkMessage, type OpenMessage, parseLinkMessage } from './message.ts';
 
-/** What a link needs of the transport that it belongs to. */
 export interface LinkHost {
-  /** Id of this node. */
+  /** This node's ID. */
   readonly id: string;
-  /** Whether this node holds the lock of its seat. */
+  /** Whether this node holds its seat's lock. */
   readonly isHeld: boolean;
   readonly handler: TransportHandler;
-  /** A key that was never given before, under which the link is found from now on. */
+  /** Registers the link under a new, unique key. */
   bind(link: Link): string;
-  /** A channel that only the two ends of a link open. */
+  /** Opens the private channel between this node and `seat`. */
   openChannel(seat: string): BroadcastChannel;
   /**
-   * Calls back once `seat` has let go of its lock, in whatever way, unless `signal` aborts. False
-   * when this node has no locks to wait for.
+   * Calls `free` once the seat's lock is released, unless `signal` aborts first. Returns `false` if
+   * Web Locks are unavailable.
    */
   whenFree(seat: string, signal: AbortSignal, free: () => void): boolean;
-  /** Tells one seat that this node is there. Without `seat` it tells all, and asks them to answer. */
+  /** Announces this node to one seat. Without `seat`, announces it to all and requests replies. */
   announce(seat?: string): void;
-  /** The link is up, or given up, or at its end (`isOver`). */
+  /** Called when the link comes up, times out or closes. */
   changed(link: Link): void;
 }
 
 /**
- * One other seat of the cluster, and the link to it. The two ends share a channel of their own, so that the
- * browser copies their messages to no other page, and a frozen page collects only messages that are meant
- * for it. An end that learns of the other opens the channel and sends `open`; an end that receives `open`
- * sends it too, and the link is up.
+ * A link to one other seat. Each pair has its own channel, so the browser does not copy messages to
+ * other pages, and a frozen page only accumulates its own. Each end sends `open`, and considers the
+ * link up once it receives the other's.
  */
 export class Link {
   readonly seat: string;
@@ -39,22 +37,22 @@ export class Link {
   #key: string | null = null;
   #theirAttempt: string | null = null;
   #isWatched = false;
-  #calls = 0;
+  #dialCount = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #heardAtMs = performance.now();
+  #receivedAtMs = performance.now();
   #sentBytes = 0;
   #ackedBytes = 0;
   #receivedBytes = 0;
-  #toldBytes = 0;
+  #lastAckBytes = 0;
 
-  /** `isHeld`: the other end holds its lock. */
+  /** @param isHeld - Whether the peer holds its lock. */
   constructor(host: LinkHost, seat: string, isHeld: boolean) {
     this.seat = seat;
     this.#host = host;
     this.#channel = host.openChannel(seat);
     this.#channel.onmessage = ({ data }) => this.#receive(data);
     if (isHeld) this.#watch();
-    this.#call();
+    this.#dial();
   }
 
   /** `null` until the link is up. */
@@ -62,34 +60,34 @@ export class Link {
     return this.#key;
   }
 
-  /** The link is not up yet, and this end has not given it up. */
+  /** Whether the handshake is still in progress. */
   get isPending(): boolean {
-    return this.#key === null && this.#calls <= MAX_CALLS && !this.isOver;
+    return this.#key === null && this.#dialCount <= MAX_DIALS && !this.isClosed;
   }
 
-  get isOver(): boolean {
+  get isClosed(): boolean {
     return this.#end.signal.aborted;
   }
 
   send(bytes: Uint8Array, lane: Lane): SendResult {
-    if (this.#key === null || this.isOver) return 'dropped';
+    if (this.#key === null || this.isClosed) return 'dropped';
     if (this.#isLost()) queueMicrotask(() => this.#lose());
     const waitingBytes = this.#sentBytes - this.#ackedBytes + weight(bytes);
-    if (waitingBytes > MAX_WAITING_BYTES[lane] || !this.#post(whole(bytes))) return 'dropped';
+    if (waitingBytes > MAX_WAITING_BYTES[lane] || !this.#post(trimView(bytes))) return 'dropped';
     this.#sentBytes += weight(bytes);
     return waitingBytes > WAITING_HIGH_BYTES ? 'queued' : 'sent';
   }
 
-  /** Ends the link and tells the other end, but reports nothing to the node. */
+  /** Closes the link and notifies the peer, but not the local handler. */
   close(): void {
-    if (this.isOver) return;
+    if (this.isClosed) return;
     this.#post({ type: 'close' });
     this.#finish();
   }
 
   #receive(data: unknown): void {
-    if (this.isOver) return;
-    this.#heardAtMs = performance.now();
+    if (this.isClosed) return;
+    this.#receivedAtMs = performance.now();
     if (data instanceof Uint8Array) return this.#payload(data);
     const message = parseLinkMessage(data);
     if (message?.type === 'open') this.#opened(message);
@@ -104,14 +102,16 @@ export class Link {
     else if (!isUp) this.#open();
   }
 
-  /** Another attempt than before: the other end has lost the link that this end thought was up. */
+  /**
+   * Handles a new attempt ID. If the link was already up, the peer has lost it and is reconnecting.
+   */
   #up(attempt: string, id: string, isUp: boolean): void {
     const { handler } = this.#host;
     if (this.#key !== null) handler.linkDown(this.#key, 'replaced');
-    if (this.isOver) return;
+    if (this.isClosed) return;
     clearTimeout(this.#timer);
     this.#theirAttempt = attempt;
-    this.#sentBytes = this.#ackedBytes = this.#receivedBytes = this.#toldBytes = 0;
+    this.#sentBytes = this.#ackedBytes = this.#receivedBytes = this.#lastAckBytes = 0;
     this.#key = this.#host.bind(this);
     if (!isUp) this.#open();
     handler.linkUp(this.#key, { id, cost: COST });
@@ -121,8 +121,8 @@ export class Link {
   #payload(bytes: Uint8Array): void {
     if (this.#key === null) return;
     this.#receivedBytes += weight(bytes);
-    if (this.#receivedBytes - this.#toldBytes >= ACK_EVERY_BYTES) {
-      this.#toldBytes = this.#receivedBytes;
+    if (this.#receivedBytes - this.#lastAckBytes >= ACK_EVERY_BYTES) {
+      this.#lastAckBytes = this.#receivedBytes;
       this.#post({ type: 'ack', bytes: this.#receivedBytes });
     }
     this.#host.handler.message(this.#key, bytes);
@@ -133,12 +133,11 @@ export class Link {
   }
 
   /**
-   * The other end has released its lock. On a busy machine this node may learn that before it gets the last
-   * messages of the other end, such as its goodbye. So it sends itself a message over the same channel,
-   * which arrives after all of those.
+   * Handles the release of the peer's lock. Under load, this can overtake the peer's last messages,
+   * such as its goodbye. A marker sent to ourselves on the same channel arrives after all of them.
    */
   #free(): void {
-    if (this.isOver) return;
+    if (this.isClosed) return;
     const echo = this.#host.openChannel(this.seat);
     const message: LinkMessage = { type: 'drained', attempt: this.#attempt };
     echo.postMessage(message);
@@ -151,7 +150,7 @@ export class Link {
   }
 
   #down(why: 'closed' | 'failed'): void {
-    if (this.isOver) return;
+    if (this.isClosed) return;
     this.#finish();
     if (this.#key !== null) this.#host.handler.linkDown(this.#key, why);
     this.#host.changed(this);
@@ -167,35 +166,29 @@ export class Link {
     this.#isWatched ||= this.#host.whenFree(this.seat, this.#end.signal, () => this.#free());
   }
 
-  /**
-   * Whether the other end is probably dead: it has been silent for long, and there is no lock to show its
-   * death.
-   */
+  /** Without a lock to watch, a long silence is the only sign that the peer has died. */
   #isLost(): boolean {
-    return !this.#isWatched && performance.now() - this.#heardAtMs > LOST_MS;
+    return !this.#isWatched && performance.now() - this.#receivedAtMs > LOST_MS;
   }
 
-  /**
-   * Gives the link up, and calls all seats: if the other end still lives, it answers, and the two make a new
-   * link.
-   */
+  /** Drops the link and announces this node again, so that a live peer reconnects. */
   #lose(): void {
     this.#down('failed');
     this.#host.announce();
   }
 
-  /** Calls a few times: the other end may only just be opening its channels. */
-  #call(): void {
+  /** Sends `open` with retries, because the peer may still be opening its channels. */
+  #dial(): void {
     this.#open();
     this.#host.announce(this.seat);
-    this.#timer = setTimeout(() => this.#unanswered(), CALL_MS * 2 ** this.#calls);
-    this.#calls += 1;
+    this.#timer = setTimeout(() => this.#unanswered(), DIAL_MS * 2 ** this.#dialCount);
+    this.#dialCount += 1;
   }
 
   #unanswered(): void {
-    if (this.#calls < MAX_CALLS) return this.#call();
-    this.#calls += 1;
-    // The other end holds its lock, so it lives. It may be frozen, and then answers when it goes on.
+    if (this.#dialCount < MAX_DIALS) return this.#dial();
+    this.#dialCount += 1;
+    // A peer that holds its lock is alive. If it is frozen, it will reply when it resumes.
     if (this.#isWatched) this.#host.changed(this);
     else this.#down('failed');
   }
@@ -210,14 +203,14 @@ export class Link {
       this.#channel.postMessage(message);
       return true;
     } catch {
-      // The browser can copy everything that is sent here, so it throws only when it has no memory left.
+      // These messages are always cloneable, so this only happens when memory runs out.
       return false;
     }
   }
 }
 
-/** The browser copies the whole buffer behind a view, so a part of a larger buffer is cut out first. */
-function whole(bytes: Uint8Array): Uint8Array {
+/** Trims a view, because structured cloning would copy its entire backing buffer. */
+function trimView(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : bytes.slice();
 }
 
@@ -225,19 +218,19 @@ function weight(bytes: Uint8Array): number {
   return bytes.byteLength + MESSAGE_BYTES;
 }
 
-/** About as much as the browser adds to a message, so that empty ones count too. */
+/** The approximate overhead per message, so that empty messages count too. */
 const MESSAGE_BYTES = 64;
 
-/** An end acknowledges every so many bytes, which is often enough that a stream never waits for it. */
+/** Frequent enough that a stream never stalls on an acknowledgment. */
 const ACK_EVERY_BYTES = 256 * 1024;
 
-/** Over this a sender is told `queued`. */
+/** Above this, `send()` returns `queued`. */
 const WAITING_HIGH_BYTES = 1024 * 1024;
 
 /**
- * So many bytes may be on their way over a link: two of the largest messages of the core (16 MiB and a header).
- * There must be a limit, since the browser keeps everything that is sent to a frozen page. Heartbeats have some
- * room of their own.
+ * Limits unacknowledged data, because the browser buffers everything sent to a frozen page. Fits
+ * two maximum-size messages (16 MiB plus a header). The control lane gets extra room for
+ * heartbeats.
  */
 const MAX_DATA_WAITING_BYTES = 33 * 1024 * 1024;
 const MAX_CONTROL_WAITING_BYTES = MAX_DATA_WAITING_BYTES + 1024 * 1024;
@@ -246,12 +239,12 @@ const MAX_WAITING_BYTES: Readonly<Record<Lane, number>> = {
   data: MAX_DATA_WAITING_BYTES,
 };
 
-/** This end calls after 0, 0.1, 0.3 and 0.7 s, and no longer waits for the other end after 1.5 s. */
-const MAX_CALLS = 4;
-const CALL_MS = 100;
+/** `open` is sent at 0, 0.1, 0.3 and 0.7 s, and the handshake times out at 1.5 s. */
+const MAX_DIALS = 4;
+const DIAL_MS = 100;
 
 /** Long after a silent member has been evicted. */
 const LOST_MS = 60_000;
 
-/** Messages over such a link do not leave the browser. */
+/** The lowest cost, because messages never leave the browser. */
 const COST = 0;

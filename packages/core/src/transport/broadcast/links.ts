@@ -4,27 +4,28 @@ import { Link, type LinkHost } from './link.ts';
 import { type HereMessage, parseHere } from './message.ts';
 
 export interface LinksOptions {
-  /** What the names of channels and locks begin with. */
+  /** The prefix for channel and lock names. */
   readonly root: string;
   readonly id: string;
   readonly instance: string;
-  /** How often this instance has opened its links. Each time it takes another seat. */
+  /** How many times this instance has opened its links. Makes each seat unique. */
   readonly number: number;
   readonly maxLinks: number;
   readonly BroadcastChannel: typeof BroadcastChannel;
-  /** `null`: there are none. */
+  /** `null` if Web Locks are unavailable. */
   readonly locks: Locks | null;
   readonly handler: TransportHandler;
-  /** Gives a key for a link that was never given before. */
+  /** Returns a new, unique link key. */
   mintKey(): string;
-  /** Another page has taken the lock of this node's seat away. */
+  /** Called if another page steals this seat's lock. */
   lost(): void;
 }
 
 /**
- * Links to all nodes of the cluster in this browser. Each time a node opens its links it takes a new seat, a
- * name with a lock of its own. It never takes a lock again that it has released, since the others take the
- * release for its death.
+ * Links this node to all cluster members in the same browser.
+ *
+ * A seat is an endpoint name with its own Web Lock. A node takes a new seat each time it opens its
+ * links, because peers treat a released lock as proof that the old seat is dead.
  */
 export class Links implements LinkHost {
   readonly id: string;
@@ -68,7 +69,9 @@ export class Links implements LinkHost {
     return this.#byKey.get(key)?.send(bytes, lane) ?? 'dropped';
   }
 
-  /** Closes all links within this very task, which may be the last of the page. Reports nothing. */
+  /**
+   * Closes all links synchronously, since the page may be unloading. Does not notify the handler.
+   */
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -77,7 +80,7 @@ export class Links implements LinkHost {
     this.#byKey.clear();
     this.#lobby?.close();
     this.#lobby = null;
-    // The lock goes last, so that the nodes that wait for it have got the goodbyes.
+    // Release the lock last, so that the goodbyes are sent before peers see it freed.
     this.#release?.();
     this.#release = null;
   }
@@ -90,7 +93,7 @@ export class Links implements LinkHost {
   }
 
   openChannel(seat: string): BroadcastChannel {
-    // Both ends make the same name, and no other pair makes it.
+    // Both ends derive the same name, which is unique to the pair.
     const ends = [this.#seat, seat].sort().map(encodeURIComponent);
     return this.#channel(`link/${ends.join('/')}`);
   }
@@ -107,7 +110,7 @@ export class Links implements LinkHost {
 
   changed(link: Link): void {
     if (this.#isClosed) return;
-    if (link.isOver) this.#forget(link);
+    if (link.isClosed) this.#forget(link);
     if (this.#isSettled) this.#reportDiscovery();
   }
 
@@ -115,7 +118,7 @@ export class Links implements LinkHost {
     this.#links.delete(link.seat);
     if (link.key !== null) this.#byKey.delete(link.key);
     if (!this.#isFull) return;
-    // A node that found no room before can get a link now.
+    // Invite nodes that were turned away at the link limit.
     this.#isFull = false;
     this.announce();
   }
@@ -124,12 +127,12 @@ export class Links implements LinkHost {
     await this.#takeLock();
     if (this.#isClosed) return;
     this.#lobby = this.#channel('lobby');
-    this.#lobby.onmessage = ({ data }) => this.#heard(data);
+    this.#lobby.onmessage = ({ data }) => this.#onAnnouncement(data);
     this.announce();
-    await this.#lookAround();
+    await this.#discover();
   }
 
-  /** Takes this node's own lock before others hear of the node, since they wait for that lock at once. */
+  /** Must run before announcing, because peers immediately start waiting on this lock. */
   async #takeLock(): Promise<void> {
     if (!this.#locks) return;
     const lost = () => this.#isClosed || this.#options.lost();
@@ -139,22 +142,22 @@ export class Links implements LinkHost {
       else this.#release = release;
     } catch (error) {
       this.#locks = null;
-      this.#problem = `None is granted: ${String(error)}.`;
+      this.#problem = `The lock request failed: ${String(error)}.`;
     }
   }
 
-  /** Finds the other nodes by their locks, so that a node that is alone knows it at once. */
-  async #lookAround(): Promise<void> {
+  /** Discovers peers by their locks, so that a lone node does not wait for a timeout. */
+  async #discover(): Promise<void> {
     if (!this.#locks) return this.#listen();
     try {
-      for (const seat of await this.#names.holders(this.#locks)) this.#meet(seat, true);
+      for (const seat of await this.#names.holders(this.#locks)) this.#addLink(seat, true);
       this.#settle();
     } catch {
       this.#listen();
     }
   }
 
-  /** Without locks this node waits for answers; when none has come in time, it is alone. */
+  /** Without locks, discovery waits a fixed time for replies. */
   #listen(): void {
     if (this.#isClosed) return;
     this.#timer = setTimeout(() => {
@@ -163,24 +166,24 @@ export class Links implements LinkHost {
     }, ANSWER_MS);
   }
 
-  #heard(data: unknown): void {
+  #onAnnouncement(data: unknown): void {
     const here = this.#isClosed ? null : parseHere(data);
     if (!here || (here.to !== undefined && here.to !== this.#seat)) return;
-    if (!this.#links.has(here.seat)) this.#meet(here.seat, here.isHeld);
+    if (!this.#links.has(here.seat)) this.#addLink(here.seat, here.isHeld);
     else if (here.to === undefined) this.announce(here.seat);
   }
 
-  /** Makes a link to a seat that is new here, which also answers the call of that seat. */
-  #meet(seat: string, isHeld: boolean): void {
+  /** Links to a newly discovered seat, which also answers its announcement. */
+  #addLink(seat: string, isHeld: boolean): void {
     const { instance, maxLinks } = this.#options;
-    // The browser may still show the lock that this instance has just let go of.
+    // The browser may still list the lock that this instance just released.
     const isOwn = seat.slice(0, seat.lastIndexOf('/')) === instance;
     if (this.#isClosed || isOwn || this.#links.has(seat)) return;
     if (this.#links.size < maxLinks) {
       this.#links.set(seat, new Link(this, seat, isHeld));
     } else if (!this.#isFull) {
       this.#isFull = true;
-      const message = `No more than ${maxLinks} links between tabs; see maxLinks.`;
+      const message = `tabs(): reached the limit of ${maxLinks} links. Raise maxLinks to link more tabs directly.`;
       this.handler.fault('links-exhausted', message);
     }
   }
@@ -204,8 +207,8 @@ export class Links implements LinkHost {
 }
 
 const NO_LOCKS =
-  'No Web Locks here, so that the death of a tab shows by its silence only, in seconds. Browsers ' +
-  'have them on https: and on localhost.';
+  'tabs(): Web Locks are unavailable, so detecting a dead tab takes seconds. Serve the page ' +
+  'over HTTPS or from localhost.';
 
-/** Tabs answer within milliseconds, also when they are hidden; busy ones take a little longer. */
+/** Even hidden tabs reply within milliseconds. The rest is margin for busy ones. */
 const ANSWER_MS = 200;

@@ -1,34 +1,34 @@
-/** On the channel of the whole cluster: the sender tells all nodes, or answers one, that it is there. */
+/** Announces a node on the cluster-wide channel. */
 export interface HereMessage {
   readonly type: 'here';
   readonly seat: string;
-  /** The sender holds the lock of its seat. */
+  /** Whether the sender holds its seat's lock. */
   readonly isHeld: boolean;
-  /** Seat that the sender answers. Without it the message goes to all, and asks them to answer. */
+  /** The seat being answered. If absent, every receiver should reply. */
   readonly to: string | undefined;
 }
 
-/** On the channel of one link, beside the payloads, which travel as they are. */
+/** A control message on a link's channel. Payloads are sent as bare byte arrays. */
 export type LinkMessage =
   | OpenMessage
-  /** So many bytes have arrived at the sender in all. */
+  /** The cumulative number of bytes received. */
   | { readonly type: 'ack'; readonly bytes: number }
-  /** The sender closes; the last message. */
+  /** The sender's final message. */
   | { readonly type: 'close' }
-  /** An end sends it to itself: once it arrives, so has everything that the other end sent before. */
+  /** A marker that a node sends to itself. It arrives after all earlier messages from the peer. */
   | { readonly type: 'drained'; readonly attempt: string };
 
 export interface OpenMessage {
   readonly type: 'open';
-  /** Names one try of the sender to have this link. */
+  /** Identifies the sender's connection attempt. */
   readonly attempt: string;
   readonly id: string;
   readonly isHeld: boolean;
-  /** The sender has heard the receiver: no answer is needed. */
+  /** The sender has already received an `open`, so no reply is needed. */
   readonly isUp: boolean;
 }
 
-/** `null` for anything else, since other code of the origin may use the channel, too. */
+/** Returns `null` for unrecognized data, since any same-origin script can post to the channel. */
 export function parseHere(data: unknown): HereMessage | null {
   const { type, seat, isHeld, to } = fieldsOf(data);
   if (type !== 'here' || !isName(seat) || typeof isHeld !== 'boolean') return null;
@@ -49,7 +49,7 @@ function fieldsOf(data: unknown): Readonly<Record<string, unknown>> {
   return typeof data === 'object' && data !== null ? (data as Record<string, unknown>) : {};
 }
 
-/** Ids and instances have 128 bytes at most; a seat is an instance and a number. */
+/** IDs and instances are at most 128 bytes, and a seat adds a number to an instance. */
 function isName(value: unknown): value is string {
   return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH;
 }

@@ -2,35 +2,35 @@ import { checkOptions, FUNCTION, hasMethods, integer, type Rules } from '../../b
 import type { Locks } from '../../platform/locks.ts';
 import type { TimerWorker } from '../../platform/worker-timer.ts';
 
-/** Options of `tabs()`. */
+/** Options for `tabs()`. */
 export interface TabsOptions {
   /**
-   * What the names of all channels and locks begin with: 1 to 64 letters, digits, `_`, `.` and `-`, but no
-   * `-` first. Clusters of one name but different prefixes know nothing of each other.
+   * The prefix for all channel and lock names: 1 to 64 letters, digits, `_`, `.` or `-`, not
+   * starting with `-`. Clusters with different prefixes are isolated from each other.
    * @defaultValue `'doyen'`
    */
   readonly name?: string;
   /**
-   * Most links at a time. At the limit this node makes no more, and reports one fault `links-exhausted`; it
-   * reaches members without a link over others. @defaultValue 64
+   * The maximum number of links. At the limit, the node reports one `links-exhausted` fault and
+   * reaches further members through relays. @defaultValue 64
    */
   readonly maxLinks?: number;
   /**
-   * Makes the worker whose timers go on while the page is hidden; it must run the script that
-   * {@link WORKER_SCRIPT} is. For pages whose content security policy has no `worker-src blob:`.
-   * `false`: none; hidden pages then have the slow timers that browsers leave them.
-   * @defaultValue a worker made from a `blob:` address
+   * Creates the worker that keeps timers accurate in hidden pages. It must run {@link
+   * WORKER_SCRIPT}. Use this if your Content Security Policy lacks `worker-src blob:`. With
+   * `false`, hidden pages use the browser's throttled timers.
+   * @defaultValue a worker created from a `blob:` URL
    */
   readonly worker?: false | (() => TimerWorker);
-  /** @defaultValue that of the platform */
+  /** @defaultValue `globalThis.BroadcastChannel` */
   readonly BroadcastChannel?: typeof BroadcastChannel;
-  /** `null`: do without. @defaultValue those of the platform */
+  /** The lock manager, or `null` to run without Web Locks. @defaultValue `navigator.locks` */
   readonly locks?: Locks | null;
 }
 
 export type ResolvedOptions = TabsOptions & Required<Pick<TabsOptions, 'name' | 'maxLinks'>>;
 
-/** Fills in the defaults. @throws TypeError or RangeError that names the option. */
+/** Applies defaults. @throws TypeError or RangeError if an option is unknown or invalid. */
 export function resolveOptions(options: TabsOptions): ResolvedOptions {
   checkOptions(RULES, options, 'tabs()');
   return { ...options, name: options.name ?? 'doyen', maxLinks: options.maxLinks ?? MAX_LINKS };
@@ -39,7 +39,7 @@ export function resolveOptions(options: TabsOptions): ResolvedOptions {
 const RULES: Rules<TabsOptions> = {
   name: [
     'string',
-    '1 to 64 letters, digits, "_", "." and "-", no "-" first',
+    '1 to 64 letters, digits, "_", "." or "-", not starting with "-"',
     (value) => typeof value === 'string' && /^[\w.][\w.-]{0,63}$/.test(value),
   ],
   maxLinks: /* @__PURE__ */ integer(1),
@@ -56,5 +56,5 @@ const RULES: Rules<TabsOptions> = {
   ],
 };
 
-/** Far more tabs than anybody has of one page; a link costs a channel and a waiting lock request. */
+/** Well above a realistic tab count. Each link costs a channel and a pending lock request. */
 const MAX_LINKS = 64;

@@ -14,26 +14,30 @@ import { Links } from './links.ts';
 import { type ResolvedOptions, resolveOptions, type TabsOptions } from './options.ts';
 
 /**
- * Links between the tabs, frames and workers of one origin in one browser, without a server: a
- * BroadcastChannel carries, and a Web Lock that each node holds shows within milliseconds when it
- * has died. Frames inside other sites are in a partition of their own and meet only each other.
+ * Creates a serverless transport between the tabs, frames and workers of one origin. Messages
+ * travel over BroadcastChannel, and Web Locks detect a dead node within milliseconds. Frames
+ * embedded in another site only reach frames in the same storage partition.
  *
- * If another transport of the node has a `secret`, only nodes with the same secrets are linked.
+ * If another of the node's transports has a `secret`, only nodes with the same secrets are linked.
  *
- * Where there are no Web Locks (an insecure context, Node) silence alone shows a death, and a fault
- * `no-web-locks` says so. A worker is not told when its page goes into the back/forward cache: as a
- * member it then is silent, and keeps its lock.
+ * Without Web Locks (in an insecure context, or Node), the transport reports `no-web-locks` and
+ * failures are detected by timeout. A worker whose page enters the back/forward cache is not
+ * notified, so it goes silent but keeps its lock.
  *
- * Throws `TypeError` or `RangeError` naming the option. The transport's `start` throws
- * `DoyenError` with code `unsupported` where the platform has no BroadcastChannel.
+ * @param options - Naming, limits and platform overrides.
+ * @returns A transport for one node. Starting it throws DoyenError `unsupported` if there is no
+ * BroadcastChannel.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const node = await join({ cluster: 'orders', transport: tabs() });
  */
 export function tabs(options: TabsOptions = {}): TabsTransport {
   return new ChannelTransport(resolveOptions(options));
 }
 
-/** The transport that `tabs()` makes. */
+/** The transport returned by {@link tabs}. */
 export interface TabsTransport extends Transport {
-  /** Calls back once after at least `delayMs`, also in a hidden page; returns how to cancel. */
+  /** Sets a timeout that is not throttled in hidden pages. Returns a function that cancels it. */
   timer(callback: () => void, delayMs: number): () => void;
 }
 
@@ -44,7 +48,7 @@ class ChannelTransport implements TabsTransport {
   #start: Start | null = null;
   #links: Links | null = null;
   #scope: RoomScope | null = null;
-  #cutKeys: string[] = [];
+  #suspendedKeys: string[] = [];
   #openCount = 0;
   #linkCount = 0;
 
@@ -55,11 +59,14 @@ class ChannelTransport implements TabsTransport {
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {
-    if (this.#start) throw new TypeError('A tabs transport can be started once only.');
+    if (this.#start) throw new TypeError('tabs(): already started. Create one transport per node.');
     const channelClass = this.#options.BroadcastChannel ?? globalThis.BroadcastChannel;
     if (!channelClass) {
-      const remedy = 'give one as option BroadcastChannel';
-      throw new DoyenError('unsupported', `There is no BroadcastChannel here: ${remedy}.`);
+      const remedy = 'Pass a class as the BroadcastChannel option';
+      throw new DoyenError(
+        'unsupported',
+        `tabs(): this runtime has no BroadcastChannel. ${remedy}.`,
+      );
     }
     this.#start = { handler, options, channelClass };
     const { signal } = options;
@@ -68,7 +75,7 @@ class ChannelTransport implements TabsTransport {
     this.#scope = RoomScope.of(options.instance, this.#end.signal);
     this.#scope.addEventListener('change', () => this.#reopen(), { signal: this.#end.signal });
     this.#open();
-    watchPage({ hide: () => this.#cut(), show: () => this.#reopen() }, this.#end.signal);
+    watchPage({ hide: () => this.#suspend(), show: () => this.#reopen() }, this.#end.signal);
   }
 
   send(peer: string, bytes: Uint8Array, lane: Lane): SendResult {
@@ -107,11 +114,11 @@ class ChannelTransport implements TabsTransport {
   }
 
   /**
-   * Closes all links and releases the lock, as the page goes. The node learns of it only when the page is
-   * back, since a page that goes must not act on it.
+   * Closes all links and releases the lock on `pagehide`. The handler is only notified if the page
+   * returns, because an unloading page must not react to losing its peers.
    */
-  #cut(): void {
-    this.#cutKeys = [...(this.#links?.keys ?? [])];
+  #suspend(): void {
+    this.#suspendedKeys = [...(this.#links?.keys ?? [])];
     this.#links?.close();
     this.#links = null;
   }
@@ -120,8 +127,8 @@ class ChannelTransport implements TabsTransport {
    * Replaces all links after the page returns from the cache, the node loses its lock, or its scope changes.
    */
   #reopen(): void {
-    if (this.#links) this.#cut();
-    for (const key of this.#cutKeys.splice(0)) this.#start?.handler.linkDown(key, 'failed');
+    if (this.#links) this.#suspend();
+    for (const key of this.#suspendedKeys.splice(0)) this.#start?.handler.linkDown(key, 'failed');
     this.#open();
   }
 

@@ -3,38 +3,40 @@ import type { SharedSecret } from '../proof.ts';
 import { createSecret } from '../secret.ts';
 import { CLOSE } from './socket.ts';
 
-/** Each end of a socket introduces its node by this. */
+/** The first message from each end, which identifies its node. */
 export interface Greeting {
   /** Never sent by a node with a secret, whose proof covers the name instead. */
   readonly cluster?: string;
   readonly id: string;
   readonly instance: string;
-  /** Members that share a secret make one for each socket and put it into their proofs, which so count only there. */
+  /** Only sent with a secret. Binds the proofs to this socket, which prevents replay. */
   readonly nonce?: string;
 }
 
-/** Code and reason with which this end closes the socket. */
+/** A WebSocket close code and reason. */
 export type Refusal = readonly [code: number, reason: string];
 
-/** The first messages on a socket, by which both ends learn who the other one is before it is a link. */
+/**
+ * Identifies the peer, and authenticates it if there is a secret, before a socket becomes a link.
+ */
 export class Handshake {
-  /** The other end, once the socket is a link. */
-  met: Greeting | null = null;
+  /** The peer's greeting, once the handshake has succeeded. */
+  peer: Greeting | null = null;
   readonly #own: Greeting;
   readonly #secret: SharedSecret | undefined;
-  readonly #hasDialled: boolean;
+  readonly #isDialer: boolean;
   readonly #send: (message: string | Uint8Array) => void;
   #other: Greeting | null = null;
 
   constructor(parts: {
     readonly own: Greeting;
     readonly secret: SharedSecret | undefined;
-    readonly hasDialled: boolean;
+    readonly isDialer: boolean;
     readonly send: (message: string | Uint8Array) => void;
   }) {
     this.#own = parts.secret ? { ...parts.own, nonce: createSecret() } : parts.own;
     this.#secret = parts.secret;
-    this.#hasDialled = parts.hasDialled;
+    this.#isDialer = parts.isDialer;
     this.#send = parts.send;
   }
 
@@ -43,45 +45,45 @@ export class Handshake {
     this.#send(JSON.stringify({ v: VERSION, ...this.#own, cluster }));
   }
 
-  /** Takes the next message of the other end. Gives the reason why it cannot become a link, or `null`. */
-  hear(data: unknown): Refusal | null {
-    if (this.#other) return this.#judge(data, this.#other);
+  /** Handles the peer's next message. Returns a refusal if the handshake has failed. */
+  receive(data: unknown): Refusal | null {
+    if (this.#other) return this.#verifyProof(data, this.#other);
     const other = readGreeting(data);
     if (!other) return [CLOSE.malformed, 'no greeting'];
-    if (!other.nonce !== !this.#own.nonce) return UNPROVED;
+    if (!other.nonce !== !this.#own.nonce) return UNAUTHENTICATED;
     // With a secret, a distinct refusal would let an unauthenticated client test guesses at the name.
     if (!this.#secret && other.cluster !== this.#own.cluster)
       return [CLOSE.otherCluster, 'another cluster'];
-    // The address may lead back to the node that dials it.
+    // The URL may point back to this node.
     if (other.instance === this.#own.instance) return [CLOSE.itself, 'itself'];
     this.#other = other;
-    if (this.#hasDialled) this.greet();
+    if (this.#isDialer) this.greet();
     if (this.#secret) this.#send(this.#secret.prove(...this.#parts(this.#own, other)));
-    else this.met = other;
+    else this.peer = other;
     return null;
   }
 
-  #judge(data: unknown, other: Greeting): Refusal | null {
+  #verifyProof(data: unknown, other: Greeting): Refusal | null {
     const proof = data instanceof ArrayBuffer ? new Uint8Array(data) : new Uint8Array();
-    if (!this.#secret?.isProof(proof, ...this.#parts(other, this.#own))) return UNPROVED;
-    this.met = other;
+    if (!this.#secret?.isProof(proof, ...this.#parts(other, this.#own))) return UNAUTHENTICATED;
+    this.peer = other;
     return null;
   }
 
   /**
-   * The sender of a proof puts these parts into it. Its own names come first, so that the receiver cannot send the
-   * proof back. It also says whether it has dialled, because a stranger could else dial two members that listen,
-   * and pass on the proof of each to the other.
+   * Lists the fields that a proof covers. The sender comes first, which prevents reflection. The
+   * role prevents an attacker from dialing two listeners and relaying each one's proof to the
+   * other.
    */
   #parts(sender: Greeting, receiver: Greeting): string[] {
     const { cluster = '' } = this.#own;
     const { id, instance, nonce = '' } = sender;
-    const role = (sender === this.#own) === this.#hasDialled ? 'dialler' : 'listener';
+    const role = (sender === this.#own) === this.#isDialer ? 'dialler' : 'listener';
     return ['socket', role, cluster, id, instance, nonce, receiver.instance, receiver.nonce ?? ''];
   }
 }
 
-/** The greeting in the first message of the other end; `null` when it is none. */
+/** Returns `null` if the message is not a valid greeting. */
 function readGreeting(data: unknown): Greeting | null {
   if (typeof data !== 'string' || data.length > MAX_GREETING_LENGTH) return null;
   try {
@@ -94,7 +96,7 @@ function readGreeting(data: unknown): Greeting | null {
 }
 
 const VERSION = 1;
-/** Four names of 128 bytes each, of which JSON may write every one as six characters. */
+/** Fits four 128-byte names, even if JSON escapes every byte as six characters. */
 const MAX_GREETING_LENGTH = 4096;
 
-const UNPROVED: Refusal = [CLOSE.unproved, 'another secret or cluster'];
+const UNAUTHENTICATED: Refusal = [CLOSE.unauthenticated, 'another secret or cluster'];

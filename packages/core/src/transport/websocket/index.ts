@@ -1,5 +1,5 @@
 /**
- * Links over WebSockets: for networks and runtimes without WebRTC.
+ * A WebSocket transport, for networks and runtimes without WebRTC.
  *
  * @packageDocumentation
  */

@@ -7,7 +7,7 @@ import { type Greeting, Handshake } from './handshake.ts';
 import { attempt, CLOSE, OPEN, type Socket } from './socket.ts';
 import { TICK_MS, Watchdog } from './watchdog.ts';
 
-/** How a link ended: the code and reason are those with which one end closed the socket. */
+/** How a link ended, including the socket's close code and reason. */
 export interface Ending {
   readonly why: LinkDownReason;
   readonly code: number;
@@ -17,7 +17,7 @@ export interface Ending {
 }
 
 export interface LinkEvents {
-  /** Called once, when the other end has introduced itself and proved the secret, before its first message. */
+  /** Called once after a successful handshake, before any message. */
   up(greeting: Greeting): void;
   message(bytes: Uint8Array): void;
   /** Called once when the link is lost, but not after this node has called `close()`. */
@@ -25,45 +25,45 @@ export interface LinkEvents {
 }
 
 /**
- * One socket. Both ends greet by a text, then they send frames of both lanes. The end that listens greets
- * first: an application may hand it a socket long after that was opened, and it would have missed the
- * greeting of an end that dialled.
+ * A link over one socket: a handshake, followed by binary frames on both lanes. The listener greets
+ * first, because the application may call `accept()` long after the socket opened, and an earlier
+ * greeting from the dialer would be lost.
  */
 export class Link {
   isUp = false;
-  /** Whether this node has dialled the other one. */
-  readonly hasDialled: boolean;
+  /** Whether this node initiated the connection. */
+  readonly isDialer: boolean;
   readonly #socket: Socket;
   readonly #handshake: Handshake;
   readonly #timer: (callback: () => void, delayMs: number) => () => void;
   readonly #events: LinkEvents;
-  readonly #joiner = new Reassembler();
+  readonly #reassembler = new Reassembler();
   readonly #lanes: Lanes;
   readonly #cancels = new Set<() => void>();
   readonly #watchdog: Watchdog | undefined;
   /** Time since this end last sent anything, counted in ticks. */
   #idleMs = 0;
-  #heardAt = performance.now();
-  /** This node has called `close()`, and is told nothing any more. */
+  #receivedAt = performance.now();
+  /** Set by `close()`, after which no events are reported. */
   #isClosing = false;
-  #isOver = false;
+  #hasEnded = false;
   #closed: () => void = () => undefined;
 
   constructor(parts: {
     readonly socket: Socket;
     readonly own: Greeting;
     readonly secret: SharedSecret | undefined;
-    readonly hasDialled: boolean;
+    readonly isDialer: boolean;
     /** Opens another socket to the same listener. Only the dialing end has it. */
     readonly connect?: (() => Socket) | undefined;
     readonly timer: (callback: () => void, delayMs: number) => () => void;
     readonly events: LinkEvents;
   }) {
     this.#socket = parts.socket;
-    const { own, secret, hasDialled } = parts;
-    this.hasDialled = hasDialled;
+    const { own, secret, isDialer } = parts;
+    this.isDialer = isDialer;
     const send = (message: string | Uint8Array) => void attempt(() => this.#socket.send(message));
-    this.#handshake = new Handshake({ own, secret, hasDialled, send });
+    this.#handshake = new Handshake({ own, secret, isDialer, send });
     this.#timer = parts.timer;
     this.#events = parts.events;
     this.#lanes = new Lanes(this.#channel());
@@ -74,7 +74,7 @@ export class Link {
         ping: () => this.#write(PING),
         onDead: () => this.#refuse(CLOSE.silent, 'silent', { isHalfOpen: true }),
       });
-    this.#listen(hasDialled);
+    this.#listen(isDialer);
     this.#watch(GREETING_MS);
   }
 
@@ -82,16 +82,16 @@ export class Link {
     return this.isUp ? this.#lanes.send(bytes, lane) : 'dropped';
   }
 
-  /** Gives data that waits half a second to leave, then closes, and resolves once the other end knows. */
+  /** Flushes queued data, then closes the socket and waits for the peer. Each step gets 500 ms. */
   async close(code: number, reason = ''): Promise<void> {
-    if (this.#isOver) return;
+    if (this.#hasEnded) return;
     this.#isClosing = true;
     const untilMs = performance.now() + CLOSING_MS;
-    while (!this.#isOver && this.#lanes.isBusy && performance.now() < untilMs) {
+    while (!this.#hasEnded && this.#lanes.isBusy && performance.now() < untilMs) {
       await pause({ timer: this.#timer }, DRAIN_MS);
     }
-    // The other end has closed the socket meanwhile.
-    if (this.#isOver) return;
+    // The peer closed the socket during the flush.
+    if (this.#hasEnded) return;
     this.#end();
     const { promise, resolve } = withResolvers<void>();
     this.#closed = resolve;
@@ -100,15 +100,15 @@ export class Link {
     await promise.finally(cancel);
   }
 
-  #listen(hasDialled: boolean): void {
+  #listen(isDialer: boolean): void {
     const socket = this.#socket;
     socket.binaryType = 'arraybuffer';
-    if (!hasDialled) {
-      // Deno gives a socket to its server before it is open.
+    if (!isDialer) {
+      // Deno passes a socket to the server before it is open.
       if (socket.readyState === OPEN) this.#handshake.greet();
       else socket.addEventListener('open', () => this.#handshake.greet());
     }
-    socket.addEventListener('message', ({ data }) => this.#heard(data));
+    socket.addEventListener('message', ({ data }) => this.#onMessage(data));
     socket.addEventListener('error', () => this.#down({ why: 'failed', code: 1006, reason: '' }));
     socket.addEventListener('close', ({ code = 1006, reason = '' }) => {
       // Some edge workers keep a socket half open until this end has closed it, too.
@@ -118,19 +118,20 @@ export class Link {
     });
   }
 
-  #heard(data: unknown): void {
-    if (this.#isOver || this.#isClosing) return;
-    this.#heardAt = performance.now();
-    if (!this.isUp) return this.#meet(data);
+  #onMessage(data: unknown): void {
+    if (this.#hasEnded || this.#isClosing) return;
+    this.#receivedAt = performance.now();
+    if (!this.isUp) return this.#onHandshakeMessage(data);
     if (typeof data === 'string') return this.#onText(data);
     this.#watchdog?.reset();
-    const message = data instanceof ArrayBuffer ? this.#joiner.push(new Uint8Array(data)) : null;
+    const message =
+      data instanceof ArrayBuffer ? this.#reassembler.push(new Uint8Array(data)) : null;
     if (message instanceof Uint8Array) this.#events.message(message);
     else if (message !== 'partial') this.#refuse(CLOSE.malformed, 'no frame');
   }
 
   #onText(text: string): void {
-    if (!this.hasDialled && text === PING) return this.#keepAlive();
+    if (!this.isDialer && text === PING) return this.#keepAlive();
     const expectedBytes = Number(/^next (\d{1,5})$/.exec(text)?.[1]);
     if (this.#watchdog && expectedBytes <= MAX_FRAME_BYTES) this.#watchdog.reset(expectedBytes);
     else this.#refuse(CLOSE.malformed, 'no frame');
@@ -139,7 +140,7 @@ export class Link {
   #tick(): void {
     this.#after(TICK_MS, () => this.#tick());
     this.#idleMs += TICK_MS;
-    if (this.hasDialled) this.#watchdog?.tick();
+    if (this.isDialer) this.#watchdog?.tick();
     // The listener does not wait for a ping, which may be queued behind a large upload.
     else if (this.#idleMs >= KEEPALIVE_MS) this.#keepAlive();
   }
@@ -152,23 +153,23 @@ export class Link {
   #write(data: string | Uint8Array): boolean {
     const socket = this.#socket;
     this.#idleMs = 0;
-    return !this.#isOver && socket.readyState === OPEN && attempt(() => socket.send(data));
+    return !this.#hasEnded && socket.readyState === OPEN && attempt(() => socket.send(data));
   }
 
-  #meet(data: unknown): void {
-    const refusal = this.#handshake.hear(data);
-    const { met } = this.#handshake;
+  #onHandshakeMessage(data: unknown): void {
+    const refusal = this.#handshake.receive(data);
+    const { peer } = this.#handshake;
     if (refusal) return this.#refuse(...refusal);
-    if (!met) return;
+    if (!peer) return;
     this.isUp = true;
     this.#after(TICK_MS, () => this.#tick());
-    this.#events.up(met);
+    this.#events.up(peer);
   }
 
-  /** Gives the link up when the other end is silent: a cut network may never close the socket. */
+  /** Times out a silent link, because a network partition may never close the socket. */
   #watch(afterMs: number): void {
     this.#after(afterMs, () => {
-      const leftMs = this.#heardAt + (this.isUp ? SILENT_MS : GREETING_MS) - performance.now();
+      const leftMs = this.#receivedAt + (this.isUp ? SILENT_MS : GREETING_MS) - performance.now();
       if (leftMs > 0) this.#watch(leftMs);
       else this.#refuse(CLOSE.silent, 'silent');
     });
@@ -180,13 +181,13 @@ export class Link {
   }
 
   #down(ending: Ending): void {
-    if (this.#isOver) return;
+    if (this.#hasEnded) return;
     this.#end();
     if (!this.#isClosing) this.#events.down(ending);
   }
 
   #end(): void {
-    this.#isOver = true;
+    this.#hasEnded = true;
     this.#watchdog?.reset();
     for (const cancel of this.#cancels) cancel();
   }
@@ -203,7 +204,7 @@ export class Link {
     const socket = this.#socket;
     const send = (frame: Uint8Array): boolean => {
       // A WebSocket reports no progress within a message, so a slow download would look like silence.
-      if (!this.hasDialled && frame.length > ANNOUNCE_BYTES) this.#write(`next ${frame.length}`);
+      if (!this.isDialer && frame.length > ANNOUNCE_BYTES) this.#write(`next ${frame.length}`);
       return this.#write(frame);
     };
     const drain = (drained: () => void): void =>
@@ -218,18 +219,18 @@ export class Link {
       send,
       sendThen: (frame, drained) => {
         send(frame);
-        // A socket has no event for this, so `drain` looks at its buffer again and again.
+        // WebSockets have no drain event, so poll the buffer.
         drain(drained);
       },
     };
   }
 }
 
-/** This node gives a link up when the other end has not greeted within this time. */
+/** The handshake timeout. */
 const GREETING_MS = 10_000;
-/** A member that lives sends something every few seconds, or once a minute from a hidden page. */
+/** A live member sends something every few seconds, or once a minute from a hidden page. */
 const SILENT_MS = 120_000;
-/** A node that leaves waits so long for the other end to close the socket, too. */
+/** The timeout for each step of a graceful close. */
 const CLOSING_MS = 500;
 const DRAIN_MS = 4;
 const KEEPALIVE_MS = 1500;

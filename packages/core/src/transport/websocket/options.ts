@@ -2,30 +2,30 @@ import { ANYTHING, checkOptions, FUNCTION, integer, type Rules } from '../../bas
 import { checkSecret } from '../secret.ts';
 import type { SocketClass } from './socket.ts';
 
-/** Options of `websocket()`. */
+/** Options for `websocket()`. */
 export interface WebSocketOptions {
   /**
-   * `ws:` or `wss:` address of a member that listens. This node dials it, and dials again when the link is
-   * lost. Without an address this node only listens.
+   * The `ws:` or `wss:` URL of a listening member. The node reconnects automatically. If omitted,
+   * the node only listens.
    */
   readonly url?: string;
   /**
-   * Keeps the cluster to members that know this text, which `createSecret()` makes: a socket becomes a link
-   * only after both ends have proved it. It protects only the handshake: a TLS-terminating proxy can read and
-   * forge messages. An explicit `undefined` throws; omit the option for an open cluster.
+   * A secret from `createSecret()`, which both ends must prove they know. It protects only the
+   * handshake: a TLS-terminating proxy can read and forge messages. An explicit `undefined` throws;
+   * omit the option for an open cluster.
    */
   readonly secret?: string;
   /** Subprotocols that this node offers when it dials, such as a token. The server must accept one. */
   readonly protocols?: string | readonly string[];
-  /** Most sockets at a time, also those whose other end has not greeted yet. @defaultValue 256 */
+  /** The maximum number of sockets, including those still in the handshake. @defaultValue 256 */
   readonly maxLinks?: number;
-  /** The class by which this node dials. @defaultValue that of the platform; Node 20 has none */
+  /** The WebSocket class. Required to dial on Node 20. @defaultValue `globalThis.WebSocket` */
   readonly WebSocket?: SocketClass;
 }
 
 export type CheckedOptions = WebSocketOptions & Required<Pick<WebSocketOptions, 'maxLinks'>>;
 
-/** Fills in the defaults. @throws TypeError or RangeError that names the option. */
+/** Applies defaults. @throws TypeError or RangeError if an option is unknown or invalid. */
 export function resolveOptions(options: WebSocketOptions): CheckedOptions {
   checkOptions(RULES, options, 'websocket()');
   if ('secret' in options) checkSecret(options.secret, 'websocket()');
@@ -33,7 +33,7 @@ export function resolveOptions(options: WebSocketOptions): CheckedOptions {
 }
 
 const RULES: Rules<WebSocketOptions> = {
-  url: ['string', 'an address with ws: or wss:', isAddress],
+  url: ['string', 'a ws: or wss: URL', isAddress],
   secret: ANYTHING,
   protocols: [
     'string',
@@ -52,5 +52,5 @@ function isAddress(value: unknown): boolean {
   }
 }
 
-/** A member that relays for so many others is slow already, long before its sockets run out. */
+/** Relaying becomes the bottleneck well before this many sockets. */
 const MAX_LINKS = 256;

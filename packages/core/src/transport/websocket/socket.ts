@@ -23,24 +23,24 @@ export interface Socket {
 /** A `WebSocket` class. */
 export type SocketClass = new (url: string, protocols?: string[]) => object;
 
-/** `WebSocket.OPEN`; the class may be missing. */
+/** `WebSocket.OPEN`, inlined because Node 20 has no global `WebSocket`. */
 export const OPEN = 1;
 
-/** Codes by which one end tells the other why it closes a socket. */
+/** WebSocket close codes. */
 export const CLOSE = {
-  /** The node leaves its cluster now. */
+  /** The node is leaving the cluster. */
   done: 1000,
-  /** The node had left its cluster before the socket came. */
+  /** The node had already left when the socket arrived. */
   left: 1001,
   malformed: 4400,
-  unproved: 4401,
+  unauthenticated: 4401,
   otherCluster: 4404,
   silent: 4408,
   itself: 4409,
   full: 4503,
 } as const;
 
-/** Calls a socket that may have ended and throws then: its `close` event tells the link. */
+/** Runs a socket operation and returns whether it succeeded. The `close` event reports failures. */
 export function attempt(act: () => void): boolean {
   try {
     act();
@@ -51,8 +51,8 @@ export function attempt(act: () => void): boolean {
 }
 
 /**
- * Closes a socket that becomes no link. Its other end may still send what is an error of the socket, and
- * Node would end the process if nobody listened to that.
+ * Closes an unwanted socket. The peer can still trigger an `error` event, which would crash a Node
+ * process if it had no listener.
  */
 export function refuse(socket: Socket, code: number, reason: string): void {
   attempt(() => socket.addEventListener('error', () => undefined));

@@ -15,25 +15,30 @@ import { type Ending, Link } from './link.ts';
 import { type CheckedOptions, resolveOptions, type WebSocketOptions } from './options.ts';
 import { CLOSE, refuse, type Socket } from './socket.ts';
 
-/** The transport that `websocket()` makes. */
+/** The transport returned by {@link websocket}. */
 export interface WebSocketTransport extends Transport {
   /**
-   * Makes a link of a socket that the application's server has accepted. The node at its other end becomes
-   * a member, so the application checks first who that is, and from which origin.
+   * Adopts a socket that your server has accepted. The remote node becomes a cluster member, so
+   * authenticate it and check its origin first.
    *
-   * A socket that comes before `join()` waits for it. One that comes after the node has left is closed.
-   * @throws TypeError when it is no WebSocket with the events of the web platform.
+   * @param socket - Held until `join()` if the node has not started, and closed if it has left.
+   * @throws TypeError if `socket` does not implement the standard WebSocket interface.
    */
   accept(socket: Socket): void;
 }
 
 /**
- * Links members over WebSockets where they have no WebRTC: edge workers, Deno, Bun, and browsers whose
- * network blocks it. One member listens, and the others dial it. It relays between members that have no
- * other link to each other.
+ * Creates a WebSocket transport for places without WebRTC: edge workers, Deno, Bun and networks
+ * that block it. One member listens, and the others connect to it. The listener relays between
+ * members that have no direct link.
  *
- * Throws `TypeError` or `RangeError` naming the option. The transport's `start` throws `DoyenError`
- * with code `unsupported` when it is to dial and there is no `WebSocket`.
+ * @param options - Set `url` to connect, or omit it and call `accept()` to listen.
+ * @returns A transport for one node. Starting it throws DoyenError `unsupported` if `url` is set
+ * and there is no `WebSocket` class.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const transport = websocket({ url: 'wss://hub.example', secret });
+ * const node = await join({ cluster: 'orders', transport });
  */
 export function websocket(options: WebSocketOptions = {}): WebSocketTransport {
   return new SocketTransport(resolveOptions(options));
@@ -49,13 +54,11 @@ class SocketTransport implements WebSocketTransport {
   readonly #early = new Set<Socket>();
   #start: Start | null = null;
   #linkCount = 0;
-  /** Cancels the timer after which this node dials again, or ends its wait for others to dial. */
+  /** Cancels the dialer's reconnect timer or the listener's discovery timer. */
   #cancelNext: () => void = () => undefined;
   #hasDiscovered = false;
-  /** The application has been told of the present outage. */
-  #isAway = false;
-  /** The application has been told that a node without the secret has dialled. */
-  #hasRefused = false;
+  #hasReportedOutage = false;
+  #hasReportedAuthFailure = false;
 
   constructor(options: CheckedOptions) {
     this.#options = options;
@@ -67,8 +70,8 @@ class SocketTransport implements WebSocketTransport {
   start(handler: TransportHandler, own: TransportStartOptions): void {
     const { url, WebSocket = globalThis.WebSocket } = this.#options;
     if (url !== undefined && !WebSocket) {
-      const remedy = 'give one as option WebSocket, in Node from ws';
-      throw new DoyenError('unsupported', `There is no WebSocket here: ${remedy}.`);
+      const remedy = 'Pass a class as the WebSocket option, such as the one from ws';
+      throw new DoyenError('unsupported', `websocket(): this runtime has no WebSocket. ${remedy}.`);
     }
     if (own.signal.aborted || this.#end.signal.aborted) return;
     own.signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
@@ -79,7 +82,10 @@ class SocketTransport implements WebSocketTransport {
     import('../proof.ts').then(
       ({ SharedSecret }) => this.#begin({ handler, own, secret: new SharedSecret(secret) }),
       (error) =>
-        handler.fault('secret-unavailable', `The code for secrets did not load (${error}).`),
+        handler.fault(
+          'secret-unavailable',
+          `websocket(): failed to load the authentication module (${error}).`,
+        ),
     );
   }
 
@@ -132,23 +138,23 @@ class SocketTransport implements WebSocketTransport {
 
   #dial(): void {
     if (this.#end.signal.aborted) return;
-    const dialledAt = performance.now();
+    const dialedAt = performance.now();
     const ended = (ending: Ending): void => {
       if (this.#end.signal.aborted) return;
-      const isSettled = performance.now() - dialledAt > SETTLED_MS;
+      const isSettled = performance.now() - dialedAt > SETTLED_MS;
       if (isSettled || ending.isHalfOpen) this.#backoff.reset();
-      this.#tellOfOutage(ending);
+      this.#reportOutage(ending);
       this.#cancelNext = this.timer(() => this.#dial(), this.#backoff.nextDelayMs());
     };
     try {
       this.#link(this.#connect(), ended);
     } catch (error) {
-      // A browser refuses `ws:` addresses to a page that came over https.
+      // Browsers throw for `ws:` URLs on HTTPS pages.
       ended({ why: 'failed', code: 1006, reason: String(error) });
     }
   }
 
-  /** Only an end that dials gives `ended`, to dial again when the link is lost or does not come up. */
+  /** Only the dialer passes `ended`, which reconnects after the link fails. */
   #link(socket: Socket, ended?: (ending: Ending) => void): void {
     if (!this.#start) return;
     const { handler, own, secret } = this.#start;
@@ -159,12 +165,12 @@ class SocketTransport implements WebSocketTransport {
       socket,
       own: { cluster, id, instance },
       secret,
-      hasDialled: ended !== undefined,
+      isDialer: ended !== undefined,
       connect: ended && (() => this.#connect()),
       timer: (callback, delayMs) => this.timer(callback, delayMs),
       events: {
         up: (greeting) => {
-          this.#isAway = false;
+          this.#hasReportedOutage = false;
           handler.linkUp(key, { id: greeting.id, cost: COST });
           this.#discovered();
         },
@@ -173,7 +179,7 @@ class SocketTransport implements WebSocketTransport {
           this.#links.delete(key);
           if (link.isUp) handler.linkDown(key, ending.why);
           if (ended) ended(ending);
-          else if (ending.code === CLOSE.unproved) this.#refused();
+          else if (ending.code === CLOSE.unauthenticated) this.#reportAuthFailure();
         },
       },
     });
@@ -181,32 +187,32 @@ class SocketTransport implements WebSocketTransport {
   }
 
   /**
-   * Closes the oldest socket that has come and is no link yet, if there is one: else strangers who say nothing could
-   * keep all members out.
+   * Evicts the oldest inbound socket that is still in its handshake. Otherwise, idle
+   * unauthenticated clients could lock out all members.
    */
   #makeRoom(): boolean {
-    const [key, link] =
-      [...this.#links].find(([, { isUp, hasDialled }]) => !isUp && !hasDialled) ?? [];
+    const [key, link] = [...this.#links].find(([, { isUp, isDialer }]) => !isUp && !isDialer) ?? [];
     if (!key) return false;
     this.#links.delete(key);
     void link?.close(CLOSE.full, 'full');
     return true;
   }
 
-  #refused(): void {
-    if (this.#hasRefused) return;
-    this.#hasRefused = true;
-    const message = 'a socket came from a node that has not proved the secret; it was closed';
+  #reportAuthFailure(): void {
+    if (this.#hasReportedAuthFailure) return;
+    this.#hasReportedAuthFailure = true;
+    const message =
+      'websocket(): rejected a peer that failed authentication. Check that all members use the same secret and cluster name.';
     this.#start?.handler.fault('peer-unauthenticated', message);
   }
 
-  #tellOfOutage({ code, reason }: Ending): void {
-    if (this.#isAway || code === CLOSE.done) return;
-    this.#isAway = true;
+  #reportOutage({ code, reason }: Ending): void {
+    if (this.#hasReportedOutage || code === CLOSE.done) return;
+    this.#hasReportedOutage = true;
     const fault =
       code >= 4000 && code !== CLOSE.silent ? 'websocket-refused' : 'websocket-unreachable';
     const why = reason === '' ? code : `${code}, ${reason}`;
-    const message = `no link to ${this.#options.url} (${why}); it is dialled again`;
+    const message = `websocket(): cannot connect to ${this.#options.url} (${why}). Retrying.`;
     this.#start?.handler.fault(fault, message);
   }
 
@@ -228,9 +234,9 @@ const SOCKET: Rule = [
   'a WebSocket with send, close, addEventListener',
   (socket) => hasMethods(socket, 'send', 'close', 'addEventListener'),
 ];
-/** Twice that of a direct link, which members therefore prefer where they have one. */
+/** Twice the cost of a direct link, so that direct links are preferred. */
 const COST = 2;
-/** A node that listens was perhaps restarted: its members have so long to dial again before it is alone. */
+/** Gives members time to reconnect to a restarted listener before it concludes that it is alone. */
 const LISTEN_MS = 1000;
-/** After a link that stood so long this node dials again soon, as after a first failure. */
+/** A link that lasts this long resets the backoff. */
 const SETTLED_MS = 30_000;
