@@ -10,7 +10,7 @@ afterEach(async () => {
   for (const step of undo.splice(0).reverse()) await step();
 });
 
-/** A cluster that has found its leader and the server. */
+/** Starts a cluster and waits until its leader has connected. */
 async function start(options: Partial<ProviderClusterOptions> = {}): Promise<ProviderCluster> {
   const cluster = new ProviderCluster({ seed: 21, nodes: 3, ...options });
   undo.push(() => cluster.close());
@@ -41,7 +41,7 @@ function clientsOf({ awareness }: Pick<DoyenProvider, 'awareness'>): number[] {
   return [...awareness.getStates().keys()].sort();
 }
 
-/** Closes the provider of a tab and opens another one in its place. */
+/** Replaces a tab's provider with a new one. */
 function reopen(
   cluster: ProviderCluster,
   { id, doc, provider }: Tab,
@@ -61,7 +61,7 @@ function reopen(
 }
 
 describe('a disconnected tab', () => {
-  test('Y9: neither gets nor gives anything, and the others go on', async () => {
+  test('Y9: neither sends nor receives edits, while other tabs keep syncing', async () => {
     const cluster = await start();
     const [one, other] = cluster.followers as [Tab, Tab];
     cluster.act(one.id, ({ provider }) => provider.disconnect());
@@ -81,7 +81,7 @@ describe('a disconnected tab', () => {
     expect(other.provider.wsconnected).toBe(true);
   });
 
-  test('Y9: has everything once it connects again, and gives what it wrote, once', async () => {
+  test('Y9: catches up on reconnect and delivers its offline edits once', async () => {
     const cluster = await start();
     const [one, other] = cluster.followers as [Tab, Tab];
     cluster.act(one.id, ({ provider }) => provider.disconnect());
@@ -95,7 +95,7 @@ describe('a disconnected tab', () => {
     expect([textOf(one).length, textOf(one)]).toEqual([14, expect.stringContaining('<mine>')]);
   });
 
-  test('Y9: a last word in the turn in which it disconnects still gets out', async () => {
+  test('Y9: still sends an edit made just before disconnect()', async () => {
     const cluster = await start();
     const [one, other] = cluster.followers as [Tab, Tab];
     cluster.act(one.id, ({ doc, provider }) => {
@@ -105,7 +105,7 @@ describe('a disconnected tab', () => {
     await cluster.sim.runUntil(() => textOf(other) === '<last>', { withinMs: 500 });
   });
 
-  test('Y9: sees no cursors, and its own vanishes for all until it is back', async () => {
+  test('Y9: sees no cursors, and its own is hidden until it reconnects', async () => {
     const cluster = await start();
     const all = cluster.running.map(({ doc }) => doc.clientID).sort();
     const everybody = () => [cluster.serverDoc, ...cluster.running.map(({ provider }) => provider)];
@@ -127,7 +127,7 @@ describe('a disconnected tab', () => {
   });
 
   test.each([true, false])(
-    'Y9: finds the others though both its goodbye and its first call were lost (server: %s)',
+    'Y9: rejoins even if its bye and its first discovery message are lost (server: %s)',
     async (hasServer) => {
       const cluster = await start({ hasServer });
       const all = cluster.running.map(({ doc }) => doc.clientID).sort();
@@ -151,23 +151,23 @@ describe('a disconnected tab', () => {
     },
   );
 
-  test('Y9: tells each change of its status once, however often it is asked', async () => {
+  test('Y9: emits each status change once, despite repeated calls', async () => {
     const cluster = await start();
     const [{ id, provider }] = cluster.followers as [Tab];
-    const told: unknown[] = [];
-    provider.on('status', ({ status }) => told.push(status));
-    provider.on('sync', (isSynced) => told.push(isSynced));
+    const events: unknown[] = [];
+    provider.on('status', ({ status }) => events.push(status));
+    provider.on('sync', (isSynced) => events.push(isSynced));
     for (const act of ['disconnect', 'disconnect', 'connect', 'connect'] as const) {
       cluster.act(id, () => provider[act]());
     }
     await cluster.sim.runUntil(() => provider.synced);
-    expect(told).toEqual(['disconnected', false, 'connecting', 'connected', true]);
+    expect(events).toEqual(['disconnected', false, 'connecting', 'connected', true]);
     provider.destroy();
     provider.connect();
     expect([provider.status, provider.shouldConnect]).toEqual(['disconnected', false]);
   });
 
-  test('Y9: with connect: false it begins so, and nobody hears of it', async () => {
+  test('Y9: starts disconnected and invisible to peers with connect: false', async () => {
     const cluster = await start();
     const [tab, other] = cluster.followers as [Tab, Tab];
     const again = reopen(cluster, tab, { connect: false });
@@ -180,7 +180,7 @@ describe('a disconnected tab', () => {
     expect(textOf(tab)).toBe('<theirs>');
   });
 
-  test('Y9: without a server it leaves the members all the same', async () => {
+  test('Y9: also disconnects from peers when there is no server', async () => {
     const cluster = new ProviderCluster({ seed: 22, nodes: 3, hasServer: false });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.length === 3 && areSynced(cluster.running));
@@ -196,28 +196,31 @@ describe('a disconnected tab', () => {
   });
 });
 
-describe('a leader that takes no part in the room any more', () => {
+describe('a leader that leaves the room', () => {
   test.each([
     ['it is disconnected', 'disconnect', 'mesh'],
     ['it is disconnected', 'disconnect', 'tabs'],
     ['it closes the room', 'destroy', 'mesh'],
     ['it closes the room', 'destroy', 'tabs'],
-  ] as const)('Y10: hands the lead over to one that does: %s (%s, %s)', async (_, how, engine) => {
-    const cluster = await start({ engine });
-    const leader = leaderOf(cluster);
-    const others = cluster.followers;
-    cluster.act(leader.id, ({ provider }) => provider[how]());
-    write(cluster, others[0] as Tab, '<on>');
-    await cluster.sim.runUntil(() => cluster.leader !== leader && areSynced(others), {
-      withinMs: 3_000,
-    });
-    expect(cluster.serverDoc.getText('text').toString()).toBe('<on>');
-    expect([textOf(leader), cluster.wires.open]).toEqual(['', 1]);
-    await cluster.sim.run(30_000);
-    expect(others.flatMap(({ faults }) => faults)).toEqual([]);
-  });
+  ] as const)(
+    'Y10: hands leadership over to a participant: %s (%s, %s)',
+    async (_, how, engine) => {
+      const cluster = await start({ engine });
+      const leader = leaderOf(cluster);
+      const others = cluster.followers;
+      cluster.act(leader.id, ({ provider }) => provider[how]());
+      write(cluster, others[0] as Tab, '<on>');
+      await cluster.sim.runUntil(() => cluster.leader !== leader && areSynced(others), {
+        withinMs: 3_000,
+      });
+      expect(cluster.serverDoc.getText('text').toString()).toBe('<on>');
+      expect([textOf(leader), cluster.wires.open]).toEqual(['', 1]);
+      await cluster.sim.run(30_000);
+      expect(others.flatMap(({ faults }) => faults)).toEqual([]);
+    },
+  );
 
-  test('Y10: may leave the cluster in the turn in which it closes the room', async () => {
+  test('Y10: can close the room and leave the cluster in the same task', async () => {
     const cluster = await start();
     const leader = leaderOf(cluster);
     const others = cluster.followers;
@@ -230,7 +233,7 @@ describe('a leader that takes no part in the room any more', () => {
 });
 
 describe('a disconnected leader', () => {
-  test('Y10: does so again when the lead comes back to it', async () => {
+  test('Y10: hands over again if it regains leadership', async () => {
     const cluster = await start();
     const away = leaderOf(cluster);
     cluster.act(away.id, ({ provider }) => provider.disconnect());
@@ -244,7 +247,7 @@ describe('a disconnected leader', () => {
     });
   });
 
-  test('Y10: leads on while nobody is connected, and hands over to the first that is', async () => {
+  test('Y10: stays leader until another member connects', async () => {
     const cluster = await start();
     const leader = leaderOf(cluster);
     for (const { id } of cluster.running) cluster.act(id, ({ provider }) => provider.disconnect());
@@ -260,7 +263,7 @@ describe('a disconnected leader', () => {
     });
   });
 
-  test('Y10: keeps the lead when it connects again in the same turn, with new parameters', async () => {
+  test('Y10: stays leader and uses fresh params if it reconnects in the same task', async () => {
     const cluster = await start();
     const tab = leaderOf(cluster);
     let asked = 0;
@@ -277,7 +280,7 @@ describe('a disconnected leader', () => {
     expect(cluster.wires.urls.at(-1)).toContain('token=2');
   });
 
-  test('Y10: hands it back at once where preferVisible gives the lead to its page', async () => {
+  test('Y10: immediately hands back leadership received through preferVisible', async () => {
     const cluster = await start({ engine: 'tabs', nodes: 2, preferVisible: { afterMs: 1_000 } });
     const away = leaderOf(cluster);
     const [hidden] = cluster.followers as [Tab];
@@ -288,7 +291,7 @@ describe('a disconnected leader', () => {
     expect(cluster.leader).toBe(hidden);
   });
 
-  test('Y10: leads on where nobody else may lead, which is a fault there', async () => {
+  test('Y10: stays leader if there is no other candidate, and followers report a fault', async () => {
     const cluster = await start({ nodes: ['n1', { id: 'n2', candidate: false }] });
     cluster.act('n1', ({ provider }) => provider.disconnect());
     await cluster.sim.run(60_000);
@@ -297,8 +300,8 @@ describe('a disconnected leader', () => {
   });
 });
 
-describe('events of the connection', () => {
-  test('Y11: connection-close comes where the connection is, with what the server said', async () => {
+describe('connection events', () => {
+  test('Y11: only the leader emits connection-close, with the server’s close event', async () => {
     const cluster = await start();
     const closings: unknown[] = [];
     for (const { id, provider } of cluster.running) {
@@ -318,7 +321,7 @@ describe('events of the connection', () => {
     ]);
   });
 
-  test('Y11: a listener may disconnect, and others keep their cursors', async () => {
+  test('Y11: a listener can disconnect without removing other members’ cursors', async () => {
     const cluster = await start();
     const { id, provider } = leaderOf(cluster);
     provider.on('connection-close', () => provider.disconnect());
@@ -331,7 +334,7 @@ describe('events of the connection', () => {
     expect(others.map((tab) => clientsOf(tab.provider))).toEqual([present, present]);
   });
 
-  test('Y11: connection-error comes with the event of the socket', async () => {
+  test('Y11: connection-error carries the socket’s event', async () => {
     class Failing {
       onerror: ((event: object) => void) | null = null;
       constructor() {
@@ -346,9 +349,9 @@ describe('events of the connection', () => {
     undo.push(() => node.leave());
     const options = { node, room: 'r', url: 'ws://server', WebSocket: Failing };
     const provider = doyenProvider(new Y.Doc(), options);
-    const told = await new Promise((resolve) => {
+    const events = await new Promise((resolve) => {
       provider.on('connection-error', (event, from) => resolve([event.type, from === provider]));
     });
-    expect(told).toEqual(['error', true]);
+    expect(events).toEqual(['error', true]);
   });
 });

@@ -11,7 +11,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** A server's end of a WebSocket, as `ws` gives it. */
+/** A fake server-side `ws` socket. */
 class Socket extends EventEmitter {
   closed: { readonly code: number; readonly reason: unknown } | null = null;
   isTerminated = false;
@@ -26,7 +26,7 @@ class Socket extends EventEmitter {
     this.emit('close', 1006);
   }
 
-  /** The other end closes, or answers a close. */
+  /** Simulates the client closing or acknowledging a close. */
   end(code = 1001): void {
     this.emit('close', code);
   }
@@ -62,7 +62,7 @@ function addressOf({ epoch, holder = 'a', cluster = 'c', room = 'r', guest }: Ar
 }
 
 describe('the gate', () => {
-  test('Y6: lets in one leader, and closes it when one of a higher epoch comes', () => {
+  test('Y6: admits one leader and closes it when a higher epoch connects', () => {
     const { guard, connect } = open();
     const older = connect({ epoch: 1, holder: 'a' });
     const newer = connect({ epoch: 2, holder: 'b' });
@@ -73,21 +73,21 @@ describe('the gate', () => {
     expect(guard.counts).toEqual({ leaders: 1, guests: 0, remembered: 0, fenced: 1 });
   });
 
-  test('Y6: late writes of the older one are not read, and it is cut off if it does not close', () => {
+  test('Y6: ignores late writes from a fenced leader and terminates it if it does not close', () => {
     const { connect } = open();
     const older = connect({ epoch: 1, holder: 'a' });
-    const heard: string[] = [];
-    older.on('message', (text) => heard.push(text));
+    const received: string[] = [];
+    older.on('message', (text) => received.push(text));
     connect({ epoch: 2, holder: 'b' });
     older.emit('message', 'late');
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
     vi.advanceTimersByTime(999);
     expect(older.isTerminated).toBe(false);
     vi.advanceTimersByTime(1);
     expect(older.isTerminated).toBe(true);
   });
 
-  test('Y6: refuses a lower epoch as stale, and tells the highest', () => {
+  test('Y6: rejects a lower epoch as stale and reports the highest epoch', () => {
     const { guard, connect } = open();
     connect({ epoch: 7, holder: 'b' });
     const late = connect({ epoch: 6, holder: 'a' });
@@ -108,7 +108,7 @@ describe('the gate', () => {
     expect(first.closed).toBeNull();
   });
 
-  test('Y6: the same leader that connects again takes the place of its old connection', () => {
+  test('Y6: a reconnecting leader replaces its own connection', () => {
     const { guard, connect } = open();
     const old = connect({ epoch: 3 });
     const fresh = connect({ epoch: 3 });
@@ -118,7 +118,7 @@ describe('the gate', () => {
     expect(connect({ epoch: 2, holder: 'b' }).isAdmitted).toBe(false);
   });
 
-  test('Y6: clusters, rooms and scopes have places of their own', () => {
+  test('Y6: isolates clusters, rooms and scopes', () => {
     const { guard, connect } = open({ scope: ({ url = '' }) => (/^\/s/.test(url) ? 's' : '') });
     connect({ epoch: 5 });
     for (const other of [{ cluster: 'd' }, { room: 'q' }, { room: 's' }]) {
@@ -127,7 +127,7 @@ describe('the gate', () => {
     expect(guard.counts.leaders).toBe(4);
   });
 
-  test('Y6: connections of others are let in and not counted', () => {
+  test('Y6: admits plain clients without counting them', () => {
     const { guard } = open();
     expect(guard.admit(new Socket(), { url: '/r' })).toBe(true);
     expect(guard.admit(new Socket(), { url: '/r?token=1' })).toBe(true);
@@ -147,7 +147,7 @@ describe('the gate', () => {
     { epoch: 1, holder: '\0' },
     { epoch: 1, cluster: 'x'.repeat(129) },
     { epoch: 1, room: 'x'.repeat(1_025) },
-  ])('Y6: malformed parameters are closed with 4400 (%#)', (arrival) => {
+  ])('Y6: rejects malformed parameters with 4400 (%#)', (arrival) => {
     const { guard, connect } = open();
     const socket = connect(arrival);
     expect([socket.isAdmitted, socket.closed?.code]).toEqual([false, 4400]);
@@ -155,8 +155,8 @@ describe('the gate', () => {
   });
 });
 
-describe('what the gate remembers', () => {
-  test('Y6: an epoch outlives its connection for 10 s, and whoever is refused is told for how long', () => {
+describe('the gate’s high-water mark', () => {
+  test('Y6: outlives its connection by 10 s, and refusals include the remaining time', () => {
     const { guard, connect } = open();
     connect({ epoch: 4 }).end();
     vi.advanceTimersByTime(4_000);
@@ -177,13 +177,13 @@ describe('what the gate remembers', () => {
     expect(connect({ epoch: 3, holder: 'b' }).closed?.reason).toEqual(reason);
   });
 
-  test('Y6: the last of a cluster takes its epoch with it', () => {
+  test('Y6: is cleared when the last member leaves', () => {
     const { connect } = open();
     connect({ epoch: 4 }).end(4000);
     expect(connect({ epoch: 1, holder: 'b' }).isAdmitted).toBe(true);
   });
 
-  test('Y6: while a leader says goodbye, the next is asked to come again at once', () => {
+  test('Y6: asks a new leader to retry shortly while the old socket is closing', () => {
     const { connect } = open();
     const leaving = connect({ epoch: 4 });
     leaving.readyState = 2;
@@ -193,7 +193,7 @@ describe('what the gate remembers', () => {
     expect(connect({ epoch: 1, holder: 'b' }).isAdmitted).toBe(true);
   });
 
-  test('Y6: a superseded connection that ends as the last changes nothing', () => {
+  test('Y6: ignores a last-member close from a superseded connection', () => {
     const { connect } = open();
     const old = connect({ epoch: 4, holder: 'a' });
     connect({ epoch: 5, holder: 'b' });
@@ -201,7 +201,7 @@ describe('what the gate remembers', () => {
     expect(connect({ epoch: 4, holder: 'a' }).isAdmitted).toBe(false);
   });
 
-  test('Y6: over maxRooms the oldest is forgotten', () => {
+  test('Y6: evicts the oldest room beyond maxRooms', () => {
     const { guard, connect } = open({ maxRooms: 2 });
     for (const room of ['one', 'two', 'three']) connect({ epoch: 4, room }).end();
     expect(guard.counts.remembered).toBe(2);
@@ -211,7 +211,7 @@ describe('what the gate remembers', () => {
 });
 
 describe('guests', () => {
-  test('Y7: who was refused may have a place beside the leader, and is counted apart', () => {
+  test('Y7: a fenced leader can connect as a guest and is counted separately', () => {
     const { guard, connect } = open();
     const leader = connect({ epoch: 5, holder: 'b' });
     const guest = connect({ epoch: 4, holder: 'a', guest: true });
@@ -224,13 +224,13 @@ describe('guests', () => {
     expect(guard.counts).toMatchObject({ leaders: 1, guests: 0 });
   });
 
-  test('Y7: a guest whom nothing stands above has the leader’s place', () => {
+  test('Y7: a guest with the highest epoch is admitted as the leader', () => {
     const { guard, connect } = open();
     expect(connect({ epoch: 4, guest: true }).isAdmitted).toBe(true);
     expect(guard.counts).toMatchObject({ leaders: 1, guests: 0 });
   });
 
-  test('Y7: more than maxGuests are closed with 4429', () => {
+  test('Y7: guests beyond maxGuests are rejected with 4429', () => {
     const { connect } = open({ maxGuests: 1 });
     connect({ epoch: 5, holder: 'b' });
     connect({ epoch: 4, holder: 'a', guest: true });
@@ -238,7 +238,7 @@ describe('guests', () => {
     expect([third.isAdmitted, third.closed?.code]).toEqual([false, 4429]);
   });
 
-  test('Y6, Y7: when all have gone nothing is left', () => {
+  test('Y6, Y7: no state remains after everyone has left', () => {
     const { guard, connect } = open();
     const sockets = [
       connect({ epoch: 5, holder: 'b' }),
@@ -252,25 +252,25 @@ describe('guests', () => {
   });
 });
 
-describe('the login at the gate', () => {
+describe('authorization', () => {
   const isAda = async ({ url }: GateRequest) => url?.includes('ada') === true;
 
-  test('Y6: a stranger neither takes the place of a leader nor gets the document', async () => {
+  test('Y6: an unauthorized client can neither displace the leader nor read the document', async () => {
     const guard = gate({ authorize: isAda });
     const leader = new Socket();
     const isAdmitted = await guard.admit(leader, { url: addressOf({ epoch: 1, holder: 'ada' }) });
     expect(isAdmitted).toBe(true);
     for (const url of [addressOf({ epoch: 1_000_000, holder: 'evil' }), '/r']) {
-      const stranger = new Socket();
-      expect(await guard.admit(stranger, { url })).toBe(false);
-      expect(stranger.closed).toEqual({ code: 4403, reason: 'unauthorized' });
-      stranger.end();
+      const intruder = new Socket();
+      expect(await guard.admit(intruder, { url })).toBe(false);
+      expect(intruder.closed).toEqual({ code: 4403, reason: 'unauthorized' });
+      intruder.end();
     }
     expect(leader.closed).toBeNull();
     expect(guard.highestEpoch({ cluster: 'c', room: 'r' })).toBe(1);
   });
 
-  test('Y6: a leader that goes away while its login is checked takes no place', async () => {
+  test('Y6: a leader that disconnects during authorization occupies no slot', async () => {
     const guard = gate({ authorize: isAda });
     const socket = new Socket();
     const admission = guard.admit(socket, { url: addressOf({ epoch: 1, holder: 'ada' }) });
@@ -280,7 +280,7 @@ describe('the login at the gate', () => {
     expect(guard.counts.leaders).toBe(0);
   });
 
-  test('Y6: a login that fails closes the connection, and its error is the application’s', async () => {
+  test('Y6: an error in authorize closes the connection and rejects admit()', async () => {
     const failure = new Error('the database of users is away');
     const guard = gate({ authorize: () => Promise.reject(failure) });
     const socket = new Socket();
@@ -289,12 +289,12 @@ describe('the login at the gate', () => {
     socket.end();
   });
 
-  test('Y6: what a client sends while its login is checked is not lost', async () => {
+  test('Y6: messages sent during authorization are not lost', async () => {
     const server = new WebSocketServer({ port: 0, host: '127.0.0.1' });
     await once(server, 'listening');
     const login = new EventEmitter();
     const guard = gate({ authorize: () => once(login, 'done').then(() => true) });
-    const heard = new Promise((resolve) => {
+    const received = new Promise((resolve) => {
       server.on('connection', async (socket, request) => {
         if (await guard.admit(socket, request)) socket.on('message', (data) => resolve(`${data}`));
       });
@@ -302,16 +302,16 @@ describe('the login at the gate', () => {
     const client = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}/r`);
     await once(client, 'open');
     await new Promise((resolve) => client.send('early', resolve));
-    // An answer to another client shows that the server has read what came before.
+    // A second client's handshake shows that the server has processed earlier traffic.
     await once(new WebSocket(client.url), 'open');
     login.emit('done');
-    expect(await heard).toBe('early');
+    expect(await received).toBe('early');
     for (const socket of server.clients) socket.terminate();
     server.close();
   });
 });
 
-test('the compiler asks to wait for a gate with a login, and only for such', () => {
+test('admit() is typed as async only with authorize', () => {
   expectTypeOf(gate().admit).returns.toEqualTypeOf<boolean>();
   expectTypeOf(gate({ authorize: () => true }).admit).returns.toEqualTypeOf<Promise<boolean>>();
 });
@@ -322,7 +322,7 @@ test.each([
   [{ scope: 'user' }, TypeError],
   [{ authorize: null }, TypeError],
   [{ rooms: 5 }, TypeError],
-])('wrong options are refused by name (%#)', (options, ErrorClass) => {
+])('errors name the invalid option (%#)', (options, ErrorClass) => {
   const [name = ''] = Object.keys(options);
   expect(() => gate(options as never)).toThrow(ErrorClass);
   expect(() => gate(options as never)).toThrow(name);

@@ -32,13 +32,13 @@ const VALID: readonly RoomMessage[] = [
 
 function filled(): Y.Doc {
   const doc = new Y.Doc();
-  doc.getText('text').insert(0, 'of a stranger');
+  doc.getText('text').insert(0, 'of a intruder');
   doc.getText('text').delete(2, 3);
   return doc;
 }
 
-describe('messages of a room', () => {
-  test.each(VALID)('Y5: $type comes back as it was', (message) => {
+describe('room messages', () => {
+  test.each(VALID)('Y5: $type round-trips', (message) => {
     expect(decodeMessage(encodeMessage(message, 0xffffffff))).toEqual({
       session: 0xffffffff,
       message,
@@ -46,7 +46,7 @@ describe('messages of a room', () => {
   });
 
   test.each(VALID.filter(({ type }) => ['summary', 'renew', 'confirmed', 'bye'].includes(type)))(
-    'Y5: $type that is cut short, or has bytes after its end, is refused',
+    'Y5: $type is rejected if truncated or followed by extra bytes',
     (message) => {
       const bytes = encodeMessage(message, 1);
       for (let end = 0; end < bytes.length; end += 1) {
@@ -57,7 +57,7 @@ describe('messages of a room', () => {
   );
 
   test('Y5: unknown types, flags and counts are refused', () => {
-    expect(() => decodeMessage(Uint8Array.of(9, 0, 0, 0, 0))).toThrow('no such type');
+    expect(() => decodeMessage(Uint8Array.of(9, 0, 0, 0, 0))).toThrow('unknown message type');
     expect(() => decodeMessage(Uint8Array.of(0, 0, 0, 0, 0, 0b11000, 1, 0, 0, 0, 0, 0))).toThrow();
     expect(() => decodeMessage(Uint8Array.of(1, 0, 0, 0, 0, 2))).toThrow();
     expect(() => decodeMessage(Uint8Array.of(3, 0, 0, 0, 0, 1, 2))).toThrow();
@@ -79,8 +79,8 @@ describe('a hostile member', () => {
   });
   afterEach(() => cluster.close());
 
-  /** Sends bytes on the channel of the room, past the provider. */
-  async function say(bytes: Uint8Array): Promise<void> {
+  /** Sends raw bytes on the room's channel, bypassing the provider. */
+  async function sendRaw(bytes: Uint8Array): Promise<void> {
     cluster.sim.node('evil').channel(`doyen.yjs.v1/${victim.provider.room}`).send('n1', bytes);
     await cluster.sim.run(100);
   }
@@ -88,14 +88,14 @@ describe('a hostile member', () => {
   const codes = (): string[] => victim.faults.map(({ code }) => code);
   const text = (): string => victim.doc.getText('text').toString();
 
-  test('Y5: noise is a fault, and changes nothing', async () => {
+  test('Y5: random bytes cause a fault and change nothing', async () => {
     let state = 1;
     const noise = (): number => {
       state = (state * 1_103_515_245 + 12_345) % 2 ** 31;
       return state % 256;
     };
     for (let round = 0; round < 300; round += 1) {
-      await say(Uint8Array.from({ length: round % 60 }, noise));
+      await sendRaw(Uint8Array.from({ length: round % 60 }, noise));
     }
     expect(codes().length).toBeGreaterThan(200);
     expect(new Set(codes())).toEqual(new Set(['malformed']));
@@ -111,80 +111,83 @@ describe('a hostile member', () => {
     ['a presence of two', { type: 'presence', update: twoPresences() }],
     ['a presence that is a number', { type: 'presence', update: Uint8Array.of(1, 5, 3, 1, 55) }],
     ['endless presences', { type: 'presences', update: Uint8Array.of(255, 255, 127) }],
-  ] as [string, RoomMessage][])('Y5: %s that is none is a fault', async (_what, message) => {
-    await say(encodeMessage(message, 1));
-    expect(codes()).toEqual(['malformed']);
-    await expectWorking();
-  });
+  ] as [string, RoomMessage][])(
+    'Y5: %s with malformed content causes a fault',
+    async (_what, message) => {
+      await sendRaw(encodeMessage(message, 1));
+      expect(codes()).toEqual(['malformed']);
+      await expectWorking();
+    },
+  );
 
-  test('Y5: updates with a few wrong bytes never throw, and never keep others’ edits out', async () => {
+  test('Y5: corrupted updates never throw or block other members’ edits', async () => {
     const foreign = filled();
     const update = Y.encodeStateAsUpdate(foreign);
     for (let at = 0; at < update.length; at += 1) {
       const broken = update.slice();
       broken[at] = (broken[at] ?? 0) ^ 0x15;
-      await say(encodeMessage({ type: 'update', changes: 1, count: 1, update: broken }, 1));
+      await sendRaw(encodeMessage({ type: 'update', changes: 1, count: 1, update: broken }, 1));
     }
     expect(codes().length).toBeGreaterThan(10);
     await expectWorking();
   });
 
-  test('Y5: a confirmation of another’s session, or of more than there was, confirms nothing false', async () => {
+  test('Y5: a confirmation cannot cover another session or future changes', async () => {
     cluster.stopServer();
     await cluster.sim.run(200);
     cluster.act('n1', ({ doc }) => doc.getText('text').insert(0, 'x'));
-    await say(encodeMessage({ type: 'confirmed', of: 1, changes: 1_000 }, 1));
+    await sendRaw(encodeMessage({ type: 'confirmed', of: 1, changes: 1_000 }, 1));
     expect(victim.provider.unsynced).toBe(1);
   });
 
-  test('Y5: the end of somebody else is not a member’s to tell', async () => {
+  test('Y5: a member cannot remove another member’s own awareness state', async () => {
     const own = victim.provider.awareness.clientID;
     const doc = new Y.Doc();
     doc.clientID = own;
-    await say(encodeMessage({ type: 'presences', update: removalOf(victim) }, 1));
+    await sendRaw(encodeMessage({ type: 'presences', update: removalOf(victim) }, 1));
     expect(victim.provider.awareness.getLocalState()).not.toBeNull();
     await cluster.sim.run(200);
     expect(cluster.tab('n2').provider.awareness.getStates().has(own)).toBe(true);
   });
 
-  /** What the victim answers to messages of the protocol, from now on. */
+  /** Starts recording the victim's replies. */
   async function listen(): Promise<RoomMessage[]> {
-    const heard: RoomMessage[] = [];
+    const received: RoomMessage[] = [];
     const channel = cluster.sim.node('evil').channel(`doyen.yjs.v1/${victim.provider.room}`);
-    channel.addEventListener('message', ({ data }) => heard.push(decodeMessage(data).message));
-    await say(encodeMessage({ type: 'renew' }, 1));
-    heard.length = 0;
-    return heard;
+    channel.addEventListener('message', ({ data }) => received.push(decodeMessage(data).message));
+    await sendRaw(encodeMessage({ type: 'renew' }, 1));
+    received.length = 0;
+    return received;
   }
 
-  test('Y2: who is asked for what is missing answers, and asks back', async () => {
-    const heard = await listen();
+  test('Y2: a mutual ask is answered and reciprocated', async () => {
+    const received = await listen();
     const stateVector = Y.encodeStateVector(new Y.Doc());
-    await say(encodeMessage({ type: 'ask', isMutual: true, stateVector }, 1));
-    expect(heard.map(({ type }) => type)).toEqual(['state', 'ask']);
+    await sendRaw(encodeMessage({ type: 'ask', isMutual: true, stateVector }, 1));
+    expect(received.map(({ type }) => type)).toEqual(['state', 'ask']);
   });
 
-  test('Y2, Y4: changes that skip a number are asked for, and not confirmed before', async () => {
-    const heard = await listen();
+  test('Y2, Y4: a gap in change numbers is repaired before it is confirmed', async () => {
+    const received = await listen();
     const foreign = filled();
     const update = Y.encodeStateAsUpdate(foreign);
-    await say(encodeMessage({ type: 'update', changes: 5, count: 1, update }, 1));
+    await sendRaw(encodeMessage({ type: 'update', changes: 5, count: 1, update }, 1));
     await cluster.sim.run(1_000);
-    expect(heard.map(({ type }) => type)).toContain('ask');
-    expect(heard.map(({ type }) => type)).not.toContain('confirmed');
+    expect(received.map(({ type }) => type)).toContain('ask');
+    expect(received.map(({ type }) => type)).not.toContain('confirmed');
     const stateVector = Y.encodeStateVector(foreign);
-    await say(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
+    await sendRaw(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
     await cluster.sim.run(1_000);
-    expect(heard).toContainEqual({ type: 'confirmed', of: 1, changes: 5 });
+    expect(received).toContainEqual({ type: 'confirmed', of: 1, changes: 5 });
   });
 
-  test('Y4: a state that lacks some of what its sender has confirms nothing', async () => {
-    const heard = await listen();
+  test('Y4: an incomplete state message confirms nothing', async () => {
+    const received = await listen();
     const stateVector = Y.encodeStateVector(new Map([[12_345, 6]]));
     const update = Y.encodeStateAsUpdate(new Y.Doc());
-    await say(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
+    await sendRaw(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
     await cluster.sim.run(1_000);
-    expect(heard.map(({ type }) => type)).not.toContain('confirmed');
+    expect(received.map(({ type }) => type)).not.toContain('confirmed');
   });
 
   async function expectWorking(): Promise<void> {
@@ -203,7 +206,7 @@ describe('a hostile server', () => {
     ['a state vector that is none', Uint8Array.of(0, 0, 1, 200)],
     ['an answer that is none', Uint8Array.of(0, 1, 2, 9, 9)],
     ['awareness that is none', Uint8Array.of(1, 3, 1, 5, 3)],
-  ])('Y5: %s from the server throws nowhere', async (_what, bytes) => {
+  ])('Y5: %s from the server does not throw', async (_what, bytes) => {
     const cluster = new ProviderCluster({ seed: 6, nodes: 2 });
     try {
       await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { ProviderCluster, type ProviderClusterOptions } from './provider-cluster.ts';
 
-// Two halves of a cluster that cannot hear each other, and reach the same server.
+// A network partition in which both sides can still reach the server.
 
 const labs: ProviderCluster[] = [];
 afterEach(() => {
@@ -19,7 +19,7 @@ async function start(options: Partial<ProviderClusterOptions> = {}): Promise<Pro
   return cluster;
 }
 
-/** Cuts the leader and one follower off from the other two; gives a tab of each side. */
+/** Partitions the leader and one follower from the other two, and returns a tab from each side. */
 async function divide(cluster: ProviderCluster) {
   const old = cluster.leader;
   const [near, ...others] = cluster.followers;
@@ -34,7 +34,7 @@ function write(cluster: ProviderCluster, id: string): void {
   cluster.act(id, ({ doc }) => doc.getText('text').insert(0, `<${id}>`));
 }
 
-test('Y7: the old leader learns the newer epoch, and does not come back in a hurry', async () => {
+test('Y7: a fenced leader learns the newer epoch and backs off', async () => {
   const cluster = await start();
   const { old, others } = await divide(cluster);
   await cluster.sim.runUntil(() => old.faults.length > 0, { withinMs: 1_000 });
@@ -46,7 +46,7 @@ test('Y7: the old leader learns the newer epoch, and does not come back in a hur
   expect(cluster.wires.urls.length).toBe(before);
 });
 
-test('Y7: with fallback both sides reach the server, one as a guest, and data is the same', async () => {
+test('Y7: with fallback, one side connects as a guest and both converge', async () => {
   const cluster = await start({ fallback: true });
   const { old } = await divide(cluster);
   await cluster.sim.runUntil(() => cluster.gate?.counts.guests === 1, { withinMs: 6_000 });
@@ -66,7 +66,7 @@ test('Y7: with fallback both sides reach the server, one as a guest, and data is
   expect(cluster.gate?.counts).toMatchObject({ leaders: 1, guests: 0 });
 });
 
-test('Y7: without fallback the sides take turns, rarely, and lose nothing', async () => {
+test('Y7: without fallback, the sides alternate slowly and lose no edits', async () => {
   const cluster = await start();
   await divide(cluster);
   const before = cluster.wires.urls.length;
@@ -84,7 +84,7 @@ test('Y7: without fallback the sides take turns, rarely, and lose nothing', asyn
   for (const { id } of cluster.running) expect(text.split(`<${id}>`)).toHaveLength(13);
 });
 
-test('Y6: a lone tab that is loaded anew is let in at once, though its epochs begin anew', async () => {
+test('Y6: a reloaded lone tab is admitted immediately, although its epochs restart', async () => {
   const cluster = await start({ nodes: 1 });
   cluster.act('n1', ({ doc }) => doc.getText('text').insert(0, 'kept'));
   await cluster.sim.runUntil(() => cluster.tab('n1').provider.unsynced === 0);
@@ -102,7 +102,7 @@ test('Y6: a lone tab that is loaded anew is let in at once, though its epochs be
   expect(cluster.tab('n1').faults).toEqual([]);
 });
 
-test('Y6: a lone tab that crashed is let in again once the gate has forgotten it', async () => {
+test('Y6: a crashed lone tab is readmitted once the gate forgets its epoch', async () => {
   const cluster = await start({ nodes: 1 });
   const first = cluster.tab('n1');
   cluster.crash('n1');
@@ -110,10 +110,10 @@ test('Y6: a lone tab that crashed is let in again once the gate has forgotten it
   cluster.sim.restart('n1');
   await cluster.sim.runUntil(() => cluster.tab('n1') !== first);
   const { provider, faults } = cluster.tab('n1');
-  const told: string[] = [];
-  provider.on('status', ({ status }) => told.push(status));
+  const events: string[] = [];
+  provider.on('status', ({ status }) => events.push(status));
   await cluster.sim.runUntil(() => provider.synced, { withinMs: 12_000 });
   expect(faults.map(({ code }) => code)).toEqual(['fenced']);
-  // Never connected for a moment, though its socket opened before it was closed.
-  expect(told).toEqual(['disconnected', 'connecting', 'connected']);
+  // The rejected socket opened briefly, but must not be reported as connected.
+  expect(events).toEqual(['disconnected', 'connecting', 'connected']);
 });

@@ -14,7 +14,7 @@ afterEach(() => {
   for (const cluster of labs.splice(0)) cluster.close();
 });
 
-/** A cluster in which every tab has a name, and somebody who is connected by plain y-websocket. */
+/** Starts a cluster of named tabs and one plain y-websocket client. */
 async function start(
   options: Partial<ProviderClusterOptions> = {},
 ): Promise<ProviderCluster & { outsider: Outsider }> {
@@ -56,7 +56,7 @@ function leaderOf(cluster: ProviderCluster): Tab {
   return cluster.leader;
 }
 
-/** Everything that an awareness told of being taken away. */
+/** Records awareness removals. */
 function removals({ provider: { awareness } }: Tab | Outsider): string[] {
   const seen: string[] = [];
   const known = new Map<number, string>();
@@ -67,8 +67,8 @@ function removals({ provider: { awareness } }: Tab | Outsider): string[] {
   return seen;
 }
 
-describe('who is there', () => {
-  test('Y3: a tab is seen by one that its first words have not reached', async () => {
+describe('awareness', () => {
+  test('Y3: a tab becomes visible to a peer that missed its first messages', async () => {
     const cluster = await start();
     const [one, other] = cluster.followers as [Tab, Tab];
     cluster.act(one.id, ({ provider }) => provider.disconnect());
@@ -84,7 +84,7 @@ describe('who is there', () => {
     });
   });
 
-  test('Y3: a tab is seen by all without having said anything of itself', async () => {
+  test('Y3: a tab is visible to everyone without setting a state', async () => {
     const cluster = new ProviderCluster({ seed: 3, nodes: 3 });
     labs.push(cluster);
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -95,7 +95,7 @@ describe('who is there', () => {
     );
   });
 
-  test('Y3: when the leader dies, its cursor goes everywhere and all others are back at once', async () => {
+  test('Y3: a leader crash removes its cursor, and all others are restored promptly', async () => {
     const cluster = await start();
     const victim = leaderOf(cluster).id;
     const rest = ['n1', 'n2', 'n3', 'outsider'].filter((id) => id !== victim);
@@ -106,11 +106,11 @@ describe('who is there', () => {
     await cluster.sim.runUntil(() => everybodySees(cluster, cluster.outsider, rest), {
       withinMs: 1_000,
     });
-    // Tabs never lost sight of each other, nor of the outsider.
+    // Only the crashed leader was ever removed.
     expect(seen).toEqual([[victim], [victim]]);
   });
 
-  test('Y3: after a reconnection all are seen at once, not with their next renewal', async () => {
+  test('Y3: a reconnect restores all states without waiting for their renewal', async () => {
     const cluster = await start();
     const seen = cluster.running.map(removals);
     cluster.wires.isReachable = (client) => client === 'outsider';
@@ -127,7 +127,7 @@ describe('who is there', () => {
     expect(seen).toEqual([[], [], []]);
   });
 
-  test('Y3: a handover keeps everybody', async () => {
+  test('Y3: a handover preserves all states', async () => {
     const cluster = await start();
     const first = leaderOf(cluster);
     await cluster.sim.node(first.id).leadership.resign();
@@ -140,7 +140,7 @@ describe('who is there', () => {
     );
   });
 
-  test('Y3: a follower that dies is gone everywhere with its membership', async () => {
+  test('Y3: a crashed follower’s state is removed when it is evicted', async () => {
     const cluster = await start();
     const [victim] = cluster.followers;
     if (!victim) throw new Error('too few tabs');
@@ -152,7 +152,7 @@ describe('who is there', () => {
     });
   });
 
-  test('Y3: when all have left after a handover, no cursor stays behind at the server', async () => {
+  test('Y3: no cursor remains on the server when everyone leaves after a handover', async () => {
     const cluster = await start();
     while (cluster.running.length > 0) {
       cluster.sim.leave(leaderOf(cluster).id);
@@ -164,7 +164,7 @@ describe('who is there', () => {
     expect(names(cluster.serverDoc.awareness)).toEqual(['outsider']);
   });
 
-  test('Y3: one that died while there was no connection is not left behind at the server', async () => {
+  test('Y3: a member that crashes during an outage is removed from the server', async () => {
     const cluster = await start({ hasGate: false });
     const [victim] = cluster.followers;
     const leader = leaderOf(cluster);
@@ -181,7 +181,7 @@ describe('who is there', () => {
     });
   });
 
-  test('Y3: a connection that the server takes for alive takes nobody with it when it ends', async () => {
+  test('Y3: closing a half-open connection removes no live states', async () => {
     const cluster = await start({ hasGate: false });
     const former = leaderOf(cluster);
     cluster.pause(former.id);
@@ -196,7 +196,7 @@ describe('who is there', () => {
     }
   });
 
-  test('Y3: a room that is closed takes its user away at once', async () => {
+  test('Y3: closing a room removes its user immediately', async () => {
     const cluster = await start();
     const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
@@ -208,7 +208,7 @@ describe('who is there', () => {
     }
   });
 
-  test('Y3: a room that is opened again with the same awareness shows outsiders at once', async () => {
+  test('Y3: reopening a room with the same awareness shows outside clients immediately', async () => {
     const cluster = await start();
     const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
@@ -236,7 +236,7 @@ describe('who is there', () => {
     given.destroy();
   });
 
-  test('Y3: a hidden tab whose timers come once a minute does not flicker', async () => {
+  test('Y3: a tab throttled to one timer per minute does not flicker', async () => {
     const cluster = await start();
     const [hidden] = cluster.followers;
     if (!hidden) throw new Error('too few tabs');
@@ -246,7 +246,7 @@ describe('who is there', () => {
     expect(seen.flat()).toEqual([]);
   });
 
-  test('Y3: an outsider is seen in all tabs, and its end, too', async () => {
+  test('Y3: every tab sees an outside client arrive and leave', async () => {
     const cluster = await start();
     cluster.outsider.provider.awareness.setLocalStateField('name', 'renamed');
     await cluster.sim.runUntil(

@@ -44,17 +44,14 @@ describe('options', () => {
     [{ fallback: 'yes' }, TypeError],
     [{ WebSocket: {} }, TypeError],
     [{ disableBc: true }, TypeError],
-  ])(
-    'Y8: wrong ones are refused by name, and nothing is opened (%j)',
-    async (wrong, ErrorClass) => {
-      const options = { ...(await lone()), room: 'r', ...wrong } as ProviderOptions;
-      const [name = ''] = Object.keys(wrong);
-      expect(() => doyenProvider(new Y.Doc(), options)).toThrow(ErrorClass);
-      expect(() => doyenProvider(new Y.Doc(), options)).toThrow(name);
-    },
-  );
+  ])('Y8: errors name the invalid option (%j)', async (wrong, ErrorClass) => {
+    const options = { ...(await lone()), room: 'r', ...wrong } as ProviderOptions;
+    const [name = ''] = Object.keys(wrong);
+    expect(() => doyenProvider(new Y.Doc(), options)).toThrow(ErrorClass);
+    expect(() => doyenProvider(new Y.Doc(), options)).toThrow(name);
+  });
 
-  test('Y8: what is no document is refused, whatever is in its place', async () => {
+  test('Y8: rejects a doc that is not a Y.Doc', async () => {
     const options = { ...(await lone()), room: 'r' };
     for (const wrong of [undefined, 'ws://server', options]) {
       expect(() => doyenProvider(wrong as unknown as Y.Doc, options)).toThrow(
@@ -74,7 +71,7 @@ describe('options', () => {
     );
   });
 
-  test('Y8: a node that has left opens nothing', async () => {
+  test('Y8: rejects a node that has left', async () => {
     const { node } = await lone();
     await node.leave();
     expect(() => doyenProvider(new Y.Doc(), { node, room: 'r' })).toThrow(
@@ -82,7 +79,7 @@ describe('options', () => {
     );
   });
 
-  test('Y8: a room is open once on a node, and again after destroy', async () => {
+  test('Y8: a room can only be reopened on a node after destroy()', async () => {
     const { node } = await lone();
     const first = doyenProvider(new Y.Doc(), { node, room: 'r' });
     expect(() => doyenProvider(new Y.Doc(), { node, room: 'r' })).toThrow(TypeError);
@@ -95,7 +92,7 @@ describe('options', () => {
     });
   });
 
-  test('Y8: a room’s name may hold what a path may not', async () => {
+  test('Y8: a room name can contain reserved URL characters', async () => {
     const urls: string[] = [];
     class Recorder extends Silent {
       constructor(url: string) {
@@ -117,7 +114,7 @@ describe('options', () => {
 });
 
 describe('params', () => {
-  test('Y1: are asked for in each term, and one that never come hold up nobody', async () => {
+  test('Y1: params() is called each term, and a pending call does not block the next term', async () => {
     const cluster = new ProviderCluster({ seed: 13, nodes: 1 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -146,7 +143,7 @@ describe('params', () => {
     expect(cluster.wires.urls.at(-1)).toContain('token=2');
   });
 
-  test('Y1: that fail are a fault, and asked for again', async () => {
+  test('Y1: a failing params() causes a fault and is retried', async () => {
     const cluster = new ProviderCluster({ seed: 14, nodes: 1 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -174,7 +171,7 @@ describe('params', () => {
     await cluster.sim.runUntil(() => again.synced, { withinMs: 31_000 });
   });
 
-  test('Y1: a server that closes for good is a fault, and asked again after 30 s', async () => {
+  test('Y1: a final close code causes a fault and is retried after 30 s', async () => {
     const cluster = new ProviderCluster({ seed: 15, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -192,8 +189,8 @@ describe('params', () => {
   });
 });
 
-describe('the end', () => {
-  /** Listeners that a provider has on its node. */
+describe('teardown', () => {
+  /** Counts the listeners on a node. */
   function listeners(cluster: ProviderCluster, id: string): number {
     const node = cluster.sim.node(id);
     const types = ['memberjoin', 'memberleave', 'memberalive', 'linkchange', 'statechange'];
@@ -205,7 +202,7 @@ describe('the end', () => {
     ].flat().length;
   }
 
-  test('Y8: destroy leaves no timer, no listener and no connection, however often it is called', async () => {
+  test('Y8: destroy() is idempotent and leaks no timers, listeners or connections', async () => {
     const cluster = new ProviderCluster({ seed: 7, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -215,7 +212,7 @@ describe('the end', () => {
       provider.destroy();
       expect(provider.status).toBe('disconnected');
       await cluster.sim.run(100);
-      // As many again are the recorder's of the simulation.
+      // Compare the difference, because the simulator adds its own listeners.
       expect(doubled - listeners(cluster, id)).toBe(9);
       const { _observers } = doc as unknown as { _observers: Map<string, Set<unknown>> };
       expect([...(_observers.get('update') ?? [])]).toEqual([]);
@@ -225,7 +222,7 @@ describe('the end', () => {
     expect(cluster.wires.open).toBe(0);
   });
 
-  test('Y8: opening, closing and opening in one turn leaves one that works', async () => {
+  test('Y8: opening, closing and reopening in one task leaves a working provider', async () => {
     const cluster = new ProviderCluster({ seed: 8, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -246,21 +243,21 @@ describe('the end', () => {
     expect(cluster.wires.open).toBe(1);
   });
 
-  test('Y8: the end of the document, or of the node, is that of the provider', async () => {
+  test('Y8: the provider is destroyed with its document or node', async () => {
     const cluster = new ProviderCluster({ seed: 9, nodes: 3 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
     cluster.tab('n2').doc.destroy();
     expect(cluster.tab('n2').provider.status).toBe('disconnected');
-    const told: string[] = [];
-    cluster.tab('n1').provider.on('status', ({ status }) => told.push(status));
+    const events: string[] = [];
+    cluster.tab('n1').provider.on('status', ({ status }) => events.push(status));
     cluster.sim.leave('n1');
     await cluster.sim.run(2_000);
-    expect(told.at(-1)).toBe('disconnected');
+    expect(events.at(-1)).toBe('disconnected');
     expect(timerCount('n1')).toBe(0);
   });
 
-  test('Y8: an awareness that was given keeps its own state; one that was made ends', async () => {
+  test('Y8: destroy() preserves a supplied awareness and destroys its own', async () => {
     const { node } = await lone();
     const doc = new Y.Doc();
     const given = new Awareness(doc);
@@ -275,8 +272,8 @@ describe('the end', () => {
 });
 
 describe('faults', () => {
-  test('Y1: a leader that has not opened the room is told as a fault', async () => {
-    // One that may lead would be given the lead.
+  test('Y1: reports a fault if the leader has not opened the room', async () => {
+    // The follower is not a candidate, or it would receive leadership.
     const cluster = new ProviderCluster({
       seed: 10,
       nodes: ['n1', { id: 'n2', candidate: false }],
@@ -302,7 +299,7 @@ describe('faults', () => {
     expect(one.provider.unsynced).toBe(1);
   });
 
-  test('Y4: an observer that throws does not stop the exchange', async () => {
+  test('Y4: a throwing observer does not stop syncing', async () => {
     const cluster = new ProviderCluster({ seed: 12, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));

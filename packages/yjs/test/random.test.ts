@@ -13,7 +13,7 @@ afterEach(() => {
   for (const cluster of labs.splice(0)) cluster.close();
 });
 
-/** A minute of random edits and faults; then all is well again. */
+/** Runs a minute of random edits and faults, then heals everything. */
 async function storm(seed: number, options: Partial<ProviderClusterOptions>) {
   const cluster = new ProviderCluster({ seed, nodes: 2 + (seed % 4), ...options });
   labs.push(cluster);
@@ -28,7 +28,7 @@ function clientsIn(awareness: Awareness): string {
 }
 
 test.each(SEEDS)(
-  'Y2, Y3, Y4: after any faults all is the same everywhere (seed %d)',
+  'Y2, Y3, Y4: all replicas converge after random faults (seed %d)',
   async (seed) => {
     const { cluster, weather } = await storm(seed, { fallback: seed % 2 === 0 });
     await cluster.sim.runUntil(
@@ -36,13 +36,13 @@ test.each(SEEDS)(
       { withinMs: 120_000 },
     );
     expect(weather.misplaced(), cluster.shown()).toEqual([]);
-    expect(weather.lies).toEqual([]);
-    // A socket is open a moment before the gate counts it.
+    expect(weather.falseConfirmations).toEqual([]);
+    // A socket opens slightly before the gate counts it.
     await cluster.sim.runUntil(() => {
       const { leaders, guests } = cluster.gate?.counts ?? {};
       return cluster.wires.open === 1 && leaders === 1 && guests === 0;
     });
-    // States whose end nobody was left to tell live on for half a minute.
+    // States that nobody was left to remove expire after 30 s.
     await cluster.sim.runUntil(
       () => {
         const present = String(cluster.running.map(({ doc }) => doc.clientID).sort());
@@ -54,8 +54,11 @@ test.each(SEEDS)(
   },
 );
 
-test.each(SEEDS.slice(0, COUNT / 4))('Y2: without a server, too (seed %d)', async (seed) => {
-  const { cluster, weather } = await storm(seed, { hasServer: false });
-  await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 120_000 });
-  expect(weather.misplaced(), cluster.shown()).toEqual([]);
-});
+test.each(SEEDS.slice(0, COUNT / 4))(
+  'Y2: all replicas converge without a server (seed %d)',
+  async (seed) => {
+    const { cluster, weather } = await storm(seed, { hasServer: false });
+    await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 120_000 });
+    expect(weather.misplaced(), cluster.shown()).toEqual([]);
+  },
+);

@@ -7,16 +7,15 @@ import type * as Y from 'yjs';
 import { readClaim, roomOf } from '../src/server/gate-request.ts';
 import { type Gate, gate } from '../src/server/index.ts';
 
-/** A connection, as the server has seen it. */
+/** The server's record of a connection. */
 export interface Visit {
   readonly room: string;
-  /** In which it says that it leads; 0 where it says nothing of the kind. */
+  /** The epoch in its fencing token, or 0 if it has none. */
   readonly epoch: number;
-  /** Whether the gate has let it in. */
   isAdmitted: boolean;
-  /** How many in its room were listened to once it had come, itself included. */
-  company: number;
-  /** With which its end began; 0 before. */
+  /** The number of active connections in its room just after it arrived, including itself. */
+  activeConnections: number;
+  /** The first close code, or 0 while open. */
   closeCode: number;
 }
 
@@ -42,12 +41,12 @@ export class RealServer {
     return `ws://127.0.0.1:${this.port}`;
   }
 
-  /** How many connections there are, those that are ending included. */
+  /** The number of connections, including those that are closing. */
   get open(): number {
     return this.#sockets.clients.size;
   }
 
-  /** All that have ever come to the room, in their order. */
+  /** Every connection to the room so far, in arrival order. */
   visits(room = 'room'): Visit[] {
     return [...this.#visits.values()].filter((visit) => visit.room === room);
   }
@@ -56,7 +55,7 @@ export class RealServer {
     return this.#doc(room)?.getText('text').toString() ?? '';
   }
 
-  /** What the awareness states at the server call themselves. */
+  /** The user names in the server's awareness states. */
   names(room = 'room'): string[] {
     const states = this.#doc(room)?.awareness.getStates().values() ?? [];
     return [...states].map((state) => String(state['name'])).sort();
@@ -73,10 +72,16 @@ export class RealServer {
   #receive(socket: WebSocket, request: IncomingMessage): void {
     const claim = readClaim(request);
     const epoch = 'token' in claim ? claim.token.epoch : 0;
-    const visit = { room: roomOf(request), epoch, isAdmitted: false, company: 0, closeCode: 0 };
+    const visit = {
+      room: roomOf(request),
+      epoch,
+      isAdmitted: false,
+      activeConnections: 0,
+      closeCode: 0,
+    };
     this.#visits.set(socket, visit);
     const { close } = socket;
-    // The library, too, ends what the other side has ended by this method.
+    // `ws` also calls this method when the client initiates the close.
     socket.close = (code, reason) => {
       visit.closeCode ||= code ?? NO_STATUS;
       close.call(socket, code, reason);
@@ -84,7 +89,7 @@ export class RealServer {
     visit.isAdmitted = this.guard.admit(socket, request);
     if (visit.isAdmitted) setupWSConnection(socket as never, request as never);
     for (const [other, { room }] of this.#visits) {
-      if (room === visit.room && other.readyState === other.OPEN) visit.company += 1;
+      if (room === visit.room && other.readyState === other.OPEN) visit.activeConnections += 1;
     }
   }
 
@@ -100,7 +105,7 @@ export async function serve(pages?: RequestListener): Promise<RealServer> {
   return new RealServer({ http, sockets, guard: gate() });
 }
 
-/** Waits for what only the state of the other side tells. */
+/** Polls until the condition holds. */
 export async function until(isMet: () => boolean, withinMs = 10_000): Promise<void> {
   const end = performance.now() + withinMs;
   while (!isMet()) {
@@ -109,5 +114,5 @@ export async function until(isMet: () => boolean, withinMs = 10_000): Promise<vo
   }
 }
 
-/** Of a close frame that says no code, as when a page closes its socket. */
+/** Reported for a close frame without a code, as when a page calls `close()`. */
 export const NO_STATUS = 1005;

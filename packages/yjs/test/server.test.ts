@@ -46,7 +46,7 @@ async function open(network: MemoryNetwork, { url }: RealServer, cluster = 'real
 }
 
 describe('a real y-websocket server', () => {
-  test('Y1, Y2, Y4: five tabs, one socket, through two handovers', async () => {
+  test('Y1, Y2, Y4: five tabs share one socket across two handovers', async () => {
     const server = await start();
     const network = new MemoryNetwork();
     const tabs = await Promise.all(Array.from({ length: 5 }, () => open(network, server)));
@@ -69,12 +69,12 @@ describe('a real y-websocket server', () => {
     await until(() => server.guard.counts.leaders === 1 && server.open === 1);
   });
 
-  test('Y6: the close code and the highest epoch reach the leader that is refused', async () => {
+  test('Y6: a fenced leader receives the close code and the highest epoch', async () => {
     const server = await start();
     const [near, far] = [new MemoryNetwork(), new MemoryNetwork()];
     const first = await open(near, server);
     await first.provider.whenSynced();
-    // The same cluster by name, in another world: both lead in epoch 1.
+    // The same cluster name on a separate network, so both nodes lead in epoch 1.
     const second = await open(far, server);
     await until(() => second.faults.length > 0);
     expect(second.faults[0]).toMatchObject({ code: 'fenced', closeCode: 4409, highestEpoch: 1 });
@@ -83,7 +83,7 @@ describe('a real y-websocket server', () => {
     expect(server.guard.counts).toMatchObject({ leaders: 1, fenced: 1 });
   });
 
-  test('Y6: what a superseded socket still sends changes nothing', async () => {
+  test('Y6: late messages on a superseded socket are ignored', async () => {
     const server = await start();
     const doc = new Y.Doc();
     doc.getText('text').insert(0, 'late');
@@ -92,7 +92,7 @@ describe('a real y-websocket server', () => {
     const older = await connected(query(1, 'a'));
     const newer = await connected(query(2, 'b'));
     undo.push(() => newer.terminate());
-    // Sent before its end is heard of: what was on its way when the newer one came.
+    // Simulate an update that was in flight when the newer leader connected.
     const update = Y.encodeStateAsUpdate(doc);
     older.send(Uint8Array.of(messageSync, 2, update.length, ...update));
     const code = await new Promise((resolve) => older.once('close', resolve));
@@ -100,7 +100,7 @@ describe('a real y-websocket server', () => {
     expect(server.text()).toBe('');
   });
 
-  test('Y6: a tab that is loaded anew, alone, has its connection at once', async () => {
+  test('Y6: a reloaded lone tab connects immediately', async () => {
     const server = await start();
     const network = new MemoryNetwork();
     const first = await open(network, server);

@@ -2,13 +2,13 @@ import type * as Y from 'yjs';
 import type { ProviderCluster, Tab } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 
-/** Random edits and random faults, by a seed. */
+/** Generates seeded random edits and faults. */
 export class Storm {
-  /** Changes that `unsynced` called confirmed, and the server did not have. */
-  readonly lies: string[] = [];
+  /** Changes that were reported as confirmed but were missing on the server. */
+  readonly falseConfirmations: string[] = [];
   readonly #cluster: ProviderCluster;
   readonly #random: () => number;
-  /** Every piece of text that was inserted, by the tab whose document it was. */
+  /** Every inserted piece of text, with its author. */
   readonly #pieces: { readonly text: string; readonly tab: Tab }[] = [];
   #isServerUp = true;
   #editCount = 0;
@@ -26,16 +26,16 @@ export class Storm {
       await sim.run(this.#random() * 400);
       if (this.#random() < 0.12) this.#fault();
       else this.#editSomewhere();
-      this.#checkHonesty();
+      this.#checkConfirmations();
     }
   }
 
-  /** Everything works from here on, and all tabs that were killed stay dead. */
+  /** Heals all faults. Crashed tabs stay dead. */
   async calm(): Promise<void> {
     const { sim } = this.#cluster;
     for (const id of sim.running) {
       this.#cluster.resume(id);
-      // One that was about to leave has left.
+      // The node may have finished leaving in the meantime.
       if (!sim.running.includes(id)) continue;
       sim.throttle(id, 0);
       this.#cluster.act(id, ({ provider }) => provider.connect());
@@ -47,7 +47,7 @@ export class Storm {
     await sim.run(1);
   }
 
-  /** Pieces that are not exactly once in the document of a tab that lived on. */
+  /** Returns the pieces that are missing or duplicated in a surviving tab. */
   misplaced(): string[] {
     const text = this.#cluster.running[0]?.doc.getText('text').toString() ?? '';
     const living = new Set(this.#cluster.running);
@@ -95,11 +95,10 @@ export class Storm {
     if (kind === 10 && tab) this.#cluster.freeze(tab.id);
     if (kind === 11 && tab) sim.throttle(tab.id, this.#random() < 0.5 ? 0 : 1_000);
     if (kind === 9 && sim.running.length > 2 && tab) sim.leave(tab.id);
-    if (kind >= 12) this.#turnOver(this.#pick(this.#awake()));
+    if (kind >= 12) this.#toggleConnection(this.#pick(this.#awake()));
   }
 
-  /** Disconnects a tab that is connected, and the other way round. */
-  #turnOver(tab: Tab | undefined): void {
+  #toggleConnection(tab: Tab | undefined): void {
     if (!tab) return;
     const { id, provider } = tab;
     runAs(id, () => (provider.shouldConnect ? provider.disconnect() : provider.connect()));
@@ -118,8 +117,8 @@ export class Storm {
     else this.#cluster.stopServer();
   }
 
-  /** Where nothing is unsynced, the server has all that was inserted there. */
-  #checkHonesty(): void {
+  /** Checks that the server has every insertion from tabs whose `unsynced` is 0. */
+  #checkConfirmations(): void {
     let text: string;
     try {
       text = this.#cluster.serverDoc.getText('text').toString();
@@ -128,7 +127,7 @@ export class Storm {
     }
     for (const { text: piece, tab } of this.#pieces) {
       if (tab.provider.unsynced === 0 && tab.doc.getText('text').toString().includes(piece)) {
-        if (!text.includes(piece)) this.lies.push(piece);
+        if (!text.includes(piece)) this.falseConfirmations.push(piece);
       }
     }
   }
@@ -144,7 +143,7 @@ export class Storm {
   }
 }
 
-/** A place between two pieces, so that none is split. */
+/** Picks an index that does not split a piece. */
 function boundary(text: Y.Text, random: number): number {
   const ends = [...text.toString().matchAll(/>/g)].map(({ index }) => index + 1);
   return [0, ...ends][Math.floor(random * (ends.length + 1))] ?? 0;

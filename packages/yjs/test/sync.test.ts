@@ -6,7 +6,7 @@ afterEach(() => {
   for (const cluster of labs.splice(0)) cluster.close();
 });
 
-/** A cluster that has found its leader and the server. */
+/** Starts a cluster and waits until its leader has connected. */
 async function start(options: Partial<ProviderClusterOptions> = {}): Promise<ProviderCluster> {
   const cluster = new ProviderCluster({ seed: 1, nodes: 3, ...options });
   labs.push(cluster);
@@ -27,7 +27,7 @@ function write(cluster: ProviderCluster, { id }: Tab, text: string): void {
   cluster.act(id, ({ doc }) => doc.getText('text').insert(0, text));
 }
 
-/** Until every tab shows `text` once and has nothing unsynced, and the server has the same. */
+/** Waits until every tab and the server have each text exactly once, with nothing unsynced. */
 async function everywhere(cluster: ProviderCluster, ...texts: readonly string[]): Promise<void> {
   const count = (text: string, piece: string) => text.split(piece).length - 1;
   await cluster.sim.runUntil(() => {
@@ -39,7 +39,7 @@ async function everywhere(cluster: ProviderCluster, ...texts: readonly string[])
 }
 
 describe('the connection', () => {
-  test('Y1: ten tabs have one connection, the leader’s, and each edit takes it', async () => {
+  test('Y1: ten tabs send all edits through the leader’s single connection', async () => {
     const cluster = await start({ nodes: 10 });
     expect(cluster.wires.open).toBe(1);
     expect(cluster.wires.of(leaderOf(cluster).id)).toHaveLength(1);
@@ -47,7 +47,7 @@ describe('the connection', () => {
     await everywhere(cluster, ...cluster.running.map(({ id }) => `<${id}>`));
   });
 
-  test('Y1: it carries cluster, epoch and holder, and moves with the lead', async () => {
+  test('Y1: carries the fencing token and moves with leadership', async () => {
     const cluster = await start();
     const first = leaderOf(cluster);
     await cluster.sim.node(first.id).leadership.resign();
@@ -65,7 +65,7 @@ describe('the connection', () => {
     expect(cluster.wires.open).toBe(1);
   });
 
-  test('Y1: the server has one connection at most at any moment of a handover', async () => {
+  test('Y1: connections never overlap during a handover', async () => {
     const cluster = await start({ hasGate: false });
     let most = 0;
     const leader = leaderOf(cluster);
@@ -79,7 +79,7 @@ describe('the connection', () => {
 });
 
 describe('edits', () => {
-  test('Y2: what is written while nobody leads is everywhere when somebody does', async () => {
+  test('Y2: edits made without a leader propagate once one is elected', async () => {
     const cluster = await start({ nodes: 4 });
     cluster.crash(leaderOf(cluster).id);
     await cluster.sim.run(1_000);
@@ -89,7 +89,7 @@ describe('edits', () => {
     await everywhere(cluster, ...cluster.running.map(({ id }) => `<${id}>`));
   });
 
-  test('Y2: a leader’s last edit outlives it, though the server never got it', async () => {
+  test('Y2: a leader’s last edit survives it, even if it never reached the server', async () => {
     const cluster = await start();
     const leader = leaderOf(cluster);
     for (const wire of cluster.wires.of(leader.id)) wire.hold();
@@ -100,7 +100,7 @@ describe('edits', () => {
     await everywhere(cluster, '<last>');
   });
 
-  test('Y2: what is written offline is everywhere once the server is back', async () => {
+  test('Y2: offline edits propagate once the server is back', async () => {
     const cluster = await start();
     cluster.stopServer();
     await cluster.sim.runUntil(() =>
@@ -113,7 +113,7 @@ describe('edits', () => {
     await everywhere(cluster, ...cluster.running.map(({ id }) => `<${id}>`));
   });
 
-  test('Y2: two halves that were cut off from each other come together', async () => {
+  test('Y2: both sides converge after a partition heals', async () => {
     const cluster = await start({ nodes: 4 });
     cluster.sim.net.partition([
       ['n1', 'n2'],
@@ -127,7 +127,7 @@ describe('edits', () => {
     expect(cluster.wires.open).toBe(1);
   });
 
-  test('Y2: a newcomer gets everything, and what it brings is everywhere', async () => {
+  test('Y2: a new member receives the document and contributes its own content', async () => {
     const cluster = await start();
     write(cluster, leaderOf(cluster), '<old>');
     await everywhere(cluster, '<old>');
@@ -137,7 +137,7 @@ describe('edits', () => {
     await everywhere(cluster, '<old>', '<brought>');
   });
 
-  test('Y2: the leader passes on at once what a newcomer brings', async () => {
+  test('Y2: the leader immediately relays a new member’s content', async () => {
     const cluster = await start({ nodes: 4 });
     let isThere = 0;
     for (const { doc } of cluster.followers) {
@@ -148,16 +148,16 @@ describe('edits', () => {
     cluster.prepare('n5', (doc) => doc.getText('text').insert(0, '<brought>'));
     cluster.sim.add('n5');
     await cluster.sim.runUntil(() => leaderOf(cluster).doc.getText('text').length > 0);
-    // Long before documents are compared again.
+    // Well before the next digest comparison.
     await cluster.sim.runUntil(() => isThere === 3, { withinMs: 200 });
   });
 
-  test('Y2: two that lost their first words to each other come to know of each other', async () => {
+  test('Y2: two members discover each other even if their first messages are lost', async () => {
     const cluster = await start();
     const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
     cluster.sim.add('n4');
-    // All that the newcomer and one of the others say to each other is lost.
+    // Drop all messages between the new member and one existing member.
     const ends = [cluster.sim.node(one.id), cluster.sim.node('n4')];
     const undo = ends.map((node, at) => {
       const other = ends[1 - at]?.id;
@@ -176,7 +176,7 @@ describe('edits', () => {
     expect(cluster.tab('n4').provider.awareness.getStates().size).toBe(4);
   });
 
-  test('Y2: a member that cannot keep up gets no news for a while, then all of it', async () => {
+  test('Y2: updates to a slow member are withheld, and it catches up later', async () => {
     const cluster = await start();
     const [slow] = cluster.followers;
     if (!slow) throw new Error('too few tabs');
@@ -199,7 +199,7 @@ describe('edits', () => {
     await cluster.sim.runUntil(() => slow.doc.getText('text').length > 50_000);
   });
 
-  test('Y2: a deletion that was lost on its way is found', async () => {
+  test('Y2: a lost deletion is detected and repaired', async () => {
     const cluster = await start();
     write(cluster, leaderOf(cluster), 'abc');
     await everywhere(cluster, 'abc');
@@ -213,7 +213,7 @@ describe('edits', () => {
     await everywhere(cluster, 'ac');
   });
 
-  test('Y2: what an observer adds to a remote change is everywhere', async () => {
+  test('Y2: edits that an observer makes in response to a remote change propagate', async () => {
     const cluster = await start();
     const [one, other] = cluster.followers;
     if (!one || !other) throw new Error('too few tabs');
@@ -225,7 +225,7 @@ describe('edits', () => {
     expect(leaderOf(cluster).doc.getMap('map').get('seen')).toBe(1);
   });
 
-  test('Y2: a leader that stood still, and was replaced, takes nothing back', async () => {
+  test('Y2: a paused leader that was replaced reverts nothing when it resumes', async () => {
     const cluster = await start();
     const former = leaderOf(cluster);
     write(cluster, former, '<before>');
@@ -240,7 +240,7 @@ describe('edits', () => {
     expect(cluster.wires.open).toBe(1);
   });
 
-  test('Y2: without a server members keep each other equal', async () => {
+  test('Y2: members converge without a server', async () => {
     const cluster = await start({ hasServer: false });
     for (const tab of cluster.running) write(cluster, tab, `<${tab.id}>`);
     await cluster.sim.runUntil(() => cluster.isConverged);
@@ -254,7 +254,7 @@ describe('edits', () => {
     await cluster.sim.runUntil(() => cluster.isConverged);
   });
 
-  test('Y2: members that have not opened the room get no news of it', async () => {
+  test('Y2: members that have not opened the room receive no updates', async () => {
     const cluster = await start();
     const [one] = cluster.followers;
     if (!one) throw new Error('too few tabs');
@@ -267,8 +267,8 @@ describe('edits', () => {
   });
 });
 
-describe('what is confirmed', () => {
-  test('Y4: unsynced reaches 0 only after the server’s answer, in every tab', async () => {
+describe('confirmations', () => {
+  test('Y4: unsynced reaches 0 in each tab only after the server replies', async () => {
     const cluster = await start();
     const leader = leaderOf(cluster);
     for (const wire of cluster.wires.of(leader.id)) wire.deafen();
@@ -280,16 +280,16 @@ describe('what is confirmed', () => {
     await everywhere(cluster, '<n1>', '<n2>', '<n3>');
   });
 
-  test('Y4: a server that drops what it is sent confirms nothing', async () => {
+  test('Y4: a server that drops updates confirms nothing', async () => {
     const cluster = await start();
     cluster.wires.dropsUpdates = true;
     for (const tab of cluster.running) write(cluster, tab, `<${tab.id}>`);
     await cluster.sim.run(60_000);
     expect(cluster.running.map(({ provider }) => provider.unsynced)).toEqual([1, 1, 1]);
-    expect(cluster.wires.questions).toBeLessThan(40);
+    expect(cluster.wires.queries).toBeLessThan(40);
   });
 
-  test('Y4: a deletion that the server drops is not confirmed, though it adds nothing', async () => {
+  test('Y4: a dropped deletion is not confirmed, although the state vector is unchanged', async () => {
     const cluster = await start();
     write(cluster, leaderOf(cluster), 'abc');
     await everywhere(cluster, 'abc');
@@ -299,7 +299,7 @@ describe('what is confirmed', () => {
     expect(leaderOf(cluster).provider.unsynced).toBe(1);
   });
 
-  test('Y4: a deletion is confirmed like everything else', async () => {
+  test('Y4: deletions are confirmed', async () => {
     const cluster = await start();
     write(cluster, leaderOf(cluster), 'abc');
     await everywhere(cluster, 'abc');
@@ -310,7 +310,7 @@ describe('what is confirmed', () => {
     await everywhere(cluster, 'bc');
   });
 
-  test('Y4: what was unconfirmed when the leader died is confirmed by the next', async () => {
+  test('Y4: the next leader confirms edits that were pending at failover', async () => {
     const cluster = await start();
     const leader = leaderOf(cluster);
     for (const wire of cluster.wires.of(leader.id)) wire.hold();
@@ -329,7 +329,7 @@ describe('what is confirmed', () => {
     expect(cluster.serverDoc.getText('text').toString()).toContain('<one>');
   });
 
-  test('Y4: whenSynced rejects with the signal’s reason, and with left at the end', async () => {
+  test('Y4: whenSynced() rejects with the abort reason, or with left after teardown', async () => {
     const cluster = await start();
     cluster.stopServer();
     await cluster.sim.run(1_000);
@@ -345,12 +345,12 @@ describe('what is confirmed', () => {
     await expect(provider.whenSynced()).rejects.toMatchObject({ code: 'left' });
   });
 
-  test('Y4: status and sync are told as y-websocket tells them, in every tab', async () => {
+  test('Y4: every tab emits status and sync events like y-websocket', async () => {
     const cluster = await start();
-    const told = new Map<string, unknown[]>();
+    const byTab = new Map<string, unknown[]>();
     for (const { id, provider } of cluster.running) {
       const events: unknown[] = [];
-      told.set(id, events);
+      byTab.set(id, events);
       provider.on('status', ({ status }) => events.push(status));
       provider.on('sync', (isSynced) => events.push(isSynced));
     }
@@ -358,7 +358,7 @@ describe('what is confirmed', () => {
     await cluster.sim.run(1_000);
     cluster.startServer();
     await cluster.sim.runUntil(() => isReady(cluster));
-    for (const events of told.values()) {
+    for (const events of byTab.values()) {
       expect(events).toEqual(['connecting', false, 'connected', true]);
     }
   });

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { DoyenNode } from '@doyen/core';
 import type { Simulation } from '@doyen/core/testing';
 
-// To be imported before anything that keeps the platform's clock to itself, as lib0 does.
+// Import this before any module that captures the platform clock, as lib0 does.
 
 const tab = new AsyncLocalStorage<string>();
 const { setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
@@ -14,8 +14,8 @@ Date.now = () => (current ? EPOCH + Math.floor(current.now) : dateNow());
 performance.now = () => (current ? current.now : performanceNow());
 
 /**
- * From now on timers run in the virtual time of a simulation; those that code of a tab sets run on
- * its node: late when that is throttled, not at all while it stands still or after it has crashed.
+ * Switches timers to a simulation's virtual time. A tab's timers run on its node, so they are
+ * throttled, paused and killed along with it.
  */
 export function enter(sim: Simulation): void {
   current = sim;
@@ -34,17 +34,17 @@ export function exit(): void {
   Object.assign(globalThis, { setTimeout, clearTimeout, setInterval, clearInterval });
 }
 
-/** How many timers code of this tab has set that have neither rung nor been cleared. */
+/** Counts a tab's pending timers. */
 export function timerCount(id: string): number {
   return [...pending].filter((timer) => timer.tab === id).length;
 }
 
-/** Runs code as that of a tab; the empty id is nobody's. */
+/** Runs code in a tab's context. An empty ID means no tab. */
 export function runAs<Result>(id: string, code: () => Result): Result {
   return tab.run(id, code);
 }
 
-/** What a node calls is code of its tab. */
+/** Runs a node's callbacks in its tab's context. */
 export function own(node: DoyenNode): void {
   const { id, leadership } = node;
   for (const target of [node, leadership]) adopt(id, target);
@@ -95,7 +95,7 @@ class Timer {
   }
 
   unref(): void {
-    // Nothing here keeps a process alive.
+    // Virtual timers never keep the process alive.
   }
 }
 

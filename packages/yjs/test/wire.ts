@@ -1,18 +1,18 @@
 import { EventEmitter } from 'node:events';
 import { runAs } from './virtual-platform.ts';
 
-/** A server that takes WebSockets: what `ws` gives to its `connection` listeners. */
+/** A connection listener with the same signature as in `ws`. */
 export type Accept = (socket: ServerSocket, request: { readonly url: string }) => void;
 
-/** Connections in virtual time: the timers of the test make them slow, lossless and ordered. */
+/** Simulated WebSocket connections: delayed, lossless and ordered. */
 export class Wires {
   readonly all = new Set<Wire>();
-  /** Addresses that clients have asked for. */
+  /** The URLs that clients have requested. */
   readonly urls: string[] = [];
-  /** The server throws away every change that comes. */
+  /** Makes the server discard every update. */
   dropsUpdates = false;
-  /** How often the server was asked for what it has. */
-  questions = 0;
+  /** The number of sync queries that the server has received. */
+  queries = 0;
   /** Whether a client reaches the server at all. */
   isReachable: (client: string) => boolean = () => true;
   readonly #accept: Accept;
@@ -48,7 +48,7 @@ export class Wires {
 
   #takes([type, subtype]: Uint8Array): boolean {
     if (type !== 0) return true;
-    if (subtype === 0) this.questions += 1;
+    if (subtype === 0) this.queries += 1;
     return subtype === 0 || !this.dropsUpdates;
   }
 
@@ -66,14 +66,14 @@ export class Wires {
   }
 }
 
-/** One connection: two ends, and what is on its way. */
+/** One connection and its messages in flight. */
 export class Wire {
   readonly client: string;
   readonly near: ClientSocket;
   readonly server: ServerSocket;
   #latencyMs: () => number;
   #dueAt = { client: 0, server: 0 };
-  /** While the client stands still nothing reaches it and nothing leaves it. */
+  /** Holds traffic in both directions while the client is paused. */
   #held: (() => void)[] | null = null;
   #unheard: (() => void)[] | null = null;
 
@@ -107,7 +107,7 @@ export class Wire {
     for (const happen of held) happen();
   }
 
-  /** Nothing reaches the client any more, though the server hears it. */
+  /** Drops traffic from the server to the client only. */
   deafen(): void {
     this.#unheard = [];
   }
@@ -125,7 +125,7 @@ export class Wire {
     runAs(this.client, () => this.near.onclose?.({ code: 1006, reason: '' }));
   }
 
-  /** The client's process is gone: the server is told, the client never. */
+  /** Simulates a client crash, which only the server notices. */
   cut(): void {
     this.#held = [];
     this.#later('server', () => this.server.terminate());
@@ -138,7 +138,7 @@ export class Wire {
   }
 }
 
-/** What a browser's WebSocket is to y-websocket. */
+/** The part of a browser WebSocket that y-websocket uses. */
 export class ClientSocket {
   readonly OPEN = OPEN;
   readonly url: string;
@@ -158,7 +158,7 @@ export class ClientSocket {
   send(data: Uint8Array): void {
     if (this.readyState !== OPEN) return;
     const copy = data.slice();
-    this.#wire.toServer(() => this.#wire.server.heard(copy));
+    this.#wire.toServer(() => this.#wire.server.receive(copy));
   }
 
   close(code = 1005): void {
@@ -173,7 +173,7 @@ export class ClientSocket {
     this.onopen?.({});
   }
 
-  heard(data: Uint8Array): void {
+  receive(data: Uint8Array): void {
     if (this.readyState === OPEN) this.onmessage?.({ data: data.slice().buffer });
   }
 
@@ -184,7 +184,7 @@ export class ClientSocket {
   }
 }
 
-/** What the server's end of `ws` is to `@y/websocket-server`. */
+/** The part of a `ws` socket that `@y/websocket-server` uses. */
 export class ServerSocket extends EventEmitter {
   readonly wire: Wire;
   readyState = OPEN;
@@ -198,7 +198,7 @@ export class ServerSocket extends EventEmitter {
   send(data: Uint8Array, _options: object, sent: (error?: Error) => void): void {
     if (this.readyState !== OPEN) return sent(new Error('not open'));
     const copy = data.slice();
-    this.wire.toClient(() => this.wire.near.heard(copy));
+    this.wire.toClient(() => this.wire.near.receive(copy));
   }
 
   ping(): void {
@@ -219,8 +219,8 @@ export class ServerSocket extends EventEmitter {
     this.wire.toClient(() => this.wire.near.ended(1006));
   }
 
-  /** Like `ws`, it hands over what comes until the other end has closed, too. */
-  heard(data: Uint8Array): void {
+  /** Like `ws`, keeps delivering messages until the peer has closed too. */
+  receive(data: Uint8Array): void {
     if (this.readyState !== CLOSED && this.takes(data)) this.emit('message', data);
   }
 

@@ -39,11 +39,11 @@ async function open(hash = ''): Promise<Page> {
 
 const buttons = (page: Page): Promise<string[]> => page.locator('button').allTextContents();
 
-test('a server renders what is there before anybody has joined', () => {
+test('server rendering shows the initial state', () => {
   expect(html.match(/waits: 0/g)).toHaveLength(2);
 });
 
-test('two components in StrictMode share one node, call the leader, and carry on when it is closed', async () => {
+test('two components in StrictMode share a node, call the leader and survive failover', async () => {
   const first = await open();
   await expect.poll(() => buttons(first)).toEqual(['leads: 0', 'leads: 0']);
   const second = await open();
@@ -59,7 +59,7 @@ test('two components in StrictMode share one node, call the leader, and carry on
   expect(errors).toEqual([]);
 });
 
-test('the node leaves with the last component that uses it, and another one joins for the next', async () => {
+test('the node leaves on the last unmount, and a new one joins on the next mount', async () => {
   const first = await open();
   await expect.poll(() => buttons(first)).toEqual(['leads: 0', 'leads: 0']);
   const second = await open();
@@ -69,12 +69,12 @@ test('the node leaves with the last component that uses it, and another one join
   await first.locator('input').click();
   await expect.poll(() => buttons(first)).toEqual(['follows: 0', 'follows: 0']);
   const locks = await first.evaluate(async () => (await navigator.locks.query()).held ?? []);
-  // One for each page, and those of the leader and of the next in line.
+  // One lock per page, plus the leader's and its successor's.
   expect(locks).toHaveLength(4);
   expect(errors).toEqual([]);
 });
 
-test('what join() refuses is thrown where the hook is, for an error boundary', async () => {
+test('an error from join() is thrown from the hook, for an error boundary', async () => {
   const page = await open('#%0A');
   await expect.poll(() => errors.join()).toContain('cluster must be');
   expect(await buttons(page)).toEqual([]);

@@ -33,7 +33,7 @@ describe('tabs of one browser', () => {
     expect(chromium.pageErrors.splice(0)).toEqual([]);
   });
 
-  /** All at once. Gives the tabs by name. */
+  /** Opens tabs concurrently and returns them by name. */
   async function open(...names: readonly string[]): Promise<Map<string, Page>> {
     meeting = new Meeting(server);
     const tabs = await Promise.all(names.map(() => chromium.open()));
@@ -43,21 +43,21 @@ describe('tabs of one browser', () => {
     return new Map(opened);
   }
 
-  /** Everybody writes, and has what everybody has written. */
+  /** Writes in every tab and waits for convergence. */
   async function writeAll(what: string): Promise<void> {
     const pieceOf = (name: string) => `<${what}-${name}>`;
     await Promise.all(meeting.names.map((name) => meeting.write(name, pieceOf(name))));
     await meeting.share(meeting.names.map(pieceOf));
   }
 
-  /** Its tab will be gone. */
+  /** Stops tracking the leader and returns its tab. */
   async function loseLeader(tabs: ReadonlyMap<string, Page>): Promise<Page> {
     const name = await meeting.leader();
     meeting.lose(name);
     return tabs.get(name) as Page;
   }
 
-  /** One of those that are left has the only socket, and only they have cursors. */
+  /** Waits until a surviving tab has the only socket and only the survivors' cursors remain. */
   async function untilMoved(): Promise<void> {
     await until(() => server.open === 1 && server.guard.counts.leaders === 1);
     await until(() => String(server.names(meeting.room)) === String(meeting.names));
@@ -70,7 +70,7 @@ describe('tabs of one browser', () => {
     await crashed;
   }
 
-  it('B5, Y1, Y2, Y3: twelve tabs that are opened at once have one socket, one text and all cursors', async () => {
+  it('B5, Y1, Y2, Y3: twelve tabs opened together share one socket, the text and all cursors', async () => {
     const tabs = await open(...Array.from({ length: 12 }, (_, at) => `t${at}`));
     await writeAll('crowd');
     expect(meeting.admitted).toEqual([1]);
@@ -83,7 +83,7 @@ describe('tabs of one browser', () => {
     }
   });
 
-  it('Y1, Y2, Y3: closing the leader moves the socket, and loses neither edit nor cursor', async () => {
+  it('Y1, Y2, Y3: closing the leader moves the socket without losing edits or cursors', async () => {
     const leader = await loseLeader(await open('one', 'two', 'three'));
     await leader.evaluate(() => page.write('<last>'));
     await leader.close({ runBeforeUnload: true });
@@ -92,13 +92,13 @@ describe('tabs of one browser', () => {
     await untilMoved();
   });
 
-  it('B8, Y1, Y2, Y3: the leader’s crash moves the socket, and loses neither edit nor cursor', async () => {
+  it('B8, Y1, Y2, Y3: a leader crash moves the socket without losing edits or cursors', async () => {
     await crash(await loseLeader(await open('one', 'two', 'three')));
     await writeAll('after');
     await untilMoved();
   });
 
-  it('Y9, Y10: a leader that disconnects gives the socket away, and has everything when it is back', async () => {
+  it('Y9, Y10: a leader that disconnects hands over the socket and catches up on reconnect', async () => {
     const leader = await loseLeader(await open('one', 'two', 'three'));
     await leader.evaluate(() => page.disconnect());
     await leader.evaluate(() => page.write('<offline>'));
@@ -115,7 +115,7 @@ describe('tabs of one browser', () => {
     expect(server.open).toBe(1);
   });
 
-  it('Y6: a lone tab that is reloaded is connected again at once', async () => {
+  it('Y6: a lone tab reconnects immediately after a reload', async () => {
     const tab = (await open('one')).get('one') as Page;
     await writeAll('kept');
     await tab.reload();
@@ -123,11 +123,11 @@ describe('tabs of one browser', () => {
     const begun = Date.now();
     await meeting.enter('one', tab);
     await meeting.share(['<kept-one>']);
-    // Far from the 10 s for which the gate remembers one that did not say goodbye.
+    // Well below the 10 s for which the gate remembers a crashed leader.
     expect(Date.now() - begun).toBeLessThan(5_000);
   });
 
-  it('Y8: what is typed in the last task of a page’s life reaches the others', async () => {
+  it('Y8: an edit made while the page unloads reaches other tabs', async () => {
     const leader = await loseLeader(await open('one', 'two'));
     await leader.evaluate(() => {
       page.bye = '<bye>';
@@ -136,7 +136,7 @@ describe('tabs of one browser', () => {
     await meeting.share(['<bye>']);
   });
 
-  it('B2, Y1: a click on a download changes nothing', async () => {
+  it('B2, Y1: starting a download does not affect the connection', async () => {
     const tabs = await open('one', 'two');
     const leader = await meeting.leader();
     const logs = () =>
@@ -155,11 +155,11 @@ describe('tabs of one browser', () => {
     expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([0]);
   });
 
-  it('B4, Y1, Y2: a tab that is duplicated is a member of its own, and both write', async () => {
+  it('B4, Y1, Y2: a duplicated tab is a separate member, and both can edit', async () => {
     meeting = new Meeting(server);
     const tab = await chromium.open();
     await meeting.enter('one', tab, { isKeyed: true });
-    // An opened page gets a copy of the session storage, as a duplicated one does.
+    // A popup inherits a copy of sessionStorage, just like a duplicated tab.
     const opening = tab.waitForEvent('popup');
     await tab.evaluate(() => void window.open(location.href));
     const copy = await opening;
@@ -173,7 +173,7 @@ describe('tabs of one browser', () => {
     expect(meeting.admitted).toEqual([1]);
   });
 
-  it('B5, Y1, Y2: a worker opens the document as a page does, and has the socket when it leads', async () => {
+  it('B5, Y1, Y2: a worker can open the document and hold the socket as leader', async () => {
     const tab = (await open('tab')).get('tab') as Page;
     const host = await chromium.open();
     const starting = host.waitForEvent('worker');
@@ -191,7 +191,7 @@ describe('tabs of one browser', () => {
     expect(meeting.admitted).toEqual([1, 1]);
   });
 
-  it('E13, Y1, Y2: a page that never leads hangs, and its worker leads on with the socket', async () => {
+  it('E13, Y1, Y2: a worker keeps leadership and the socket while its non-candidate page hangs', async () => {
     meeting = new Meeting(server);
     const [host, tab] = [await chromium.open(), await chromium.open()];
     const starting = host.waitForEvent('worker');
@@ -209,7 +209,7 @@ describe('tabs of one browser', () => {
     expect(meeting.admitted).toEqual([1]);
   });
 
-  it('B9, Y1, Y2: in an insecure page, without locks, one tab has the socket', async () => {
+  it('B9, Y1, Y2: tabs share one socket in an insecure context without Web Locks', async () => {
     meeting = new Meeting(server);
     const tabs = new Map<string, Page>();
     for (const name of ['one', 'two']) {
@@ -225,7 +225,7 @@ describe('tabs of one browser', () => {
     expect(meeting.admitted).toEqual([1, 1]);
   });
 
-  it('B5, Y8: fifty joins and leaves leave nothing behind, neither in the pages nor at the server', async () => {
+  it('B5, Y8: fifty joins and leaves leak nothing in the pages or on the server', async () => {
     meeting = new Meeting(server);
     const tabs = [await chromium.open(), await chromium.open()];
     for (const tab of tabs) await tab.evaluate(() => page.countPlatform());
@@ -240,7 +240,7 @@ describe('tabs of one browser', () => {
     };
     const before = await counts();
     const during = await round('0');
-    // There is something to count of everything.
+    // Make sure that every counter measures something.
     for (const what of Object.keys(before[0] ?? {})) {
       expect(
         during.some((counted, at) => (counted[what] ?? 0) > (before[at]?.[what] ?? 0)),

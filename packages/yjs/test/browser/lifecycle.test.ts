@@ -12,7 +12,7 @@ import { AWAY, serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
 
-describe('tabs that browsers put to sleep', { timeout: 150_000 }, () => {
+describe('suspended tabs', { timeout: 150_000 }, () => {
   let server: RealServer;
   let browser: Chromium;
   let meeting: Meeting<Tab>;
@@ -33,7 +33,7 @@ describe('tabs that browsers put to sleep', { timeout: 150_000 }, () => {
     expect(browser.pageErrors.splice(0)).toEqual([]);
   });
 
-  /** Three tabs of one window; the first leads, hidden by the others, and all are in step. */
+  /** Opens three synced tabs in one window. The first is the leader and is hidden. */
   async function openThree(): Promise<readonly [one: Tab, two: Tab]> {
     meeting = new Meeting(server);
     const one = await enter('one');
@@ -54,37 +54,42 @@ describe('tabs that browsers put to sleep', { timeout: 150_000 }, () => {
     return tab;
   }
 
-  /** Of the others, who write at once, one leads, and has brought everything to the server. */
-  async function untilSucceeded(...pieces: readonly string[]): Promise<string> {
+  /** Writes in the remaining tabs, and waits for a new leader to upload the edits. */
+  async function untilFailover(...pieces: readonly string[]): Promise<string> {
     const others = ['two', 'three'];
     for (const name of others) await meeting.write(name, `<${name}>`);
-    const heir = await meeting.leader(others);
+    const successor = await meeting.leader(others);
     await meeting.share(['<one>', '<two>', '<three>', ...pieces], others);
-    const asLeader = await meeting.at(heir).page.evaluate(() => page.writeAsLeader());
+    const asLeader = await meeting.at(successor).page.evaluate(() => page.writeAsLeader());
     expect(asLeader).toMatch(/^admitted/);
-    return heir;
+    return successor;
   }
 
-  /** The former leader follows, its late words are refused, and only the new one has connected. */
+  /**
+   * Asserts that the old leader is a fenced follower, and that only its successor has connected.
+   */
   async function expectDeposed(
     one: Tab,
-    heir: string,
+    successor: string,
     ...pieces: readonly string[]
   ): Promise<void> {
     expect(await one.page.evaluate(() => page.writeAsLeader())).toBe('stale 1');
-    expect(await meeting.leader()).toBe(heir);
+    expect(await meeting.leader()).toBe(successor);
     await meeting.share(['<one>', '<two>', '<three>', ...pieces]);
-    await expectCalm('one', heir);
+    await expectCalm('one', successor);
     expect(await one.page.evaluate(() => page.log)).toContain('end 1 false');
   }
 
-  /** Edits go both ways for longer than a lost socket needs to come back, and none does. */
-  async function expectCalm(former: string, heir: string): Promise<void> {
-    const endMs = performance.now() + COMING_BACK_MS;
+  /**
+   * Edits in both directions for longer than the reconnect delay, and asserts that nothing
+   * reconnects.
+   */
+  async function expectCalm(former: string, successor: string): Promise<void> {
+    const endMs = performance.now() + RECONNECT_MS;
     for (let round = 0; performance.now() < endMs; round += 1) {
-      const pieces = [former, heir].map((name) => `<${name}-calm-${round}>`);
+      const pieces = [former, successor].map((name) => `<${name}-calm-${round}>`);
       await meeting.write(former, pieces[0] ?? '');
-      await meeting.write(heir, pieces[1] ?? '');
+      await meeting.write(successor, pieces[1] ?? '');
       await meeting.share(pieces);
     }
     expect(meeting.admitted).toEqual([1, 1]);
@@ -92,18 +97,18 @@ describe('tabs that browsers put to sleep', { timeout: 150_000 }, () => {
     expect(server.open).toBe(1);
   }
 
-  it('B2, B5, X2, Y1, Y2: a leader that is frozen is succeeded, and follows when it is thawed', async () => {
+  it('B2, B5, X2, Y1, Y2: a frozen leader is replaced and resumes as a follower', async () => {
     const [one] = await openThree();
     await meeting.write('one', '<one-last>');
     await one.freeze();
-    const heir = await untilSucceeded('<one-last>');
-    // By itself, in the event: not by the gate, nor by the browser.
+    const successor = await untilFailover('<one-last>');
+    // The tab closed its own socket in the freeze event.
     expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([NO_STATUS, 0]);
     await one.thaw();
-    await expectDeposed(one, heir, '<one-last>');
+    await expectDeposed(one, successor, '<one-last>');
   });
 
-  it('B2, B5, Y1, Y2: a tab that is opened while the only other one is frozen leads, and has its text', async () => {
+  it('B2, B5, Y1, Y2: a new tab takes over from a frozen lone leader and gets its text', async () => {
     meeting = new Meeting(server);
     const one = await enter('one');
     await meeting.leader();
@@ -120,37 +125,37 @@ describe('tabs that browsers put to sleep', { timeout: 150_000 }, () => {
     await meeting.share(['<one>', '<late>']);
   });
 
-  it('B7, X2, Y2, Y6: a leader that hangs is robbed, its socket closed for good, and its last word kept', async () => {
+  it('B7, X2, Y2, Y6: a hung leader is replaced and fenced, and its last edit survives', async () => {
     const [one] = await openThree();
     const hanging = one.page.evaluate(() => page.hang(15_000, '<one-last>'));
-    // Should something else fail first, that is what is to be told, not that the tab was closed.
+    // Keep a "tab closed" rejection from masking an earlier failure.
     hanging.catch(() => undefined);
-    const heir = await untilSucceeded();
+    const successor = await untilFailover();
     expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([CLOSE.fenced, 0]);
     expect(await hanging).toBe(false);
-    await expectDeposed(one, heir, '<one-last>');
+    await expectDeposed(one, successor, '<one-last>');
   });
 
-  it('B2, B5, Y1, Y2: tabs that go into the cache, with or without the socket, come back in step', async () => {
+  it('B2, B5, Y1, Y2: leaders and followers resync after returning from the back/forward cache', async () => {
     const [one] = await openThree();
     await one.page.goto(`http://127.0.0.1:${server.port}${AWAY}`);
-    const heir = await untilSucceeded();
+    const successor = await untilFailover();
     expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([NO_STATUS, 0]);
     await one.page.goBack();
     await eventually(() => one.page.evaluate(() => page.restored), 1, 'comes out of the cache');
-    await expectDeposed(one, heir);
-    // Now it has no socket.
+    await expectDeposed(one, successor);
+    // Repeat as a follower.
     await one.page.goto(`http://127.0.0.1:${server.port}${AWAY}`);
-    await meeting.write(heir, '<heir-alone>');
+    await meeting.write(successor, '<successor-alone>');
     await one.page.goBack();
     await eventually(() => one.page.evaluate(() => page.restored), 2, 'comes out of the cache');
-    await meeting.share(['<heir-alone>']);
-    expect(await meeting.leader()).toBe(heir);
+    await meeting.share(['<successor-alone>']);
+    expect(await meeting.leader()).toBe(successor);
     expect(meeting.visits).toHaveLength(2);
   });
 });
 
-describe('hidden tabs whose timers come once a minute', { timeout: 150_000 }, () => {
+describe('hidden tabs throttled to one timer per minute', { timeout: 150_000 }, () => {
   let server: RealServer;
   let browser: Chromium;
   let meeting: Meeting<Tab>;
@@ -166,7 +171,7 @@ describe('hidden tabs whose timers come once a minute', { timeout: 150_000 }, ()
     await server?.close();
   });
 
-  it('B3, Y1, Y2: what is written in one is everywhere at once, and is so when the leader is killed', async () => {
+  it('B3, Y1, Y2: edits propagate promptly, even after the leader is killed', async () => {
     let cover: Tab | undefined;
     for (const name of ['one', 'two', 'three']) {
       cover = await browser.open(`http://127.0.0.1:${server.port}`, cover);
@@ -178,7 +183,7 @@ describe('hidden tabs whose timers come once a minute', { timeout: 150_000 }, ()
     await cover?.hide();
     expect(await meeting.leader()).toBe('one');
     expect(meeting.visits).toHaveLength(1);
-    // The leader has a socket, and therefore a timer a second.
+    // The leader's open socket exempts it from intensive throttling.
     for (const name of ['two', 'three']) await meeting.at(name).untilThrottled();
     for (const name of meeting.names) await writeInTime(name, `<${name}>`);
     await meeting.lose('one').kill();
@@ -197,9 +202,9 @@ describe('hidden tabs whose timers come once a minute', { timeout: 150_000 }, ()
   }
 });
 
-/** y-websocket tries again after 100 ms, doubled with each failure. */
-const COMING_BACK_MS = 1_000;
-/** Far from a minute. Tens of milliseconds are usual, on a machine that has time. */
+/** Long enough for the first few reconnect attempts. */
+const RECONNECT_MS = 1_000;
+/** Far below the one-minute throttle. An idle machine needs tens of milliseconds. */
 const AT_SERVER_MS = 2_000;
-/** Everybody's knowing that the server has it included: a timer of a hidden page takes a second. */
+/** Includes confirmation, which waits for a hidden page's one-second timers. */
 const EVERYWHERE_MS = 5_000;

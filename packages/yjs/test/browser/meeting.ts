@@ -5,7 +5,7 @@ import type { Entry, TestPage } from './app/main.ts';
 
 declare const page: TestPage;
 
-/** Where the document is open: a tab, of whatever driver, or a worker. */
+/** A tab or worker that has the document open. */
 export interface Editor {
   evaluate<Given, Result>(
     run: (given: Given) => Result | Promise<Result>,
@@ -13,9 +13,9 @@ export interface Editor {
   ): Promise<Result>;
 }
 
-/** Those that have one document open, by their names. */
+/** The editors of one document, by name. */
 export class Meeting<Place extends Editor> {
-  /** Another for each meeting: what the server remembers of the last one is none of its business. */
+  /** Unique, so that server state cannot leak between tests. */
   readonly room = `room-${++meetings}`;
   readonly editors = new Map<string, Place>();
   readonly #server: RealServer;
@@ -30,7 +30,7 @@ export class Meeting<Place extends Editor> {
     this.editors.set(name, place);
   }
 
-  /** Whoever it is that cannot be asked any more. */
+  /** Stops tracking an editor that can no longer respond. */
   lose(name: string): Place {
     const place = this.at(name);
     this.editors.delete(name);
@@ -47,7 +47,7 @@ export class Meeting<Place extends Editor> {
     await this.at(name).evaluate((piece: string) => page.write(piece), text);
   }
 
-  /** Until each of `names` has each of `pieces` once, and knows that the server has them. */
+  /** Waits until each editor has each piece exactly once, confirmed by the server. */
   async share(pieces: readonly string[], names = this.names): Promise<void> {
     const countHere = (expected: readonly string[]) => {
       const counts = expected.map((piece) => page.text.split(piece).length - 1);
@@ -60,7 +60,7 @@ export class Meeting<Place extends Editor> {
     for (const piece of pieces) expect(this.text.split(piece)).toHaveLength(2);
   }
 
-  /** Until one of `names` leads and all others of them follow it; gives its name. */
+  /** Waits until the editors agree on a leader among them, and returns its name. */
   async leader(names = this.names): Promise<string> {
     const look = () => ({ isLeader: page.isLeader, led: `${page.leader} ${page.epoch}` });
     let leading: string[] = [];
@@ -77,7 +77,7 @@ export class Meeting<Place extends Editor> {
     return [...this.editors.keys()].sort();
   }
 
-  /** The text at the server. */
+  /** The server's copy of the text. */
   get text(): string {
     return this.#server.text(this.room);
   }
@@ -87,18 +87,18 @@ export class Meeting<Place extends Editor> {
   }
 
   /**
-   * How many leaders the server listened to each time that it had let one in. Epochs rise, and some are
-   * left out: of a tab that was next in line when another one took the lead.
+   * The number of active leader connections after each admission. Epochs increase, but may skip a
+   * value reserved by a successor that never took over.
    */
   get admitted(): number[] {
     const admitted = this.visits.filter(({ isAdmitted }) => isAdmitted);
     const epochs = admitted.map(({ epoch }) => epoch);
     expect(epochs).toEqual([...new Set(epochs)].sort((one, other) => one - other));
-    return admitted.map(({ company }) => company);
+    return admitted.map(({ activeConnections }) => activeConnections);
   }
 }
 
-/** Asks from outside, as a hidden page has no timers for it, until `view` gives what is expected. */
+/** Polls `view` from the test process, because a hidden page's timers are throttled. */
 export async function eventually<Value>(
   view: () => Promise<Value>,
   expected: Value,
@@ -115,6 +115,6 @@ export async function eventually<Value>(
 }
 
 let meetings = 0;
-/** Guards against hanging; a busy machine is slow at times. */
+/** Generous, because it only guards against hangs. */
 const WITHIN_MS = 40_000;
 const POLL_MS = 20;

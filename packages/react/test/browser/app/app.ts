@@ -1,10 +1,10 @@
 import { useLeader, useNode, useService, useSharedState } from '@doyen/react';
 import { createElement, Fragment, type ReactElement, StrictMode, useState } from 'react';
 
-/** The part of the address after `#`, if there is one. */
+/** Tests choose the cluster through the URL fragment. */
 const cluster = decodeURIComponent(globalThis.location?.hash.slice(1) ?? '') || 'react';
 
-/** Counts clicks for all tabs: the leader's page has the number. */
+/** A click counter that the leader keeps for all tabs. */
 function Counter(): ReactElement {
   const node = useNode(cluster);
   const leader = useLeader(node);
@@ -20,7 +20,7 @@ function Counter(): ReactElement {
   );
 }
 
-/** Two components that share a node, and a way to take both away. */
+/** Two components that share a node and can be unmounted together. */
 export function App(): ReactElement {
   const [isShown, setShown] = useState(true);
   return createElement(

@@ -5,13 +5,12 @@ import { countPlatform } from '../../../../../test-support/in-page/baseline.ts';
 import { writeGuarded } from '../../../../../test-support/in-page/guarded-write.ts';
 import { type DoyenProvider, doyenProvider } from '../../../src/index.ts';
 
-/** Who opens which document. */
+/** Options for opening a document. */
 export interface Entry {
   readonly name: string;
   readonly room: string;
-  /** The node is called by the key of its tab, not by `name`. */
+  /** Uses the tab key instead of `name` as the node ID. */
   readonly isKeyed?: boolean;
-  /** `false`: never leads. */
   readonly candidate?: boolean;
 }
 
@@ -20,24 +19,24 @@ interface Opened {
   readonly provider: DoyenProvider;
 }
 
-/** What a test does in a page, or in a worker: opens the document, and looks at it. */
+/** The test driver that runs inside a page or worker. */
 class TestPage {
   readonly doc = new Y.Doc();
   readonly faults: string[] = [];
-  /** Who has led since it has entered, and when terms of its own have ended. */
+  /** Records leader changes and the end of each local term. */
   readonly log: string[] = [];
-  /** How often it has come back from the cache. */
+  /** The number of restores from the back/forward cache. */
   restored = 0;
   #opened: Opened | null = null;
   #token: FencingToken | null = null;
 
-  /** What to write when the page goes away. */
+  /** Text to insert on `pagehide`. */
   bye = '';
 
   readonly countPlatform = countPlatform;
 
   constructor() {
-    // Before the node has its say, and leaves.
+    // Registered first, so that it runs before the node leaves.
     addEventListener('pagehide', () => this.bye && this.write(this.bye));
     addEventListener('pageshow', ({ persisted }) => {
       if (persisted) this.restored += 1;
@@ -69,7 +68,7 @@ class TestPage {
     this.#opened?.provider.disconnect();
   }
 
-  /** Has the page woken by a worker, as hidden pages are. */
+  /** Switches to worker timers, as a hidden page does. */
   useWorker(): void {
     Object.defineProperty(document, 'visibilityState', { value: 'hidden', configurable: true });
     document.dispatchEvent(new Event('visibilitychange', { bubbles: true }));
@@ -80,15 +79,12 @@ class TestPage {
     this.doc.getText('text').insert(0, text);
   }
 
-  /** What its work of the latest term here does to something that only the leader may write. */
+  /** Attempts a fenced write with this page's latest term, and returns the outcome. */
   async writeAsLeader(): Promise<string> {
     return this.#token ? writeGuarded(this.#token) : 'no token';
   }
 
-  /**
-   * Lets nothing else run for so long, then writes, as if nothing had been; gives whether it leads,
-   * in the same task.
-   */
+  /** Blocks the event loop, then writes and returns whether it is the leader, all in one task. */
   hang(ms: number, text: string): boolean {
     const endMs = performance.now() + ms;
     while (performance.now() < endMs);
@@ -104,7 +100,6 @@ class TestPage {
     return this.#opened?.node.leadership.isSelf ?? false;
   }
 
-  /** Of the node. */
   get id(): string {
     return this.#opened?.node.id ?? '';
   }
