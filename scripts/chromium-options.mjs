@@ -3,8 +3,9 @@ import path from 'node:path';
 import { chromium } from 'playwright-core';
 
 /**
- * Chromium obeys only the last such flag, so this one also names what Playwright turns off. Where the last two are
- * on, each window loads two pages for its address bar, which cost as much as a tab; so does a spare renderer.
+ * Chromium honors only the last `--disable-features` flag, so this list repeats what Playwright
+ * disables. The spare renderer and the omnibox popups are disabled because they cost as much CPU as
+ * a tab.
  */
 const DISABLED_FEATURES = [
   'AvoidUnnecessaryBeforeUnloadCheckSync',
@@ -20,7 +21,7 @@ const DISABLED_FEATURES = [
 ];
 
 const FLAGS = [
-  // Chromium does not start for root without this one.
+  // Chromium's sandbox does not work as root.
   ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
   '--disable-background-networking',
   '--disable-component-update',
@@ -32,9 +33,10 @@ const FLAGS = [
 ];
 
 /**
- * How tests and benchmarks start Chromium: the one that `npm test` has found, else Debian's or Playwright's.
+ * Returns launch options for the Chromium that `npm test` found, falling back to Debian's or
+ * Playwright's.
  *
- * @param {string[]} flags more of them
+ * @param {string[]} flags Additional command-line flags.
  */
 export function chromiumOptions(...flags) {
   const places = [process.env['DOYEN_CHROMIUM'], '/usr/bin/chromium'];
@@ -43,10 +45,9 @@ export function chromiumOptions(...flags) {
 }
 
 /**
- * For pages that need no window: a tab takes half the processor time in the headless shell, if one is installed beside
- * Chromium.
+ * Like `chromiumOptions()`, but prefers the headless shell, which uses half the CPU time per tab.
  *
- * @param {string[]} flags more of them
+ * @param {string[]} flags Additional command-line flags.
  */
 export function headlessOptions(...flags) {
   const options = chromiumOptions(...flags);

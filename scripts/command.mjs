@@ -2,19 +2,19 @@ import { spawn } from 'node:child_process';
 
 const running = new Set();
 
-/** Far longer than it takes to read what is in a pipe. */
-const LAST_WORDS_MS = 1_000;
+/** How long to keep reading a program's output after it exits. */
+const DRAIN_MS = 1_000;
 
 /**
- * Runs a program in a process group of its own, with no input, and waits for it.
+ * Runs a program in its own process group, without stdin, and waits for it to exit.
  *
- * The whole group is killed at `limitMs`, so that a hanging browser of a hanging test goes too.
- * Never throws: a program that cannot be started ends with code 127.
+ * The whole group is killed after `limitMs`, including any browser that a hung test started.
+ * Never throws: a program that cannot be started yields exit code 127.
  *
  * @param {string} file
  * @param {string[]} args
  * @param {{ limitMs: number, cwd?: string, env?: Record<string, string | undefined>, quiet?: boolean, shell?: boolean }} options
- * @returns {Promise<{ code: number, output: string, timedOut: boolean }>} `output` only when `quiet`.
+ * @returns {Promise<{ code: number, output: string, timedOut: boolean }>} `output` is captured only if `quiet`.
  */
 export function command(file, args, { limitMs, cwd, env, quiet = false, shell = false }) {
   const child = spawn(file, args, {
@@ -48,15 +48,15 @@ export function command(file, args, { limitMs, cwd, env, quiet = false, shell = 
     });
     child.once('exit', (code, signal) => {
       const finish = () => end(code ?? (signal ? 128 : 1));
-      // What it printed last may still be on its way.
+      // Output may still be buffered in the pipes.
       child.once('close', finish);
-      // But a grandchild left behind may hold the pipes open for ever.
-      setTimeout(finish, LAST_WORDS_MS).unref();
+      // An orphaned grandchild could keep the pipes open forever.
+      setTimeout(finish, DRAIN_MS).unref();
     });
   });
 }
 
-/** Kills what is left of a child's group; nothing when the whole group has ended already. */
+/** Kills any processes that remain in a child's process group. */
 function killGroup(child) {
   if (child.pid === undefined) return;
   if (process.platform === 'win32') {
@@ -66,12 +66,14 @@ function killGroup(child) {
   try {
     process.kill(-child.pid, 'SIGKILL');
   } catch (error) {
-    // ESRCH: every process of the group is gone, which is the usual end.
+    // ESRCH means that the whole group has already exited.
     if (error.code !== 'ESRCH') throw error;
   }
 }
 
-/** Ends every running program when this one is told to end. Returns how to undo that. */
+/**
+ * Kills all running commands on a termination signal. Returns a function that removes the handlers.
+ */
 export function forwardSignals() {
   const codes = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
   const end = (signal) => {

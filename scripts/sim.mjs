@@ -8,9 +8,9 @@ const USAGE = `Runs a cluster with random faults in virtual time, and prints wha
 
   npm run sim -- --seed 7 [--nodes 5] [--seconds 120] [--quorum | --tabs] [--without crash]… [--messages]
 
-Once the faults are over, the nodes must agree within 30 s, or --within other seconds.
---shrink [--out FILE] narrows a failing seed down, and writes what is left as a scenario, by
-default among the scenarios that the tests replay.
+After the last fault, the nodes must converge within 30 s (change this with --within SECONDS).
+--shrink [--out FILE] minimizes a failing run and saves it as a scenario, by default in
+packages/core/scenarios, where the tests replay it.
 `;
 const BUILD_LIMIT_MS = 120_000;
 
@@ -94,7 +94,7 @@ function args(options) {
   }
 }
 
-/** A whole number given on the command line. */
+/** Parses an integer option. */
 function number(name, min) {
   const value = Number(values[name]);
   if (Number.isSafeInteger(value) && value >= min) return value;

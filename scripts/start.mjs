@@ -1,5 +1,5 @@
-// `npm start`: from a fresh clone to a page that can be opened, with nothing but Node and npm.
-// `npm start -- --dev` serves the sources, and follows changes to them.
+// `npm start` installs dependencies, builds the demo and serves it. With `-- --dev`, it serves the
+// sources and reloads on changes.
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { command, forwardSignals } from './command.mjs';
@@ -19,7 +19,7 @@ async function main() {
   await serve({ dev });
 }
 
-/** The servers run compiled in any case; the page only when it is not served as source. */
+/** The servers always need a build. The page needs one only outside dev mode. */
 async function build({ dev }) {
   console.log('Building…');
   const names = ['webrtc', 'signaling', 'yjs'].map((name) => `packages/${name}`);
@@ -37,7 +37,7 @@ async function run(packageName, binName, args) {
 }
 
 async function serve({ dev }) {
-  // Known only now: what it imports may not have been installed before.
+  // Imported lazily, because its dependencies may have just been installed.
   const file = path.join(root, 'demo/server.mjs');
   const { startDemo } = await import(pathToFileURL(file).href);
   const demo = await startDemo({ port: Number(process.env.PORT || PORT), dev });
@@ -45,13 +45,13 @@ async function serve({ dev }) {
   console.log(`\nDoyen\n`);
   for (const url of demo.local) console.log(`  this machine    ${url}`);
   for (const url of demo.network) console.log(`  your network    ${url}`);
-  console.log('\nOpen three tabs of it, here or on other devices: they elect a leader.');
-  console.log('Close the one that leads. Two more pages show a text and a database for all tabs.');
+  console.log('\nOpen it in three tabs, on this or other devices, to see them elect a leader.');
+  console.log('Close the leader to see a failover. Other pages show a shared editor and database.');
   console.log('Ctrl-C stops the server.\n');
 }
 
 function stopOnSignal(demo) {
-  // Being told to stop is the regular end, whoever else listens to the signal.
+  // A signal is the normal way to stop, even if another handler exits first.
   process.exitCode = 0;
   for (const signal of ['SIGINT', 'SIGTERM']) {
     process.once(signal, async () => {

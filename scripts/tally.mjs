@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 
-/** What a step of the test run came to. */
+/** The results of one or more test suites. */
 export class Tally {
   passed = 0;
-  /** Names of what failed. @type {string[]} */
+  /** @type {string[]} */
   failed = [];
-  /** Names of what was skipped. @type {string[]} */
+  /** @type {string[]} */
   skipped = [];
 
   get isEmpty() {
@@ -23,7 +23,7 @@ export class Tally {
   }
 }
 
-/** The last line of a test run, for people and for scripts. */
+/** Formats the last line of a test run, which `.ci/run` parses. */
 export function summaryLine({ passed, failed, skipped }) {
   const skips = skipped.length > 0 ? `, ${skipped.length} skipped` : '';
   return `${passed} passed, ${failed.length} failed${skips}`;
@@ -37,7 +37,7 @@ export function vitestTally(file) {
       else if (verdict === 'failed') tally.fail(fullName);
       else tally.skipped.push(fullName);
     }
-    // A file that fails to load has no tests that could fail.
+    // A file that fails to load reports no failed tests.
     if (status === 'failed' && !assertionResults.some((test) => test.status === 'failed')) {
       tally.fail(`${name}: ${message.split('\n')[0]}`);
     }
@@ -53,7 +53,7 @@ export function playwrightTally(file) {
     for (const { title, tests } of suite.specs ?? []) {
       const name = [...above, title].join(' › ');
       for (const { status } of tests) {
-        // 'flaky' passed only when tried again: that is a failure here.
+        // A flaky test, which passed only on retry, counts as a failure.
         if (status === 'expected') tally.passed += 1;
         else if (status === 'skipped') tally.skipped.push(name);
         else tally.fail(`${name} (${status})`);
@@ -65,7 +65,7 @@ export function playwrightTally(file) {
   return tally;
 }
 
-/** A step that was killed has written no report; its exit tells. */
+/** A suite that was killed leaves no report. Its exit code records the failure. */
 function read(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));

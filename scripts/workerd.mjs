@@ -1,4 +1,4 @@
-// Runs workers on this machine, on the runtime that Cloudflare has made of its own.
+// Runs Cloudflare Workers locally on workerd.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import path from 'node:path';
 import { root } from './workspace.mjs';
 
 /**
- * Builds a worker and serves it. What its Durable Objects store stays in `folder`, for the next start.
+ * Builds a worker and serves it. Durable Object storage persists in `folder` across restarts.
  *
  * @param {object} options
  * @param {string} options.folder
@@ -36,17 +36,17 @@ export async function startWorkerd({
   const exited = once(child, 'exit');
   const [line] = await Promise.race([
     once(child.stdout, 'data'),
-    exited.then(([code]) => Promise.reject(new Error(`workerd ended with code ${code}`))),
+    exited.then(([code]) => Promise.reject(new Error(`workerd exited with code ${code}`))),
   ]);
-  // The runtime tells its port in the first line; all others are the worker's.
+  // The first line reports the port. The remaining output is the worker's.
   child.stdout.on('data', (text) => print(String(text)));
   return {
     port: Number(JSON.parse(String(line).split('\n')[0] ?? '').port),
-    /** Ends the runtime without a word, as when Cloudflare moves an object to another machine. */
+    /** Kills the runtime without warning, as when Cloudflare relocates a Durable Object. */
     async kill() {
-      // The command starts another process, which would live on.
-      const isOver = child.exitCode !== null || child.signalCode !== null;
-      if (child.pid !== undefined && !isOver) process.kill(-child.pid, 'SIGKILL');
+      // Kill the whole group, because the launcher's child process would otherwise survive.
+      const hasExited = child.exitCode !== null || child.signalCode !== null;
+      if (child.pid !== undefined && !hasExited) process.kill(-child.pid, 'SIGKILL');
       await exited;
     },
   };
@@ -57,7 +57,7 @@ export async function startWorkerd({
  * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} source
  */
 async function bundle(folder, source) {
-  // An example installs the packages first, so this one is looked for only now.
+  // Imported lazily, because examples load this module before installing dependencies.
   const { build } = await import('esbuild');
   await build({
     ...source,

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command } from './command.mjs';
 
-/** The repository's folder. Everything here uses Node's built-ins only: it runs before install. */
+/** The repository root. This module runs before installation, so it may use only Node built-ins. */
 export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
 const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
@@ -12,14 +12,14 @@ const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'
 /** Cold installs took 15 s; the limit leaves room for a slow network. */
 const INSTALL_LIMIT_MS = 300_000;
 
-/** Says what is wrong with this Node, or nothing. */
+/** Returns an error message if this version of Node is too old. */
 export function nodeProblem() {
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major > 20 || (major === 20 && minor >= 19)) return undefined;
-  return `Node 20.19 or newer is needed (Vite asks for it); this is ${process.version}.`;
+  return `Node 20.19 or newer is required, but this is ${process.version}.`;
 }
 
-/** Runs the pnpm that package.json pins, through npx: nobody has to have it installed. */
+/** Runs the pinned version of pnpm through npx, so that no global installation is needed. */
 export function pnpm(args, options) {
   return command('npx', ['-y', manifest.packageManager, ...args], {
     cwd: root,
@@ -31,7 +31,7 @@ export function pnpm(args, options) {
 
 let installation;
 
-/** Installs the locked dependencies once, unless exactly those are installed. */
+/** Installs dependencies unless they already match the lockfile. Returns whether it succeeded. */
 export async function install() {
   installation ??= isInstalled()
     ? { code: 0 }
@@ -46,7 +46,7 @@ export function isInstalled() {
   return readFileSync(installed).equals(readFileSync(path.join(root, 'pnpm-lock.yaml')));
 }
 
-/** The script of a development tool, to be run by this Node: no shell, the same on every system. */
+/** Returns the path of a tool's script, so that Node can run it portably without a shell. */
 export function tool(packageName, binName) {
   const require = createRequire(path.join(root, 'package.json'));
   let folder = path.join(root, 'node_modules', packageName);

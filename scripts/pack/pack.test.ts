@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { command } from '../command.mjs';
 import { pnpm, root, tool } from '../workspace.mjs';
 
-// What users get: the packed packages, installed into blank projects by npm.
+// Tests the published artifacts by packing them and installing the tarballs into a blank project.
 
 const PACKAGES = ['core', 'signaling', 'webrtc', 'yjs', 'react'];
 const LIMIT_MS = 100_000;
@@ -29,7 +29,7 @@ beforeAll(async () => {
   );
   const packed = path.join(scratch, 'packed');
   const pack = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destination', packed];
-  // They are built already, so they need not run `prepack`.
+  // Skip `prepack`, because the packages were just built.
   await succeed(pnpm([...pack, '--config.ignore-scripts=true'], quiet(root)));
   for (const file of readdirSync(packed)) {
     const [, name = ''] = /^doyen-([a-z]+)-/.exec(file) ?? [];
@@ -41,16 +41,16 @@ beforeAll(async () => {
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 describe.each(PACKAGES)('the packed %s', (name) => {
-  test('is clean for publint', async () => {
+  test("passes publint", async () => {
     await succeed(run(tool('publint', 'publint'), [tarball(name), '--strict'], root));
   });
 
-  test('has types that resolve for every importer of ES modules', async () => {
+  test("has types that resolve in every ESM resolution mode", async () => {
     const attw = tool('@arethetypeswrong/cli', 'attw');
     await succeed(run(attw, [tarball(name), '--profile', 'esm-only', '--no-emoji'], root));
   });
 
-  test('holds its licence, a README and no tests', async () => {
+  test("contains a license and a README, but no tests", async () => {
     const listing = await succeed(command('tar', ['-tzf', tarball(name)], quiet(root)));
     const files = listing.split('\n');
     expect(files).toEqual(expect.arrayContaining(['package/LICENSE', 'package/README.md']));
@@ -80,19 +80,19 @@ describe('a blank project', () => {
     writeFileSync(path.join(folder, 'entries.ts'), imports.join('\n'));
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--noEmit'];
     const lib = ['--lib', 'es2023,dom,dom.iterable', '--types', 'node'];
-    // All but TypeScript's own, which take longest.
+    // Skip only TypeScript's own libraries, which are the slowest to check.
     const checked = ['--skipLibCheck', 'false', '--skipDefaultLibCheck'];
     const all = [...options, ...lib, ...checked, 'entries.ts'];
     await succeed(run(tool('typescript', 'tsc'), all, folder));
   });
 
-  test('imports every entry point without a DOM, and ends by itself', async () => {
+  test("imports every entry point without a DOM and exits on its own", async () => {
     const script = `for (const entry of ${JSON.stringify(entryPoints())}) await import(entry);`;
     writeFileSync(path.join(folder, 'imports.mjs'), script);
     await succeed(run('imports.mjs', [], folder));
   });
 
-  test('starts the signaling server by its command', async () => {
+  test("starts the signaling server from its CLI", async () => {
     const bin = path.join(folder, 'node_modules/.bin/doyen-signaling');
     expect(existsSync(bin)).toBe(true);
     writeFileSync(path.join(folder, 'server.mjs'), serverProbe(bin));
@@ -123,7 +123,7 @@ const node = await join({ cluster: 'blank', transport });
 document.title = doyenProvider(new Doc(), { node, room: 'blank' }).status;
 `;
 
-/** Starts the command on a free port, says hello like a client, and ends it. */
+/** Returns a script that starts the CLI on a free port, connects to it, and stops it. */
 function serverProbe(bin: string): string {
   return `import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
@@ -150,9 +150,9 @@ async function installAll(): Promise<void> {
   mkdirSync(folder);
   const manifest = { name: 'blank', private: true, type: 'module' };
   writeFileSync(path.join(folder, 'package.json'), JSON.stringify(manifest));
-  // All at once: each finds the others, which no registry has.
+  // Install them together so that they resolve each other instead of using the registry.
   const args = ['install', '--no-audit', '--no-fund', ...PACKAGES.map(tarball)];
-  // The server's types name Node's.
+  // The server's declarations refer to Node's types.
   args.push('@types/node@20');
   await succeed(command('npm', args, quiet(folder)));
 }

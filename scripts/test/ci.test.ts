@@ -8,7 +8,7 @@ import { root } from './source.ts';
 const folder = mkdtempSync(path.join(tmpdir(), 'doyen-ci-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs `.ci/run` with an npm that prints `lines` and ends with `code`. */
+/** Runs `.ci/run` with a stub npm that prints `lines` and exits with `code`. */
 async function ciRun(lines: readonly string[], code: number) {
   const stub = `#!/bin/sh\nprintf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')}\nexit ${code}\n`;
   writeFileSync(path.join(folder, 'npm'), stub);
@@ -23,14 +23,14 @@ async function ciRun(lines: readonly string[], code: number) {
 }
 
 describe.runIf(process.platform === 'linux')('.ci/run', () => {
-  test('ends with the count of a run that passed', async () => {
+  test("ends with the totals of a passing run", async () => {
     expect(await ciRun(['…', '12 passed, 0 failed'], 0)).toEqual({
       code: 0,
       last: '12 passed, 0 failed',
     });
   });
 
-  test('fails on a skip, and counts it', async () => {
+  test("counts skipped tests as failures", async () => {
     expect(await ciRun(['skipped: x', '12 passed, 0 failed, 2 skipped'], 0)).toEqual({
       code: 1,
       last: '12 passed, 2 failed',
@@ -44,7 +44,7 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     });
   });
 
-  test('fails when the run ended before it could count', async () => {
+  test("fails when the run exits without printing totals", async () => {
     expect(await ciRun(['Killed'], 137)).toEqual({ code: 1, last: '0 passed, 1 failed' });
   });
 

@@ -2,12 +2,12 @@ import ts from 'typescript-6';
 import { expect, test } from 'vitest';
 import { files, isProduct, parse, read, visit } from './source.ts';
 
-// docs/reference/LIMITS.md names every bound by its constant or option.
+// docs/reference/LIMITS.md must list every limit by its constant or option name.
 
 const sources = files.filter((file) => /^packages\/[^/]+\/src\//.test(file) && isProduct(file));
 const document = read('docs/reference/LIMITS.md');
 
-/** Constants and options whose names say that they are a bound. */
+/** Constants and options that are named like limits. */
 const bounds = new Set<string>();
 const names = new Set<string>();
 for (const file of sources) {
@@ -20,12 +20,12 @@ for (const file of sources) {
   });
 }
 
-test('every bound in the code is documented', () => {
+test("every limit in the code is documented", () => {
   expect(bounds.size).toBeGreaterThan(0);
   expect([...bounds].filter((name) => !document.includes(`\`${name}\``))).toEqual([]);
 });
 
-test('every documented bound is in the code', () => {
+test("every documented limit exists in the code", () => {
   const documented = [
     ...document.matchAll(
       /`([A-Z0-9_]*MAX(?:_[A-Z]+)*|[a-z]+[A-Za-z]+(?:Max|Ms|PerSec|PerMin|Burst))`/g,

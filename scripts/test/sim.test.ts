@@ -7,7 +7,7 @@ import { runSchedule } from '../../test-support/fault-schedules/schedule-run.ts'
 import { command } from '../command.mjs';
 import { root } from '../workspace.mjs';
 
-// No bound at all for the agreement of a cluster: the failure that makes all the rest show.
+// Allowing no time to converge forces a failure.
 
 const FAILING = { nodes: 3, forMs: 30_000, withinMs: 0 };
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-test('a failing seed is narrowed down to a scenario that fails in the same way, until it is mended', async () => {
+test("shrinks a failing seed to a scenario that reproduces the failure until it is fixed", async () => {
   const seed = await failingSeed();
   const file = path.join(folder, 'found.txt');
   const ended = await sim('--seed', `${seed}`, '--within', '0', '--shrink', '--out', file);
@@ -31,12 +31,12 @@ test('a failing seed is narrowed down to a scenario that fails in the same way, 
   const whole = await runSchedule({ ...FAILING, seed });
   expect(found.split('\n').length).toBeLessThan(whole.script.length);
   await expect(playScenario(found)).rejects.toThrow('not met within 0 ms');
-  const mended = await playScenario(found.replace('settle within=0', 'settle'));
-  expect(mended).toMatch(/\n----\n[\s\S]*\bn\d joined, leader n\d/);
-  expect(await playScenario(mended)).toBe(mended);
+  const fixed = await playScenario(found.replace('settle within=0', 'settle'));
+  expect(fixed).toMatch(/\n----\n[\s\S]*\bn\d joined, leader n\d/);
+  expect(await playScenario(fixed)).toBe(fixed);
 });
 
-test('a seed with which all is well writes nothing', async () => {
+test("writes no scenario for a passing seed", async () => {
   const file = path.join(folder, 'none.txt');
   const ended = await sim('--seed', '1', '--shrink', '--out', file);
   expect(ended.code).toBe(0);
@@ -47,7 +47,7 @@ test.each([
   [['--within', 'soon'], '--within must be a whole number from 0, got soon'],
   [['--without', 'rain'], /--without must be one of add, .*, transfer, got rain/],
   [['--sed', '7'], "Unknown option '--sed'"],
-])('what cannot be meant is refused, and what can be said is shown: %j', async (args, reason) => {
+])("rejects invalid arguments and prints the usage: %j", async (args, reason) => {
   const ended = await sim(...args);
   expect(ended.code).toBe(2);
   expect(ended.output).toMatch(reason);

@@ -1,14 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-// Later versions read no file without a project around it.
+// TypeScript 7 cannot parse a file outside a project.
 import ts from 'typescript-6';
 
 export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 
 const MADE_BY_TOOLS = new Set(['node_modules', 'dist', 'test-results', 'playwright-report']);
 
-/** Every file that people write, as paths from the root; not `git ls-files`: a zip has no git. */
+/**
+ * All source files, relative to the root. Avoids `git ls-files` so that it works in a downloaded
+ * archive.
+ */
 export const files: readonly string[] = readdirSync(root, { withFileTypes: true })
   .flatMap((entry) => walk('', entry))
   .sort();
@@ -33,7 +36,7 @@ export function isTest(file: string): boolean {
   return /\.(test|spec)\.ts$/.test(file);
 }
 
-/** Shipped or run code, as against tests of it. */
+/** Whether the file is non-test code. */
 export function isProduct(file: string): boolean {
   return isCode(file) && !isTest(file) && !/(^|\/)(test|e2e)\//.test(file);
 }
@@ -53,7 +56,7 @@ export function visit(node: ts.Node, visitor: (node: ts.Node) => void): void {
   node.forEachChild((child) => visit(child, visitor));
 }
 
-/** `file:line`, as editors link it. */
+/** Formats a node's location as `file:line`. */
 export function place(node: ts.Node): string {
   const source = node.getSourceFile();
   const { line } = source.getLineAndCharacterOfPosition(node.getStart());

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { read } from './source.ts';
 import { citedRules, titles } from './title.ts';
 
-// The documents and the tests hold each other to their word.
+// Checks that the documentation and the tests refer to each other correctly.
 
 const NOT_BUILT = '## Not built yet';
 
@@ -22,13 +22,13 @@ describe('docs/internals/SPEC.md', () => {
     expect(read('docs/internals/SPEC.md').split('\n')).toContain(NOT_BUILT);
   });
 
-  test('defines each rule once among what is built', () => {
+  test("defines each implemented rule once", () => {
     const { built } = specification();
     expect(built.filter((id, at) => built.indexOf(id) !== at)).toEqual([]);
     expect(built.length).toBeGreaterThan(0);
   });
 
-  test('has a test for every rule that is built', () => {
+  test("has a test for every implemented rule", () => {
     const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));
     expect(specification().built.filter((id) => !tested.has(id))).toEqual([]);
   });
@@ -44,7 +44,7 @@ describe('docs/internals/SPEC.md', () => {
 });
 
 describe('SECURITY.md', () => {
-  test('names, for each thing that somebody cannot do, rules that have tests', () => {
+  test("backs each security guarantee with tested rules", () => {
     const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));
     const claims = rowsOf('SECURITY.md')
       .filter(([who]) => who?.startsWith('**'))
@@ -60,7 +60,7 @@ describe('SECURITY.md', () => {
 });
 
 describe('docs/internals/CASES.md', () => {
-  test('gives each case a test that exists, or a reason', () => {
+  test("cites an existing test or gives a reason for each case", () => {
     const known = new Set(titles.map(({ text }) => text));
     expect(cases().length).toBeGreaterThan(0);
     expect(cases().filter(({ proof }) => !isProven(proof, known))).toEqual([]);
@@ -80,14 +80,14 @@ function rowsOf(file: string): string[][] {
   );
 }
 
-/** The case is named in the first column, its proof stands in the last. */
+/** The first column names the case, and the last one cites its tests. */
 function cases(): { name: string; proof: string }[] {
   return rowsOf('docs/internals/CASES.md')
     .filter(([name = '']) => name !== 'Case' && !/^:?-+:?$/.test(name))
     .map((row) => ({ name: row[0] ?? '', proof: row.at(-1) ?? '' }));
 }
 
-/** Titles in backticks, all of which exist; or words that begin with why there are none. */
+/** Accepts existing test titles in backticks, or an explanation of why there is no test. */
 function isProven(proof: string, known: ReadonlySet<string>): boolean {
   const named = [...proof.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? '');
   if (named.length > 0) return named.every((title) => known.has(title));

@@ -3,7 +3,7 @@ import ts from 'typescript-6';
 import { beforeAll, expect, test } from 'vitest';
 import { files, isCode, isProduct, lineCount, parse, place, read, visit } from './source.ts';
 
-// Rules of CONTRIBUTING.md that a machine can check. Each failure names the place.
+// Enforces the conventions in CONTRIBUTING.md. Import rules are in .dependency-cruiser.mjs.
 
 const MAX_FUNCTION_LINES = 70;
 const MAX_FILE_LINES = 600;
@@ -13,7 +13,7 @@ const product = files.filter(isProduct);
 const machine = files.filter((file) => /^packages\/core\/src\/machine\/.*\.ts$/.test(file));
 const markdown = files.filter((file) => file.endsWith('.md'));
 
-// Once for all tests; on a busy machine it takes longer than a test may.
+// Parse once up front, which can be slow on a busy machine.
 beforeAll(() => {
   for (const file of code) parse(file);
 }, 60_000);
@@ -49,7 +49,9 @@ function importsOf(among: readonly string[]): (readonly [string, string])[] {
   });
 }
 
-/** Every node of `among` for which `judge` gives a complaint. */
+/**
+ * Applies `judge` to every syntax node in the files, and returns its findings with their locations.
+ */
 function complaints(
   among: readonly string[],
   judge: (node: ts.Node) => string | false | undefined,
@@ -78,7 +80,7 @@ test('no file is longer than 600 lines', () => {
   expect(code.filter((file) => lines(file) > MAX_FILE_LINES)).toEqual([]);
 });
 
-test('no file is a drawer for odds and ends', () => {
+test("no file has a catch-all name such as utils", () => {
   const drawer = /^(utils?|helpers?|misc|common)\.[a-z]+$/;
   expect(code.filter((file) => drawer.test(path.basename(file)))).toEqual([]);
 });
@@ -160,8 +162,8 @@ test('no error is swallowed by an empty catch', () => {
   expect(found).toEqual([]);
 });
 
-test('what is left to do says why', () => {
-  // Put together, so that this file does not accuse itself.
+test("every to-do comment has an explanation", () => {
+  // Built from parts so that this file does not match.
   const mark = new RegExp(
     `\\b(${['TO', 'FIX'].map((word) => `${word}DO|${word}ME`).join('|')})\\b`,
   );
@@ -179,7 +181,7 @@ test('every Markdown file begins with its title', () => {
   expect(markdown.filter((file) => !/^# \S/.test(read(file)))).toEqual([]);
 });
 
-test('links between documents lead somewhere', () => {
+test("links between documents resolve", () => {
   const broken = markdown.flatMap((file) =>
     linksOf(file)
       .filter((link) => !leadsSomewhere(file, link))
@@ -202,7 +204,7 @@ function leadsSomewhere(file: string, link: string): boolean {
   return !anchor || anchorsOf(resolved).includes(anchor);
 }
 
-/** GitHub's anchors of headings. */
+/** Returns the anchors that GitHub generates for a file's headings. */
 function anchorsOf(file: string): string[] {
   const headings = [...read(file).matchAll(/^#+ (.+)$/gm)].map((match) => match[1] ?? '');
   return headings.map((heading) =>

@@ -1,13 +1,13 @@
 import ts from 'typescript-6';
 import { files, isCode, parse, read, visit } from './source.ts';
 
-/** A test as its author named it; the fixed beginning of a name that is put together. */
+/** A test's title, or the static prefix of a computed title. */
 export interface Title {
   readonly text: string;
   readonly file: string;
 }
 
-/** Where tests are written: also the contract suites, which ship with the core. */
+/** Matches files that define tests, including the published contract suites. */
 const HOLDS_TESTS =
   /^packages\/[^/]+\/(test|src\/testing)\/|^demo\/(e2e|test)\/|^examples\/[^/]+\/test\/|^scripts\/(test|pack)\//;
 
@@ -22,7 +22,7 @@ export function citedRules(title: string): string[] {
   return ids ? ids.split(/\s*,\s*/) : [];
 }
 
-/** A scenario is told by its first line. */
+/** A scenario's first line is its title. */
 function scenarioTitle(file: string): Title[] {
   const text = (read(file).split('\n')[0] ?? '').replace(/^#\s*/, '');
   return [{ text, file }];
