@@ -3,7 +3,7 @@ packages:
   - demo
   - bench
   - examples/*
-# Puts its binary where its command looks for it.
+# Bun's install script moves its binary into place.
 onlyBuiltDependencies:
   - bun
 ignoredBuiltDependencies:
@@ -11,3 +11,8 @@ ignoredBuiltDependencies:
   - deno
   - leveldown
   - workerd
+# dependency-cruiser needs the compiler API that TypeScript 7 no longer has.
+packageExtensions:
+  dependency-cruiser:
+    dependencies:
+      typescript: 6.0.3

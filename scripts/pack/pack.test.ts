@@ -25,7 +25,11 @@ const tarballs = new Map<string, string>();
 beforeAll(async () => {
   const projects = PACKAGES.map((name) => `packages/${name}`);
   await succeed(
-    command(process.execPath, [tool('typescript', 'tsc'), '-b', ...projects], quiet(root)),
+    command(
+      process.execPath,
+      [tool('typescript', 'tsc'), '-b', ...projects, 'tsconfig.types.json'],
+      quiet(root),
+    ),
   );
   const packed = path.join(scratch, 'packed');
   const pack = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destination', packed];
@@ -41,16 +45,16 @@ beforeAll(async () => {
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 describe.each(PACKAGES)('the packed %s', (name) => {
-  test("passes publint", async () => {
+  test('passes publint', async () => {
     await succeed(run(tool('publint', 'publint'), [tarball(name), '--strict'], root));
   });
 
-  test("has types that resolve in every ESM resolution mode", async () => {
+  test('has types that resolve in every ESM resolution mode', async () => {
     const attw = tool('@arethetypeswrong/cli', 'attw');
     await succeed(run(attw, [tarball(name), '--profile', 'esm-only', '--no-emoji'], root));
   });
 
-  test("contains a license and a README, but no tests", async () => {
+  test('contains a license and a README, but no tests', async () => {
     const listing = await succeed(command('tar', ['-tzf', tarball(name)], quiet(root)));
     const files = listing.split('\n');
     expect(files).toEqual(expect.arrayContaining(['package/LICENSE', 'package/README.md']));
@@ -59,6 +63,17 @@ describe.each(PACKAGES)('the packed %s', (name) => {
 });
 
 describe('a blank project', () => {
+  test('receives no internal declarations', () => {
+    const scope = path.join(folder, 'node_modules/@doyen');
+    const declarations = readdirSync(scope, { recursive: true, encoding: 'utf8' }).filter((file) =>
+      file.endsWith('.d.ts'),
+    );
+    const hasInternals = (file: string) =>
+      readFileSync(path.join(scope, file), 'utf8').includes('@internal');
+    expect(declarations).not.toEqual([]);
+    expect(declarations.filter(hasInternals)).toEqual([]);
+  });
+
   test('compiles the examples of the README with --strict, and runs the one for Node', async () => {
     const examples = readmeExamples();
     const files = examples.map((example, at) => {
@@ -86,13 +101,13 @@ describe('a blank project', () => {
     await succeed(run(tool('typescript', 'tsc'), all, folder));
   });
 
-  test("imports every entry point without a DOM and exits on its own", async () => {
+  test('imports every entry point without a DOM and exits on its own', async () => {
     const script = `for (const entry of ${JSON.stringify(entryPoints())}) await import(entry);`;
     writeFileSync(path.join(folder, 'imports.mjs'), script);
     await succeed(run('imports.mjs', [], folder));
   });
 
-  test("starts the signaling server from its CLI", async () => {
+  test('starts the signaling server from its CLI', async () => {
     const bin = path.join(folder, 'node_modules/.bin/doyen-signaling');
     expect(existsSync(bin)).toBe(true);
     writeFileSync(path.join(folder, 'server.mjs'), serverProbe(bin));

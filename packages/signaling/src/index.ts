@@ -16,6 +16,7 @@ export {
 } from './client/events.ts';
 export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
 export type { ClientMessage, HelloMessage } from './protocol/client-messages.ts';
+/** @internal Shared with `@doyen/webrtc`. */
 export {
   CLOSE,
   type ErrorCode,
