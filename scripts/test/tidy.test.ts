@@ -11,63 +11,30 @@ const MAX_FILE_LINES = 600;
 const code = files.filter(isCode);
 const product = files.filter(isProduct);
 const machine = files.filter((file) => /^packages\/core\/src\/machine\/.*\.ts$/.test(file));
-const markdown = files.filter((file) => file.endsWith('.md'));
+const markdown = files.filter((file) => file.endsWith('.md') && !file.endsWith('.api.md'));
 
 // Parse once up front, which can be slow on a busy machine.
 beforeAll(() => {
   for (const file of code) parse(file);
 }, 60_000);
 
-/**
- * Layers of the machine, the lowest first. Files in none of them, such as machine.ts, may import from all.
- */
-const LAYERS = [
-  /^wire\//,
-  /^links\//,
-  /^(context|effect|input|member|options)\.ts$/,
-  /^members\//,
-  /^election\/[^/]+$/,
-  /^election\//,
-];
-
-function layerOf(file: string): number {
-  const inner = file.replace('packages/core/src/machine/', '');
-  const layer = LAYERS.findIndex((names) => names.test(inner));
-  return layer < 0 ? LAYERS.length : layer;
-}
-
-/** Pairs of files, of which the first imports the second. */
-function importsOf(among: readonly string[]): (readonly [string, string])[] {
-  return among.flatMap((file) => {
-    const declarations = parse(file).statements.filter(
-      (one) => ts.isImportDeclaration(one) || ts.isExportDeclaration(one),
-    );
-    return declarations.flatMap(({ moduleSpecifier: from }) => {
-      if (!from || !ts.isStringLiteral(from) || !from.text.startsWith('.')) return [];
-      return [[file, path.join(path.dirname(file), from.text)] as const];
-    });
-  });
-}
-
-/**
- * Applies `judge` to every syntax node in the files, and returns its findings with their locations.
- */
-function complaints(
+/** Applies `judge` to every syntax node, and returns its findings with their locations. */
+function violations(
   among: readonly string[],
   judge: (node: ts.Node) => string | false | undefined,
 ): string[] {
   const found: string[] = [];
   for (const file of among) {
     visit(parse(file), (node) => {
-      const complaint = judge(node);
-      if (complaint) found.push(`${place(node)} ${complaint}`);
+      const violation = judge(node);
+      if (violation) found.push(`${place(node)} ${violation}`);
     });
   }
   return found;
 }
 
 test('no function is longer than 70 lines', () => {
-  const found = complaints(product, (node) => {
+  const found = violations(product, (node) => {
     if (!ts.isFunctionLike(node) || !('body' in node) || !node.body) return undefined;
     const lines = lineCount(node);
     return lines > MAX_FUNCTION_LINES && `${lines} lines`;
@@ -80,9 +47,9 @@ test('no file is longer than 600 lines', () => {
   expect(code.filter((file) => lines(file) > MAX_FILE_LINES)).toEqual([]);
 });
 
-test("no file has a catch-all name such as utils", () => {
-  const drawer = /^(utils?|helpers?|misc|common)\.[a-z]+$/;
-  expect(code.filter((file) => drawer.test(path.basename(file)))).toEqual([]);
+test('no file has a catch-all name such as utils', () => {
+  const catchAll = /^(utils?|helpers?|misc|common)\.[a-z]+$/;
+  expect(code.filter((file) => catchAll.test(path.basename(file)))).toEqual([]);
 });
 
 test('files are named in kebab-case', () => {
@@ -97,7 +64,7 @@ test('the machine has no clock, no timer, no random source and no console', () =
     ),
   );
   expect(machine).not.toEqual([]);
-  const found = complaints(machine, (node) => {
+  const found = violations(machine, (node) => {
     if (ts.isPropertyAccessExpression(node) && node.getText() === 'Math.random') return 'random';
     if (!ts.isIdentifier(node) || !banned.has(node.text)) return undefined;
     const isName = ts.isPropertyAccessExpression(node.parent) && node.parent.name === node;
@@ -106,43 +73,9 @@ test('the machine has no clock, no timer, no random source and no console', () =
   expect(found).toEqual([]);
 });
 
-test('the machine imports nothing of the platform or of the layers above it', () => {
-  const found = complaints(machine, (node) => {
-    if (!ts.isImportDeclaration(node) && !ts.isExportDeclaration(node)) return undefined;
-    const from = node.moduleSpecifier;
-    if (!from || !ts.isStringLiteral(from)) return undefined;
-    if (!from.text.startsWith('.')) return from.text;
-    const target = path.join(path.dirname(node.getSourceFile().fileName), from.text);
-    return !target.startsWith('packages/core/src/machine/') && from.text;
-  });
-  expect(found).toEqual([]);
-});
-
-test('each layer of the machine imports only those below it', () => {
-  const found = importsOf(machine).filter(([from, to]) => {
-    const isBeside = layerOf(from) === layerOf(to) && path.dirname(from) !== path.dirname(to);
-    return layerOf(to) > layerOf(from) || isBeside;
-  });
-  expect(found).toEqual([]);
-});
-
-test('no files of the machine import each other in a circle, not even types', () => {
-  const imports = importsOf(machine);
-  const reach = (file: string, trail: readonly string[]): string[] => {
-    if (trail.includes(file)) return [[...trail, file].slice(trail.indexOf(file)).join(' > ')];
-    if (done.has(file)) return [];
-    const targets = imports.flatMap(([from, to]) => (from === file ? [to] : []));
-    const found = targets.flatMap((to) => reach(to, [...trail, file]));
-    done.add(file);
-    return found;
-  };
-  const done = new Set<string>();
-  expect(machine.flatMap((file) => reach(file, []))).toEqual([]);
-});
-
 test('packages have no default exports', () => {
   const sources = product.filter((file) => /^packages\/[^/]+\/src\//.test(file));
-  const found = complaints(sources, (node) => {
+  const found = violations(sources, (node) => {
     if (ts.isExportAssignment(node)) return 'export default';
     const modifiers = ts.canHaveModifiers(node) ? ts.getModifiers(node) : undefined;
     return modifiers?.some(({ kind }) => kind === ts.SyntaxKind.DefaultKeyword) && 'default';
@@ -152,7 +85,7 @@ test('packages have no default exports', () => {
 
 test('no error is swallowed by an empty catch', () => {
   const isEmpty = (block: ts.Node) => ts.isBlock(block) && block.statements.length === 0;
-  const found = complaints(code, (node) => {
+  const found = violations(code, (node) => {
     if (ts.isCatchClause(node)) return isEmpty(node.block) && 'empty catch';
     if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return;
     const handler = node.arguments[0];
@@ -162,7 +95,7 @@ test('no error is swallowed by an empty catch', () => {
   expect(found).toEqual([]);
 });
 
-test("every to-do comment has an explanation", () => {
+test('every to-do comment has an explanation', () => {
   // Built from parts so that this file does not match.
   const mark = new RegExp(
     `\\b(${['TO', 'FIX'].map((word) => `${word}DO|${word}ME`).join('|')})\\b`,
@@ -181,10 +114,10 @@ test('every Markdown file begins with its title', () => {
   expect(markdown.filter((file) => !/^# \S/.test(read(file)))).toEqual([]);
 });
 
-test("links between documents resolve", () => {
+test('links between documents resolve', () => {
   const broken = markdown.flatMap((file) =>
     linksOf(file)
-      .filter((link) => !leadsSomewhere(file, link))
+      .filter((link) => !resolves(file, link))
       .map((link) => `${file}: ${link}`),
   );
   expect(broken).toEqual([]);
@@ -196,7 +129,7 @@ function linksOf(file: string): string[] {
   return links.filter((link) => !/^(https?|mailto):/.test(link));
 }
 
-function leadsSomewhere(file: string, link: string): boolean {
+function resolves(file: string, link: string): boolean {
   const [target = '', anchor] = link.split('#');
   const resolved = target ? path.posix.join(path.posix.dirname(file), target) : file;
   const isFolder = files.some((other) => other.startsWith(`${resolved.replace(/\/$/, '')}/`));

@@ -1,0 +1,113 @@
+// Import rules, checked by `npm run lint:imports`. Type-only imports count. See ARCHITECTURE.md.
+
+const CORE = '^packages/core/src/';
+const MACHINE = `${CORE}machine/`;
+
+/** The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer. */
+const MACHINE_LAYERS = [
+  'wire/',
+  'links/',
+  '(context|effect|input|member|options)\\.ts$',
+  'members/',
+  'election/[^/]+$',
+];
+
+/** Forbids imports from `from` to anything under `scope` except itself and `allowed`. */
+function only(name, scope, from, allowed) {
+  return {
+    name,
+    from: { path: scope + from },
+    to: { path: scope, pathNot: [from, ...allowed].map((path) => scope + path) },
+  };
+}
+
+/** Makes one rule per folder from a table of what each may import. Unlisted folders may import only `common`. */
+function folders(name, scope, common, table) {
+  const listed = Object.keys(table).map((folder) => `${scope}${folder}/`);
+  return [
+    ...Object.entries(table).map(([folder, allowed]) =>
+      only(`${name}-${folder}`, scope, `${folder}/`, [...common, ...allowed]),
+    ),
+    {
+      name: `${name}-unlisted-folder`,
+      from: { path: `${scope}([^/]+)/`, pathNot: listed },
+      to: { path: scope, pathNot: ['$1/', ...common].map((path) => scope + path) },
+    },
+  ];
+}
+
+const rules = [
+  { name: 'no-cycles', from: {}, to: { circular: true } },
+  { name: 'no-unresolved', from: {}, to: { couldNotResolve: true } },
+  {
+    name: 'no-relative-import-outside-src',
+    from: { path: '^(packages/[^/]+/src/)' },
+    to: { dependencyTypes: ['local'], pathNot: '^$1' },
+  },
+  {
+    name: 'nothing-imports-testing',
+    from: { pathNot: `${CORE}testing/` },
+    to: { path: `${CORE}testing/` },
+  },
+
+  ...folders('package', '^packages/', ['core/'], { webrtc: ['signaling/'] }),
+
+  ...folders('core', CORE, ['base/'], {
+    base: [],
+    platform: [],
+    node: [],
+    machine: [],
+    transport: ['platform/'],
+    store: [],
+    fence: ['store/'],
+    tabs: ['node/', 'platform/', 'mesh/', 'transport/'],
+    mesh: ['node/', 'machine/', 'transport/', 'store/', 'platform/'],
+    service: ['node/'],
+    testing: ['.*'],
+  }),
+  {
+    name: 'tabs-use-mesh-only-as-fallback',
+    // The entry point also re-exports the `tabs()` transport.
+    from: { path: `${CORE}tabs/`, pathNot: '/(without-locks|index)\\.ts$' },
+    to: { path: `${CORE}(mesh|transport)/` },
+  },
+
+  {
+    name: 'machine-is-pure',
+    from: { path: `${CORE}(machine|base)/` },
+    to: { pathNot: CORE },
+  },
+  ...MACHINE_LAYERS.map((layer, index) =>
+    only('machine-layers', MACHINE, layer, MACHINE_LAYERS.slice(0, index)),
+  ),
+  ...['by-rank', 'by-vote'].map((strategy) =>
+    only('machine-strategies', MACHINE, `election/${strategy}/`, MACHINE_LAYERS),
+  ),
+
+  ...folders('signaling', '^packages/signaling/src/', ['protocol/'], {
+    protocol: [],
+    client: [],
+    hub: [],
+    cluster: ['hub/'],
+    cloudflare: ['hub/'],
+    node: ['hub/', 'cluster/'],
+  }),
+
+  ...folders('yjs', '^packages/yjs/src/', ['common/'], {
+    peers: [],
+    upstream: [],
+    server: [],
+  }),
+];
+
+export default {
+  forbidden: rules.map((rule) => ({ severity: 'error', ...rule })),
+  options: {
+    tsPreCompilationDeps: true,
+    doNotFollow: { path: 'node_modules' },
+    enhancedResolveOptions: {
+      exportsFields: ['exports'],
+      conditionNames: ['doyen-source', 'import', 'default'],
+    },
+  },
+};
