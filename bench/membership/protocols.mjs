@@ -24,4 +24,4 @@ export function startCluster({ protocol, changed = {}, seed, nodes, latencyMs = 
 }
 
 /** The one-way latency in every experiment. */
-export const LATENCY_MS = [20, 60];
+const LATENCY_MS = [20, 60];

@@ -6,7 +6,13 @@ import ts from 'typescript-6';
 
 export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 
-const MADE_BY_TOOLS = new Set(['node_modules', 'dist', 'test-results', 'playwright-report']);
+const GENERATED = new Set([
+  'node_modules',
+  'dist',
+  'coverage',
+  'test-results',
+  'playwright-report',
+]);
 
 /**
  * All source files, relative to the root. Avoids `git ls-files` so that it works in a downloaded
@@ -18,7 +24,7 @@ export const files: readonly string[] = readdirSync(root, { withFileTypes: true 
 
 function walk(folder: string, entry: { name: string; isDirectory(): boolean }): string[] {
   const file = path.posix.join(folder, entry.name);
-  if (MADE_BY_TOOLS.has(entry.name) || entry.name.startsWith('.')) return [];
+  if (GENERATED.has(entry.name) || entry.name.startsWith('.')) return [];
   if (!entry.isDirectory()) return [file];
   const inside = readdirSync(path.join(root, file), { withFileTypes: true });
   return inside.flatMap((inner) => walk(file, inner));
@@ -32,7 +38,7 @@ export function isCode(file: string): boolean {
   return /\.(ts|mjs|js)$/.test(file) && !file.endsWith('.d.ts');
 }
 
-export function isTest(file: string): boolean {
+function isTest(file: string): boolean {
   return /\.(test|spec)\.ts$/.test(file);
 }
 

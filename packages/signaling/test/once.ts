@@ -30,7 +30,7 @@ export async function until(
   }
 }
 
-export function deferred<T>(): {
+function deferred<T>(): {
   promise: Promise<T>;
   resolve: (value: T) => void;
   reject: (reason: unknown) => void;

@@ -195,7 +195,7 @@ export class ProviderCluster {
 }
 
 /** Serializes the shared types that tests write to. */
-export function shown(doc: Y.Doc): string {
+function shown(doc: Y.Doc): string {
   return JSON.stringify({
     text: doc.getText('text').toString(),
     scratch: doc.getText('scratch').toString(),

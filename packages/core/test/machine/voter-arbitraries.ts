@@ -19,7 +19,7 @@ export const name = fc.oneof(
   fc.constantFrom('é'.repeat(MAX_NAME_BYTES / 2), '\ufeffmarked', 'x'.repeat(MAX_NAME_BYTES)),
 );
 const group = fc.oneof(fc.constant(''), name);
-export const epoch = fc.oneof(fc.nat(3), fc.integer({ min: 0, max: MAX_EPOCH }));
+const epoch = fc.oneof(fc.nat(3), fc.integer({ min: 0, max: MAX_EPOCH }));
 const version = fc.integer({ min: 0, max: MAX_CONFIG_VERSION });
 const voter = fc.record({ id: name, storageId: name });
 const candidateId = fc.record({ id: name, storageId: name, instance: name });

@@ -224,6 +224,6 @@ function newParticipant({ id, instance }: Member, session: number): Participant 
 }
 
 /** Includes the protocol version, so incompatible members never see each other's messages. */
-export const CHANNEL_PREFIX = 'doyen.yjs.v1/';
+const CHANNEL_PREFIX = 'doyen.yjs.v1/';
 /** Largest message that a channel carries. */
 const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;

@@ -410,7 +410,7 @@ export function fenceChecker(): Checker {
 }
 
 /** Q6: no two leases are valid at one instant. */
-export function leaseChecker(): Checker {
+function leaseChecker(): Checker {
   return (observed) => {
     if (observed.type !== 'leases' || observed.holders.length < 2) return null;
     return `Q6: ${observed.holders.map(({ id }) => id).join(' and ')} lead at one time`;

@@ -42,8 +42,8 @@ export const MAX_EVIDENCE_BYTES = 512;
 export const MAX_CONFIG_VERSION = 2 ** 32;
 
 export const epoch = /* @__PURE__ */ uint(MAX_EPOCH);
-export const configVersion = /* @__PURE__ */ uint(MAX_CONFIG_VERSION);
-export const voter = /* @__PURE__ */ fields<Voter>({ id: name, storageId: name });
+const configVersion = /* @__PURE__ */ uint(MAX_CONFIG_VERSION);
+const voter = /* @__PURE__ */ fields<Voter>({ id: name, storageId: name });
 export const candidateId = /* @__PURE__ */ fields<CandidateId>({
   id: name,
   storageId: name,
