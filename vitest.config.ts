@@ -1,25 +1,21 @@
-import { defineConfig, type Plugin } from 'vitest/config';
+import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
+import { PROJECTS } from './scripts/suites.mjs';
 
-const IN_BROWSERS = ['packages/*/test/**/browser/**/*.test.ts'];
-/** These start Redis or NATS. */
-const WITH_SERVERS = [
-  'packages/core/test/fence/redis-fence.test.ts',
-  'packages/signaling/test/hosts/{nats,redis}.test.ts',
-  'packages/signaling/test/cluster/failures.test.ts',
-  'packages/signaling/test/process.test.ts',
-];
-/**
- * These share a process apart from all others: the labs of Yjs change the platform's clock before any library
- * keeps it to itself, and one file runs the tests of two others again, with another hub.
- */
-const WITH_OWN_MODULES = [
-  'packages/yjs/test/**/*.test.ts',
-  'packages/signaling/test/hub-evicted.test.ts',
-];
+/** These projects test the built packages, so they do not inherit the settings below. */
+const END_TO_END = ['examples', 'pack'];
+const SERIAL = { maxWorkers: 1, isolate: false, testTimeout: 120_000, hookTimeout: 120_000 };
+
+const OVERRIDES: Record<string, TestUserConfig> = {
+  // More workers than a small machine has cores, because many tests wait for sockets and processes.
+  unit: { maxWorkers: 3 },
+  isolated: { maxWorkers: 1, setupFiles: ['packages/yjs/test/setup.ts'] },
+  examples: SERIAL,
+  pack: SERIAL,
+};
 
 /**
- * Lets Node itself load the built core in place of its sources. Under Vitest each use of an import is a call of a
- * getter, which makes simulations much slower. `npm test` asks for this, as it has just built the core.
+ * Redirects imports of the core's sources to its build, which Node loads natively. Vitest turns every use of an
+ * import into a getter call, which slows simulations considerably. `npm test` enables this after building.
  */
 const builtCore: Plugin = {
   name: 'built-core',
@@ -33,64 +29,38 @@ const builtCore: Plugin = {
 
 export default defineConfig({
   plugins: process.env['DOYEN_BUILT'] ? [builtCore] : [],
-  // Tests run the sources: the packages' exports name them under this condition.
+  // This export condition resolves workspace packages to their sources.
   resolve: { conditions: ['doyen-source'] },
   ssr: { resolve: { conditions: ['doyen-source'] } },
   test: {
     // Native WebRTC for Node crashes in worker threads; child processes are safe.
     pool: 'forks',
-    // On two cores, too: many tests wait for sockets and processes.
-    maxWorkers: 3,
-    // Loading the sources anew for each file would take as long as most tests do.
+    maxWorkers: 2,
+    // Reloading the sources for each file would take as long as most tests.
     isolate: false,
-    // A guard against hanging, not a measure: shared machines are slow at times.
+    // Generous, because these only guard against hangs and shared machines can be slow.
     testTimeout: 60_000,
     hookTimeout: 60_000,
     unstubGlobals: true,
     // Many tests provoke faults without listening for them.
     onConsoleLog: (log) => !log.startsWith('[doyen] '),
     server: { deps: { external: [/\/packages\/core\/dist\//] } },
-    // Simulations make much garbage that dies young.
+    // Simulations allocate many short-lived objects.
     execArgv: ['--min-semi-space-size=16'],
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: [
-            'packages/*/test/**/*.test.ts',
-            'scripts/test/**/*.test.ts',
-            'demo/test/**/*.test.ts',
-            'bench/**/test/**/*.test.ts',
-          ],
-          exclude: ['**/node_modules/**', ...IN_BROWSERS, ...WITH_SERVERS, ...WITH_OWN_MODULES],
-        },
+    coverage: { include: ['packages/*/src/**/*.ts'], reporter: ['text-summary', 'html'] },
+    projects: PROJECTS.map(({ name, include }, index) => ({
+      ...(!END_TO_END.includes(name) && { extends: true }),
+      test: {
+        name,
+        include,
+        exclude: [
+          '**/node_modules/**',
+          '.*/**',
+          ...PROJECTS.slice(index + 1).flatMap((later) => later.include),
+        ],
+        sequence: { groupOrder: index + 1 },
+        ...OVERRIDES[name],
       },
-      {
-        extends: true,
-        test: {
-          name: 'isolated',
-          include: WITH_OWN_MODULES,
-          exclude: IN_BROWSERS,
-          setupFiles: ['packages/yjs/test/setup.ts'],
-          maxWorkers: 1,
-          sequence: { groupOrder: 2 },
-        },
-      },
-      {
-        extends: true,
-        test: { name: 'servers', include: WITH_SERVERS },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'browser',
-          include: IN_BROWSERS,
-          // More of them only slow each other down.
-          maxWorkers: 2,
-          sequence: { groupOrder: 1 },
-        },
-      },
-    ],
+    })),
   },
 });

@@ -1,11 +1,7 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { command } from './command.mjs';
 import { Program } from './program.mjs';
-import { install, isInstalled, root, tool } from './workspace.mjs';
-
-/** Waiting longer does not help when Playwright's server is out of reach. */
-const DOWNLOAD_LIMIT_MS = 60_000;
+import { isInstalled, root } from './workspace.mjs';
 
 export const chromium = new Program({
   name: 'chromium',
@@ -26,15 +22,10 @@ export const chromium = new Program({
     'C:\\Program Files (x86)\\Microsoft\\Edge\\Application\\msedge.exe',
     ...downloaded(),
   ],
-  download: async () => {
-    if (!(await install())) return undefined;
-    const script = tool('playwright-core', 'playwright-core');
-    const options = { limitMs: DOWNLOAD_LIMIT_MS };
-    return command(process.execPath, [script, 'install', 'chromium'], options);
-  },
+  download: 'npx playwright install chromium',
 });
 
-/** Where Playwright keeps its Chromium; unknown while the dependencies are still being installed. */
+/** The path of Playwright's Chromium, which is known only once dependencies are installed. */
 function downloaded() {
   if (!isInstalled()) return [];
   return [
@@ -52,13 +43,13 @@ export const webkit = new Program({
   name: 'WebKitWebDriver',
   variable: 'DOYEN_WEBKIT',
   packages: ['webkit2gtk-driver'],
-  question: '--help',
+  probeFlag: '--help',
 });
 
-/** The screen in memory that WebKit needs. */
+/** The virtual display that WebKit needs. */
 export const xvfb = new Program({
   name: 'Xvfb',
   variable: 'DOYEN_XVFB',
   packages: ['xvfb'],
-  question: '-help',
+  probeFlag: '-help',
 });

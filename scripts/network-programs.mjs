@@ -10,7 +10,7 @@ export const iproute2 = new Program({
   variable: 'DOYEN_IP',
   packages: ['iproute2'],
   places: () => ['ip', '/usr/sbin/ip'],
-  question: '-Version',
+  probeFlag: '-Version',
 });
 
 export const nftables = new Program({

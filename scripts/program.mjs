@@ -1,24 +1,23 @@
-// The programs that tests start: how they are found, and installed where they are missing.
-import { existsSync, readFileSync } from 'node:fs';
+// Locates the external programs that tests and benchmarks start.
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { command } from './command.mjs';
 
-const INSTALL_LIMIT_MS = 300_000;
-/** A browser reads much from the disk when it starts for the first time. */
-const ANSWER_LIMIT_MS = 20_000;
+/** A browser's first start can be slow. */
+const PROBE_TIMEOUT_MS = 20_000;
 
 export class Program {
   #places;
-  #question;
+  #probeFlag;
 
   /**
    * @param {object} options
    * @param {string} options.name
-   * @param {string} options.variable of the environment, which may name another one
-   * @param {string[]} [options.packages] of Debian
-   * @param {() => string[]} [options.places] names on the PATH, or paths
-   * @param {string} [options.question] the argument that a working program answers, and ends
-   * @param {() => Promise<unknown>} [options.download] for systems other than Debian
+   * @param {string} options.variable The environment variable that overrides its path.
+   * @param {string[]} [options.packages] The Debian packages that provide it.
+   * @param {() => string[]} [options.places] Absolute paths, or names to look up in PATH.
+   * @param {string} [options.probeFlag] A flag that makes it exit successfully right away.
+   * @param {string} [options.download] A command that installs it on any system.
    */
   constructor(options) {
     const { name } = options;
@@ -27,72 +26,47 @@ export class Program {
     this.packages = options.packages ?? [name];
     this.download = options.download;
     this.#places = options.places ?? (() => [name]);
-    this.#question = options.question ?? '--version';
+    this.#probeFlag = options.probeFlag ?? '--version';
   }
 
-  /** Its path; undefined when there is none that starts. */
+  /** Returns the path of a working executable, or `undefined`. */
   async find() {
     const places = [process.env[this.variable] ?? [], this.#places()].flat();
     for (const place of places.flatMap(pathsOf)) if (await this.#starts(place)) return place;
     return undefined;
   }
 
-  /** For a user whose machine has no such program and got none. */
+  /** Explains how to install the program. */
   get advice() {
+    const elsewhere = this.download ? `; elsewhere: \`${this.download}\`` : '';
     return (
-      `No ${this.name} was found, and none could be installed. Install it (Debian: \`apt-get install ` +
-      `${this.packages.join(' ')}\`), or name one: ${this.variable}=/path/to/${this.name} npm test`
+      `${this.name} was not found. Install it (Debian: \`apt-get install ` +
+      `${this.packages.join(' ')}\`${elsewhere}), or set ${this.variable} to its path.`
     );
   }
 
-  /** A file may lack its libraries, or only tell how to install the program. */
+  /** An existing file may still lack its libraries, or be an installer stub. */
   async #starts(place) {
     // Chrome for Windows opens a window instead of printing its version.
     if (process.platform === 'win32') return true;
-    const options = { limitMs: ANSWER_LIMIT_MS, quiet: true };
-    return (await command(place, [this.#question], options)).code === 0;
+    const options = { limitMs: PROBE_TIMEOUT_MS, quiet: true };
+    return (await command(place, [this.#probeFlag], options)).code === 0;
   }
 }
 
-/**
- * Installs the programs that are missing, and names all of them to what is started from here on. Rejects with
- * an advice when one is still missing.
- */
+/** Locates the programs, and rejects with installation advice if any is missing. */
 export async function provide(...programs) {
-  const missing = await lookFor(programs);
-  if (missing.length === 0) return;
-  await install(missing);
-  const [still] = await lookFor(missing);
-  if (still) throw new Error(still.advice);
+  const missing = await findMissing(programs);
+  if (missing.length > 0) throw new Error(missing.map(({ advice }) => advice).join('\n'));
 }
 
-/** Gives those that are not there. */
-async function lookFor(programs) {
+/** Returns the missing programs, and exports the paths of the others to child processes. */
+export async function findMissing(programs) {
   const found = await Promise.all(programs.map((program) => program.find()));
-  for (const [at, { variable }] of programs.entries()) {
-    if (found[at]) process.env[variable] = found[at];
+  for (const [index, { variable }] of programs.entries()) {
+    if (found[index]) process.env[variable] = found[index];
   }
-  return programs.filter((_, at) => !found[at]);
-}
-
-async function install(programs) {
-  if (!isDebian() || process.getuid?.() !== 0) {
-    for (const program of programs) await program.download?.();
-    return;
-  }
-  const packages = programs.flatMap((program) => program.packages);
-  await aptGet('update');
-  await aptGet('install', '-y', '--no-install-recommends', ...packages);
-}
-
-async function aptGet(...args) {
-  const options = {
-    limitMs: INSTALL_LIMIT_MS,
-    quiet: true,
-    env: { DEBIAN_FRONTEND: 'noninteractive' },
-  };
-  const { code, output } = await command('apt-get', args, options);
-  if (code !== 0) console.log(output);
+  return programs.filter((_, index) => !found[index]);
 }
 
 function pathsOf(place) {
@@ -101,8 +75,4 @@ function pathsOf(place) {
   return folders
     .map((folder) => path.join(folder, place + suffix))
     .filter((file) => existsSync(file));
-}
-
-function isDebian() {
-  return existsSync('/etc/os-release') && /debian/.test(readFileSync('/etc/os-release', 'utf8'));
 }

@@ -10,11 +10,11 @@ import { root } from './workspace.mjs';
  *
  * @param {object} options
  * @param {string} options.folder
- * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} options.source of the worker
- * @param {Readonly<Record<string, string>>} options.objects classes of Durable Objects, by their bindings
- * @param {string} [options.host] from which addresses the worker can be reached
- * @param {number} [options.port] 0: any
- * @param {(text: string) => void} [options.print] gets what the runtime and the worker print
+ * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} options.source The worker's source.
+ * @param {Readonly<Record<string, string>>} options.objects Durable Object class names, keyed by binding.
+ * @param {string} [options.host] The address to listen on.
+ * @param {number} [options.port] Defaults to any free port.
+ * @param {(text: string) => void} [options.print] Receives the runtime's and the worker's output.
  */
 export async function startWorkerd({
   folder,

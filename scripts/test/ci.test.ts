@@ -23,14 +23,14 @@ async function ciRun(lines: readonly string[], code: number) {
 }
 
 describe.runIf(process.platform === 'linux')('.ci/run', () => {
-  test("ends with the totals of a passing run", async () => {
+  test('ends with the totals of a passing run', async () => {
     expect(await ciRun(['…', '12 passed, 0 failed'], 0)).toEqual({
       code: 0,
       last: '12 passed, 0 failed',
     });
   });
 
-  test("counts skipped tests as failures", async () => {
+  test('counts skipped tests as failures', async () => {
     expect(await ciRun(['skipped: x', '12 passed, 0 failed, 2 skipped'], 0)).toEqual({
       code: 1,
       last: '12 passed, 2 failed',
@@ -44,7 +44,7 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     });
   });
 
-  test("fails when the run exits without printing totals", async () => {
+  test('fails when the run exits without printing totals', async () => {
     expect(await ciRun(['Killed'], 137)).toEqual({ code: 1, last: '0 passed, 1 failed' });
   });
 

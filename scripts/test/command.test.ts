@@ -9,18 +9,18 @@ function node(script: string, limitMs = LIMIT_MS) {
   return command(process.execPath, ['-e', script], { limitMs, quiet: true });
 }
 
-test("returns the exit code and the output", async () => {
+test('returns the exit code and the output', async () => {
   const ended = await node('console.log("out"); console.error("err"); process.exit(3)');
   expect(ended.code).toBe(3);
   expect(ended.output).toContain('out');
 });
 
-test("captures large output completely", async () => {
+test('captures large output completely', async () => {
   const { output } = await node('process.stdout.write("x".repeat(1_000_000) + "last word")');
   expect(output).toMatch(/x{1000}last word$/);
 });
 
-test("kills the whole process group on timeout", async () => {
+test('kills the whole process group on timeout', async () => {
   // The grandchild listens on its port until it is killed.
   const grandchild = `const server = require('node:net').createServer();
     server.listen(0, '127.0.0.1', () => console.log(server.address().port))`;
@@ -38,7 +38,7 @@ test("kills the whole process group on timeout", async () => {
   await expect.poll(() => connection(port), { timeout: 5_000 }).toBe('ECONNREFUSED');
 }, 60_000);
 
-test("returns exit code 127 for a missing program", async () => {
+test('returns exit code 127 for a missing program', async () => {
   const ended = await command('/nowhere/doyen', [], { limitMs: LIMIT_MS, quiet: true });
   expect(ended.code).toBe(127);
 });

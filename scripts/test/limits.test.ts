@@ -20,12 +20,12 @@ for (const file of sources) {
   });
 }
 
-test("every limit in the code is documented", () => {
+test('every limit in the code is documented', () => {
   expect(bounds.size).toBeGreaterThan(0);
   expect([...bounds].filter((name) => !document.includes(`\`${name}\``))).toEqual([]);
 });
 
-test("every documented limit exists in the code", () => {
+test('every documented limit exists in the code', () => {
   const documented = [
     ...document.matchAll(
       /`([A-Z0-9_]*MAX(?:_[A-Z]+)*|[a-z]+[A-Za-z]+(?:Max|Ms|PerSec|PerMin|Burst))`/g,

@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-test("shrinks a failing seed to a scenario that reproduces the failure until it is fixed", async () => {
+test('shrinks a failing seed to a scenario that reproduces the failure until it is fixed', async () => {
   const seed = await failingSeed();
   const file = path.join(folder, 'found.txt');
   const ended = await sim('--seed', `${seed}`, '--within', '0', '--shrink', '--out', file);
@@ -36,7 +36,7 @@ test("shrinks a failing seed to a scenario that reproduces the failure until it 
   expect(await playScenario(fixed)).toBe(fixed);
 });
 
-test("writes no scenario for a passing seed", async () => {
+test('writes no scenario for a passing seed', async () => {
   const file = path.join(folder, 'none.txt');
   const ended = await sim('--seed', '1', '--shrink', '--out', file);
   expect(ended.code).toBe(0);
@@ -47,7 +47,7 @@ test.each([
   [['--within', 'soon'], '--within must be a whole number from 0, got soon'],
   [['--without', 'rain'], /--without must be one of add, .*, transfer, got rain/],
   [['--sed', '7'], "Unknown option '--sed'"],
-])("rejects invalid arguments and prints the usage: %j", async (args, reason) => {
+])('rejects invalid arguments and prints the usage: %j', async (args, reason) => {
   const ended = await sim(...args);
   expect(ended.code).toBe(2);
   expect(ended.output).toMatch(reason);

@@ -22,13 +22,13 @@ describe('docs/internals/SPEC.md', () => {
     expect(read('docs/internals/SPEC.md').split('\n')).toContain(NOT_BUILT);
   });
 
-  test("defines each implemented rule once", () => {
+  test('defines each implemented rule once', () => {
     const { built } = specification();
     expect(built.filter((id, at) => built.indexOf(id) !== at)).toEqual([]);
     expect(built.length).toBeGreaterThan(0);
   });
 
-  test("has a test for every implemented rule", () => {
+  test('has a test for every implemented rule', () => {
     const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));
     expect(specification().built.filter((id) => !tested.has(id))).toEqual([]);
   });
@@ -44,7 +44,7 @@ describe('docs/internals/SPEC.md', () => {
 });
 
 describe('SECURITY.md', () => {
-  test("backs each security guarantee with tested rules", () => {
+  test('backs each security guarantee with tested rules', () => {
     const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));
     const claims = rowsOf('SECURITY.md')
       .filter(([who]) => who?.startsWith('**'))
@@ -60,7 +60,7 @@ describe('SECURITY.md', () => {
 });
 
 describe('docs/internals/CASES.md', () => {
-  test("cites an existing test or gives a reason for each case", () => {
+  test('cites an existing test or gives a reason for each case', () => {
     const known = new Set(titles.map(({ text }) => text));
     expect(cases().length).toBeGreaterThan(0);
     expect(cases().filter(({ proof }) => !isProven(proof, known))).toEqual([]);

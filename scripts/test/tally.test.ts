@@ -13,8 +13,8 @@ function report(content: unknown): string {
   return file;
 }
 
-describe("test totals", () => {
-  test("lists failed and skipped Vitest tests", () => {
+describe('test totals', () => {
+  test('lists failed and skipped Vitest tests', () => {
     const assertionResults = [
       { fullName: 'a', status: 'passed' },
       { fullName: 'b', status: 'failed' },
@@ -33,7 +33,7 @@ describe("test totals", () => {
     expect(vitestTally(file).failed).toEqual(['x.test.ts: no']);
   });
 
-  test("counts Playwright results, treating flaky tests as failures", () => {
+  test('counts Playwright results, treating flaky tests as failures', () => {
     const spec = (title: string, status: string) => ({ title, tests: [{ status }] });
     const inner = { title: 'group', specs: [spec('b', 'flaky'), spec('c', 'skipped')] };
     const file = report({
@@ -47,7 +47,7 @@ describe("test totals", () => {
     });
   });
 
-  test("mentions skipped tests in the summary only if there are any", () => {
+  test('mentions skipped tests in the summary only if there are any', () => {
     const tally = Object.assign(new Tally(), { passed: 3, failed: ['a'] });
     expect(summaryLine(tally)).toBe('3 passed, 1 failed');
     tally.skipped.push('b');
