@@ -9,7 +9,9 @@ import {
   type StaleEvent,
   TypedEventTarget,
 } from './event.ts';
-import { EXTENSION_CHANNEL } from './extension.ts';
+
+/** The channel that carries all traffic between extensions. */
+export const EXTENSION_CHANNEL = 'doyen/rpc';
 
 /** Events of a {@link Channel}. */
 export interface ChannelEventMap {

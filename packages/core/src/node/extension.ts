@@ -36,9 +36,6 @@ export interface ExtensionHost {
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
-/** The channel that carries all traffic between extensions. */
-export const EXTENSION_CHANNEL = 'doyen/rpc';
-
 /**
  * A node without an extension answers each packet with an empty message, much like ICMP's "port
  * unreachable", so that the sender does not wait for it.

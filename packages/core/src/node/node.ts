@@ -5,7 +5,7 @@ import type { Member } from '../base/member.ts';
 import { abortable, withResolvers } from '../base/promise.ts';
 import type { NodeState } from '../base/reasons.ts';
 import { checkOptions, SIGNAL } from '../base/validation.ts';
-import { type Channel, Channels } from './channel.ts';
+import { type Channel, Channels, EXTENSION_CHANNEL } from './channel.ts';
 import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
 import {
   type DroppedEvent,
@@ -18,7 +18,7 @@ import {
   TypedEventTarget,
   type ViolationEvent,
 } from './event.ts';
-import { EXTENSION_CHANNEL, type Extension, type ExtensionHost, isBounce } from './extension.ts';
+import { type Extension, type ExtensionHost, isBounce } from './extension.ts';
 import { FaultWarnings } from './fault-warnings.ts';
 import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';

@@ -4,7 +4,7 @@ import type { DoyenNode } from '../node/node.ts';
 import { randomKey } from '../platform/random-key.ts';
 import { tabs } from '../transport/broadcast/tabs.ts';
 import { countEpoch } from './count-epoch.ts';
-import type { JoinTabsOptions } from './join.ts';
+import type { JoinTabsOptions } from './options.ts';
 
 /**
  * The fallback without Web Locks: the mesh engine over BroadcastChannel. It uses the same epoch

@@ -3,7 +3,6 @@
  * `crypto.subtle` is unavailable over plain HTTP. Only loaded if there is a secret.
  *
  * @packageDocumentation
- * Shared with `@doyen/webrtc`.
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';

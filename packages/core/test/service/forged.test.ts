@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { EXTENSION_CHANNEL } from '../../src/node/extension.ts';
+import { EXTENSION_CHANNEL } from '../../src/node/channel.ts';
 import { state } from '../../src/service/index.ts';
 import { Payloads } from '../../src/service/protocol/payload.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';

@@ -3,7 +3,8 @@ import { memoryFence } from '../../src/fence/index.ts';
 import type { DoyenNode } from '../../src/index.ts';
 import { state } from '../../src/service/index.ts';
 import type { TabsEngine } from '../../src/tabs/engine.ts';
-import { createTabsNode, type JoinTabsOptions, join } from '../../src/tabs/join.ts';
+import { createTabsNode, join } from '../../src/tabs/join.ts';
+import type { JoinTabsOptions } from '../../src/tabs/options.ts';
 import type { SimPage } from '../../src/testing/simulator/sim-browser.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 

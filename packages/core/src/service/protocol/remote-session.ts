@@ -1,6 +1,6 @@
 import type { Member } from '../../base/member.ts';
+import { EXTENSION_CHANNEL } from '../../node/channel.ts';
 import type { Engine } from '../../node/engine.ts';
-import { EXTENSION_CHANNEL } from '../../node/extension.ts';
 import { isCount, isMessage, type Message } from './messages.ts';
 import type { Session } from './session.ts';
 

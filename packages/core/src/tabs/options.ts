@@ -1,0 +1,42 @@
+/** Options for `join()` from `@doyen/core/tabs`. */
+export interface JoinTabsOptions {
+  /** Name of the cluster: 1 to 128 bytes of UTF-8 without control characters. */
+  readonly cluster: string;
+  /**
+   * This tab's id, in the same format as `cluster`.
+   * @defaultValue random
+   */
+  readonly id?: string;
+  /** Metadata that other tabs read as `member.meta`: JSON, up to 1 KiB. */
+  readonly meta?: unknown;
+  /**
+   * Whether this tab may become the leader. Pass `false` in a page whose worker owns the resource
+   * and also joins. The page then calls the leading worker directly.
+   * @defaultValue true
+   */
+  readonly candidate?: boolean;
+  /**
+   * How long the leader may block its event loop before another tab takes over, in milliseconds (at
+   * least 1000). Raise it above your longest synchronous task, such as a database migration. If the
+   * leader and a follower disagree, the larger value applies. Closed and crashed tabs are still
+   * replaced immediately.
+   * @defaultValue 3000
+   */
+  readonly hangTimeoutMs?: number;
+  /**
+   * Makes a leader that has been hidden for `afterMs` hand over to a tab that has been visible for
+   * at least as long.
+   * @defaultValue disabled
+   */
+  readonly preferVisible?: { readonly afterMs: number };
+  /**
+   * Returns an epoch that new terms must exceed, for a resource that has seen higher epochs than
+   * this browser. If it fails, the tab emits a `min-epoch-failed` fault and never leads.
+   */
+  readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
+  /**
+   * Aborting rejects a pending `join()` with the signal's reason. After that, it makes the tab
+   * leave.
+   */
+  readonly signal?: AbortSignal;
+}
