@@ -23,6 +23,7 @@ export {
   type Strategy,
 } from './machine/election/strategy.ts';
 export type { Detection } from './machine/options.ts';
+export { combine } from './mesh/combine.ts';
 export { join } from './mesh/join.ts';
 export type { MeshNode } from './mesh/mesh-node.ts';
 export { DEFAULTS, type JoinOptions } from './mesh/options.ts';
@@ -49,7 +50,6 @@ export type { LeadFence, LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';
 export type { DoyenNode, NodeEventMap } from './node/node.ts';
 export type { FencingToken, Term } from './node/term.ts';
-export { combine } from './transport/combine.ts';
 export { MemoryNetwork, type MemoryOptions, memory } from './transport/memory.ts';
 export type {
   Hint,

@@ -24,7 +24,8 @@ export type Lifecycle =
 export type Lane = 'control' | 'data';
 
 /**
- * `sent`: handed to the network. `queued`: accepted, but the link is over its buffer: slow down.
- * `dropped`: no such link, or its buffer is full; the message is lost.
+ * - `sent`: the message was handed to the network.
+ * - `queued`: it was accepted, but the link is congested, so slow down.
+ * - `dropped`: it was lost, because the link does not exist or its buffer is full.
  */
 export type SendResult = 'sent' | 'queued' | 'dropped';

@@ -3,7 +3,7 @@ import type { Driver } from './driver.ts';
 /** The timeout for majority confirmation, long enough to survive two bursts of message loss. */
 const CONFIRM_MS = 3000;
 /** Beyond this many pending rounds, `confirm()` fails immediately. */
-const MAX_QUESTIONS = 64;
+const MAX_PENDING_ROUNDS = 64;
 
 /** Creates the function that confirms this node's leadership with a majority (Q7). */
 export function createConfirm(driver: Driver): () => Promise<boolean> {
@@ -13,7 +13,7 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
   const confirmSoon = async () => {
     await null;
     next = null;
-    if (openCount >= MAX_QUESTIONS) return false;
+    if (openCount >= MAX_PENDING_ROUNDS) return false;
     openCount++;
     return requestConfirmation(driver).finally(() => openCount--);
   };

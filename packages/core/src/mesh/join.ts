@@ -1,5 +1,6 @@
 import { byRank } from '../machine/election/by-rank/by-rank.ts';
 import { Machine } from '../machine/machine.ts';
+import type { Redeliver } from '../machine/members/redelivery.ts';
 import { preferVisible } from '../node/prefer-visible.ts';
 import type { Host } from '../platform/host.ts';
 import { systemHost } from '../platform/system-host.ts';
@@ -46,7 +47,8 @@ function createMachine(options: NamedOptions, host: Host): Machine {
   return new Machine({
     startedAt: Math.max(1, Math.floor(host.wallNow())),
     ...options,
-    redeliver: transport.redeliver,
+    // Supplied by `combine()`, so that other applications do not bundle redelivery.
+    redeliver: transport.redeliver as Redeliver | undefined,
     elect: isVoted ? election.elect : byRank(election),
     fingerprint: isVoted ? election.name : `rank/${election.name}`,
     random: () => host.random(),

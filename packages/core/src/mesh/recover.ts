@@ -2,7 +2,7 @@ import { readMinEpoch } from '../node/min-epoch.ts';
 import type { DoyenNode } from '../node/node.ts';
 import { uid } from '../platform/uid.ts';
 import type { Driver } from './driver.ts';
-import { EpochStorage } from './kept-epoch.ts';
+import { EpochStorage } from './epoch-storage.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 import type { ResolvedOptions } from './options.ts';
 import { StoredRecord } from './stored-record.ts';
@@ -53,7 +53,7 @@ async function leadAbove(
       machine.election.setMinEpoch(Math.max(0, ...plausible));
     });
   } catch (error) {
-    if (!node.isOver)
+    if (!node.hasEnded)
       driver.fault(
         'min-epoch-failed',
         `This node cannot lead because its minimum epoch could not be read: ${String(error)}`,

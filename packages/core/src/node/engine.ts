@@ -74,7 +74,7 @@ export interface Engine {
   /** Present only if the cluster can be partitioned. */
   setTiebreaker?(read: (() => Tiebreak | null) | null): void;
   /** Whether a member has never been on this node's side of a partition. */
-  isStranger?(instance: string): boolean;
+  isFromOtherSide?(instance: string): boolean;
   /** Registers work that this leader briefly waits for before it starts a new term to win a merge. */
   beforeOutbid?(drain: () => Promise<void> | undefined): void;
   /** `meta` is plain JSON, or `undefined`. */

@@ -101,7 +101,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   }
 
   /** @internal Whether the node has left or failed. */
-  get isOver(): boolean {
+  get hasEnded(): boolean {
     return hasEnded(this.state);
   }
 

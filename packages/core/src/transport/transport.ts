@@ -1,6 +1,5 @@
 import type { FaultCode } from '../base/fault.ts';
 import type { Hint, Lane, Lifecycle, LinkDownReason, SendResult } from '../base/link.ts';
-import type { Redeliver } from '../machine/members/redelivery.ts';
 
 export type { Hint, Lane, Lifecycle, LinkDownReason, SendResult };
 
@@ -36,7 +35,7 @@ export interface Transport {
   timer?(callback: () => void, delayMs: number): () => void;
 
   /** Resends possibly lost messages over another link. See `combine()`. @internal */
-  readonly redeliver?: Redeliver;
+  readonly redeliver?: object;
 }
 
 /** Identifies the node that starts the transport. */

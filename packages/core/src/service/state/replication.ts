@@ -35,7 +35,7 @@ export class Replication {
   readonly #ready = withResolvers<void>();
   #isReady = false;
   /** The leader that this node last lost a merge to. */
-  #winner: { instance: string; isStranger: boolean } | null = null;
+  #winner: { instance: string; isFromOtherSide: boolean } | null = null;
   #round: Round | null = null;
 
   constructor(context: Context) {
@@ -79,7 +79,7 @@ export class Replication {
     if (!hasLostMerge) return;
     const { engine } = this.#context;
     const instance = engine.leader?.instance ?? '';
-    this.#winner = { instance, isStranger: engine.isStranger?.(instance) === true };
+    this.#winner = { instance, isFromOtherSide: engine.isFromOtherSide?.(instance) === true };
     this.#side.forgetLeaders();
     this.#endRound();
     this.store.abandon();
@@ -193,7 +193,7 @@ export class Replication {
     this.#ready.resolve();
     // A newcomer never had the values, and a departed winner cannot send them: ours may be the last copy.
     const hasWinnerGone = this.#winner?.instance !== this.#context.engine.leader?.instance;
-    if (this.#winner?.isStranger || hasWinnerGone) this.store.restoreIfEmpty();
+    if (this.#winner?.isFromOtherSide || hasWinnerGone) this.store.restoreIfEmpty();
     this.store.discardAbandoned();
   }
 

@@ -77,7 +77,7 @@ export function readOf(node: MeshNode): Observation {
     isSelf,
     epoch,
     leader: current,
-    isOver: node.isOver,
+    isOver: node.hasEnded,
     memberCount: node.members.length,
   };
 }

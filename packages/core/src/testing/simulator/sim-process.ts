@@ -39,7 +39,7 @@ export class SimProcess {
 
   /** Whether the node has not crashed, left or failed. A paused node is still up. */
   get isUp(): boolean {
-    return this.host.condition !== 'stopped' && !this.node.isOver;
+    return this.host.condition !== 'stopped' && !this.node.hasEnded;
   }
 
   /** Stops the node permanently, without notifying its peers. */

@@ -6,7 +6,7 @@ import type {
   Transport,
   TransportHandler,
   TransportStartOptions,
-} from './transport.ts';
+} from '../transport/transport.ts';
 
 /**
  * Combines several transports into one, so that a cluster can span all of them.
