@@ -58,7 +58,7 @@ describe('joining a room', () => {
     expect(client.iceServers).toEqual([{ urls: 'stun:s' }]);
     socket.end(1006);
     await vi.advanceTimersByTimeAsync(500);
-    FakeSocket.last.tell(WELCOME);
+    FakeSocket.last.receive(WELCOME);
     expect(sent(FakeSocket.last)).toEqual([
       { type: 'hello', token: 'token-2', resume: 'token-1', meta: 'me' },
     ]);
@@ -69,15 +69,15 @@ describe('joining a room', () => {
     const events = record(client);
     const socket = FakeSocket.last;
     socket.admit();
-    socket.tell({ type: 'joined', peer: 'a', meta: 'm', seq: 1 });
-    socket.tell({ type: 'joined', peer: 'a', meta: 'm', seq: 1 });
-    socket.tell({ type: 'away', peer: 'a', seq: 2 });
+    socket.receive({ type: 'joined', peer: 'a', meta: 'm', seq: 1 });
+    socket.receive({ type: 'joined', peer: 'a', meta: 'm', seq: 1 });
+    socket.receive({ type: 'away', peer: 'a', seq: 2 });
     expect(client.peers.get('a')).toEqual({ peer: 'a', meta: 'm', away: true });
-    socket.tell({ type: 'away', peer: 'a', seq: 3 });
-    socket.tell({ type: 'back', peer: 'a', seq: 4 });
+    socket.receive({ type: 'away', peer: 'a', seq: 3 });
+    socket.receive({ type: 'back', peer: 'a', seq: 4 });
     expect(client.peers.get('a')).toEqual({ peer: 'a', meta: 'm' });
-    socket.tell({ type: 'left', peer: 'a', reason: 'bye', seq: 5 });
-    socket.tell({ type: 'left', peer: 'a', reason: 'bye', seq: 6 });
+    socket.receive({ type: 'left', peer: 'a', reason: 'bye', seq: 5 });
+    socket.receive({ type: 'left', peer: 'a', reason: 'bye', seq: 6 });
     expect(client.peers.size).toBe(0);
     expect(events).toEqual(['ready', 'ready', 'joined', 'away', 'back', 'left']);
   });
@@ -89,7 +89,7 @@ describe('joining a room', () => {
     for (const type of ['joined', 'left', 'away', 'back'] as const)
       client.addEventListener(type, (event) => events.push(`${type} ${event.peer}`));
     const peers = [{ peer: 'b', away: true }, { peer: 'c' }, { peer: 'd', away: true }];
-    FakeSocket.last.tell({ type: 'peers', peers, seq: 9 });
+    FakeSocket.last.receive({ type: 'peers', peers, seq: 9 });
     expect(events).toEqual(['left a', 'joined d', 'away b', 'back c', 'away d']);
     expect([...client.peers.values()].sort((x, y) => (x.peer < y.peer ? -1 : 1))).toEqual(peers);
   });
@@ -98,7 +98,7 @@ describe('joining a room', () => {
     const client = await connect();
     FakeSocket.last.admit();
     for (let i = 0; i < 3_000; i += 1)
-      FakeSocket.last.tell({ type: 'joined', peer: `p${i}`, seq: i });
+      FakeSocket.last.receive({ type: 'joined', peer: `p${i}`, seq: i });
     expect(client.peers.size).toBe(1_024);
   });
 
@@ -120,9 +120,9 @@ describe('joining a room', () => {
       { requiredKeys: [] },
     );
     const text = fc.oneof(fc.string(), fc.json(), almost.map(jsonOrNothing));
-    fc.assert(fc.property(text, (given) => FakeSocket.last.tell(given)));
+    fc.assert(fc.property(text, (given) => FakeSocket.last.receive(given)));
     expect(client.state).toBe('ready');
-    FakeSocket.last.tell({ type: 'joined', peer: 'still-here', seq: 1 });
+    FakeSocket.last.receive({ type: 'joined', peer: 'still-here', seq: 1 });
     expect(client.peers.has('still-here')).toBe(true);
   });
 });
@@ -142,8 +142,8 @@ describe('sending', () => {
     const signals: unknown[] = [];
     client.addEventListener('signal', ({ from, data }) => signals.push([from, data]));
     client.addEventListener('error', ({ code, ref }) => signals.push([code, ref]));
-    FakeSocket.last.tell({ type: 'signal', from: 'a', data: 'answer' });
-    FakeSocket.last.tell({ type: 'error', code: 'no_such_peer', ref: 'r1' });
+    FakeSocket.last.receive({ type: 'signal', from: 'a', data: 'answer' });
+    FakeSocket.last.receive({ type: 'error', code: 'no_such_peer', ref: 'r1' });
     expect(signals).toEqual([
       ['a', 'answer'],
       ['no_such_peer', 'r1'],
@@ -243,7 +243,7 @@ describe('reconnecting', () => {
       await connect({ random });
       const socket = FakeSocket.last;
       socket.admit();
-      socket.tell({ type: 'draining', spreadMs: 10_000 });
+      socket.receive({ type: 'draining', spreadMs: 10_000 });
       socket.end(1012);
     }
     let before = 500;
@@ -263,7 +263,7 @@ describe('reconnecting', () => {
     for (let moves = 0; moves < 8; moves += 1) {
       FakeSocket.last.admit();
       await vi.advanceTimersByTimeAsync(3_000);
-      FakeSocket.last.tell({ type: 'draining', spreadMs: 1_000 });
+      FakeSocket.last.receive({ type: 'draining', spreadMs: 1_000 });
       FakeSocket.last.end(1012);
       await vi.advanceTimersByTimeAsync(1_000);
       expect(client.state).toBe('connecting');
@@ -276,7 +276,7 @@ describe('reconnecting', () => {
       const socket = FakeSocket.last;
       if (socket.readyState === 0) {
         socket.admit();
-        socket.tell({ type: 'draining', spreadMs: 0 });
+        socket.receive({ type: 'draining', spreadMs: 0 });
         socket.end(1012);
       }
       await vi.advanceTimersByTimeAsync(1_000);
@@ -289,7 +289,7 @@ describe('reconnecting', () => {
     await vi.advanceTimersByTimeAsync(10_000);
     expect([client.state, FakeSocket.last.closedWith]).toEqual(['waiting', 1005]);
     await vi.advanceTimersByTimeAsync(500);
-    FakeSocket.last.tell(WELCOME);
+    FakeSocket.last.receive(WELCOME);
     await vi.advanceTimersByTimeAsync(29_000);
     expect(client.state).toBe('connecting');
     await vi.advanceTimersByTimeAsync(1_000);
@@ -302,12 +302,12 @@ describe('reconnecting', () => {
     socket.admit();
     await vi.advanceTimersByTimeAsync(25_000);
     expect(socket.sent.at(-1)).toBe('{"type":"ping"}');
-    socket.tell('{"type":"pong"}');
+    socket.receive('{"type":"pong"}');
     await vi.advanceTimersByTimeAsync(25_000 + 9_000);
     expect(client.state).toBe('ready');
     await vi.advanceTimersByTimeAsync(1_000);
     expect([client.state, socket.closedWith]).toEqual(['waiting', 1005]);
-    socket.tell({ type: 'joined', peer: 'ghost', seq: 1 });
+    socket.receive({ type: 'joined', peer: 'ghost', seq: 1 });
     socket.end(4401);
     expect([client.state, client.peers.size]).toEqual(['waiting', 0]);
   });
@@ -315,7 +315,7 @@ describe('reconnecting', () => {
   test('S24: answers server pings', async () => {
     await connect();
     FakeSocket.last.admit();
-    FakeSocket.last.tell('{"type":"ping"}');
+    FakeSocket.last.receive('{"type":"ping"}');
     expect(FakeSocket.last.sent.at(-1)).toBe('{"type":"pong"}');
   });
 
@@ -391,7 +391,7 @@ describe('closing', () => {
     client.close();
     client.close();
     socket.end(1000);
-    socket.tell({ type: 'joined', peer: 'late', seq: 1 });
+    socket.receive({ type: 'joined', peer: 'late', seq: 1 });
     expect(socket.sent.filter((text) => text === '{"type":"bye"}').length).toBe(1);
     expect(socket.closedWith).toBe(1000);
     expect(events).toEqual(['ready', 'ready', 'closed']);

@@ -89,7 +89,7 @@ export class Crowd {
   }
 
   #go(person: Person, socket: string, how: 'bye' | 'drop'): void {
-    if (how === 'bye') this.driver.say(socket, { type: 'bye' });
+    if (how === 'bye') this.driver.send(socket, { type: 'bye' });
     else this.driver.drop(socket);
     person.socket = undefined;
   }
@@ -98,7 +98,7 @@ export class Crowd {
     if (from.socket === undefined || to === undefined || to.peer === '') return;
     const data = `${this.signals.length}`;
     this.signals.push({ from: from.peer, to: to.peer, data });
-    this.driver.say(from.socket, { type: 'signal', to: to.peer, data, from: to.peer });
+    this.driver.send(from.socket, { type: 'signal', to: to.peer, data, from: to.peer });
   }
 }
 

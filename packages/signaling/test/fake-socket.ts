@@ -41,7 +41,7 @@ export class FakeSocket implements WebSocketLike {
   }
 
   /** Delivers a server message, which implies that the socket is open. */
-  tell(message: unknown): void {
+  receive(message: unknown): void {
     if (this.readyState === 0) this.readyState = 1;
     const data = typeof message === 'string' ? message : JSON.stringify(message);
     this.#fire({ type: 'message', data });
@@ -49,8 +49,8 @@ export class FakeSocket implements WebSocketLike {
 
   /** Sends `welcome` and `ready`. */
   admit(fields: object = {}): void {
-    this.tell(WELCOME);
-    this.tell({ type: 'ready', peer: 'me', resume: 'token-1', peers: [], seq: 0, ...fields });
+    this.receive(WELCOME);
+    this.receive({ type: 'ready', peer: 'me', resume: 'token-1', peers: [], seq: 0, ...fields });
   }
 
   /** Closes the socket from the server side. */

@@ -15,7 +15,7 @@ describe('a full room', () => {
     expect(driver.last('crowd 63')).toMatchObject({ type: 'error', code: 'room_full' });
     expect(driver.hub.metrics()).toMatchObject({ members: 64, sockets: 64 });
     driver.open('again', { address: 'greedy' });
-    driver.say('again', { type: 'hello' });
+    driver.send('again', { type: 'hello' });
     expect(driver.closed.get('again')).toBe(4503);
     expect(driver.closed.has('honest')).toBe(false);
   });
@@ -25,9 +25,9 @@ describe('a full room', () => {
     const blinking = driver.enter('blinking', { address: 'home' });
     crowd(driver, 3, (index) => `other ${index}`);
     driver.drop('blinking');
-    for (const address of ['other 1', 'stranger']) {
+    for (const address of ['other 1', 'outsider']) {
       driver.open(address, { address });
-      driver.say(address, { type: 'hello' });
+      driver.send(address, { type: 'hello' });
       expect(driver.closed.get(address)).toBe(4503);
     }
     const back = driver.enter('back', { address: 'elsewhere', resume: blinking.resume });
@@ -39,7 +39,7 @@ describe('a full room', () => {
     crowd(driver, 2, () => 'one');
     driver.enter('other', { address: 'other' });
     driver.open('more', { address: 'other' });
-    driver.say('more', { type: 'hello' });
+    driver.send('more', { type: 'hello' });
     expect([...driver.closed]).toEqual([['more', 4503]]);
   });
 
@@ -67,14 +67,14 @@ describe('pending sockets', () => {
     const driver = new HubDriver({ maxPendingHello: 2 });
     driver.verdict = undefined;
     driver.open('patient', { address: 'there' });
-    driver.say('patient', { type: 'hello' });
+    driver.send('patient', { type: 'hello' });
     driver.verdict = { isAllowed: false };
     driver.open('refused', { address: 'bot' });
-    driver.say('refused', { type: 'hello' });
+    driver.send('refused', { type: 'hello' });
     driver.verdict = undefined;
     driver.open('honest', { address: 'home' });
     expect([...driver.closed]).toEqual([['refused', 1013]]);
-    driver.say('honest', { type: 'hello' });
+    driver.send('honest', { type: 'hello' });
     driver.open('late', { address: 'elsewhere' });
     expect(driver.closed.get('late')).toBe(1013);
   });
@@ -84,10 +84,10 @@ describe('meta', () => {
   test('S10: rejects meta that JSON escaping inflates, but accepts a long name', () => {
     const driver = new HubDriver();
     driver.open('a');
-    driver.say('a', { type: 'hello', meta: '\0'.repeat(257) });
+    driver.send('a', { type: 'hello', meta: '\0'.repeat(257) });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'too_large' });
     const meta = JSON.stringify({ id: '"'.repeat(128), instance: 'i'.repeat(128) });
-    driver.say('a', { type: 'hello', meta });
+    driver.send('a', { type: 'hello', meta });
     expect(driver.last('a')).toMatchObject({ type: 'ready' });
   });
 

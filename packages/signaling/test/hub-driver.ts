@@ -11,7 +11,7 @@ import { resolveLimits, type SignalingLimits } from '../src/hub/limits.ts';
 import { PING, PONG } from '../src/protocol/protocol.ts';
 
 /** A decoded server message; tests look at whatever fields they expect. */
-export interface Told {
+export interface Received {
   readonly type: string;
   readonly [field: string]: unknown;
 }
@@ -27,7 +27,7 @@ export const ROOM = 'room-of-the-hub-tests-1';
 export class HubDriver {
   hub: Hub<string>;
   readonly limits: SignalingLimits;
-  readonly told = new Map<string, Told[]>();
+  readonly received = new Map<string, Received[]>();
   readonly closed = new Map<string, number>();
   /** The result of `authorize`. With `undefined`, it never returns. */
   verdict: Verdict | undefined = { isAllowed: true };
@@ -53,15 +53,15 @@ export class HubDriver {
     this.run(this.hub.open(socket, { room, address, now: this.now }));
   }
 
-  say(socket: string, message: unknown): void {
+  send(socket: string, message: unknown): void {
     const text = typeof message === 'string' ? message : JSON.stringify(message);
-    this.hearPings();
+    this.syncPings();
     this.run(this.hub.message(socket, text, this.now));
   }
 
   /** Sends a ping, as clients do every 25 s. */
   ping(socket: string): void {
-    this.say(socket, PING);
+    this.send(socket, PING);
   }
 
   /** Opens a socket and joins the room. */
@@ -70,14 +70,14 @@ export class HubDriver {
     { room = ROOM, address = 'here', ...hello }: Record<string, string> = {},
   ): Entered {
     this.open(socket, { room, address });
-    this.say(socket, { type: 'hello', ...hello });
+    this.send(socket, { type: 'hello', ...hello });
     const ready = this.of(socket).find(({ type }) => type === 'ready');
     if (ready === undefined) throw new Error(`${socket} was not let in`);
     return { peer: String(ready['peer']), resume: String(ready['resume']) };
   }
 
   drop(socket: string, code = 1006): void {
-    this.hearPings();
+    this.syncPings();
     this.run(this.hub.close(socket, code, this.now));
   }
 
@@ -89,7 +89,7 @@ export class HubDriver {
   pass(ms: number): void {
     for (let left = ms; left > 0; left -= 1_000) {
       this.now += Math.min(1_000, left);
-      this.hearPings();
+      this.syncPings();
       this.run(this.hub.sweep(this.now));
     }
   }
@@ -102,11 +102,11 @@ export class HubDriver {
     this.run(this.hub.shutdown(spreadMs));
   }
 
-  of(socket: string): Told[] {
-    return this.told.get(socket) ?? [];
+  of(socket: string): Received[] {
+    return this.received.get(socket) ?? [];
   }
 
-  last(socket: string): Told | undefined {
+  last(socket: string): Received | undefined {
     return this.of(socket).at(-1);
   }
 
@@ -116,11 +116,11 @@ export class HubDriver {
 
   /** Clears the recorded messages. */
   clear(): void {
-    this.told.clear();
+    this.received.clear();
   }
 
   /** Reports auto-answered pings to the hub. */
-  protected hearPings(): void {
+  protected syncPings(): void {
     // This driver lets the hub answer pings.
   }
 
@@ -128,10 +128,10 @@ export class HubDriver {
     for (const effect of effects) {
       const { socket } = effect;
       if (effect.type === 'send')
-        this.told.set(socket, [...this.of(socket), JSON.parse(effect.text) as Told]);
+        this.received.set(socket, [...this.of(socket), JSON.parse(effect.text) as Received]);
       else if (effect.type === 'close') this.closed.set(socket, effect.code);
       else if (this.verdict !== undefined) {
-        this.hearPings();
+        this.syncPings();
         this.run(this.hub.authorized(socket, this.verdict, this.now));
       }
     }
@@ -155,15 +155,15 @@ export class EvictedDriver extends HubDriver {
     this.#evict();
   }
 
-  override say(socket: string, message: unknown): void {
-    super.say(socket, message);
+  override send(socket: string, message: unknown): void {
+    super.send(socket, message);
     this.#evict();
   }
 
   override ping(socket: string): void {
     if (!this.#open.has(socket)) return;
     this.#pingedAt.set(socket, this.now);
-    this.told.set(socket, [...this.of(socket), JSON.parse(PONG)]);
+    this.received.set(socket, [...this.of(socket), JSON.parse(PONG)]);
   }
 
   override drop(socket: string, code = 1006): void {
@@ -194,7 +194,7 @@ export class EvictedDriver extends HubDriver {
     this.#evict();
   }
 
-  protected override hearPings(): void {
+  protected override syncPings(): void {
     for (const [socket, at] of this.#pingedAt) this.hub.recordPing(socket, at);
   }
 

@@ -17,7 +17,7 @@ const enter = (driver: HubDriver, count: number, fields = {}): void => {
   for (let i = 0; i < count; i += 1) driver.enter(`s${i}`, fields);
 };
 const ping = (driver: HubDriver, count: number): void => {
-  for (let i = 0; i < count; i += 1) driver.say('s0', { type: 'ping' });
+  for (let i = 0; i < count; i += 1) driver.send('s0', { type: 'ping' });
 };
 
 const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedBytes'>, LimitCase> = {
@@ -25,9 +25,9 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
     limits: { maxMessageBytes: 100 },
     reach: (driver) => {
       driver.enter('s0');
-      driver.say('s0', `{"type":"ping"${' '.repeat(85)}}`);
+      driver.send('s0', `{"type":"ping"${' '.repeat(85)}}`);
     },
-    exceed: (driver) => driver.say('s0', `{"type":"ping"${' '.repeat(86)}}`),
+    exceed: (driver) => driver.send('s0', `{"type":"ping"${' '.repeat(86)}}`),
     closed: ['s0', 1009],
   },
   helloTimeoutMs: {
@@ -35,7 +35,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
     reach: (driver) => {
       driver.open('s0');
       driver.pass(4_000);
-      driver.say('s0', { type: 'pong' });
+      driver.send('s0', { type: 'pong' });
     },
     exceed: (driver) => driver.pass(1_000),
     closed: ['s0', 4408],
@@ -69,7 +69,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
     },
     exceed: (driver) => {
       driver.open('more', { address: 'there' });
-      driver.say('more', { type: 'hello' });
+      driver.send('more', { type: 'hello' });
     },
     closed: ['more', 4503],
     error: ['more', 'room_full'],
@@ -98,31 +98,31 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
     limits: { bytesPerSec: 1_000, bytesBurst: 2_000 },
     reach: (driver) => {
       driver.enter('s0');
-      driver.say('s0', signal(1_900));
+      driver.send('s0', signal(1_900));
       driver.pass(1_000);
-      driver.say('s0', signal(900));
+      driver.send('s0', signal(900));
     },
-    exceed: (driver) => driver.say('s0', signal(900)),
+    exceed: (driver) => driver.send('s0', signal(900)),
     error: ['s0', 'rate_limited'],
   },
   bytesBurst: {
     limits: { bytesPerSec: 1, bytesBurst: 10_000 },
     reach: (driver) => {
       driver.enter('s0');
-      driver.say('s0', signal(9_900));
-      driver.say('s0', signal(9_800));
+      driver.send('s0', signal(9_900));
+      driver.send('s0', signal(9_800));
     },
-    exceed: (driver) => driver.say('s0', signal(300)),
+    exceed: (driver) => driver.send('s0', signal(300)),
     closed: ['s0', 4429],
   },
   maxBadMessages: {
     limits: {},
     reach: (driver) => {
       driver.enter('s0');
-      driver.say('s0', '{');
-      driver.say('s0', { type: 'signal', to: 1 });
+      driver.send('s0', '{');
+      driver.send('s0', { type: 'signal', to: 1 });
     },
-    exceed: (driver) => driver.say('s0', '[]'),
+    exceed: (driver) => driver.send('s0', '[]'),
     closed: ['s0', 4400],
     error: ['s0', 'bad_message'],
   },
@@ -160,7 +160,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
     },
     exceed: (driver) => {
       driver.open('more', { room: 'three' });
-      driver.say('more', { type: 'hello' });
+      driver.send('more', { type: 'hello' });
     },
     closed: ['more', 1013],
   },
@@ -179,7 +179,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
     reach: (driver) => {
       driver.verdict = { isAllowed: false };
       driver.open('s0');
-      driver.say('s0', { type: 'hello' });
+      driver.send('s0', { type: 'hello' });
       driver.pass(2_000);
     },
     exceed: (driver) => driver.pass(1_000),
@@ -192,7 +192,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
       driver.verdict = { isAllowed: false };
       for (let i = 0; i < 40; i += 1) {
         driver.open(`s${i}`);
-        driver.say(`s${i}`, { type: 'hello' });
+        driver.send(`s${i}`, { type: 'hello' });
       }
       driver.pass(24_000);
     },
@@ -221,7 +221,7 @@ describe('hub limits', () => {
     const driver = new HubDriver();
     driver.verdict = undefined;
     driver.open('a');
-    driver.say('a', { type: 'hello' });
+    driver.send('a', { type: 'hello' });
     driver.pass(4_000);
     expect(driver.closed.size).toBe(0);
     driver.pass(1_000);
@@ -231,13 +231,13 @@ describe('hub limits', () => {
   test('S10: data over 12 KiB and meta over 1 KiB are refused as too_large, with the ref', () => {
     const driver = new HubDriver();
     driver.open('a');
-    driver.say('a', { type: 'hello', meta: 'é'.repeat(513) });
+    driver.send('a', { type: 'hello', meta: 'é'.repeat(513) });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'too_large' });
-    driver.say('a', { type: 'hello', meta: 'é'.repeat(512) });
+    driver.send('a', { type: 'hello', meta: 'é'.repeat(512) });
     expect(driver.last('a')).toMatchObject({ type: 'ready' });
-    driver.say('a', { ...signal(12 * 1024 + 1), ref: 'big' });
+    driver.send('a', { ...signal(12 * 1024 + 1), ref: 'big' });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'too_large', ref: 'big' });
-    driver.say('a', signal(12 * 1024));
+    driver.send('a', signal(12 * 1024));
     expect(driver.last('a')).toMatchObject({ code: 'no_such_peer' });
     expect(driver.closed.size).toBe(0);
   });
@@ -245,7 +245,7 @@ describe('hub limits', () => {
   test('S10: an unknown type gets unsupported and never closes the socket', () => {
     const driver = new HubDriver();
     driver.enter('a');
-    for (let i = 0; i < 10; i += 1) driver.say('a', { type: 'subscribe', ref: 'r' });
+    for (let i = 0; i < 10; i += 1) driver.send('a', { type: 'subscribe', ref: 'r' });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'unsupported', ref: 'r' });
     expect(driver.closed.size).toBe(0);
   });
@@ -253,8 +253,8 @@ describe('hub limits', () => {
   test('S10: retrying after the delay in rate_limited succeeds', () => {
     const driver = new HubDriver({ messagesPerSec: 1, messagesBurst: 2 });
     driver.enter('a');
-    driver.say('a', { type: 'ping' });
-    driver.say('a', { type: 'signal', to: 'x', data: '', ref: 'r' });
+    driver.send('a', { type: 'ping' });
+    driver.send('a', { type: 'signal', to: 'x', data: '', ref: 'r' });
     expect(driver.last('a')).toEqual({
       type: 'error',
       code: 'rate_limited',
@@ -262,7 +262,7 @@ describe('hub limits', () => {
       retryMs: 2_000,
     });
     driver.pass(2_000);
-    driver.say('a', { type: 'ping' });
+    driver.send('a', { type: 'ping' });
     expect(driver.last('a')).toEqual({ type: 'pong' });
   });
 
@@ -272,7 +272,7 @@ describe('hub limits', () => {
     driver.verdict = { isAllowed: false };
     const refuse = (socket: string): void => {
       driver.open(socket);
-      driver.say(socket, { type: 'hello' });
+      driver.send(socket, { type: 'hello' });
     };
     for (let i = 0; i < 8; i += 1) refuse(`early ${i}`);
     for (let minute = 0; minute < 15; minute += 1) {

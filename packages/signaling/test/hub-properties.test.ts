@@ -2,15 +2,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SCHEDULES } from '../../../test-support/fault-schedules/schedule-count.ts';
 import { acts, Crowd, rooms } from './crowd.ts';
-import { HubDriver, type Told } from './hub-driver.ts';
+import { HubDriver, type Received } from './hub-driver.ts';
 
 test('S1: presence and signals never cross rooms, for any room names', () => {
   fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
-      for (const [socket, told] of crowd.driver.told) {
-        for (const peer of told.flatMap(peersNamed))
+      for (const [socket, received] of crowd.driver.received) {
+        for (const peer of received.flatMap(peersNamed))
           expect(crowd.roomOfPeer.get(peer)).toBe(crowd.roomOfSocket.get(socket));
       }
     }),
@@ -23,8 +23,8 @@ test('S2, S3: signals arrive in order, exactly once, with the right sender', () 
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
-      for (const told of crowd.driver.told.values()) {
-        const signals = told.filter(({ type }) => type === 'signal');
+      for (const received of crowd.driver.received.values()) {
+        const signals = received.filter(({ type }) => type === 'signal');
         const numbers = signals.map(({ data }) => Number(data));
         expect(numbers).toEqual([...new Set(numbers)].sort((a, b) => a - b));
         for (const { from, data } of signals)
@@ -40,8 +40,8 @@ test('S4, S21: presence updates have no gaps or duplicates, and converge', () =>
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
-      for (const [socket, told] of crowd.driver.told) {
-        const view = replay(told);
+      for (const [socket, received] of crowd.driver.received) {
+        const view = replay(received);
         if (crowd.driver.closed.has(socket)) continue;
         const person = crowd.people.find((someone) => someone.socket === socket);
         if (person === undefined) continue;
@@ -74,7 +74,7 @@ test('S9: tens of thousands of joins leak no state', { timeout: 60_000 }, () => 
   for (let i = 0; i < 12_500 * SCHEDULES; i += 1) {
     const room = `room-${i % 100}`;
     driver.enter('s', { room });
-    if (i % 3 === 0) driver.say('s', { type: 'bye' });
+    if (i % 3 === 0) driver.send('s', { type: 'bye' });
     else driver.drop('s');
     driver.clear();
     driver.closed.clear();
@@ -112,10 +112,10 @@ test('S8: no input makes the hub throw or reaches an unintended recipient', () =
       driver.clear();
       if (isInside) driver.enter('hostile');
       else driver.open('hostile');
-      for (const given of texts) driver.say('hostile', given);
+      for (const given of texts) driver.send('hostile', given);
       driver.pass(1_000);
       expect(driver.of('bystander')).toEqual([]);
-      driver.say('bystander', { type: 'ping' });
+      driver.send('bystander', { type: 'ping' });
       expect(driver.types('bystander')).toEqual(['pong']);
       const again = driver.enter('again', { room: 'elsewhere', resume: bystander.resume });
       expect(again.peer).toBe(bystander.peer);
@@ -127,8 +127,8 @@ test('S8: no input makes the hub throw or reaches an unintended recipient', () =
 test('S8: treats deeply nested JSON as a bad message', () => {
   const driver = new HubDriver();
   driver.enter('a');
-  driver.say('a', '['.repeat(16_000));
-  driver.say('a', `${'{"a":'.repeat(2_000)}1${'}'.repeat(2_000)}`);
+  driver.send('a', '['.repeat(16_000));
+  driver.send('a', `${'{"a":'.repeat(2_000)}1${'}'.repeat(2_000)}`);
   expect(driver.types('a').slice(2)).toEqual(['error', 'error']);
 });
 
@@ -138,10 +138,10 @@ test('S8: a million messages from one socket do not affect the others', { timeou
   const b = driver.enter('b');
   driver.clear();
   for (let i = 0; i < 1_000_000; i += 1)
-    driver.say('a', `{"type":"signal","to":"${b.peer}","data":"x"}`);
+    driver.send('a', `{"type":"signal","to":"${b.peer}","data":"x"}`);
   expect(driver.closed.get('a')).toBe(4429);
   expect(driver.of('b').length).toBeLessThanOrEqual(512);
-  driver.say('b', { type: 'ping' });
+  driver.send('b', { type: 'ping' });
   expect(driver.last('b')).toEqual({ type: 'pong' });
 });
 
@@ -157,16 +157,16 @@ function expectNothing(driver: HubDriver): void {
   expect(driver.hub.isEmpty).toBe(true);
 }
 
-function peersNamed({ peer, from, peers = [] }: Told): string[] {
+function peersNamed({ peer, from, peers = [] }: Received): string[] {
   const listed = (peers as { peer: string }[]).map((info) => info.peer);
   return [peer, from, ...listed].filter((name) => typeof name === 'string');
 }
 
 /** Replays and checks one socket's messages. Returns whether each peer is away. */
-function replay(told: readonly Told[]): Map<string, boolean> {
+function replay(received: readonly Received[]): Map<string, boolean> {
   const view = new Map<string, boolean>();
   let seq = 0;
-  for (const { type, peer, peers, seq: given } of told) {
+  for (const { type, peer, peers, seq: given } of received) {
     if (type === 'ready' || type === 'peers') {
       view.clear();
       for (const info of peers as { peer: string; away?: true }[])

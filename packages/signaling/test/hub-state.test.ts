@@ -10,7 +10,7 @@ test('S15: evicting the hub after every step does not change its output', () => 
     steps: Parameters<Crowd['play']>[0],
   ) => {
     new Crowd(names, driver).play(steps);
-    return { told: driver.told, closed: driver.closed };
+    return { received: driver.received, closed: driver.closed };
   };
   fc.assert(
     fc.property(rooms, acts, (names, steps) => {
@@ -38,7 +38,7 @@ test('S15: signals and pings cause no writes', () => {
   const b = driver.enter('b');
   const { writes } = driver;
   for (let i = 0; i < 100; i += 1) {
-    driver.say('a', { type: 'signal', to: b.peer, data: `${i}` });
+    driver.send('a', { type: 'signal', to: b.peer, data: `${i}` });
     for (const socket of ['a', 'b']) driver.ping(socket);
     driver.pass(1_000);
   }
@@ -61,13 +61,13 @@ test('S15: unknown sockets and those awaiting a verdict must reconnect after a r
   const driver = new HubDriver();
   driver.verdict = undefined;
   driver.open('a');
-  driver.say('a', { type: 'hello', token: 'secret' });
+  driver.send('a', { type: 'hello', token: 'secret' });
   expect(JSON.stringify(driver.hub.state())).not.toContain('secret');
   const next = new HubDriver();
-  const open = new Set(['a', 'stranger']);
+  const open = new Set(['a', 'outsider']);
   const effects = next.hub.restore(driver.hub.state(), { open, now: next.now });
   expect(effects.map((effect) => [effect.socket, effect.type === 'close' && effect.code])).toEqual([
-    ['stranger', 1012],
+    ['outsider', 1012],
     ['a', 1012],
   ]);
   expect(next.hub.metrics()).toMatchObject({ sockets: 0, pending: 0 });
@@ -79,7 +79,7 @@ test('S15: sweepAt() returns when the next sweep is due', () => {
   expect(dueInMs()).toBeNaN();
   driver.open('a');
   expect(dueInMs()).toBe(5_000);
-  driver.say('a', { type: 'hello' });
+  driver.send('a', { type: 'hello' });
   // The socket is pinged at 37.5 s and closed at 60 s.
   expect(dueInMs()).toBe(22_500);
   driver.drop('a');
@@ -89,7 +89,7 @@ test('S15: sweepAt() returns when the next sweep is due', () => {
   // A rejected address is tracked for 15 minutes.
   driver.verdict = { isAllowed: false };
   driver.open('b');
-  driver.say('b', { type: 'hello' });
+  driver.send('b', { type: 'hello' });
   expect(dueInMs()).toBe(100);
   driver.pass(1_000);
   expect(dueInMs()).toBe(15 * 60_000 - 1_000);

@@ -5,7 +5,7 @@ import { HubDriver } from './hub-driver.ts';
 function enterAs(driver: HubDriver, socket: string, user: string, resume = ''): string {
   driver.verdict = { isAllowed: true, user };
   driver.open(socket, { address: `network of ${socket}` });
-  driver.say(socket, { type: 'hello', ...(resume && { resume }) });
+  driver.send(socket, { type: 'hello', ...(resume && { resume }) });
   return String(driver.of(socket).find(({ type }) => type === 'ready')?.['resume']);
 }
 
@@ -25,7 +25,7 @@ describe('per-user limits', () => {
     const driver = new HubDriver({ joinsPerIpPerMin: 5 });
     for (let i = 0; i < 6; i += 1) {
       enterAs(driver, `s${i}`, 'alice');
-      driver.say(`s${i}`, { type: 'bye' });
+      driver.send(`s${i}`, { type: 'bye' });
     }
     expect([...driver.closed.values()]).toEqual([1000, 1000, 1000, 1000, 1000, 4429]);
   });
@@ -84,7 +84,7 @@ describe('removed members', () => {
     driver.verdict = undefined;
     for (const socket of ['alice', 'mallory']) {
       driver.open(socket);
-      driver.say(socket, { type: 'hello' });
+      driver.send(socket, { type: 'hello' });
     }
     driver.remove({ user: 'mallory' });
     const answerTo = (user: string) =>

@@ -21,7 +21,7 @@ describe('a room', () => {
       type: 'ready',
       peers: [{ peer: a.peer, meta: 'first' }],
     });
-    driver.say('a', { type: 'hello' });
+    driver.send('a', { type: 'hello' });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'bad_message' });
   });
 
@@ -30,7 +30,7 @@ describe('a room', () => {
     const a = driver.enter('a');
     const b = driver.enter('b');
     const victim = driver.enter('victim');
-    driver.say('a', {
+    driver.send('a', {
       type: 'signal',
       to: b.peer,
       data: 'x',
@@ -44,19 +44,19 @@ describe('a room', () => {
     const driver = new HubDriver();
     const member = driver.enter('member');
     driver.clear();
-    driver.open('stranger');
-    driver.say('stranger', { type: 'ping' });
-    driver.say('stranger', { type: 'signal', to: member.peer, data: 'x', ref: 'r1' });
-    expect(driver.of('stranger').slice(1)).toEqual([
+    driver.open('outsider');
+    driver.send('outsider', { type: 'ping' });
+    driver.send('outsider', { type: 'signal', to: member.peer, data: 'x', ref: 'r1' });
+    expect(driver.of('outsider').slice(1)).toEqual([
       { type: 'error', code: 'unauthorized' },
       { type: 'error', code: 'unauthorized', ref: 'r1' },
     ]);
-    expect(JSON.stringify(driver.of('stranger'))).not.toContain(member.peer);
+    expect(JSON.stringify(driver.of('outsider'))).not.toContain(member.peer);
     expect(driver.of('member')).toEqual([]);
     driver.verdict = undefined;
-    driver.say('stranger', { type: 'hello' });
-    driver.say('stranger', { type: 'signal', to: member.peer, data: 'x' });
-    expect(driver.closed.get('stranger')).toBe(4400);
+    driver.send('outsider', { type: 'hello' });
+    driver.send('outsider', { type: 'signal', to: member.peer, data: 'x' });
+    expect(driver.closed.get('outsider')).toBe(4400);
     expect(driver.of('member')).toEqual([]);
   });
 
@@ -64,14 +64,14 @@ describe('a room', () => {
     const driver = new HubDriver({ authDelayMs: 2_000 });
     driver.verdict = { isAllowed: false };
     driver.open('a');
-    driver.say('a', { type: 'hello', token: 'wrong' });
+    driver.send('a', { type: 'hello', token: 'wrong' });
     driver.pass(1_000);
     expect(driver.closed.has('a')).toBe(false);
     driver.pass(1_000);
     expect(driver.last('a')).toEqual({ type: 'error', code: 'unauthorized' });
     expect(driver.closed.get('a')).toBe(4401);
     driver.open('b');
-    driver.say('b', { type: 'hello', token: 'wrong' });
+    driver.send('b', { type: 'hello', token: 'wrong' });
     driver.pass(3_000);
     expect(driver.closed.has('b')).toBe(false);
     driver.pass(1_000);
@@ -83,7 +83,7 @@ describe('a room', () => {
     const driver = new HubDriver();
     driver.verdict = undefined;
     driver.open('a');
-    driver.say('a', { type: 'hello' });
+    driver.send('a', { type: 'hello' });
     driver.drop('a');
     expect(driver.hub.authorized('a', { isAllowed: true }, driver.now)).toEqual([]);
     expect(driver.hub.metrics()).toMatchObject({ sockets: 0, rooms: 0, members: 0 });
@@ -94,7 +94,7 @@ describe('a room', () => {
     driver.enter('a', { room: 'one' });
     const foreign = driver.enter('b', { room: 'two' });
     driver.clear();
-    driver.say('a', { type: 'signal', to: foreign.peer, data: 'x', ref: '7' });
+    driver.send('a', { type: 'signal', to: foreign.peer, data: 'x', ref: '7' });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'no_such_peer', ref: '7' });
     expect(driver.of('b')).toEqual([]);
   });
@@ -113,7 +113,7 @@ describe('leaving', () => {
     const driver = new HubDriver();
     driver.enter('a');
     const b = driver.enter('b');
-    driver.say('b', { type: 'bye' });
+    driver.send('b', { type: 'bye' });
     expect(driver.last('a')).toMatchObject({ type: 'left', peer: b.peer, reason: 'bye' });
     expect(driver.closed.get('b')).toBe(1000);
     expect(driver.enter('c', { resume: b.resume }).peer).not.toBe(b.peer);
@@ -154,7 +154,7 @@ describe('leaving', () => {
     driver.enter('a');
     const b = driver.enter('b');
     driver.drop('b');
-    driver.say('a', { type: 'signal', to: b.peer, data: 'x' });
+    driver.send('a', { type: 'signal', to: b.peer, data: 'x' });
     expect(driver.last('a')).toEqual({ type: 'error', code: 'no_such_peer' });
     driver.enter('b2', { resume: b.resume });
     expect(driver.types('b2')).toEqual(['welcome', 'ready', 'peers']);
@@ -209,7 +209,7 @@ describe('resuming', () => {
     expect(driver.closed.get('first')).toBe(4409);
     expect(driver.closed.has('second')).toBe(false);
     driver.clear();
-    driver.say('a', { type: 'signal', to: b.peer, data: 'x' });
+    driver.send('a', { type: 'signal', to: b.peer, data: 'x' });
     expect(driver.types('second')).toEqual(['signal']);
     expect(driver.of('first')).toEqual([]);
   });
@@ -218,7 +218,7 @@ describe('resuming', () => {
     const driver = new HubDriver();
     const b = driver.enter('b');
     const again = driver.enter('b2', { resume: b.resume });
-    driver.say('b2', { type: 'ping' });
+    driver.send('b2', { type: 'ping' });
     expect(driver.enter('thief', { resume: b.resume }).peer).not.toBe(b.peer);
     expect(driver.closed.has('b2')).toBe(false);
     expect(driver.enter('b3', { resume: again.resume }).peer).toBe(b.peer);
@@ -230,7 +230,7 @@ describe('resuming', () => {
     const b = driver.enter('b');
     driver.drop('b');
     const c = driver.enter('c');
-    driver.say('a', { type: 'bye' });
+    driver.send('a', { type: 'bye' });
     driver.enter('b2', { resume: b.resume });
     const [, ready, peers] = driver.of('b2');
     expect(ready).toMatchObject({ type: 'ready', peers: [{ peer: c.peer }] });
@@ -243,7 +243,7 @@ describe('liveness', () => {
   test('S24: a ping is answered with the literal pong', () => {
     const driver = new HubDriver();
     driver.enter('a');
-    driver.say('a', '{"type":"ping"}');
+    driver.send('a', '{"type":"ping"}');
     expect(driver.last('a')).toEqual({ type: 'pong' });
   });
 
@@ -254,7 +254,7 @@ describe('liveness', () => {
     driver.clear();
     driver.pass(40_000);
     expect(driver.types('a')).toEqual(['ping']);
-    driver.say('a', { type: 'pong' });
+    driver.send('a', { type: 'pong' });
     driver.pass(20_000);
     expect(driver.closed.get('b')).toBe(1001);
     expect(driver.closed.has('a')).toBe(false);

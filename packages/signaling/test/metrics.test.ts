@@ -32,10 +32,10 @@ test('S26: joins, signals, bytes and errors are counted', async () => {
   const [a, b] = [open(), open()];
   const { peer } = await a.enter();
   await b.enter();
-  b.say({ type: 'signal', to: peer, data: '"ready"' });
-  await a.heard('signal');
-  b.say({ type: 'signal', to: 'nobody', data: '' });
-  await b.heard('error');
+  b.send({ type: 'signal', to: peer, data: '"ready"' });
+  await a.waitFor('signal');
+  b.send({ type: 'signal', to: 'nobody', data: '' });
+  await b.waitFor('error');
   const hello = '{"type":"hello"}'.length;
   const signals = `{"type":"signal","to":"${peer}","data":"\\"ready\\""}`.length;
   const toNobody = '{"type":"signal","to":"nobody","data":""}'.length;
@@ -53,11 +53,11 @@ test('S26: joins, signals, bytes and errors are counted', async () => {
 
 test('S26: counts closes by code, including those that never reach the hub', async () => {
   const { server, open } = await start({ origins: ['https://app.example'] });
-  const stranger = open({ origin: 'https://other.example' });
-  expect(await stranger.closed).toBe(1008);
+  const outsider = open({ origin: 'https://other.example' });
+  expect(await outsider.closed).toBe(1008);
   const large = open();
   await large.enter();
-  large.say('x'.repeat(16 * 1024 + 1));
+  large.send('x'.repeat(16 * 1024 + 1));
   expect(await large.closed).toBe(1009);
   const binary = open();
   await binary.enter();
@@ -94,8 +94,8 @@ test('S26: counts a rejected client immediately, even if it disconnects early', 
     limits: { authDelayMs: 25_000 },
   });
   const refused = open();
-  await refused.heard('welcome');
-  refused.say({ type: 'hello', token: 'wrong' });
+  await refused.waitFor('welcome');
+  refused.send({ type: 'hello', token: 'wrong' });
   await until(() => countsOf(server)['refusals_total{reason="unauthorized"}'] === 1);
   expect(countsOf(server)).not.toHaveProperty('joins_total');
 });
@@ -103,8 +103,8 @@ test('S26: counts a rejected client immediately, even if it disconnects early', 
 test('S26: counts a rejected client once if it waits for the response', async () => {
   const { server, open } = await start({ authorize: () => false, limits: { authDelayMs: 1 } });
   const refused = open();
-  await refused.heard('welcome');
-  refused.say({ type: 'hello', token: 'wrong' });
+  await refused.waitFor('welcome');
+  refused.send({ type: 'hello', token: 'wrong' });
   expect(await refused.closed).toBe(4401);
   expect(countsOf(server)['refusals_total{reason="unauthorized"}']).toBe(1);
 });

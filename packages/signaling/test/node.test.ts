@@ -21,14 +21,14 @@ async function pair() {
 }
 
 async function expectAlive(raw: RawSocket): Promise<void> {
-  raw.say({ type: 'ping' });
-  await raw.heard('pong');
+  raw.send({ type: 'ping' });
+  await raw.waitFor('pong');
 }
 
 describe('input validation', () => {
   test('S8, S10: a message over 16 KiB closes with 1009, even if fragmented', async () => {
     const { hostile, bystander, open } = await pair();
-    hostile.say('x'.repeat(16 * 1024 + 1));
+    hostile.send('x'.repeat(16 * 1024 + 1));
     expect(await hostile.closed).toBe(1009);
     const other = open();
     await other.enter();
@@ -66,40 +66,40 @@ describe('input validation', () => {
     const ready = await other.enter();
     slow.socket.pause();
     /** Keeps sending until the sender receives a message of this type. */
-    const sayUntil = async (type: string, say: () => void): Promise<void> => {
-      for (let said = 0; !sender.told.some((message) => message.type === type); said += 1) {
-        if (said > 50_000) throw new Error(`the sender was told no '${type}'`);
-        say();
-        if (said % 20 === 0) await new Promise((resolve) => setImmediate(resolve));
+    const sendUntil = async (type: string, send: () => void): Promise<void> => {
+      for (let sent = 0; !sender.received.some((message) => message.type === type); sent += 1) {
+        if (sent > 50_000) throw new Error(`the sender received no '${type}'`);
+        send();
+        if (sent % 20 === 0) await new Promise((resolve) => setImmediate(resolve));
       }
     };
     const flood = () =>
-      sayUntil('error', () =>
-        sender.say({ type: 'signal', to: peer, data: 'x'.repeat(12 * 1024), ref: 'flood' }),
+      sendUntil('error', () =>
+        sender.send({ type: 'signal', to: peer, data: 'x'.repeat(12 * 1024), ref: 'flood' }),
       );
     const expectPrompt = async () => {
-      sender.say({ type: 'signal', to: ready['peer'], data: 'prompt' });
-      expect(await other.heard('signal')).toMatchObject({ data: 'prompt' });
+      sender.send({ type: 'signal', to: ready['peer'], data: 'prompt' });
+      expect(await other.waitFor('signal')).toMatchObject({ data: 'prompt' });
     };
-    return { server, slow, sender, sayUntil, flood, expectPrompt };
+    return { server, slow, sender, sendUntil, flood, expectPrompt };
   }
 
   test('S11: signals to a slow reader throttle the sender instead of disconnecting the reader', async () => {
     const { slow, sender, flood, expectPrompt } = await slowReader();
     await flood();
     const refusal = { type: 'error', code: 'rate_limited', ref: 'flood', retryMs: 1_000 };
-    expect(await sender.heard('error')).toEqual(refusal);
+    expect(await sender.waitFor('error')).toEqual(refusal);
     await expectPrompt();
     slow.socket.resume();
     await expectAlive(slow);
-    expect(sender.told.map(({ type }) => type)).not.toContain('away');
+    expect(sender.received.map(({ type }) => type)).not.toContain('away');
   });
 
   test('S11: disconnects a slow reader at the high-water mark without delaying others', async () => {
-    const { server, slow, flood, sayUntil, expectPrompt } = await slowReader();
+    const { server, slow, flood, sendUntil, expectPrompt } = await slowReader();
     await flood();
     const question = { type: 'signal', to: 'nobody', data: '', ref: 'r'.repeat(64) };
-    await sayUntil('away', () => slow.say(question));
+    await sendUntil('away', () => slow.send(question));
     await expectPrompt();
     slow.socket.resume();
     expect(await slow.closed).toBe(1013);
@@ -190,8 +190,8 @@ describe('attached to an existing HTTP server', () => {
     const closed = server.close({ waitMs: 60_000 });
     expect([await status('healthz'), await status('readyz')]).toEqual([200, 503]);
     expect(await rawExchange(port, upgradeOf(`/v1/rooms/${ROOM}`))).toContain('503');
-    other.say({ type: 'signal', to: peer, data: 'still here' });
-    await member.heard('signal');
+    other.send({ type: 'signal', to: peer, data: 'still here' });
+    await member.waitFor('signal');
     for (const { socket } of [member, other]) socket.close(1000);
     // Draining ends as soon as no sockets remain.
     await closed;
@@ -202,8 +202,8 @@ describe('attached to an existing HTTP server', () => {
     const member = open();
     await member.enter();
     const closed = server.close({ waitMs: 100, spreadMs: 7 });
-    expect(member.told.map(({ type }) => type)).not.toContain('draining');
-    expect(await member.heard('draining')).toMatchObject({ spreadMs: 7 });
+    expect(member.received.map(({ type }) => type)).not.toContain('draining');
+    expect(await member.waitFor('draining')).toMatchObject({ spreadMs: 7 });
     expect(await member.closed).toBe(1012);
     await closed;
   });

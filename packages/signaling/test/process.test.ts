@@ -11,10 +11,10 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { startRedis } from '../../../test-support/brokers/redis.mjs';
 import { connectSignaling, roomIdOf } from '../src/index.ts';
+import { hasConverged } from './converged.ts';
 import { until } from './once.ts';
 import { parsePrometheus } from './prometheus.ts';
 import { RawSocket } from './raw-socket.ts';
-import { isWhole } from './whole.ts';
 
 const ROOM = roomIdOf('process tests');
 const sourceFolder = fileURLToPath(new URL('../src', import.meta.url));
@@ -76,7 +76,7 @@ function run(file: string, env: Record<string, string> = {}, args: readonly stri
       wake();
     });
   const exited = new Promise<number | null>((resolve) => child.on('exit', resolve));
-  const said = async (pattern: RegExp): Promise<string> => {
+  const waitForOutput = async (pattern: RegExp): Promise<string> => {
     for (;;) {
       const match = pattern.exec(output);
       if (match) return match[1] ?? match[0];
@@ -85,7 +85,7 @@ function run(file: string, env: Record<string, string> = {}, args: readonly stri
       });
     }
   };
-  return { child, exited, said, output: () => output };
+  return { child, exited, waitForOutput, output: () => output };
 }
 
 const LIMIT = { timeout: 20_000 };
@@ -95,12 +95,12 @@ const BUSY = { timeout: 60_000 };
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   test(`S16: the command prints its URL and exits cleanly on ${signal}`, LIMIT, async () => {
     const file = await bundleCommand();
-    const { child, exited, said } = run(file, { PORT: '0', HOST: '127.0.0.1' });
-    const url = await said(/(ws:\S+)/);
+    const { child, exited, waitForOutput } = run(file, { PORT: '0', HOST: '127.0.0.1' });
+    const url = await waitForOutput(/(ws:\S+)/);
     const raw = new RawSocket(`${url}/rooms/${ROOM}`);
     await raw.enter();
     child.kill(signal);
-    expect(await raw.heard('draining')).toMatchObject({ spreadMs: 1_000 });
+    expect(await raw.waitFor('draining')).toMatchObject({ spreadMs: 1_000 });
     expect(await raw.closed).toBe(1012);
     expect(await exited).toBe(0);
   });
@@ -108,11 +108,14 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 test('S23: the command takes its origins from the environment', LIMIT, async () => {
   const file = await bundleCommand();
-  const { said } = run(file, { PORT: '0', ORIGINS: 'https://a.example, https://b.example' });
-  const url = `${await said(/(ws:\S+)/)}/rooms/${ROOM}`;
+  const { waitForOutput } = run(file, {
+    PORT: '0',
+    ORIGINS: 'https://a.example, https://b.example',
+  });
+  const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
   await new RawSocket(url, { headers: { origin: 'https://b.example' } }).enter();
-  const stranger = new RawSocket(url, { headers: { origin: 'https://c.example' } });
-  expect(await stranger.closed).toBe(1008);
+  const outsider = new RawSocket(url, { headers: { origin: 'https://c.example' } });
+  expect(await outsider.closed).toBe(1008);
 });
 
 test(
@@ -120,9 +123,9 @@ test(
   LIMIT,
   async () => {
     const file = await bundleCommand();
-    const { child, exited, said } = run(file, { PORT: '0', METRICS_PORT: '0' });
-    const port = await said(/metrics on port (\d+) of 127\.0\.0\.1/);
-    const url = await said(/(ws:\S+)/);
+    const { child, exited, waitForOutput } = run(file, { PORT: '0', METRICS_PORT: '0' });
+    const port = await waitForOutput(/metrics on port (\d+) of 127\.0\.0\.1/);
+    const url = await waitForOutput(/(ws:\S+)/);
     await new RawSocket(`${url}/rooms/${ROOM}`).enter();
     const answer = await fetch(`http://127.0.0.1:${port}/metrics`);
     expect(answer.headers.get('content-type')).toBe('text/plain; version=0.0.4');
@@ -164,8 +167,8 @@ test('S16: --port, --host and --origins override the environment', LIMIT, async 
     '--origins',
     'https://a.example,https://b.example',
   ];
-  const { said } = run(await bundleCommand(), env, flags);
-  const url = `${await said(/(ws:\S+)/)}/rooms/${ROOM}`;
+  const { waitForOutput } = run(await bundleCommand(), env, flags);
+  const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
   expect(new URL(url).hostname).toBe('localhost');
   await new RawSocket(url, { headers: { origin: 'https://b.example' } }).enter();
   expect(await new RawSocket(url, { headers: { origin: env.ORIGINS } }).closed).toBe(1008);
@@ -185,9 +188,9 @@ test('S16: --version prints the package version and exits', LIMIT, async () => {
 });
 
 test('S29: LOG=1 prints JSON lines', LIMIT, async () => {
-  const { said } = run(await bundleCommand(), { PORT: '0', LOG: '1' });
-  const { peer } = await new RawSocket(`${await said(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
-  const { time, ...event } = JSON.parse(await said(/^({.*})$/m));
+  const { waitForOutput } = run(await bundleCommand(), { PORT: '0', LOG: '1' });
+  const { peer } = await new RawSocket(`${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
+  const { time, ...event } = JSON.parse(await waitForOutput(/^({.*})$/m));
   expect([Date.parse(time) > 0, event]).toEqual([true, { type: 'joined', peer }]);
 });
 
@@ -217,16 +220,16 @@ test(
     await new Promise<void>((resolve) => front.listen(0, '127.0.0.1', resolve));
     const REDIS_URL = `redis://127.0.0.1:${(front.address() as AddressInfo).port}`;
     const commands = [1, 2].map(() => run(file, { PORT: '0', REDIS_URL }));
-    await Promise.all(commands.map(({ said }) => said(/waiting for Redis: /)));
+    await Promise.all(commands.map(({ waitForOutput }) => waitForOutput(/waiting for Redis: /)));
     expect(commands.map(({ output }) => output()).join()).not.toContain('ws:');
     const impatient = run(file, { REDIS_URL });
-    await impatient.said(/waiting for Redis: /);
+    await impatient.waitForOutput(/waiting for Redis: /);
     impatient.child.kill('SIGTERM');
     expect(await impatient.exited).toBe(0);
     const redis = await startRedis({ folder: scratch });
-    const urls = await Promise.all(commands.map(({ said }) => said(/(ws:\S+)/)));
+    const urls = await Promise.all(commands.map(({ waitForOutput }) => waitForOutput(/(ws:\S+)/)));
     const clients = urls.map((url) => connectSignaling({ url, room: ROOM, WebSocket }));
-    await until(() => isWhole(clients), 30_000);
+    await until(() => hasConverged(clients), 30_000);
     // A command that fails to start exits despite its open Redis connection.
     const PORT = new URL(urls[0] ?? '').port;
     expect(await run(file, { PORT, REDIS_URL }).exited).toBe(1);
@@ -263,8 +266,8 @@ test("S16: the Dockerfile's command passes its health check", LIMIT, async () =>
   // The exec form avoids a shell, which would not forward SIGTERM.
   expect(dockerfile).toMatch(/^CMD \["doyen-signaling"\]$/m);
   const file = await bundleCommand();
-  expect(await run(file, {}, ['--help']).said(/--port .*\(default: (\d+)\)/)).toBe(port);
-  const free = await run(file, { HOST, PORT: '0' }).said(/ws:\/\/0\.0\.0\.0:(\d+)/);
+  expect(await run(file, {}, ['--help']).waitForOutput(/--port .*\(default: (\d+)\)/)).toBe(port);
+  const free = await run(file, { HOST, PORT: '0' }).waitForOutput(/ws:\/\/0\.0\.0\.0:(\d+)/);
   expect((await fetch(`http://127.0.0.1:${free}${pathname}`)).status).toBe(200);
 });
 
@@ -284,8 +287,8 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
        });
      });`,
   );
-  const { exited, said } = run(file);
-  await said(/closed/);
+  const { exited, waitForOutput } = run(file);
+  await waitForOutput(/closed/);
   const start = performance.now();
   expect(await exited).toBe(0);
   // A leaked timer would take at least 10 s.
@@ -310,16 +313,21 @@ test(
     const APP = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
     const file = await bundleExample('../../../docs/guide/SIGNALING.md');
     const TURN = 'turn:turn.example';
-    const { child, exited, said } = run(file, { APP, PORT: '0', TURN, TURN_SECRET: 'secret' });
-    const url = `${await said(/(ws:\S+)/)}/rooms/${ROOM}`;
+    const { child, exited, waitForOutput } = run(file, {
+      APP,
+      PORT: '0',
+      TURN,
+      TURN_SECRET: 'secret',
+    });
+    const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
     const headers = { origin: APP, 'x-forwarded-for': '192.0.2.1' };
     const { iceServers } = await new RawSocket(url, { headers }).enter({ token: 'good' });
     const credential = expect.stringMatching(/^[\w+/]{27}=$/);
     expect(iceServers).toEqual([{ urls: TURN, username: expect.any(String), credential }]);
-    const stranger = new RawSocket(url, { headers });
-    await stranger.heard('welcome');
-    stranger.say({ type: 'hello', token: 'bad' });
-    expect(await stranger.closed).toBe(4401);
+    const outsider = new RawSocket(url, { headers });
+    await outsider.waitFor('welcome');
+    outsider.send({ type: 'hello', token: 'bad' });
+    expect(await outsider.closed).toBe(4401);
     child.kill('SIGTERM');
     expect(await exited).toBe(0);
     app.closeAllConnections();

@@ -1,12 +1,12 @@
 import type { EventEmitter } from 'node:events';
 import { connect } from 'node:net';
 import { type ClientOptions, WebSocket } from 'ws';
-import type { Told } from './hub-driver.ts';
+import type { Received } from './hub-driver.ts';
 
 /** A bare WebSocket that records incoming messages and does nothing automatically. */
 export class RawSocket {
   readonly socket: WebSocket;
-  readonly told: Told[] = [];
+  readonly received: Received[] = [];
   readonly closed: Promise<number>;
   closeReason = '';
   #wake: () => void = () => undefined;
@@ -15,7 +15,7 @@ export class RawSocket {
   constructor(url: string, options: ClientOptions = {}, { isFrameEnough = false } = {}) {
     this.socket = new WebSocket(url, 'doyen.signal.v1', options);
     this.socket.on('message', (data) => {
-      this.told.push(JSON.parse(data.toString()) as Told);
+      this.received.push(JSON.parse(data.toString()) as Received);
       this.#wake();
     });
     // Tests only need the close event that follows.
@@ -30,18 +30,18 @@ export class RawSocket {
     });
   }
 
-  say(message: unknown): void {
+  send(message: unknown): void {
     this.socket.send(typeof message === 'string' ? message : JSON.stringify(message));
   }
 
   /** Resolves with the first message of a type. */
-  async heard(type: string, withinMs = 4_000): Promise<Told> {
+  async waitFor(type: string, withinMs = 4_000): Promise<Received> {
     const end = performance.now() + withinMs;
     for (;;) {
-      const found = this.told.find((message) => message.type === type);
+      const found = this.received.find((message) => message.type === type);
       if (found !== undefined) return found;
       const leftMs = end - performance.now();
-      if (leftMs <= 0) throw new Error(`no '${type}' in ${JSON.stringify(this.told)}`);
+      if (leftMs <= 0) throw new Error(`no '${type}' in ${JSON.stringify(this.received)}`);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, leftMs);
         this.#wake = () => {
@@ -53,10 +53,10 @@ export class RawSocket {
   }
 
   /** Completes the handshake and returns the `ready` message. */
-  async enter(hello: Record<string, string> = {}): Promise<Told> {
-    await this.heard('welcome');
-    this.say({ type: 'hello', ...hello });
-    return this.heard('ready');
+  async enter(hello: Record<string, string> = {}): Promise<Received> {
+    await this.waitFor('welcome');
+    this.send({ type: 'hello', ...hello });
+    return this.waitFor('ready');
   }
 }
 

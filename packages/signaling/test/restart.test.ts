@@ -2,8 +2,8 @@ import { afterEach, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { connectSignaling, roomIdOf, type SignalingClient } from '../src/index.ts';
 import { createSignalingServer, type SignalingServer } from '../src/node/server.ts';
+import { hasConverged } from './converged.ts';
 import { once, until } from './once.ts';
-import { isWhole } from './whole.ts';
 
 const ROOM = roomIdOf('restart tests');
 const undo: (() => Promise<void> | void)[] = [];
@@ -26,12 +26,12 @@ function connect(url: string, random = Math.random): SignalingClient {
 test('S4, S16: clients rediscover each other automatically after a server restart', async () => {
   const first = await start();
   const clients = Array.from({ length: 5 }, () => connect(first.url));
-  await until(() => isWhole(clients));
+  await until(() => hasConverged(clients));
   const before = clients.map(({ peer }) => peer);
   await first.server.close({ spreadMs: 200 });
   expect(clients.map(({ state }) => state)).toEqual(Array(5).fill('waiting'));
   await start(first.port);
-  await until(() => isWhole(clients), 10_000);
+  await until(() => hasConverged(clients), 10_000);
   const ids = new Set(clients.map(({ peer }) => peer));
   expect(ids.size).toBe(5);
   for (const peer of before) expect(ids.has(peer)).toBe(false);

@@ -301,9 +301,9 @@ describe('links', () => {
     }
     const blocked = { rtc: { ...rtc, RTCPeerConnection: Blocked } };
     const [a, b] = [room.start('a', blocked), room.start('b', blocked)];
-    const isTold = ({ faults }: typeof a) => faults.includes('peer-unreachable');
+    const hasFault = ({ faults }: typeof a) => faults.includes('peer-unreachable');
     // The offerer fails immediately, while the answerer has to time out.
-    await Promise.race([a, b].map((end) => end.until('the fault', () => isTold(end))));
+    await Promise.race([a, b].map((end) => end.until('the fault', () => hasFault(end))));
     isBlocked = false;
     await Promise.all([a.untilLinks(1), b.untilLinks(1)]);
     expect([...a.faults, ...b.faults]).toEqual(['peer-unreachable']);

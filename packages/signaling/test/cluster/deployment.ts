@@ -93,12 +93,12 @@ export class Deployment {
 
   /** Waits until each instance shares its rooms with all others. */
   async agreed(): Promise<void> {
-    const isWhole = async (instance: Instance) => {
+    const hasConverged = async (instance: Instance) => {
       const { code, instances } = await instance.readiness();
       return code === 200 && instances === this.instances.length;
     };
     await until(
-      async () => (await Promise.all(this.instances.map(isWhole))).every(Boolean),
+      async () => (await Promise.all(this.instances.map(hasConverged))).every(Boolean),
       20_000,
     );
   }

@@ -1,15 +1,15 @@
 import { describe, expect, type TestContext, test, vi } from 'vitest';
 import { roomIdOf, type SignalingClient } from '../../src/index.ts';
+import { hasConverged } from '../converged.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
 import { until } from '../once.ts';
-import { isWhole } from '../whole.ts';
 import { Deployment, type Instance } from './deployment.ts';
 
 // These tests kill, pause and restart real brokers and processes. They share nothing and mostly
 // wait, so they run concurrently.
 
 /** Generous, for busy machines. The virtual-time tests check the actual timing. */
-const WHOLE_MS = 30_000;
+const CONVERGE_MS = 30_000;
 vi.setConfig({ testTimeout: 120_000 });
 
 async function deploy(
@@ -28,7 +28,7 @@ async function fill(deployment: Deployment): Promise<SignalingClient[][]> {
     const room = roomIdOf(`room ${index}`);
     return deployment.instances.map(() => deployment.connect(room));
   });
-  await until(() => rooms.every(isWhole), WHOLE_MS);
+  await until(() => rooms.every(hasConverged), CONVERGE_MS);
   return rooms;
 }
 
@@ -43,12 +43,12 @@ describe.each(['redis', 'ioredis', 'nats'] as const)('with the %s client', (clie
     const rooms = await fill(deployment);
     await deployment.broker.kill();
     const readiness = () => Promise.all(deployment.instances.map((each) => each.readiness()));
-    await until(async () => (await readiness()).every(({ code }) => code === 503), WHOLE_MS);
+    await until(async () => (await readiness()).every(({ code }) => code === 503), CONVERGE_MS);
     expect((await readiness())[0]?.status).toMatch(/^the backplane has been silent for \d+ s/);
     const late = twoAtEach(deployment, 'late');
     await until(() => late.every(({ peers }) => peers.size === 1));
     await deployment.broker.start();
-    await until(() => [...rooms, late].every(isWhole), WHOLE_MS);
+    await until(() => [...rooms, late].every(hasConverged), CONVERGE_MS);
     await deployment.agreed();
   });
 
@@ -57,7 +57,7 @@ describe.each(['redis', 'ioredis', 'nats'] as const)('with the %s client', (clie
     const [ours] = deployment.instances as [Instance];
     const theirs = await deployment.add('another');
     const clients = twoAtEach(deployment, 'same name');
-    await until(() => clients.every(({ peers }) => peers.size === 1), WHOLE_MS);
+    await until(() => clients.every(({ peers }) => peers.size === 1), CONVERGE_MS);
     for (const instance of [ours, theirs])
       expect(await instance.readiness()).toMatchObject({ code: 200, instances: 1 });
     expect(clients.map(({ peers }) => peers.size)).toEqual([1, 1, 1, 1]);
@@ -70,7 +70,7 @@ test.concurrent('S5, S6: rooms and clients fail over when an instance crashes', 
   const [victim] = deployment.instances as [Instance];
   deployment.remove(victim);
   await victim.signal('SIGKILL');
-  await until(() => rooms.every(isWhole), WHOLE_MS);
+  await until(() => rooms.every(hasConverged), CONVERGE_MS);
 });
 
 test.concurrent('S5: a paused instance is dropped, and rejoins when it resumes', async (context) => {
@@ -78,10 +78,10 @@ test.concurrent('S5: a paused instance is dropped, and rejoins when it resumes',
   const rooms = await fill(deployment);
   const [sleeper, other] = deployment.instances as [Instance, Instance];
   await sleeper.signal('SIGSTOP');
-  await until(async () => (await other.readiness()).instances === 1, WHOLE_MS);
+  await until(async () => (await other.readiness()).instances === 1, CONVERGE_MS);
   await sleeper.signal('SIGCONT');
   await deployment.agreed();
-  await until(() => rooms.every(isWhole), WHOLE_MS);
+  await until(() => rooms.every(hasConverged), CONVERGE_MS);
 });
 
 test.concurrent('S16: a rolling restart keeps clients together', async (context) => {
@@ -92,7 +92,7 @@ test.concurrent('S16: a rolling restart keeps clients together', async (context)
     await deployment.agreed();
     deployment.remove(old);
     await old.signal('SIGTERM');
-    await until(() => rooms.every(isWhole), WHOLE_MS);
+    await until(() => rooms.every(hasConverged), CONVERGE_MS);
   }
 });
 
@@ -114,6 +114,6 @@ test.concurrent('S8: garbage on a real broker does not separate clients', async 
       for (const to of ['all', from]) await rogue.publish(`${channel}.${to}`, text);
   }
   rooms[0]?.push(deployment.connect(roomIdOf('room 0')));
-  await until(() => rooms.every(isWhole), WHOLE_MS);
+  await until(() => rooms.every(hasConverged), CONVERGE_MS);
   await deployment.agreed();
 });

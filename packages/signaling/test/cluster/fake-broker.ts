@@ -18,7 +18,7 @@ export class FakeBroker {
   /** How many times to deliver each upcoming unicast message. Later ones are delivered once. */
   copies: readonly number[] = [];
   /** Every published message, for replay. */
-  readonly heard: { readonly channel: string; readonly text: string }[] = [];
+  readonly published: { readonly channel: string; readonly text: string }[] = [];
   readonly #listeners = new Set<Listener>();
   readonly #paused = new Set<string>();
   #waiting: Waiting[] = [];
@@ -39,7 +39,7 @@ export class FakeBroker {
 
   publish(channel: string, text: string): void {
     if (this.isDown) return;
-    this.heard.push({ channel, text });
+    this.published.push({ channel, text });
     let copies = 1;
     if (!channel.endsWith('.all')) [copies = 1, ...this.copies] = this.copies;
     for (const listener of this.#listeners)

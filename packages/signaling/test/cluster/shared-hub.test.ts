@@ -48,7 +48,7 @@ test('S3: deduplicates broker messages', () => {
   const neighbour = simulation.enter(room, owner);
   simulation.broker.copies = Array(20).fill(2);
   for (const data of ['1', '2', '3'])
-    home.say(person, { type: 'signal', to: neighbour.peer, data });
+    home.send(person, { type: 'signal', to: neighbour.peer, data });
   simulation.broker.deliver();
   simulation.pass(8);
   expect(neighbour.signals).toEqual(['1', '2', '3']);
@@ -59,7 +59,7 @@ test('S11: reports a dropped signal to its sender on another instance', () => {
   const { simulation, owner, room, person } = apart();
   const neighbour = simulation.enter(room, owner);
   person.isSlow = true;
-  owner.say(neighbour, { type: 'signal', to: person.peer, data: 'offer', ref: 'r' });
+  owner.send(neighbour, { type: 'signal', to: person.peer, data: 'offer', ref: 'r' });
   simulation.broker.deliver();
   const refusal = { type: 'error', code: 'rate_limited', ref: 'r', retryMs: 1_000 };
   expect(neighbour.errors).toEqual([refusal]);
@@ -69,9 +69,9 @@ test('S11: reports a dropped signal to its sender on another instance', () => {
 test('S11: sheds signals when the broker is backed up, and notifies their senders', () => {
   const { simulation, home, owner, room, person } = apart();
   const lengthOf = (flood: () => void): number => {
-    simulation.broker.heard.length = 0;
+    simulation.broker.published.length = 0;
     flood();
-    return simulation.broker.heard.reduce((sum, { text }) => sum + text.length, 0);
+    return simulation.broker.published.reduce((sum, { text }) => sum + text.length, 0);
   };
   const signal = { type: 'signal', to: person.peer, data: 'x'.repeat(12_000), ref: 'r' };
   const guests = Array.from({ length: 20 }, () => simulation.enter(room, home));
@@ -81,7 +81,7 @@ test('S11: sheds signals when the broker is backed up, and notifies their sender
     [owner, hosts],
   ] as const) {
     const length = lengthOf(() => {
-      for (const sender of senders) for (let i = 0; i < 80; i += 1) instance.say(sender, signal);
+      for (const sender of senders) for (let i = 0; i < 80; i += 1) instance.send(sender, signal);
     });
     expect(length).toBeLessThan(9 * 1024 * 1024);
     const refusal = { type: 'error', code: 'rate_limited', ref: 'r', retryMs: 1_000 };
@@ -106,11 +106,13 @@ test("S6: a crashed instance's members are away after four heartbeats, despite l
   const { peer } = person;
   simulation.people.splice(0, 1);
   simulation.pass(1);
-  const said = simulation.broker.heard.filter(({ text }) => text.includes(`"from":"${home.id}"`));
+  const sent = simulation.broker.published.filter(({ text }) =>
+    text.includes(`"from":"${home.id}"`),
+  );
   simulation.kill(home);
   for (let i = 0; i < 40; i += 1) {
     // Replay the crashed instance's last message first, and later all of its messages.
-    for (const { channel, text } of i < 4 ? said.slice(-1) : said)
+    for (const { channel, text } of i < 4 ? sent.slice(-1) : sent)
       simulation.broker.publish(channel, text);
     simulation.pass(1);
     if (i === 3) expect(neighbour.view.peers.get(String(peer))).toMatchObject({ away: true });
@@ -125,7 +127,7 @@ test('S6: ignores messages sent before a link reset', () => {
   simulation.pass(1);
   const before = owner.hub.metrics();
   const { channel, text } =
-    simulation.broker.heard.findLast((each) => /"closed"/.test(each.text)) ?? {};
+    simulation.broker.published.findLast((each) => /"closed"/.test(each.text)) ?? {};
   const { generation, number } = JSON.parse(text ?? '');
   const open = { type: 'open', from: home.id, socket: 1_000, room, address: 'here' };
   const next = { ...open, generation: generation - 1, number: number + 1 };
@@ -191,11 +193,11 @@ const TYPES = 'beat leave remove open message closed verdict unsent send close'.
 test('S8, S10: garbage on the backplane is reported once and disconnects no one', () => {
   const { simulation, home, owner, room } = apart();
   simulation.enter(room, owner);
-  const channels = [...new Set(simulation.broker.heard.map(({ channel }) => channel))];
+  const channels = [...new Set(simulation.broker.published.map(({ channel }) => channel))];
   const almost = fc.record({
     type: fc.constantFrom(...TYPES),
     who: fc.constantFrom({}, { user: undefined }, null),
-    from: fc.oneof(fc.constant('__proto__'), fc.constant('stranger'), fc.anything()),
+    from: fc.oneof(fc.constant('__proto__'), fc.constant('outsider'), fc.anything()),
     links: fc.anything(),
     number: fc.oneof(fc.nat(), fc.anything()),
     generation: fc.oneof(fc.nat(), fc.anything()),
@@ -227,9 +229,9 @@ test('S8, S10: garbage on the backplane is reported once and disconnects no one'
 test('S10: tracks up to 128 other instances and reports any more', () => {
   const { simulation, home } = apart();
   const beat = { type: 'beat', number: 1, links: [] };
-  const [channel = ''] = simulation.broker.heard.map((each) => each.channel);
+  const [channel = ''] = simulation.broker.published.map((each) => each.channel);
   for (let i = 0; i < 200; i += 1)
-    simulation.broker.publish(channel, JSON.stringify({ ...beat, from: `stranger ${i}` }));
+    simulation.broker.publish(channel, JSON.stringify({ ...beat, from: `outsider ${i}` }));
   simulation.broker.deliver();
   expect(String(home.errors)).toBe('Error: more than 128 other instances');
   simulation.pass(4);

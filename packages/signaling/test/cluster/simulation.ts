@@ -78,7 +78,7 @@ export class Instance {
     this.apply(this.hub.open(socket, { room: person.room, address: 'here', now }));
   }
 
-  say(person: Person, message: unknown): void {
+  send(person: Person, message: unknown): void {
     if (person.socket === undefined) throw new Error('no socket');
     this.apply(this.hub.message(person.socket, JSON.stringify(message), this.#clock.now));
   }
@@ -95,7 +95,7 @@ export class Instance {
       if (!this.sockets.has(socket)) continue;
       if (effect.type === 'send' && effect.signal && socket.person.isSlow)
         this.apply(this.hub.unsent(socket, effect.signal));
-      else if (effect.type === 'send') this.#tell(socket, effect.text);
+      else if (effect.type === 'send') this.#receive(socket, effect.text);
       else if (effect.type === 'close') {
         socket.person.closed.push(effect.code);
         this.lose(socket, effect.code);
@@ -103,11 +103,11 @@ export class Instance {
     }
   }
 
-  #tell({ person }: Socket, text: string): void {
+  #receive({ person }: Socket, text: string): void {
     const message = parseServerMessage(text);
     switch (message?.type) {
       case 'welcome':
-        this.say(person, { type: 'hello', ...(person.resume && { resume: person.resume }) });
+        this.send(person, { type: 'hello', ...(person.resume && { resume: person.resume }) });
         return;
       case 'ready':
         person.peer = message.peer;

@@ -19,7 +19,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
   });
   afterEach(async () => {
     for (const step of undo.splice(0).reverse()) step();
-    await host.heard();
+    await host.hookCalls();
   });
   afterAll(() => host.close());
 
@@ -54,26 +54,26 @@ export function signalingContract(startHost: () => Promise<Host>): void {
   }
 
   async function refusalOf(raw: RawSocket, hello: object = {}): Promise<number> {
-    await raw.heard('welcome');
-    raw.say({ type: 'hello', ...hello });
+    await raw.waitFor('welcome');
+    raw.send({ type: 'hello', ...hello });
     return raw.closed;
   }
 
   describe('input validation', () => {
     test('S8, S10: malformed messages get bad_message, and the third closes with 4400', async () => {
       const { hostile, bystander } = await pair();
-      hostile.say('not json');
-      expect(await hostile.heard('error')).toEqual({ type: 'error', code: 'bad_message' });
-      hostile.say('{"type":"signal"}');
-      hostile.say('[1,2]');
+      hostile.send('not json');
+      expect(await hostile.waitFor('error')).toEqual({ type: 'error', code: 'bad_message' });
+      hostile.send('{"type":"signal"}');
+      hostile.send('[1,2]');
       expect(await hostile.closed).toBe(4400);
       await expectAlive(bystander);
-      expect(bystander.told.map(({ type }) => type)).toContain('away');
+      expect(bystander.received.map(({ type }) => type)).toContain('away');
     });
 
     test('S8, S10: a frame over 16 KiB closes with 1009', async () => {
       const { hostile, bystander } = await pair();
-      hostile.say('x'.repeat(16 * 1024 + 1));
+      hostile.send('x'.repeat(16 * 1024 + 1));
       expect(await hostile.closed).toBe(1009);
       await expectAlive(bystander);
     });
@@ -87,11 +87,11 @@ export function signalingContract(startHost: () => Promise<Host>): void {
 
     test('S10: a flood is dropped with rate_limited, then closed with 4429', async () => {
       const { hostile, bystander, peer } = await pair('slowRefill');
-      for (let i = 0; i < 2_000; i += 1) hostile.say({ type: 'signal', to: peer, data: 'x' });
+      for (let i = 0; i < 2_000; i += 1) hostile.send({ type: 'signal', to: peer, data: 'x' });
       expect(await hostile.closed).toBe(4429);
-      expect(await hostile.heard('error')).toMatchObject({ code: 'rate_limited' });
+      expect(await hostile.waitFor('error')).toMatchObject({ code: 'rate_limited' });
       await expectAlive(bystander);
-      expect(bystander.told.filter(({ type }) => type === 'signal').length).toBeLessThan(520);
+      expect(bystander.received.filter(({ type }) => type === 'signal').length).toBeLessThan(520);
     });
   });
 
@@ -105,7 +105,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const { open } = await start('watchful');
       const silent = open();
       await silent.enter();
-      await silent.heard('ping');
+      await silent.waitFor('ping');
       expect(await silent.closed).toBe(1001);
     });
 
@@ -115,9 +115,9 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       for (const member of members) await member.enter();
       for (let i = 0; i < 8; i += 1) {
         await new Promise((resolve) => setTimeout(resolve, 500));
-        for (const member of members) member.say('{"type":"ping"}');
+        for (const member of members) member.send('{"type":"ping"}');
       }
-      const types = () => members.flatMap(({ told }) => told.map(({ type }) => type));
+      const types = () => members.flatMap(({ received }) => received.map(({ type }) => type));
       await until(() => types().filter((type) => type === 'pong').length === 16);
       expect(types()).not.toContain('away');
     });
@@ -134,7 +134,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const again = await second.enter({ resume: String(ready['resume']) });
       expect(again['peer']).toBe(ready['peer']);
       expect(await first.closed).toBe(4409);
-      expect(watcher.told.map(({ type }) => type)).toEqual(['welcome', 'ready', 'joined']);
+      expect(watcher.received.map(({ type }) => type)).toEqual(['welcome', 'ready', 'joined']);
     });
 
     test('S7: exactly one of many sockets racing with the same token survives', async () => {
@@ -142,8 +142,8 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const first = open();
       const ready = await first.enter();
       const racers = Array.from({ length: 8 }, () => open());
-      await Promise.all(racers.map((racer) => racer.heard('welcome')));
-      for (const racer of racers) racer.say({ type: 'hello', resume: ready['resume'] });
+      await Promise.all(racers.map((racer) => racer.waitFor('welcome')));
+      for (const racer of racers) racer.send({ type: 'hello', resume: ready['resume'] });
       const codes: number[] = [];
       for (const racer of racers) void racer.closed.then((code) => codes.push(code));
       await until(() => codes.length === 7);
@@ -171,29 +171,29 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const first = open();
       const ready = await first.enter();
       first.socket.terminate();
-      expect(await watcher.heard('away')).toMatchObject({ peer: ready['peer'], seq: 2 });
+      expect(await watcher.waitFor('away')).toMatchObject({ peer: ready['peer'], seq: 2 });
       await open().enter({ resume: String(ready['resume']) });
-      expect(await watcher.heard('back')).toMatchObject({ peer: ready['peer'], seq: 3 });
+      expect(await watcher.waitFor('back')).toMatchObject({ peer: ready['peer'], seq: 3 });
     });
 
     test('S21: a member that does not resume in time leaves', async () => {
       const { hostile: leaver, bystander } = await pair('forgetful');
       leaver.socket.terminate();
-      await bystander.heard('away');
-      expect(await bystander.heard('left')).toMatchObject({ reason: 'timeout', seq: 2 });
+      await bystander.waitFor('away');
+      expect(await bystander.waitFor('left')).toMatchObject({ reason: 'timeout', seq: 2 });
     });
 
     test('S21: bye or close code 1000 emits left immediately', async () => {
       const { hostile: leaver, bystander, open } = await pair();
-      leaver.say({ type: 'bye' });
-      expect(await bystander.heard('left')).toMatchObject({ reason: 'bye' });
+      leaver.send({ type: 'bye' });
+      expect(await bystander.waitFor('left')).toMatchObject({ reason: 'bye' });
       expect(await leaver.closed).toBe(1000);
       const closer = open();
       await closer.enter();
-      bystander.told.length = 0;
+      bystander.received.length = 0;
       closer.socket.close(1000);
       expect(await closer.closed).toBe(1000);
-      expect(await bystander.heard('left')).toMatchObject({ reason: 'bye' });
+      expect(await bystander.waitFor('left')).toMatchObject({ reason: 'bye' });
     });
 
     test('S2, S4: two clients meet, exchange a signal and see each other leave', async () => {
@@ -241,7 +241,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
 
     test('S9: no state remains after everyone leaves', async () => {
       const { hostile, bystander, metrics } = await pair('forgetful');
-      hostile.say({ type: 'bye' });
+      hostile.send({ type: 'bye' });
       bystander.socket.terminate();
       const none = { sockets: 0, pending: 0, rooms: 0, members: 0, away: 0, addresses: 0 };
       await vi.waitFor(async () => expect(await metrics()).toMatchObject(none), { timeout: 5_000 });
@@ -254,7 +254,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const client = connect({ random: () => 0.05 });
       expect(await once(client, 'error')).toMatchObject({ code: 'room_full' });
       await until(() => client.state === 'waiting');
-      holder.say({ type: 'bye' });
+      holder.send({ type: 'bye' });
       await once(client, 'ready');
     });
   });
@@ -262,10 +262,10 @@ export function signalingContract(startHost: () => Promise<Host>): void {
   describe('access control', () => {
     test('S23: an unlisted origin is closed with 1008 before welcome', async () => {
       const { open } = await start('listed');
-      const stranger = open({ origin: 'https://app.example.evil.example' });
-      expect(await stranger.closed).toBe(1008);
-      expect(stranger.closeReason).toBe('origin not allowed');
-      expect(stranger.told).toEqual([]);
+      const outsider = open({ origin: 'https://app.example.evil.example' });
+      expect(await outsider.closed).toBe(1008);
+      expect(outsider.closeReason).toBe('origin not allowed');
+      expect(outsider.received).toEqual([]);
       await open({ origin: 'https://app.example' }).enter();
     });
 
@@ -286,10 +286,10 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const origin = 'https://app.example';
       await open({ origin }).enter({ token: 'good' });
       const request = { room, token: 'good', origin, address: '127.0.0.1' };
-      expect(await host.heard()).toEqual([request]);
+      expect(await host.hookCalls()).toEqual([request]);
       const refused = open();
       expect(await refusalOf(refused, { token: 'bad' })).toBe(4401);
-      expect(await refused.heard('error')).toMatchObject({ code: 'unauthorized' });
+      expect(await refused.waitFor('error')).toMatchObject({ code: 'unauthorized' });
     });
 
     test('S10, S12: authorize may be slow but eventually times out', async () => {
@@ -309,16 +309,16 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     test('S23: with authorize, a client without an origin needs a token', async () => {
       const { open } = await start('guardedHere');
       expect(await refusalOf(open())).toBe(4401);
-      expect(await host.heard()).toEqual([]);
+      expect(await host.hookCalls()).toEqual([]);
       await open().enter({ token: 'good' });
     });
 
     test('S8, S12: a throwing hook rejects the client and is reported without crashing the server', async () => {
       const { open } = await start('throwing');
       expect(await refusalOf(open(), { token: 'boom' })).toBe(4401);
-      expect(await host.heard()).toEqual([['authorize', true]]);
+      expect(await host.hookCalls()).toEqual([['authorize', true]]);
       expect(await open().enter({ token: 'fine' })).not.toHaveProperty('iceServers');
-      expect(await host.heard()).toEqual([['iceServers', true]]);
+      expect(await host.hookCalls()).toEqual([['iceServers', true]]);
     });
 
     test('S12: admitted clients receive the ICE servers', async () => {
@@ -345,7 +345,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       await second.enter({ token: 'mallory' });
       await host.remove(url, { room, user: 'mallory' });
       expect(await Promise.all([first.closed, second.closed])).toEqual([4401, 4401]);
-      expect(await watcher.heard('left')).toMatchObject({ peer, reason: 'bye' });
+      expect(await watcher.waitFor('left')).toMatchObject({ peer, reason: 'bye' });
       const again = await open().enter({ token: 'mallory', resume: String(resume) });
       expect(again['peer']).not.toBe(peer);
       await expectAlive(watcher);
@@ -366,12 +366,12 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const { open } = await start('logged');
       const [hostile, leaver] = [open(), open()];
       const [first, second] = [await hostile.enter(), await leaver.enter()];
-      hostile.say('junk');
+      hostile.send('junk');
       await hostile.closed;
       leaver.socket.close(1000);
       const events: unknown[] = [];
       const hear = (count: number) =>
-        until(async () => events.push(...(await host.heard())) === count);
+        until(async () => events.push(...(await host.hookCalls())) === count);
       await hear(4);
       await open({ origin: 'https://other.example' }).closed;
       await hear(5);
@@ -387,10 +387,10 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     test('S20: a session logs nothing by default', async () => {
       host.printed();
       const { hostile, bystander, peer } = await pair();
-      hostile.say({ type: 'signal', to: peer, data: 'v=0 o=- secret' });
-      await bystander.heard('signal');
-      hostile.say('junk');
-      await hostile.heard('error');
+      hostile.send({ type: 'signal', to: peer, data: 'v=0 o=- secret' });
+      await bystander.waitFor('signal');
+      hostile.send('junk');
+      await hostile.waitFor('error');
       expect(host.printed()).toBe('');
     });
 
@@ -408,8 +408,8 @@ export function signalingContract(startHost: () => Promise<Host>): void {
 }
 
 async function expectAlive(raw: RawSocket): Promise<void> {
-  raw.say({ type: 'ping' });
-  await raw.heard('pong');
+  raw.send({ type: 'ping' });
+  await raw.waitFor('pong');
 }
 
 /** Returns the HTTP status of a rejected upgrade. */

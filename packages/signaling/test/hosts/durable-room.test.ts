@@ -33,8 +33,8 @@ async function room(name: string, options: OptionsName = 'none') {
   return { open, members, peers, tokens, metrics, makes: () => host.makes(object) };
 }
 
-const seqs = ({ told }: RawSocket) =>
-  told.filter(({ type }) => type !== 'signal').flatMap(({ seq }) => seq ?? []);
+const seqs = ({ received }: RawSocket) =>
+  received.filter(({ type }) => type !== 'signal').flatMap(({ seq }) => seq ?? []);
 
 test.concurrent('S15: members, sequence numbers and away status survive hibernation', async () => {
   const [signaled, left, resumed] = await Promise.all([
@@ -43,20 +43,20 @@ test.concurrent('S15: members, sequence numbers and away status survive hibernat
     room('resumed'),
   ]);
   resumed.members[2].socket.terminate();
-  await resumed.members[0].heard('away');
+  await resumed.members[0].waitFor('away');
   await new Promise((resolve) => setTimeout(resolve, ASLEEP_MS));
 
-  signaled.members[0].say({ type: 'signal', to: signaled.peers[1], data: 'awake?' });
-  const signal = await signaled.members[1].heard('signal');
+  signaled.members[0].send({ type: 'signal', to: signaled.peers[1], data: 'awake?' });
+  const signal = await signaled.members[1].waitFor('signal');
   expect(signal).toEqual({ type: 'signal', from: signaled.peers[0], data: 'awake?' });
 
   left.members[2].socket.close(1000);
   const goodbye = { type: 'left', peer: left.peers[2], reason: 'bye', seq: 3 };
-  expect(await left.members[0].heard('left')).toEqual(goodbye);
+  expect(await left.members[0].waitFor('left')).toEqual(goodbye);
 
   const again = await resumed.open().enter({ resume: resumed.tokens[2] ?? '' });
   expect(again['peer']).toBe(resumed.peers[2]);
-  await resumed.members[0].heard('back');
+  await resumed.members[0].waitFor('back');
   expect(seqs(resumed.members[0])).toEqual([0, 1, 2, 3, 4]);
 
   for (const { makes, metrics } of [signaled, left, resumed]) {
@@ -68,7 +68,7 @@ test.concurrent('S15: members, sequence numbers and away status survive hibernat
 test.concurrent('S15, S24: pings do not wake an object but still count as activity', async () => {
   const { members, makes } = await room('pings', 'drowsy');
   const ping = setInterval(() => {
-    for (const member of members) member.say({ type: 'ping' });
+    for (const member of members) member.send({ type: 'ping' });
   }, 500);
   try {
     // Hibernation takes 10 s without events, so a second construction shows that pings are not
@@ -78,7 +78,7 @@ test.concurrent('S15, S24: pings do not wake an object but still count as activi
   } finally {
     clearInterval(ping);
   }
-  const types = new Set(members.flatMap(({ told }) => told.map(({ type }) => type)));
+  const types = new Set(members.flatMap(({ received }) => received.map(({ type }) => type)));
   expect([...types]).toEqual(['welcome', 'ready', 'joined', 'pong']);
 });
 
@@ -96,12 +96,12 @@ test('S7, S15: members resume with the same ids after a runtime crash', async ()
     ],
   });
   await open().enter({ resume: tokens[1] ?? '' });
-  expect(await first.heard('back')).toMatchObject({ peer: peers[1] });
+  expect(await first.waitFor('back')).toMatchObject({ peer: peers[1] });
 });
 
 test('S9: an unused object clears its storage', async () => {
   const { members, metrics } = await room('emptied');
-  for (const member of members) member.say({ type: 'bye' });
+  for (const member of members) member.send({ type: 'bye' });
   const none = { members: 0, addresses: 0, stored: 0 };
   await vi.waitFor(async () => expect(await metrics()).toMatchObject(none), { timeout: 5_000 });
 });
@@ -123,6 +123,6 @@ test('S8: an invalid frame closes only its socket, and invalid UTF-8 is a bad me
   expect(await first.closed).toBe(1002);
   // A masked text frame with the byte 0xff.
   tcp(second).write(Buffer.from([0x81, 0x81, 0, 0, 0, 0, 0xff]));
-  expect(await second.heard('error')).toMatchObject({ code: 'bad_message' });
-  expect(await third.heard('away')).toMatchObject({ seq: 1 });
+  expect(await second.waitFor('error')).toMatchObject({ code: 'bad_message' });
+  expect(await third.waitFor('away')).toMatchObject({ seq: 1 });
 });

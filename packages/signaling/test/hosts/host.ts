@@ -12,7 +12,7 @@ export interface Host {
   /** Removes members from a room of the server behind `url`. */
   remove(url: string, who: Removal & { readonly room: string }): Promise<void>;
   /** Returns what the hooks have received since the last call. */
-  heard(): Promise<unknown[]>;
+  hookCalls(): Promise<unknown[]>;
   /** Returns the console output since the last call. */
   printed(): string;
   close(): Promise<void>;

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { vi } from 'vitest';
 import { createSignalingServer, type SignalingServer } from '../../src/node/server.ts';
 import type { Host } from './host.ts';
-import { heard, OPTIONS } from './options.ts';
+import { hookCalls, OPTIONS } from './options.ts';
 
 /** The address that a test claims to come from. */
 export const addressOf = ({ headers, socket }: IncomingMessage): string =>
@@ -29,7 +29,7 @@ export async function startNode(): Promise<Host> {
     },
     metrics: async (url) => serverAt(url).metrics(),
     remove: (url, who) => serverAt(url).remove(who),
-    heard: async () => heard.splice(0),
+    hookCalls: async () => hookCalls.splice(0),
     printed() {
       const lines = spies.flatMap((spy) => spy.mock.calls.map((words) => words.join(' ')));
       for (const spy of spies) spy.mockClear();

@@ -1,7 +1,7 @@
 import type { AccessOptions, AuthorizeRequest } from '../../src/hub/access.ts';
 
 /** What the hooks below have received since this was last drained. */
-export const heard: unknown[] = [];
+export const hookCalls: unknown[] = [];
 
 const iceServers = [{ urls: ['stun:stun.example'] }];
 
@@ -31,7 +31,7 @@ export const OPTIONS = {
       return true;
     },
     iceServers: () => [{ urls: 5 as unknown as string }],
-    onError: (error, where) => void heard.push([where, error instanceof Error]),
+    onError: (error, where) => void hookCalls.push([where, error instanceof Error]),
   },
   /** The token encodes the user and the permission's lifetime in milliseconds. */
   named: {
@@ -40,7 +40,7 @@ export const OPTIONS = {
       return { user, expiresAt: Date.now() + Number(validMs) };
     },
   },
-  logged: { limits: { maxBadMessages: 1 }, log: (event) => void heard.push(event) },
+  logged: { limits: { maxBadMessages: 1 }, log: (event) => void hookCalls.push(event) },
   iceListed: { iceServers },
   iceAsked: { iceServers: async () => iceServers },
 } as const satisfies Record<string, AccessOptions>;
@@ -48,6 +48,6 @@ export const OPTIONS = {
 export type OptionsName = keyof typeof OPTIONS;
 
 function isGood(request: AuthorizeRequest): boolean {
-  heard.push(request);
+  hookCalls.push(request);
   return request.token === 'good';
 }

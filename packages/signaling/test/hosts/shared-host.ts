@@ -73,8 +73,8 @@ class Group {
   }
 
   async listen(): Promise<string> {
-    const isWhole = (server: SignalingServer) => readiness(server)['instances'] === INSTANCES;
-    await until(() => this.#servers.every(isWhole), 20_000);
+    const hasConverged = (server: SignalingServer) => readiness(server)['instances'] === INSTANCES;
+    await until(() => this.#servers.every(hasConverged), 20_000);
     await new Promise<void>((resolve) => this.#front.listen(0, '127.0.0.1', resolve));
     return `ws://127.0.0.1:${(this.#front.address() as AddressInfo).port}/v1`;
   }

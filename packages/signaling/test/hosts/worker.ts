@@ -6,7 +6,7 @@ import {
   type SignalingRoom,
   signalingRoom,
 } from '../../src/cloudflare/worker.ts';
-import { heard, OPTIONS, type OptionsName } from './options.ts';
+import { hookCalls, OPTIONS, type OptionsName } from './options.ts';
 
 // The test worker. Each option set has its own Durable Object class, served at `/{options}/v1`.
 
@@ -46,7 +46,7 @@ export function roomWith(options: OptionsName): Class {
 export default {
   async fetch(request: Request, rooms: Record<OptionsName, RoomNamespace>): Promise<Response> {
     const url = new URL(request.url);
-    if (url.pathname === '/heard') return Response.json(heard.splice(0));
+    if (url.pathname === '/hookCalls') return Response.json(hookCalls.splice(0));
     if (url.pathname === '/makes') return Response.json(Object.fromEntries(makes));
     const [, options = '', ...rest] = url.pathname.split('/');
     const namespace = rooms[options as OptionsName];

@@ -39,7 +39,7 @@ export async function startWorkerdHost(): Promise<WorkerdHost> {
         body: JSON.stringify(who),
       });
     },
-    heard: async () => ask('heard'),
+    hookCalls: async () => ask('hookCalls'),
     makes: async (id) => (await ask('makes'))[id],
     printed: () => printed.splice(0).join(''),
     async restart() {

@@ -1,7 +1,7 @@
 import type { SignalingClient } from '../src/index.ts';
 
 /** Whether every client sees exactly the other given clients. */
-export const isWhole = (clients: readonly SignalingClient[]): boolean =>
+export const hasConverged = (clients: readonly SignalingClient[]): boolean =>
   clients.every(({ state, peer, peers }) => {
     const present = [...peers.values()].filter(({ away }) => !away).map((each) => each.peer);
     const others = clients.map((client) => client.peer).filter((id) => id !== peer);
