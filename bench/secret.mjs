@@ -108,9 +108,9 @@ async function compareBundles() {
     outputs.find(([, { inputs }]) => Object.keys(inputs).some((input) => input.endsWith(name)))[0];
   const entry = outputs.find(([, { entryPoint }]) => entryPoint === '<stdin>')[0];
   const always = loadedBy(entry, metafile);
-  const late = [...loadedBy(holding('/private-room.js'), metafile)].filter(
-    (file) => !always.has(file),
-  );
+  const secretFiles = loadedBy(holding('/private-room.js'), metafile);
+  loadedBy(holding('/transport/proof.js'), metafile, secretFiles);
+  const late = [...secretFiles].filter((file) => !always.has(file));
   const kilobytes = (files) => {
     const contents = outputFiles.filter(({ path }) =>
       [...files].some((file) => path.endsWith(file)),
