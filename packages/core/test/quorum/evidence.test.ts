@@ -85,13 +85,13 @@ describe('evidence', () => {
       },
       'threw oops',
     ],
-    ['gives NaN', () => Number.NaN, 'gave NaN'],
+    ['gives NaN', () => Number.NaN, 'returned an invalid value: NaN'],
   ])(
     'Q3: a comparison that %s makes all evidence equal, with a violation',
     async (_, compareEvidence, told) => {
       const sim = knowing({ n1: 1, n2: 2, n3: 3 }, { compareEvidence });
       expect(await nextLeader(sim)).toBe('n1');
-      expect(violationsOf(sim, 'n2')).toEqual([`Q3: the comparison ${told}`]);
+      expect(violationsOf(sim, 'n2')).toEqual([`Q3: compareEvidence() ${told}`]);
     },
   );
 
