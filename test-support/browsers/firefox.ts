@@ -79,7 +79,7 @@ class FirefoxTab implements TestTab {
 export async function launch(): Promise<TestBrowser> {
   const profile = await mkdtemp(path.join(tmpdir(), 'doyen-firefox-'));
   const group = await startFirefox(profile, '--remote-debugging-port=0');
-  const endpoint = await group.said(/WebDriver BiDi listening on (ws:\S+)/);
+  const endpoint = await group.waitForOutput(/WebDriver BiDi listening on (ws:\S+)/);
   const browser = await puppeteer.connect({
     browserWSEndpoint: `${endpoint}/session`,
     protocol: 'webDriverBiDi',

@@ -43,7 +43,7 @@ async function endpoint(child: ChildProcess): Promise<string> {
       return found;
     }
   }
-  throw new Error('The browser ended before it listened.');
+  throw new Error('Chromium exited before printing its DevTools endpoint.');
 }
 
 function pidOf({ pid }: ChildProcess): number {

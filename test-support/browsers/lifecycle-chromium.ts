@@ -111,7 +111,7 @@ export class Tab {
   /** Freezes a hidden tab. It receives `freeze`, and then its tasks are suspended. */
   async freeze(): Promise<void> {
     if (!(await this.page.evaluate(() => document.hidden)))
-      throw new Error('A visible tab is not frozen: hide it first.');
+      throw new Error('Cannot freeze a visible tab: hide it first.');
     await this.#setLifecycle('frozen');
   }
 
@@ -148,7 +148,8 @@ export class Tab {
   ): Promise<void> {
     for (const endMs = performance.now() + withinMs; ; await sleep(POLL_MS)) {
       if (await this.page.evaluate(isMet, ...args)) return;
-      if (performance.now() > endMs) throw new Error(`Not within ${withinMs} ms: ${isMet}`);
+      if (performance.now() > endMs)
+        throw new Error(`Timed out after ${withinMs} ms waiting for: ${isMet}`);
     }
   }
 
@@ -181,7 +182,7 @@ export class Tab {
     await complete;
     await session.detach();
     const [pid] = pids;
-    if (pid === undefined) throw new Error('The browser did not tell the process of the tab.');
+    if (pid === undefined) throw new Error('Chromium did not report a renderer pid for the tab.');
     return pid;
   }
 }

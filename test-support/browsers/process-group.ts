@@ -25,7 +25,7 @@ export class ProcessGroup implements Killable {
   }
 
   /** Waits for a matching line on stderr or descriptor 3, and returns its first capture group. */
-  async said(pattern: RegExp, descriptor: 2 | 3 = 2): Promise<string> {
+  async waitForOutput(pattern: RegExp, descriptor: 2 | 3 = 2): Promise<string> {
     const output = this.#child.stdio[descriptor] as Readable;
     for await (const line of createInterface({ input: output })) {
       const found = pattern.exec(line)?.[1];
@@ -33,7 +33,7 @@ export class ProcessGroup implements Killable {
       output.resume();
       return found;
     }
-    throw new Error(`${this.#file} ended before it said ${pattern}`);
+    throw new Error(`${this.#file} exited before printing ${pattern}`);
   }
 
   async kill(): Promise<void> {

@@ -137,7 +137,7 @@ interface Screen {
 export async function launch(): Promise<TestBrowser> {
   const file = process.env['DOYEN_XVFB'] ?? 'Xvfb';
   const group = new ProcessGroup(file, ['-displayfd', '3', '-nolisten', 'tcp']);
-  const display = `:${await group.said(/(\d+)/, 3)}`;
+  const display = `:${await group.waitForOutput(/(\d+)/, 3)}`;
   const home = await mkdtemp(path.join(tmpdir(), 'doyen-webkit-'));
   return new WebKit({ screen: { group, display }, home });
 }

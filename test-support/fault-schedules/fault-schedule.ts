@@ -36,13 +36,13 @@ export function faultSchedule(options: FaultScheduleOptions): string[] {
   const { seed, nodes, forMs, without = [], voting = false, tabs = false } = options;
   const known = knownFaults({ voting, tabs });
   const faults = known.filter((fault) => !without.includes(fault));
-  const author = new Author(seededRandom(seed, 1_000_003), nodes, voting);
-  if (tabs) author.startTabs(seed);
-  else author.start(seed);
-  const everyMs = options.everyMs ?? author.pace();
-  for (let passed = 0; passed < forMs; ) passed += author.next(everyMs, faults);
-  author.calm();
-  return author.lines;
+  const builder = new ScheduleBuilder(seededRandom(seed, 1_000_003), nodes, voting);
+  if (tabs) builder.startTabs(seed);
+  else builder.start(seed);
+  const everyMs = options.everyMs ?? builder.pace();
+  for (let passed = 0; passed < forMs; ) passed += builder.next(everyMs, faults);
+  builder.calm();
+  return builder.lines;
 }
 
 /** Returns the applicable faults. Repeated entries are more likely to be picked. */
@@ -58,19 +58,19 @@ export function knownFaults({
 }
 
 /** Builds a script while tracking the state of each node. */
-class Author {
+class ScheduleBuilder {
   readonly lines: string[] = [];
   readonly #random: Random;
   readonly #ids: string[];
   readonly #maxIds: number;
   readonly #isVoting: boolean;
   #isOfTabs = false;
-  readonly #founders: readonly string[];
+  readonly #initialVoters: readonly string[];
   /** Whether one voter may lose its store. Schedules do either this or remove voters. */
   #mayForget: boolean;
   #hasForgotten = false;
   readonly #states = new Map<string, NodeCondition>();
-  readonly #unwilling = new Set<string>();
+  readonly #nonCandidates = new Set<string>();
 
   constructor(random: Random, nodes: number, isVoting: boolean) {
     this.#random = random;
@@ -79,7 +79,7 @@ class Author {
     this.#mayForget = isVoting && nodes > 2 && random() < 0.5;
     this.#ids = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     this.#maxIds = nodes + 1 + Math.ceil(nodes / 4);
-    this.#founders = [...this.#ids];
+    this.#initialVoters = [...this.#ids];
     for (const id of this.#ids) this.#states.set(id, 'up');
   }
 
@@ -185,26 +185,26 @@ class Author {
   }
 
   throttle(): void {
-    this.#tell('throttle', () => this.#pick(['0', '1000', '1000', '60000']));
+    this.#addCommand('throttle', () => this.#pick(['0', '1000', '1000', '60000']));
   }
 
   clock(): void {
-    this.#tell('clock', () => {
+    this.#addCommand('clock', () => {
       const rate = `rate=${(0.95 + this.#random() * 0.1).toFixed(3)}`;
       return this.#pick([`jump=${this.#jump()}`, rate, 'rate=1']);
     });
   }
 
   candidacy(): void {
-    const willing = this.#in('up').filter((id) => !this.#unwilling.has(id));
-    const unwilling = this.#in('up').filter((id) => this.#unwilling.has(id));
-    const isOff = unwilling.length === 0 || (willing.length > 0 && this.#random() < 0.4);
-    const fitting = isOff ? willing : unwilling;
+    const candidates = this.#in('up').filter((id) => !this.#nonCandidates.has(id));
+    const nonCandidates = this.#in('up').filter((id) => this.#nonCandidates.has(id));
+    const isOff = nonCandidates.length === 0 || (candidates.length > 0 && this.#random() < 0.4);
+    const fitting = isOff ? candidates : nonCandidates;
     if (fitting.length === 0) return;
     const id = this.#pick(fitting);
     this.lines.push(`candidacy ${id} ${isOff ? 'off' : 'on'}`);
-    if (isOff) this.#unwilling.add(id);
-    else this.#unwilling.delete(id);
+    if (isOff) this.#nonCandidates.add(id);
+    else this.#nonCandidates.delete(id);
   }
 
   resign(): void {
@@ -216,7 +216,7 @@ class Author {
   }
 
   meta(): void {
-    this.#tell('meta', () => `${this.#whole(0, 999)}`);
+    this.#addCommand('meta', () => `${this.#integer(0, 999)}`);
   }
 
   /** Gives each running node its own tiebreaker, which may be faulty. */
@@ -232,7 +232,7 @@ class Author {
         'throws',
         'off',
       ]);
-      this.lines.push(`tiebreaker ${id} ${kind} createdAt=${this.#whole(1, 3)}`);
+      this.lines.push(`tiebreaker ${id} ${kind} createdAt=${this.#integer(1, 3)}`);
     }
   }
 
@@ -295,7 +295,7 @@ class Author {
 
   /** Restarts a stopped node with an empty store. */
   amnesia(): void {
-    const ended = this.#in('ended').filter((id) => this.#founders.includes(id));
+    const ended = this.#in('ended').filter((id) => this.#initialVoters.includes(id));
     if (ended.length === 0 || !this.#mayForget) return;
     this.#mayForget = false;
     this.#hasForgotten = true;
@@ -305,7 +305,7 @@ class Author {
   }
 
   store(): void {
-    const id = this.#pick(this.#founders);
+    const id = this.#pick(this.#initialVoters);
     this.lines.push(`store ${id} ${this.#pick(['read', 'write', 'ok', 'ok'])}`);
   }
 
@@ -335,10 +335,10 @@ class Author {
   /** Tracks a new instance, whose candidacy is reset. */
   #begin(id: string): void {
     this.#states.set(id, 'up');
-    this.#unwilling.delete(id);
+    this.#nonCandidates.delete(id);
   }
 
-  #tell(verb: string, what: () => string): void {
+  #addCommand(verb: string, what: () => string): void {
     const fitting = this.#in('up');
     if (fitting.length > 0) this.lines.push(`${verb} ${this.#pick(fitting)} ${what()}`);
   }
@@ -353,14 +353,14 @@ class Author {
 
   /** Picks a `startedAt` that is unset, ancient, or close to the start of the simulation. */
   #stamp(): number {
-    return this.#pick([0, this.#whole(1, 9), 1_800_000_000_000 + this.#whole(-60_000, 60_000)]);
+    return this.#pick([0, this.#integer(1, 9), 1_800_000_000_000 + this.#integer(-60_000, 60_000)]);
   }
 
   #jump(): number {
-    return this.#pick([1, -1]) * this.#whole(10_000, 300_000);
+    return this.#pick([1, -1]) * this.#integer(10_000, 300_000);
   }
 
-  #whole(low: number, high: number): number {
+  #integer(low: number, high: number): number {
     return between(this.#random, [low, high]);
   }
 
@@ -401,7 +401,7 @@ const FAULTS = [
   'loss',
   'latency',
   'disorder',
-] as const satisfies readonly (keyof Author)[];
+] as const satisfies readonly (keyof ScheduleBuilder)[];
 
 /** Additional faults for elections without a quorum. */
 const RANK_FAULTS = [
@@ -409,7 +409,7 @@ const RANK_FAULTS = [
   'tiebreaker',
   'hint',
   'hint',
-] as const satisfies readonly (keyof Author)[];
+] as const satisfies readonly (keyof ScheduleBuilder)[];
 
 /** Additional faults for quorum elections. */
 const VOTING_FAULTS = [
@@ -418,7 +418,7 @@ const VOTING_FAULTS = [
   'store',
   'voters',
   'voters',
-] as const satisfies readonly (keyof Author)[];
+] as const satisfies readonly (keyof ScheduleBuilder)[];
 
 /** Faults for browser tabs. */
 const TABS_FAULTS = [
@@ -446,4 +446,4 @@ const TABS_FAULTS = [
   'steal',
   'steal',
   'counter',
-] as const satisfies readonly (keyof Author)[];
+] as const satisfies readonly (keyof ScheduleBuilder)[];

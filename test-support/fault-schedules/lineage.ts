@@ -18,7 +18,7 @@ export class Lineage {
   /** Instances that have stepped down or lost a merge, and so need not preempt (E7, E18). */
   readonly #yielded = new Set<string>();
   readonly #strategy: Strategy;
-  #complaint: string | null = null;
+  #violation: string | null = null;
 
   constructor(strategy: Strategy) {
     this.#strategy = strategy;
@@ -33,7 +33,7 @@ export class Lineage {
         if (reason !== 'preempted' || !previous || previous.instance === instance) return;
         // A claim's epoch is one above the highest that the claimant has seen.
         if (!this.#mayBeTaken(epoch - 1, previous.instance, leader))
-          this.#complaint ??= `E7: ${leader.id} takes the lead of ${previous.id} in epoch ${epoch}`;
+          this.#violation ??= `E7: ${leader.id} preempts ${previous.id} in epoch ${epoch}`;
       } else if (
         reason === 'merged' ||
         (previous?.instance === instance && GIVEN_UP.includes(reason))
@@ -44,8 +44,8 @@ export class Lineage {
   }
 
   /** E7: describes the first wrongful preemption, if any. */
-  get complaint(): string | null {
-    return this.#complaint;
+  get violation(): string | null {
+    return this.#violation;
   }
 
   /** Whether a live leader may keep leadership despite this candidate. */

@@ -1,5 +1,5 @@
 import { views } from './script.ts';
-import { Story } from './story.ts';
+import { ScriptRunner } from './script-runner.ts';
 
 /**
  * Runs a scenario and returns its text with the actual output filled in.
@@ -20,7 +20,7 @@ export async function playScenario(text: string): Promise<string> {
 }
 
 class Player {
-  #story: Story | null = null;
+  #runner: ScriptRunner | null = null;
   #seenCount = 1;
 
   async play(block: string): Promise<string> {
@@ -28,19 +28,19 @@ class Player {
     const [commands = ''] = block.split(/^----$/m);
     const shown: string[] = [];
     for (const command of commands.trim().split('\n')) {
-      if (this.#story === null) this.#story = new Story(command);
-      else if (command === 'show') shown.push(...this.#news(), ...views(this.#story.sim));
-      else if (command === 'forget') this.#news();
-      else await this.#story.tell(command);
+      if (this.#runner === null) this.#runner = new ScriptRunner(command);
+      else if (command === 'show') shown.push(...this.#takeEvents(), ...views(this.#runner.sim));
+      else if (command === 'forget') this.#takeEvents();
+      else await this.#runner.execute(command);
     }
-    return [commands.trim(), '----', ...shown, ...this.#news()].join('\n');
+    return [commands.trim(), '----', ...shown, ...this.#takeEvents()].join('\n');
   }
 
   /** Returns the node events since the previous call. */
-  #news(): string[] {
-    const lines = this.#story?.sim.trace().trimEnd().split('\n') ?? [];
-    const news = lines.slice(this.#seenCount);
+  #takeEvents(): string[] {
+    const lines = this.#runner?.sim.trace().trimEnd().split('\n') ?? [];
+    const events = lines.slice(this.#seenCount);
     this.#seenCount = lines.length;
-    return news.filter((line) => !/^ *[\d.]+ {2}sim {2}/.test(line));
+    return events.filter((line) => !/^ *[\d.]+ {2}sim {2}/.test(line));
   }
 }

@@ -1,7 +1,7 @@
 import { SimulationError } from '../../packages/core/src/testing/simulator/simulate.ts';
 import { type Fault, faultSchedule } from './fault-schedule.ts';
 import { views } from './script.ts';
-import { AGREEMENT_MS, Story } from './story.ts';
+import { AGREEMENT_MS, ScriptRunner } from './script-runner.ts';
 
 /** Options of {@link runSchedule}. */
 export interface ScheduleRunOptions {
@@ -36,15 +36,15 @@ export interface ScheduleRun {
 export async function runSchedule(options: ScheduleRunOptions): Promise<ScheduleRun> {
   const { trace = 'events' } = options;
   const replay = commandOf(options);
-  const script = options.script ?? storyOf(options);
+  const script = options.script ?? scriptOf(options);
   const [first = '', ...lines] = script;
-  const story = new Story(first, { trace, replay });
+  const runner = new ScriptRunner(first, { trace, replay });
   const begun = performance.now();
   const error = await outcome(async () => {
-    for (const line of lines) await story.tell(line);
+    for (const line of lines) await runner.execute(line);
   });
   const spent = (performance.now() - begun) / 1000;
-  const { sim } = story;
+  const { sim } = runner;
   const summary = `${sim.now / 1000} virtual seconds in ${spent.toFixed(2)} s; repeat: ${replay}`;
   return { script, error, trace: sim.trace(), views: views(sim), summary };
 }
@@ -60,7 +60,7 @@ function commandOf(options: ScheduleRunOptions): string {
   return `npm run sim -- ${words.join(' ')}`;
 }
 
-function storyOf(options: ScheduleRunOptions): readonly string[] {
+function scriptOf(options: ScheduleRunOptions): readonly string[] {
   const { withinMs } = options;
   const lines = faultSchedule(options);
   return isOwn(withinMs) ? lines.with(-1, `${lines.at(-1)} within=${withinMs}`) : lines;
@@ -101,7 +101,7 @@ export async function shrinkSchedule(
 /** Formats a run as a scenario file that tests can replay. */
 export function scenarioOf({ script, error }: ScheduleRun): string {
   const [what = 'all is well'] = error?.message.split('\n') ?? [];
-  return `# ${what}\n# Found by random faults; what matters of them.\n\n${script.join('\n')}\nshow\n----\n`;
+  return `# ${what}\n# Shrunk from a random fault schedule.\n\n${script.join('\n')}\nshow\n----\n`;
 }
 
 function idsOf([first = '']: readonly string[]): string[] {

@@ -205,13 +205,13 @@ function changeVoters(sim: Simulation, id: string, [verb, other = '']: readonly 
 function storeFailureOf(word = ''): StoreFailure {
   if (word === 'ok') return null;
   if (word === 'read' || word === 'write' || word === 'torn') return word;
-  throw new TypeError(`a store fails by read, write or torn, or is ok, got ${word}`);
+  throw new TypeError(`store mode must be read, write, torn or ok, got ${word}`);
 }
 
 function counterFailureOf(word = ''): CounterFailure {
   if (word === 'ok') return null;
   if (word === 'full' || word === 'refused' || word === 'slow') return word;
-  throw new TypeError(`a counter is full, refused, slow or ok, got ${word}`);
+  throw new TypeError(`counter mode must be full, refused, slow or ok, got ${word}`);
 }
 
 /** Ignores how a resignation or a transfer ended, since the trace shows that as events. */

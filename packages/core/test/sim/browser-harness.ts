@@ -24,7 +24,7 @@ export class BrowserHarness {
       scheduler: this.scheduler,
       random,
       latencyMs: [1, 1],
-      watcher: { told: () => undefined, delivered: () => undefined },
+      watcher: { trace: () => undefined, delivered: () => undefined },
       ...parts,
     });
   }

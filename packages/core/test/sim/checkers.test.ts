@@ -126,7 +126,7 @@ describe('checkers', () => {
   it('E6: two leaders of one epoch that hear each other and do not decide are found', () => {
     const both = [a, b].map((node) => reading({ node, isSelf: true, leader: node }));
     const heard = (node: typeof a, from: typeof a, local: number): Observation => {
-      return { type: 'heard', node, from, local };
+      return { type: 'received', node, from, local };
     };
     const talkFor = (ms: number) => {
       const times = Array.from({ length: 31 }, (_, index) => (index * ms) / 30);
@@ -143,7 +143,7 @@ describe('checkers', () => {
 
   it('Q7: a change that is told before the signal of the term has aborted is found', () => {
     const told = (leader: typeof a | null, epoch: number, isAborted: boolean): Observation => {
-      return { type: 'term', node: a, epoch: 2, isAborted, told: { leader, epoch } };
+      return { type: 'term', node: a, epoch: 2, isAborted, change: { leader, epoch } };
     };
     expect(verdicts(termChecker(), [told(a, 2, false), told(b, 3, true)])).toEqual([]);
     const early = [told(null, 2, false), told(a, 3, false)];
@@ -192,7 +192,7 @@ describe('checkers', () => {
   });
 
   it('M5: an eviction within the window is found, counted in the time of who evicts', () => {
-    const heard = (local: number): Observation => ({ type: 'heard', node: a, from: b, local });
+    const heard = (local: number): Observation => ({ type: 'received', node: a, from: b, local });
     const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
     expect(verdicts(evictionChecker(limits), [heard(5), gone('evicted', 20_005)])).toEqual([]);
     const early = [heard(5), gone('evicted', 20_000)];
@@ -204,7 +204,7 @@ describe('checkers', () => {
 
   it('M5: a leader that is given up after less silence than makes a suspect is found', () => {
     const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
-    const heard: Observation = { type: 'heard', node: a, from: b, local: 5 };
+    const heard: Observation = { type: 'received', node: a, from: b, local: 5 };
     const silent = (local: number): Observation => {
       return { ...change(a, null, 1), previous: b, reason: 'silent', local };
     };

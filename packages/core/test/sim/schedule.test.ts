@@ -8,7 +8,7 @@ import {
   shrinkSchedule,
 } from '../../../../test-support/fault-schedules/schedule-run.ts';
 import { perform } from '../../../../test-support/fault-schedules/script.ts';
-import { Story } from '../../../../test-support/fault-schedules/story.ts';
+import { ScriptRunner } from '../../../../test-support/fault-schedules/script-runner.ts';
 import type { SimNode } from '../../src/testing/simulator/sim-node.ts';
 import { SimulationError, simulate } from '../../src/testing/simulator/simulate.ts';
 
@@ -46,39 +46,41 @@ describe('fault schedules', () => {
 
 describe('the end of a story', () => {
   it('E7: finds a leader that is outranked, and has inherited no better rank', async () => {
-    const { sim, tell } = storyOf('start strategy=highest-id n1 n2');
-    await tell('run 5000');
-    await tell('add n3');
+    const { sim, execute } = startScript('start strategy=highest-id n1 n2');
+    await execute('run 5000');
+    await execute('add n3');
     // The test withdraws the candidacy of n3 without telling the story, which then finds the lead of n2
     // wrong.
     sim.node('n3').leadership.setCandidacy(false);
-    await expect(tell('settle')).rejects.toThrow('E7: n2 leads in epoch 1, but n3 ranks above it');
+    await expect(execute('settle')).rejects.toThrow(
+      'E7: n2 leads in epoch 1, but n3 ranks above it',
+    );
   });
 
   it('E13: finds a leader that is no candidate', async () => {
-    const { sim, tell } = storyOf('start n1 n2');
-    await tell('expect n1');
-    await tell('candidacy n2 off');
+    const { sim, execute } = startScript('start n1 n2');
+    await execute('expect n1');
+    await execute('candidacy n2 off');
     sim.node('n1').leadership.setCandidacy(false);
     sim.node('n2').leadership.setCandidacy(true);
-    await expect(tell('settle')).rejects.toThrow('E13: n2 leads, but is no candidate');
+    await expect(execute('settle')).rejects.toThrow('E13: n2 leads, but is not a candidate');
   });
 
   it('E7: takes a leader for the right one that was given the lead, or won it at a meeting', async () => {
     for (const giving of ['transfer leader n2', 'resign leader']) {
-      const { tell } = storyOf('start n1 n2 n3');
-      await tell('expect n1');
-      await tell(giving);
-      await tell('expect n2');
-      await tell('settle');
+      const { execute } = startScript('start n1 n2 n3');
+      await execute('expect n1');
+      await execute(giving);
+      await execute('expect n2');
+      await execute('settle');
     }
-    const { sim, tell } = storyOf('start n1 n2 n3@5');
-    await tell('partition n1 n2 | n3');
-    await tell('run 30000');
+    const { sim, execute } = startScript('start n1 n2 n3@5');
+    await execute('partition n1 n2 | n3');
+    await execute('run 30000');
     expect(sim.node('n3').leadership.epoch).toBe(sim.node('n1').leadership.epoch);
-    await tell('heal');
-    await tell('expect n1');
-    await tell('settle');
+    await execute('heal');
+    await execute('expect n1');
+    await execute('settle');
   });
 
   it('E7: finds a lead that was given, and taken all the same', () => {
@@ -101,23 +103,23 @@ describe('the end of a story', () => {
     };
     claim(giver, 1, 'elected');
     claim(taker, 2, 'transferred', giver);
-    expect(lineage.complaint).toBeNull();
+    expect(lineage.violation).toBeNull();
     claim(third, 3, 'preempted', taker);
-    expect(lineage.complaint).toBe('E7: b takes the lead of a in epoch 3');
+    expect(lineage.violation).toBe('E7: b preempts a in epoch 3');
   });
 
   it('E10: finds a cluster that does not come to rest', async () => {
-    const { sim, tell } = storyOf('start n1 n2');
+    const { sim, execute } = startScript('start n1 n2');
     // Later than everybody has come forward, and before the cluster has been calm for long enough.
     const late = sim.sleep(28_000).then(() => sim.node('n1').leadership.setCandidacy(false));
-    await expect(tell('settle')).rejects.toThrow('not met within 0 ms');
+    await expect(execute('settle')).rejects.toThrow('not met within 0 ms');
     await late;
   });
 });
 
-function storyOf(start: string) {
-  const story = new Story(start);
-  return { sim: story.sim, tell: (line: string) => story.tell(line) };
+function startScript(start: string) {
+  const runner = new ScriptRunner(start);
+  return { sim: runner.sim, execute: (line: string) => runner.execute(line) };
 }
 
 describe('scripts', () => {
@@ -126,18 +128,20 @@ describe('scripts', () => {
     await expect(perform(sim, 'explode n1')).rejects.toThrow(
       'no such command in a script: explode',
     );
-    expect(() => new Story('run 5')).toThrow('a story must begin with start, got run 5');
-    expect(() => new Story('start n1@soon')).toThrow('no such node in a story: n1@soon');
+    expect(() => new ScriptRunner('run 5')).toThrow('a script must begin with start, got run 5');
+    expect(() => new ScriptRunner('start n1@soon')).toThrow(
+      'invalid node in the start command: n1@soon',
+    );
   });
 
   it('let a leader give the lead up, whoever that is', async () => {
-    const { sim, tell } = storyOf('start n1 n2 n3');
-    await tell('resign leader');
-    await tell('run 5000');
-    await tell('transfer leader n3');
-    await tell('expect n3 within=1000');
-    await tell('resign leader');
-    await tell('expect n2 within=1000');
+    const { sim, execute } = startScript('start n1 n2 n3');
+    await execute('resign leader');
+    await execute('run 5000');
+    await execute('transfer leader n3');
+    await execute('expect n3 within=1000');
+    await execute('resign leader');
+    await execute('expect n2 within=1000');
     expect(sim.node('n2').leadership.epoch).toBe(3);
   });
 });

@@ -117,7 +117,7 @@ describe('simulate', () => {
     expect(() => sim.net.cut('n1', 'x')).toThrow('id must be one of n1, n2, got x');
     expect(() => sim.add('n1')).toThrow(RangeError);
     sim.crash('n1');
-    expect(() => sim.crash('n1')).toThrow('n1 must run, but it has ended');
+    expect(() => sim.crash('n1')).toThrow('n1 is not running. Call sim.restart() first.');
   });
 
   it('runs user code in virtual time: lead, ready, sleep and channels', async () => {

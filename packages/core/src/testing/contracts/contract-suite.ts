@@ -9,8 +9,8 @@ export function globalSuite(contract: string): ContractSuite {
   const { describe, it } = globalThis as Partial<ContractSuite>;
   if (describe === undefined || it === undefined) {
     throw new TypeError(
-      `${contract}: option suite must be { describe, it } of a test runner; ` +
-        'there are no global ones either.',
+      `${contract}: option suite must be { describe, it } from your test runner, ` +
+        'because they are not defined globally.',
     );
   }
   return { describe, it };

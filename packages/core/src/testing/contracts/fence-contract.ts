@@ -15,7 +15,7 @@ export interface FenceContractOptions<B extends FenceHarness> {
   /** Creates a harness with a fresh resource before each test. */
   setup(): B | Promise<B>;
   /** Called after each test. */
-  teardown?(bench: B): void | Promise<void>;
+  teardown?(harness: B): void | Promise<void>;
   readonly capabilities?: FenceCapabilities;
 }
 
@@ -65,8 +65,8 @@ export interface FenceCapabilities {
 export function fenceContract<B extends FenceHarness>(options: FenceContractOptions<B>): void {
   const { describe, it } = options.suite ?? globalSuite('fenceContract');
   const { timeoutMs = 20_000, isDurable = true } = options.capabilities ?? {};
-  const rule = (title: string, body: (bench: B) => Promise<void>) => {
-    it(title, () => onBench(options, body), timeoutMs);
+  const rule = (title: string, body: (harness: B) => Promise<void>) => {
+    it(title, () => withHarness(options, body), timeoutMs);
   };
   describe('fence contract', () => {
     orderTests(rule);
@@ -78,82 +78,82 @@ export function fenceContract<B extends FenceHarness>(options: FenceContractOpti
   });
 }
 
-type Test = (title: string, body: (bench: FenceHarness) => Promise<void>) => void;
+type Test = (title: string, body: (harness: FenceHarness) => Promise<void>) => void;
 
 function orderTests(it: Test): void {
-  it("X1: the high-water mark starts at 0 and tracks the highest admitted epoch", async (bench) => {
-    const client = await bench.client();
-    equal(await client.fence.highestEpoch(), 0, 'mark at first');
+  it('X1: the high-water mark starts at 0 and tracks the highest admitted epoch', async (harness) => {
+    const client = await harness.client();
+    equal(await client.fence.highestEpoch(), 0, 'initial highestEpoch()');
     for (const epoch of [3, 3, 9]) {
       await client.append(token(epoch), `${epoch}`);
-      equal(await client.fence.highestEpoch(), epoch, 'mark');
+      equal(await client.fence.highestEpoch(), epoch, 'highestEpoch()');
     }
-    await happened(bench, '3', '3', '9');
+    await assertEffects(harness, '3', '3', '9');
   });
 
-  it("X1: rejects a lower epoch as stale, reports the high-water mark, and changes nothing", async (bench) => {
-    const [older, newer] = [await bench.client(), await bench.client()];
+  it('X1: rejects a lower epoch as stale, reports the high-water mark, and changes nothing', async (harness) => {
+    const [older, newer] = [await harness.client(), await harness.client()];
     await older.append(token(33), '33');
     await newer.append(token(34, 'y'), '34');
-    await refused(older.append(token(33), 'late'), 'stale', 34);
-    await refused(older.append(token(1, 'y'), 'very late'), 'stale', 34);
-    equal(await older.fence.highestEpoch(), 34, 'mark');
-    await happened(bench, '33', '34');
+    await assertFenced(older.append(token(33), 'late'), 'stale', 34);
+    await assertFenced(older.append(token(1, 'y'), 'very late'), 'stale', 34);
+    equal(await older.fence.highestEpoch(), 34, 'highestEpoch()');
+    await assertEffects(harness, '33', '34');
   });
 
-  it("X1: admits the newest holder any number of times", async (bench) => {
-    const [one, again] = [await bench.client(), await bench.client()];
+  it('X1: admits the newest holder any number of times', async (harness) => {
+    const [one, again] = [await harness.client(), await harness.client()];
     for (const client of [one, one, again]) await client.append(token(34), '34');
-    await happened(bench, '34', '34', '34');
+    await assertEffects(harness, '34', '34', '34');
   });
 
-  it("X1: rejects a second holder of the same epoch as a conflict", async (bench) => {
-    const [one, two] = [await bench.client(), await bench.client()];
+  it('X1: rejects a second holder of the same epoch as a conflict', async (harness) => {
+    const [one, two] = [await harness.client(), await harness.client()];
     await one.append(token(5), 'x');
-    await refused(two.append(token(5, 'y'), 'y'), 'conflict', 5);
-    await refused(two.fence.open(token(5, 'y')), 'conflict', 5);
+    await assertFenced(two.append(token(5, 'y'), 'y'), 'conflict', 5);
+    await assertFenced(two.fence.open(token(5, 'y')), 'conflict', 5);
     await one.append(token(5), 'x');
     await two.append(token(6, 'y'), 'y');
-    await happened(bench, 'x', 'x', 'y');
+    await assertEffects(harness, 'x', 'x', 'y');
   });
 
-  it("X1: rejects a token from another cluster as foreign, whatever its epoch", async (bench) => {
-    const client = await bench.client();
+  it('X1: rejects a token from another cluster as foreign, whatever its epoch', async (harness) => {
+    const client = await harness.client();
     await client.append(token(5), '5');
     for (const epoch of [4, 5, 6]) {
       const foreign = { ...token(epoch), cluster: 'another' };
-      await refused(client.append(foreign, 'foreign'), 'foreign', 0);
-      await refused(client.fence.open(foreign), 'foreign', 0);
+      await assertFenced(client.append(foreign, 'foreign'), 'foreign', 0);
+      await assertFenced(client.fence.open(foreign), 'foreign', 0);
     }
-    equal(await client.fence.highestEpoch(), 5, 'mark');
-    await happened(bench, '5');
+    equal(await client.fence.highestEpoch(), 5, 'highestEpoch()');
+    await assertEffects(harness, '5');
   });
 }
 
 function openTests(it: Test): void {
-  it("X2: open() fences off older tokens before the first effect", async (bench) => {
-    const [older, newer] = [await bench.client(), await bench.client()];
+  it('X2: open() fences off older tokens before the first effect', async (harness) => {
+    const [older, newer] = [await harness.client(), await harness.client()];
     await older.fence.open(token(33));
     await older.append(token(33), '33');
     await newer.fence.open(token(34, 'y'));
-    equal(await newer.fence.highestEpoch(), 34, 'mark');
-    await refused(older.append(token(33), 'late'), 'stale', 34);
+    equal(await newer.fence.highestEpoch(), 34, 'highestEpoch()');
+    await assertFenced(older.append(token(33), 'late'), 'stale', 34);
     await newer.append(token(34, 'y'), '34');
-    await happened(bench, '33', '34');
+    await assertEffects(harness, '33', '34');
   });
 
-  it("X2: open() is idempotent and rejects an older token", async (bench) => {
-    const { fence } = await bench.client();
+  it('X2: open() is idempotent and rejects an older token', async (harness) => {
+    const { fence } = await harness.client();
     for (const epoch of [7, 7]) await fence.open(token(epoch));
-    await refused(fence.open(token(6)), 'stale', 7);
-    equal(await fence.highestEpoch(), 7, 'mark');
-    await happened(bench);
+    await assertFenced(fence.open(token(6)), 'stale', 7);
+    equal(await fence.highestEpoch(), 7, 'highestEpoch()');
+    await assertEffects(harness);
   });
 }
 
 function contentionTests(it: Test): void {
-  it("X1: admits exactly one of two concurrent holders of an epoch", async (bench) => {
-    const clients = [await bench.client(), await bench.client()];
+  it('X1: admits exactly one of two concurrent holders of an epoch', async (harness) => {
+    const clients = [await harness.client(), await harness.client()];
     for (let epoch = 1; epoch <= ROUNDS; epoch += 1) {
       const attempts = clients.flatMap((client, index) =>
         [0, 1, 2].map(() => client.append(token(epoch, `h${index}`), `${epoch} h${index}`)),
@@ -166,11 +166,11 @@ function contentionTests(it: Test): void {
         `admitted in epoch ${epoch}: ${admitted}`,
       );
     }
-    inOrder(await bench.effects(), ROUNDS * 3);
+    assertOrdered(await harness.effects(), ROUNDS * 3);
   });
 
-  it("X1: applies concurrent effects in epoch order", async (bench) => {
-    const clients = [await bench.client(), await bench.client(), await bench.client()];
+  it('X1: applies concurrent effects in epoch order', async (harness) => {
+    const clients = [await harness.client(), await harness.client(), await harness.client()];
     const acts: Promise<unknown>[] = [];
     for (let index = 0; index < ROUNDS * 5; index += 1) {
       const client = clients[index % 3] as FenceClient;
@@ -190,26 +190,26 @@ function contentionTests(it: Test): void {
       }
     }
     const appended = outcomes.filter(({ status }, index) => index % 4 && status === 'fulfilled');
-    inOrder(await bench.effects(), appended.length);
+    assertOrdered(await harness.effects(), appended.length);
   });
 }
 
 function atomicityTests(it: Test): void {
-  it("X1: a failed effect leaves no write above the high-water mark", async (bench) => {
-    const client = await bench.client();
+  it('X1: a failed effect leaves no write above the high-water mark', async (harness) => {
+    const client = await harness.client();
     await client.append(token(1), '1 x');
     if (!client.appendAndFail) return;
-    const outcome = await settled(client.appendAndFail(token(5), '5 x'));
+    const outcome = await rejectionOf(client.appendAndFail(token(5), '5 x'));
     check(outcome !== undefined && !(outcome instanceof FencedError), 'the effect did not fail');
-    await covered(bench, await client.fence.highestEpoch());
+    await assertNoneAbove(harness, await client.fence.highestEpoch());
     await client.append(token(6), '6 x');
-    check((await bench.effects()).at(-1) === '6 x', 'the fence is stuck after a failed effect');
+    check((await harness.effects()).at(-1) === '6 x', 'the fence is stuck after a failed effect');
   });
 }
 
 function tokenTests(it: Test): void {
-  it("X1: rejects a malformed token with bad-token and changes nothing", async (bench) => {
-    const client = await bench.client();
+  it('X1: rejects a malformed token with bad-token and changes nothing', async (harness) => {
+    const client = await harness.client();
     await client.append(token(5), '5');
     const poisoned: unknown[] = [
       2 ** 53 - 1,
@@ -228,7 +228,7 @@ function tokenTests(it: Test): void {
         client.fence.open(wrong as FencingToken),
         client.append(wrong as FencingToken, 'wrong'),
       ]) {
-        const { code } = ((await settled(attempt)) ?? {}) as { readonly code?: string };
+        const { code } = ((await rejectionOf(attempt)) ?? {}) as { readonly code?: string };
         equal(
           code,
           'bad-token',
@@ -236,67 +236,67 @@ function tokenTests(it: Test): void {
         );
       }
     }
-    equal(await client.fence.highestEpoch(), 5, 'mark');
-    await happened(bench, '5');
+    equal(await client.fence.highestEpoch(), 5, 'highestEpoch()');
+    await assertEffects(harness, '5');
   });
 }
 
 function restartTests(it: Test): void {
-  it("X1: the high-water mark and its holder survive a restart", async (bench) => {
-    await (await bench.client()).append(token(34), '34');
-    await restart(bench);
-    const client = await bench.client();
-    equal(await client.fence.highestEpoch(), 34, 'mark');
-    await refused(client.append(token(33), 'late'), 'stale', 34);
-    await refused(client.append(token(34, 'y'), 'rival'), 'conflict', 34);
+  it('X1: the high-water mark and its holder survive a restart', async (harness) => {
+    await (await harness.client()).append(token(34), '34');
+    await restart(harness);
+    const client = await harness.client();
+    equal(await client.fence.highestEpoch(), 34, 'highestEpoch()');
+    await assertFenced(client.append(token(33), 'late'), 'stale', 34);
+    await assertFenced(client.append(token(34, 'y'), 'rival'), 'conflict', 34);
     await client.append(token(34), '34 again');
-    await happened(bench, '34', '34 again');
+    await assertEffects(harness, '34', '34 again');
   });
 
-  it("X2: a high-water mark set only by open() survives a restart", async (bench) => {
-    await (await bench.client()).fence.open(token(34));
-    await restart(bench);
-    const client = await bench.client();
-    await refused(client.append(token(33), 'late'), 'stale', 34);
-    equal(await client.fence.highestEpoch(), 34, 'mark');
+  it('X2: a high-water mark set only by open() survives a restart', async (harness) => {
+    await (await harness.client()).fence.open(token(34));
+    await restart(harness);
+    const client = await harness.client();
+    await assertFenced(client.append(token(33), 'late'), 'stale', 34);
+    equal(await client.fence.highestEpoch(), 34, 'highestEpoch()');
   });
 
-  it("X1: a restart under load loses no confirmed effect and leaves none above the high-water mark", async (bench) => {
-    const client = await bench.client();
+  it('X1: a restart under load loses no confirmed effect and leaves none above the high-water mark', async (harness) => {
+    const client = await harness.client();
     const confirmed: string[] = [];
     const { promise: isBusy, resolve } = withResolvers<void>();
-    let isOver = false;
+    let isStopped = false;
     const act = async (first: number) => {
-      for (let epoch = first; !isOver; epoch += IN_FLIGHT) {
+      for (let epoch = first; !isStopped; epoch += IN_FLIGHT) {
         await client.append(token(epoch), `${epoch} x`);
         confirmed.push(`${epoch} x`);
         if (epoch > ROUNDS) resolve();
       }
     };
     // Some effects are stale, since newer ones overtake them; the restart makes others fail.
-    const acts = Array.from({ length: IN_FLIGHT }, (_, index) => settled(act(index + 1)));
+    const acts = Array.from({ length: IN_FLIGHT }, (_, index) => rejectionOf(act(index + 1)));
     await Promise.race([isBusy, Promise.all(acts)]);
-    await restart(bench).finally(() => {
-      isOver = true;
+    await restart(harness).finally(() => {
+      isStopped = true;
     });
     await Promise.all(acts);
-    const { fence } = await bench.client();
-    const effects = await bench.effects();
+    const { fence } = await harness.client();
+    const effects = await harness.effects();
     const lost = confirmed.filter((text) => !effects.includes(text));
     equal(lost.join(), '', 'confirmed effects that were lost');
-    await covered(bench, await fence.highestEpoch());
+    await assertNoneAbove(harness, await fence.highestEpoch());
   });
 }
 
-async function onBench<B extends FenceHarness>(
+async function withHarness<B extends FenceHarness>(
   options: FenceContractOptions<B>,
-  body: (bench: B) => Promise<void>,
+  body: (harness: B) => Promise<void>,
 ): Promise<void> {
-  const bench = await options.setup();
+  const harness = await options.setup();
   try {
-    await body(bench);
+    await body(harness);
   } finally {
-    await options.teardown?.(bench);
+    await options.teardown?.(harness);
   }
 }
 
@@ -304,37 +304,40 @@ function token(epoch: number, holder = 'x'): FencingToken {
   return { cluster: 'contract', epoch, holder };
 }
 
-async function restart(bench: FenceHarness): Promise<void> {
-  if (!bench.restart) throw new TypeError('a bench of a durable fence must have restart()');
-  return bench.restart();
+async function restart(harness: FenceHarness): Promise<void> {
+  if (!harness.restart)
+    throw new TypeError(
+      'fenceContract(): the harness has no restart(). Add it, or set capabilities.isDurable to false.',
+    );
+  return harness.restart();
 }
 
 /** Returns the rejection reason, or `undefined` if the promise resolves. */
-function settled(promise: Promise<unknown>): Promise<unknown> {
+function rejectionOf(promise: Promise<unknown>): Promise<unknown> {
   return promise.then(
     () => undefined,
     (error: unknown) => error,
   );
 }
 
-async function refused(
+async function assertFenced(
   act: Promise<unknown>,
   verdict: FenceRefusal,
   highestEpoch: number,
 ): Promise<void> {
-  const error = await settled(act);
+  const error = await rejectionOf(act);
   if (!(error instanceof FencedError)) throw error ?? new Error(`admitted, not ${verdict}`);
   equal(error.code, 'fenced', 'code');
   equal(error.verdict, verdict, 'verdict');
-  equal(error.highestEpoch, highestEpoch, 'mark in the error');
+  equal(error.highestEpoch, highestEpoch, 'error.highestEpoch');
 }
 
-async function happened(bench: FenceHarness, ...expected: readonly string[]): Promise<void> {
-  equal((await bench.effects()).join(), expected.join(), 'effects');
+async function assertEffects(harness: FenceHarness, ...expected: readonly string[]): Promise<void> {
+  equal((await harness.effects()).join(), expected.join(), 'effects');
 }
 
 /** Asserts that epochs never decrease and that each epoch has a single holder. */
-function inOrder(effects: readonly string[], count: number): void {
+function assertOrdered(effects: readonly string[], count: number): void {
   equal(effects.length, count, 'number of effects');
   effects.reduce((before, effect) => {
     const isNext = epochOf(effect) > epochOf(before) || effect === before;
@@ -343,9 +346,12 @@ function inOrder(effects: readonly string[], count: number): void {
   });
 }
 
-async function covered(bench: FenceHarness, highestEpoch: number): Promise<void> {
-  for (const effect of await bench.effects()) {
-    check(epochOf(effect) <= highestEpoch, `effect ${effect} is above the mark, ${highestEpoch}`);
+async function assertNoneAbove(harness: FenceHarness, highestEpoch: number): Promise<void> {
+  for (const effect of await harness.effects()) {
+    check(
+      epochOf(effect) <= highestEpoch,
+      `effect ${effect} is above the high-water mark ${highestEpoch}`,
+    );
   }
 }
 

@@ -70,22 +70,26 @@ export class Recorder implements TransportHandler {
     if (met()) return;
     await new Promise<void>((resolve, reject) => {
       const timer = setTimeout(() => {
-        this.#waiting.delete(look);
-        reject(new Error(`Not within ${withinMs} ms: ${what}. Reported: ${this.#summary()}`));
+        this.#waiting.delete(recheck);
+        reject(
+          new Error(
+            `Timed out after ${withinMs} ms waiting for: ${what}. Reported: ${this.#summary()}`,
+          ),
+        );
       }, withinMs);
-      const look = () => {
+      const recheck = () => {
         if (!met()) return;
         clearTimeout(timer);
-        this.#waiting.delete(look);
+        this.#waiting.delete(recheck);
         resolve();
       };
-      this.#waiting.add(look);
+      this.#waiting.add(recheck);
     });
   }
 
   #record(report: Report): void {
     this.reports.push(report);
-    for (const look of [...this.#waiting]) look();
+    for (const recheck of [...this.#waiting]) recheck();
   }
 
   #summary(): string {

@@ -12,7 +12,7 @@ export interface StoreContractOptions<B extends StoreHarness> {
   /** Creates a harness with empty storage before each test. */
   setup(): B | Promise<B>;
   /** Called after each test. */
-  teardown?(bench: B): void | Promise<void>;
+  teardown?(harness: B): void | Promise<void>;
   readonly capabilities?: StoreCapabilities;
 }
 
@@ -48,8 +48,8 @@ export interface StoreCapabilities {
 export function storeContract<B extends StoreHarness>(options: StoreContractOptions<B>): void {
   const { describe, it } = options.suite ?? globalSuite('storeContract');
   const { hasKeys = true, timeoutMs = 20_000 } = options.capabilities ?? {};
-  const rule = (title: string, body: (bench: B) => Promise<void>) => {
-    it(title, () => onBench(options, body), timeoutMs);
+  const rule = (title: string, body: (harness: B) => Promise<void>) => {
+    it(title, () => withHarness(options, body), timeoutMs);
   };
   describe('store contract', () => {
     recordTests(rule);
@@ -61,80 +61,80 @@ export function storeContract<B extends StoreHarness>(options: StoreContractOpti
   });
 }
 
-type Test = (title: string, body: (bench: StoreHarness) => Promise<void>) => void;
+type Test = (title: string, body: (harness: StoreHarness) => Promise<void>) => void;
 
 function recordTests(it: Test): void {
-  it("reads null before the first write", async (bench) => {
-    const store = await bench.open();
-    await holds(store, null);
-    await holds(store, null);
+  it('reads null before the first write', async (harness) => {
+    const store = await harness.open();
+    await assertRecord(store, null);
+    await assertRecord(store, null);
   });
 
-  it("reads back the exact bytes written, at any length", async (bench) => {
-    const store = await bench.open();
+  it('reads back the exact bytes written, at any length', async (harness) => {
+    const store = await harness.open();
     let previous: Uint8Array | null = null;
     for (const length of [256, 1, 4096, 2, MAX_RECORD_BYTES, 255]) {
       const next = Uint8Array.from({ length }, (_, index) => (index * 7 + length) & 255);
       await store.write(KEY, next, previous);
-      await holds(store, next);
+      await assertRecord(store, next);
       previous = next;
     }
   });
 
-  it("keeps a record across reopening and can then replace it", async (bench) => {
-    await (await bench.open()).write(KEY, record(1), null);
-    const again = await bench.open();
-    await holds(again, record(1));
+  it('keeps a record across reopening and can then replace it', async (harness) => {
+    await (await harness.open()).write(KEY, record(1), null);
+    const again = await harness.open();
+    await assertRecord(again, record(1));
     await again.write(KEY, record(2), record(1));
-    await holds(await bench.open(), record(2));
+    await assertRecord(await harness.open(), record(2));
   });
 }
 
 function exchangeTests(it: Test): void {
-  it("rejects a first write if a record already exists", async (bench) => {
-    const store = await bench.open();
+  it('rejects a first write if a record already exists', async (harness) => {
+    const store = await harness.open();
     await store.write(KEY, record(1), null);
     await rejects(store.write(KEY, record(2), null), 'storage-conflict');
-    await rejects((await bench.open()).write(KEY, record(2), null), 'storage-conflict');
-    await holds(store, record(1));
+    await rejects((await harness.open()).write(KEY, record(2), null), 'storage-conflict');
+    await assertRecord(store, record(1));
   });
 
-  it("rejects a write that expects a record if none exists", async (bench) => {
-    const store = await bench.open();
+  it('rejects a write that expects a record if none exists', async (harness) => {
+    const store = await harness.open();
     await rejects(store.write(KEY, record(2), record(1)), 'storage-conflict');
-    await holds(store, null);
+    await assertRecord(store, null);
   });
 
-  it("rejects a write that expects a different record, and keeps the stored one", async (bench) => {
-    const store = await bench.open();
+  it('rejects a write that expects a different record, and keeps the stored one', async (harness) => {
+    const store = await harness.open();
     const stored = Uint8Array.of(1, 2, 3);
     await store.write(KEY, stored, null);
     for (const other of [[1, 2], [1, 2, 3, 0], [1, 2, 4], [0, 2, 3], [3]]) {
       await rejects(store.write(KEY, record(9), Uint8Array.from(other)), 'storage-conflict');
-      await holds(store, stored);
+      await assertRecord(store, stored);
     }
-    await holds(await bench.open(), stored);
+    await assertRecord(await harness.open(), stored);
   });
 
-  it("accepts a write after a rejected one", async (bench) => {
-    const store = await bench.open();
+  it('accepts a write after a rejected one', async (harness) => {
+    const store = await harness.open();
     await store.write(KEY, record(1), null);
     await rejects(store.write(KEY, record(2), record(3)), 'storage-conflict');
     await store.write(KEY, record(2), record(1));
-    await holds(store, record(2));
+    await assertRecord(store, record(2));
   });
 
-  it('a record may be replaced by the same bytes', async (bench) => {
-    const store = await bench.open();
+  it('a record may be replaced by the same bytes', async (harness) => {
+    const store = await harness.open();
     await store.write(KEY, record(1), null);
     await store.write(KEY, record(1), record(1));
-    await holds(store, record(1));
+    await assertRecord(store, record(1));
   });
 }
 
 function competitionTests(it: Test): void {
-  it("accepts exactly one of two concurrent writers and reports a conflict to the other", async (bench) => {
-    const [one, two] = [await bench.open(), await bench.open()];
+  it('accepts exactly one of two concurrent writers and reports a conflict to the other', async (harness) => {
+    const [one, two] = [await harness.open(), await harness.open()];
     let previous: Uint8Array | null = null;
     for (let round = 0; round < ROUNDS; round += 1) {
       const bids = [record(round, 1), record(round, 2)] as const;
@@ -145,24 +145,24 @@ function competitionTests(it: Test): void {
       const winners = bids.filter((_, index) => results[index]?.status === 'fulfilled');
       equal(winners.length, 1, `winners of round ${round}`);
       const lost = results.find((result) => result.status === 'rejected');
-      equal(codeOf(lost?.reason), 'storage-conflict', 'what the loser is told');
+      equal(codeOf(lost?.reason), 'storage-conflict', 'error code of the losing write');
       previous = winners[0] as Uint8Array;
-      await holds(one, previous);
-      await holds(two, previous);
+      await assertRecord(one, previous);
+      await assertRecord(two, previous);
     }
   });
 
-  it("applies overlapping writes in call order", async (bench) => {
-    const store = await bench.open();
+  it('applies overlapping writes in call order', async (harness) => {
+    const store = await harness.open();
     const records = [1, 2, 3, 4, 5].map((number) => record(number));
     await Promise.all(
       records.map((next, index) => store.write(KEY, next, records[index - 1] ?? null)),
     );
-    await holds(store, record(5));
+    await assertRecord(store, record(5));
   });
 
-  it("never returns a partial record during a write", async (bench) => {
-    const [writer, reader] = [await bench.open(), await bench.open()];
+  it('never returns a partial record during a write', async (harness) => {
+    const [writer, reader] = [await harness.open(), await harness.open()];
     const [ones, twos] = [1, 2].map((byte) => new Uint8Array(MAX_RECORD_BYTES).fill(byte));
     let previous: Uint8Array | null = null;
     let isWriting = true;
@@ -170,8 +170,14 @@ function competitionTests(it: Test): void {
       while (isWriting) {
         const found = await reader.read(KEY);
         const [first] = found ?? [];
-        check(found === null || found.length === MAX_RECORD_BYTES, 'half a record was read');
-        check(found?.every((byte) => byte === first) ?? true, 'two records were read as one');
+        check(
+          found === null || found.length === MAX_RECORD_BYTES,
+          'read() returned a partial record',
+        );
+        check(
+          found?.every((byte) => byte === first) ?? true,
+          'read() returned a mix of two records',
+        );
       }
     })();
     try {
@@ -188,73 +194,73 @@ function competitionTests(it: Test): void {
 }
 
 function copyTests(it: Test): void {
-  it("is unaffected by mutating the arguments of write()", async (bench) => {
-    const store = await bench.open();
+  it('is unaffected by mutating the arguments of write()', async (harness) => {
+    const store = await harness.open();
     const [first, second] = [record(1), record(2)];
     const writing = store.write(KEY, first, null);
     first.fill(0);
     await writing;
-    await holds(store, record(1));
+    await assertRecord(store, record(1));
     const expected = record(1);
     const replacing = store.write(KEY, second, expected);
     second.fill(0);
     expected.fill(0);
     await replacing;
-    await holds(store, record(2));
+    await assertRecord(store, record(2));
   });
 
-  it("is unaffected by mutating the result of read()", async (bench) => {
-    const store = await bench.open();
+  it('is unaffected by mutating the result of read()', async (harness) => {
+    const store = await harness.open();
     await store.write(KEY, record(1), null);
     (await store.read(KEY))?.fill(0);
-    await holds(store, record(1));
+    await assertRecord(store, record(1));
     await store.write(KEY, record(2), record(1));
   });
 
-  it("stores only the viewed part of a larger buffer", async (bench) => {
-    const store = await bench.open();
+  it('stores only the viewed part of a larger buffer', async (harness) => {
+    const store = await harness.open();
     const buffer = Uint8Array.of(9, 1, 2, 3, 9);
     await store.write(KEY, buffer.subarray(1, 4), null);
-    await holds(store, Uint8Array.of(1, 2, 3));
+    await assertRecord(store, Uint8Array.of(1, 2, 3));
     const found = await store.read(KEY);
-    equal(found?.buffer.byteLength, 3, 'bytes behind what was read');
+    equal(found?.buffer.byteLength, 3, 'size of the buffer returned by read()');
     await store.write(KEY, record(2), buffer.subarray(1, 4));
   });
 
-  it("copies arrays whose slice() shares memory, such as a Node Buffer", async (bench) => {
-    const store = await bench.open();
+  it('copies arrays whose slice() shares memory, such as a Node Buffer', async (harness) => {
+    const store = await harness.open();
     const bytes = Sharing.from(record(1));
     const writing = store.write(KEY, bytes, null);
     bytes.fill(0);
     await writing;
-    await holds(store, record(1));
+    await assertRecord(store, record(1));
   });
 }
 
 function boundTests(it: Test): void {
-  it("rejects a record that is empty or larger than 64 KiB", async (bench) => {
-    const store = await bench.open();
+  it('rejects a record that is empty or larger than 64 KiB', async (harness) => {
+    const store = await harness.open();
     for (const length of [0, MAX_RECORD_BYTES + 1]) {
       await rejects(store.write(KEY, new Uint8Array(length), null), 'RangeError');
     }
-    await holds(store, null);
+    await assertRecord(store, null);
     await store.write(KEY, record(1), null);
     await rejects(store.write(KEY, new Uint8Array(MAX_RECORD_BYTES + 1), record(1)), 'RangeError');
-    await holds(store, record(1));
+    await assertRecord(store, record(1));
   });
 
-  it("rejects a record that is not a Uint8Array, and an undefined previous record", async (bench) => {
-    const store = await bench.open();
+  it('rejects a record that is not a Uint8Array, and an undefined previous record', async (harness) => {
+    const store = await harness.open();
     const nothing = undefined as unknown as null;
     await rejects(store.write(KEY, record(1), nothing), 'TypeError');
     for (const wrong of [null, 'text', [1, 2], new Uint8Array(8).buffer]) {
       await rejects(store.write(KEY, wrong as unknown as Uint8Array, null), 'TypeError');
     }
-    await holds(store, null);
+    await assertRecord(store, null);
   });
 
-  it("requires a key to be a string of 1 to 1024 characters", async (bench) => {
-    const store = await bench.open();
+  it('requires a key to be a string of 1 to 1024 characters', async (harness) => {
+    const store = await harness.open();
     for (const key of ['', 'k'.repeat(1025)]) {
       await rejects(store.read(key), 'RangeError');
       await rejects(store.write(key, record(1), null), 'RangeError');
@@ -265,29 +271,29 @@ function boundTests(it: Test): void {
 }
 
 function keyTests(it: Test): void {
-  it("keeps a separate record for each key", async (bench) => {
-    const store = await bench.open();
+  it('keeps a separate record for each key', async (harness) => {
+    const store = await harness.open();
     const accents = ['\u00e9', 'e\u0301'];
     const keys = ['a', 'A', 'a ', 'b', 'a/b', '../a', '__proto__', '0', '00', '\u0000', ...accents];
     for (const [index, key] of keys.entries()) {
       equal(await store.read(key), null, `record ${JSON.stringify(key)} before it is written`);
       await store.write(key, record(index), null);
     }
-    const again = await bench.open();
-    for (const [index, key] of keys.entries()) await holds(again, record(index), key);
+    const again = await harness.open();
+    for (const [index, key] of keys.entries()) await assertRecord(again, record(index), key);
     await rejects(store.write('a', record(99), record(1)), 'storage-conflict');
   });
 }
 
-async function onBench<B extends StoreHarness>(
+async function withHarness<B extends StoreHarness>(
   options: StoreContractOptions<B>,
-  body: (bench: B) => Promise<void>,
+  body: (harness: B) => Promise<void>,
 ): Promise<void> {
-  const bench = await options.setup();
+  const harness = await options.setup();
   try {
-    await body(bench);
+    await body(harness);
   } finally {
-    await options.teardown?.(bench);
+    await options.teardown?.(harness);
   }
 }
 
@@ -296,7 +302,7 @@ function record(...numbers: number[]): Uint8Array {
   return Uint8Array.of(7, ...numbers, 7);
 }
 
-async function holds(store: Store, expected: Uint8Array | null, key = KEY): Promise<void> {
+async function assertRecord(store: Store, expected: Uint8Array | null, key = KEY): Promise<void> {
   const found = await store.read(key);
   const shown = JSON.stringify(key);
   check(isSameRecord(found, expected), `record ${shown}: expected ${expected}, got ${found}`);

@@ -12,7 +12,7 @@ export interface TransportContractOptions<B extends TransportHarness> {
   /** Creates a harness with a fresh network before each test. */
   setup(): B | Promise<B>;
   /** Called after each test, when all its transports are closed. */
-  teardown?(bench: B): void | Promise<void>;
+  teardown?(harness: B): void | Promise<void>;
   readonly capabilities: TransportCapabilities;
 }
 
@@ -52,8 +52,8 @@ export function transportContract<B extends TransportHarness>(
 ): void {
   const { describe, it } = options.suite ?? globalSuite('transportContract');
   const timeoutMs = (options.capabilities.timeoutMs ?? 5_000) * 4;
-  const rule = (title: string, body: (stage: Stage) => Promise<void>) => {
-    it(title, () => onStage(options, body), timeoutMs);
+  const rule = (title: string, body: (network: TestNetwork) => Promise<void>) => {
+    it(title, () => withNetwork(options, body), timeoutMs);
   };
   describe('transport contract', () => {
     linkTests(rule);
@@ -64,11 +64,11 @@ export function transportContract<B extends TransportHarness>(
   });
 }
 
-type Test = (title: string, body: (stage: Stage) => Promise<void>) => void;
+type Test = (title: string, body: (network: TestNetwork) => Promise<void>) => void;
 
 function linkTests(it: Test): void {
-  it("links two transports in a cluster, and any peer id it reports is correct", async (stage) => {
-    const [one, two] = await stage.pair();
+  it('links two transports in a cluster, and any peer id it reports is correct', async (network) => {
+    const [one, two] = await network.pair();
     for (const [end, otherId] of [
       [one, 'b'],
       [two, 'a'],
@@ -78,58 +78,58 @@ function linkTests(it: Test): void {
     }
   });
 
-  it("creates exactly one link when both ends start simultaneously", async (stage) => {
-    const [one, two] = [stage.start('a'), stage.start('b')];
-    await stage.linked(one, two);
-    await stage.quiet();
+  it('creates exactly one link when both ends start simultaneously', async (network) => {
+    const [one, two] = [network.start('a'), network.start('b')];
+    await network.linked(one, two);
+    await network.quiet();
     equal(one.recorder.links.length, 1, 'links of the first');
     equal(two.recorder.links.length, 1, 'links of the second');
   });
 
-  it("reports the end of discovery, with or without peers", async (stage) => {
-    const one = stage.start('a');
-    await stage.until(one, 'discovery 0', () => discovered(one));
+  it('reports the end of discovery, with or without peers', async (network) => {
+    const one = network.start('a');
+    await network.until(one, 'discovery 0', () => discovered(one));
     equal(one.recorder.links.length, 0, 'links of a lone transport');
-    const two = stage.start('b');
-    await stage.linked(one, two);
-    await stage.until(two, 'discovery 0', () => discovered(two));
+    const two = network.start('b');
+    await network.linked(one, two);
+    await network.until(two, 'discovery 0', () => discovered(two));
   });
 
-  it("gives a replacement link a new key and keeps it up when the old link closes", async (stage) => {
-    const [one, two] = await stage.pair();
-    const oldKey = stage.onlyLink(one);
-    const again = stage.start('b');
+  it('gives a replacement link a new key and keeps it up when the old link closes', async (network) => {
+    const [one, two] = await network.pair();
+    const oldKey = network.onlyLink(one);
+    const again = network.start('b');
     await two.transport.close();
-    await stage.until(one, 'the old link down', () => isDown(one, oldKey));
-    await stage.linked(one, again);
-    await stage.quiet();
-    const newKey = stage.onlyLink(one);
+    await network.until(one, 'the old link down', () => isDown(one, oldKey));
+    await network.linked(one, again);
+    await network.quiet();
+    const newKey = network.onlyLink(one);
     check(newKey !== oldKey, 'the key of the old link was used again');
     const keys = one.recorder.of('linkUp').map(({ peer }) => peer);
     equal(new Set(keys).size, keys.length, 'different keys among the links that came up');
-    await stage.delivers(one, again, 'control');
-    await stage.delivers(again, one, 'data');
+    await network.delivers(one, again, 'control');
+    await network.delivers(again, one, 'data');
   });
 }
 
 function messageTests(it: Test): void {
-  it('whole messages arrive in both directions and on both lanes', async (stage) => {
-    const [one, two] = await stage.pair();
+  it('whole messages arrive in both directions and on both lanes', async (network) => {
+    const [one, two] = await network.pair();
     for (const lane of ['control', 'data'] as const) {
-      await stage.delivers(one, two, lane);
-      await stage.delivers(two, one, lane);
+      await network.delivers(one, two, lane);
+      await network.delivers(two, one, lane);
     }
   });
 
-  it("keeps working after an empty message", async (stage) => {
-    const [one, two] = await stage.pair();
-    one.transport.send(stage.onlyLink(one), new Uint8Array(0), 'control');
-    await stage.delivers(one, two, 'control');
+  it('keeps working after an empty message', async (network) => {
+    const [one, two] = await network.pair();
+    one.transport.send(network.onlyLink(one), new Uint8Array(0), 'control');
+    await network.delivers(one, two, 'control');
   });
 
-  it("preserves order within a lane", async (stage) => {
-    const [one, two] = await stage.pair();
-    const key = stage.onlyLink(one);
+  it('preserves order within a lane', async (network) => {
+    const [one, two] = await network.pair();
+    const key = network.onlyLink(one);
     const sent: Record<Lane, number[]> = { control: [], data: [] };
     for (let index = 0; index < 200; index += 1) {
       const lane: Lane = index % 3 === 0 ? 'data' : 'control';
@@ -139,48 +139,48 @@ function messageTests(it: Test): void {
       if (one.transport.send(key, bytes, lane) !== 'dropped') sent[lane].push(index);
     }
     const total = sent.control.length + sent.data.length;
-    await stage.until(two, 'all messages', () => two.recorder.of('message').length >= total);
+    await network.until(two, 'all messages', () => two.recorder.of('message').length >= total);
     equal(indexes(two, 0), sent.control.join(), 'order of the control lane');
     equal(indexes(two, 1), sent.data.join(), 'order of the data lane');
   });
 }
 
 function sizeTests(it: Test): void {
-  it('the largest message arrives whole, and control messages need not wait for it', async (stage) => {
-    const [one, two] = await stage.pair();
-    const big = new Uint8Array(stage.capabilities.maxBytes);
+  it('the largest message arrives whole, and control messages need not wait for it', async (network) => {
+    const [one, two] = await network.pair();
+    const big = new Uint8Array(network.capabilities.maxBytes);
     for (let index = 0; index < big.length; index += 997) big[index] = index & 255;
-    const result = one.transport.send(stage.onlyLink(one), big, 'data');
+    const result = one.transport.send(network.onlyLink(one), big, 'data');
     check(result !== 'dropped', 'the largest message was dropped');
-    await stage.delivers(one, two, 'control');
-    await stage.until(two, 'the largest message', () => {
+    await network.delivers(one, two, 'control');
+    await network.until(two, 'the largest message', () => {
       return two.recorder.of('message').some(({ bytes }) => same(bytes, big));
     });
   });
 
-  it("keeps working without throwing when its buffers overflow", async (stage) => {
-    const [one, two] = await stage.pair();
-    const key = stage.onlyLink(one);
-    const part = new Uint8Array(Math.min(stage.capabilities.maxBytes, 8 * 1024 * 1024));
+  it('keeps working without throwing when its buffers overflow', async (network) => {
+    const [one, two] = await network.pair();
+    const key = network.onlyLink(one);
+    const part = new Uint8Array(Math.min(network.capabilities.maxBytes, 8 * 1024 * 1024));
     for (let round = 0; round < 4; round += 1) one.transport.send(key, part, 'data');
-    await stage.delivers(one, two, 'control');
+    await network.delivers(one, two, 'control');
   });
 
-  it("send() returns dropped for an unknown link", async (stage) => {
-    const [one] = await stage.pair();
+  it('send() returns dropped for an unknown link', async (network) => {
+    const [one] = await network.pair();
     equal(one.transport.send('no such link', Uint8Array.of(1), 'control'), 'dropped', 'result');
-    const idle = stage.idle('c');
+    const idle = network.idle('c');
     equal(idle.transport.send('none', Uint8Array.of(1), 'data'), 'dropped', 'before start');
   });
 }
 
 function closeTests(it: Test): void {
-  it("reports a clean close to the peer after any pending messages", async (stage) => {
-    const [one, two] = await stage.pair();
-    const farKey = stage.onlyLink(two);
-    one.transport.send(stage.onlyLink(one), Uint8Array.of(42), 'control');
+  it('reports a clean close to the peer after any pending messages', async (network) => {
+    const [one, two] = await network.pair();
+    const farKey = network.onlyLink(two);
+    one.transport.send(network.onlyLink(one), Uint8Array.of(42), 'control');
     await one.transport.close();
-    await stage.until(two, 'the link down', () => isDown(two, farKey));
+    await network.until(two, 'the link down', () => isDown(two, farKey));
     // Hints travel outside the link, so they are not ordered with it.
     const last = two.recorder.reports
       .filter((report) => 'peer' in report && report.type !== 'hint')
@@ -189,43 +189,43 @@ function closeTests(it: Test): void {
     equal(two.recorder.of('linkDown')[0]?.why, 'closed', 'why the link went down');
   });
 
-  it("after close(), reports nothing, drops sends, and allows closing again", async (stage) => {
-    const [one, two] = await stage.pair();
-    const key = stage.onlyLink(one);
-    two.transport.send(stage.onlyLink(two), Uint8Array.of(7), 'control');
+  it('after close(), reports nothing, drops sends, and allows closing again', async (network) => {
+    const [one, two] = await network.pair();
+    const key = network.onlyLink(one);
+    two.transport.send(network.onlyLink(two), Uint8Array.of(7), 'control');
     const closing = one.transport.close();
     const count = one.recorder.reports.length;
     equal(one.transport.send(key, Uint8Array.of(1), 'control'), 'dropped', 'send after close');
-    two.transport.send(stage.onlyLink(two), Uint8Array.of(8), 'control');
+    two.transport.send(network.onlyLink(two), Uint8Array.of(8), 'control');
     await closing;
     await one.transport.close();
-    await stage.quiet();
+    await network.quiet();
     equal(one.recorder.reports.length, count, 'reports after close');
   });
 }
 
 function abortTests(it: Test): void {
-  it("closes when its signal aborts", async (stage) => {
-    const [one, two] = await stage.pair();
-    const [key, farKey] = [stage.onlyLink(one), stage.onlyLink(two)];
+  it('closes when its signal aborts', async (network) => {
+    const [one, two] = await network.pair();
+    const [key, farKey] = [network.onlyLink(one), network.onlyLink(two)];
     one.abort();
     equal(one.transport.send(key, Uint8Array.of(1), 'control'), 'dropped', 'send after abort');
-    await stage.until(two, 'the link down', () => isDown(two, farKey));
+    await network.until(two, 'the link down', () => isDown(two, farKey));
     equal(two.recorder.of('linkDown')[0]?.why, 'closed', 'why the link went down');
   });
 
-  it('a transport that was never started, or started with an aborted signal, closes quietly', async (stage) => {
-    await stage.idle('a').transport.close();
-    const aborted = stage.start('b', AbortSignal.abort());
-    const other = stage.start('c');
-    await stage.quiet();
+  it('a transport that was never started, or started with an aborted signal, closes quietly', async (network) => {
+    await network.idle('a').transport.close();
+    const aborted = network.start('b', AbortSignal.abort());
+    const other = network.start('c');
+    await network.quiet();
     equal(aborted.recorder.links.length + other.recorder.links.length, 0, 'links');
     await aborted.transport.close();
   });
 }
 
 /** One transport under test, with what it has reported. */
-interface Actor {
+interface Endpoint {
   readonly id: string;
   readonly transport: Transport;
   readonly recorder: Recorder;
@@ -233,72 +233,76 @@ interface Actor {
   abort(): void;
 }
 
-async function onStage<B extends TransportHarness>(
+async function withNetwork<B extends TransportHarness>(
   options: TransportContractOptions<B>,
-  body: (stage: Stage) => Promise<void>,
+  body: (network: TestNetwork) => Promise<void>,
 ): Promise<void> {
-  const bench = await options.setup();
-  const stage = new Stage(bench, options.capabilities);
+  const harness = await options.setup();
+  const network = new TestNetwork(harness, options.capabilities);
   try {
-    await body(stage);
+    await body(network);
   } finally {
-    await stage.close();
-    await options.teardown?.(bench);
+    await network.close();
+    await options.teardown?.(harness);
   }
 }
 
 /** The transports of one test. */
-class Stage {
+class TestNetwork {
   readonly capabilities: TransportCapabilities;
-  readonly #bench: TransportHarness;
-  readonly #actors: Actor[] = [];
+  readonly #harness: TransportHarness;
+  readonly #endpoints: Endpoint[] = [];
 
-  constructor(bench: TransportHarness, capabilities: TransportCapabilities) {
-    this.#bench = bench;
+  constructor(harness: TransportHarness, capabilities: TransportCapabilities) {
+    this.#harness = harness;
     this.capabilities = capabilities;
   }
 
-  idle(id: string): Actor {
+  idle(id: string): Endpoint {
     const controller = new AbortController();
-    const transport = this.#bench.transport(id);
+    const transport = this.#harness.transport(id);
     const { signal } = controller;
     const abort = () => controller.abort();
-    const actor = { id, transport, recorder: new Recorder(), signal, abort };
-    this.#actors.push(actor);
-    return actor;
+    const endpoint = { id, transport, recorder: new Recorder(), signal, abort };
+    this.#endpoints.push(endpoint);
+    return endpoint;
   }
 
-  start(id: string, signal?: AbortSignal): Actor {
-    const actor = this.idle(id);
-    actor.transport.start(actor.recorder, {
-      cluster: this.#bench.cluster ?? 'contract',
+  start(id: string, signal?: AbortSignal): Endpoint {
+    const endpoint = this.idle(id);
+    endpoint.transport.start(endpoint.recorder, {
+      cluster: this.#harness.cluster ?? 'contract',
       id,
       instance: crypto.randomUUID(),
-      signal: signal ?? actor.signal,
+      signal: signal ?? endpoint.signal,
     });
-    return actor;
+    return endpoint;
   }
 
-  async pair(): Promise<[Actor, Actor]> {
+  async pair(): Promise<[Endpoint, Endpoint]> {
     const one = this.start('a');
     const two = this.start('b');
     await this.linked(one, two);
     return [one, two];
   }
 
-  async linked(one: Actor, two: Actor): Promise<void> {
-    for (const actor of [one, two]) {
-      await this.until(actor, `${actor.id} has a link`, () => actor.recorder.links.length > 0);
+  async linked(one: Endpoint, two: Endpoint): Promise<void> {
+    for (const endpoint of [one, two]) {
+      await this.until(
+        endpoint,
+        `${endpoint.id} has a link`,
+        () => endpoint.recorder.links.length > 0,
+      );
     }
   }
 
-  onlyLink(actor: Actor): string {
-    const [key] = actor.recorder.links;
-    equal(actor.recorder.links.length, 1, `links of ${actor.id}`);
+  onlyLink(endpoint: Endpoint): string {
+    const [key] = endpoint.recorder.links;
+    equal(endpoint.recorder.links.length, 1, `links of ${endpoint.id}`);
     return key as string;
   }
 
-  async delivers(from: Actor, to: Actor, lane: Lane): Promise<void> {
+  async delivers(from: Endpoint, to: Endpoint, lane: Lane): Promise<void> {
     const bytes = crypto.getRandomValues(new Uint8Array(64));
     const result = from.transport.send(this.onlyLink(from), bytes, lane);
     check(result !== 'dropped', `a message from ${from.id} was dropped`);
@@ -310,8 +314,8 @@ class Stage {
     });
   }
 
-  until(actor: Actor, what: string, met: () => boolean): Promise<void> {
-    return actor.recorder.until(what, met, this.capabilities.timeoutMs ?? 5_000);
+  until(endpoint: Endpoint, what: string, met: () => boolean): Promise<void> {
+    return endpoint.recorder.until(what, met, this.capabilities.timeoutMs ?? 5_000);
   }
 
   /** Waits for a fixed time, which is the only way to observe that nothing happens. */
@@ -320,19 +324,19 @@ class Stage {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#actors.map(({ transport }) => transport.close()));
+    await Promise.all(this.#endpoints.map(({ transport }) => transport.close()));
   }
 }
 
-function discovered({ recorder }: Actor): boolean {
+function discovered({ recorder }: Endpoint): boolean {
   return recorder.of('discovery').at(-1)?.pending === 0;
 }
 
-function isDown({ recorder }: Actor, key: string): boolean {
+function isDown({ recorder }: Endpoint, key: string): boolean {
   return recorder.of('linkDown').some(({ peer }) => peer === key);
 }
 
-function indexes({ recorder }: Actor, lane: 0 | 1): string {
+function indexes({ recorder }: Endpoint, lane: 0 | 1): string {
   const numbered = recorder.of('message').filter(({ bytes }) => bytes[0] === lane);
   return numbered.map(({ bytes }) => ((bytes[1] ?? 0) << 8) | (bytes[2] ?? 0)).join();
 }

@@ -27,7 +27,7 @@ export type Observation =
     }
   /** A message from `from` reached `node`. */
   | {
-      readonly type: 'heard';
+      readonly type: 'received';
       readonly node: Identity;
       readonly from: Identity;
       readonly local: number;
@@ -51,7 +51,7 @@ export type Observation =
       readonly node: Identity;
       readonly epoch: number;
       readonly isAborted: boolean;
-      readonly told: { readonly leader: Identity | null; readonly epoch: number };
+      readonly change: { readonly leader: Identity | null; readonly epoch: number };
     }
   /** A node resumed after a pause of `stalledMs` on its own clock. */
   | {
@@ -107,7 +107,7 @@ export function allCheckers(options: CheckerOptions): Checker {
     change: [epochs, self, evictions, changes, authors],
     memberjoin: [roster, size],
     memberleave: [roster, evictions, ...departures],
-    heard: [evictions, rivals],
+    received: [evictions, rivals],
     read: [epochs, self, rivals, size],
     away: [evictions],
     candidacy: [self],
@@ -125,8 +125,8 @@ export function allCheckers(options: CheckerOptions): Checker {
   };
   return (observed) => {
     for (const check of checkers[observed.type]) {
-      const complaint = check(observed);
-      if (complaint !== null) return complaint;
+      const violation = check(observed);
+      if (violation !== null) return violation;
     }
     return null;
   };
@@ -192,13 +192,13 @@ export function authorChecker(exclusive: boolean): Checker {
  * non-candidate may lead if it alone has the newest state (Q3).
  */
 export function selfChecker(hasLastResort = false): Checker {
-  const unwilling = new Set<string>();
+  const nonCandidates = new Set<string>();
   const latest = new Map<string, number>();
   const lost = new Map<string, number>();
   return (observed) => {
     if (observed.type === 'candidacy') {
-      if (observed.isCandidate) unwilling.delete(observed.node.instance);
-      else unwilling.add(observed.node.instance);
+      if (observed.isCandidate) nonCandidates.delete(observed.node.instance);
+      else nonCandidates.add(observed.node.instance);
     }
     if (observed.type === 'change' && observed.leader?.instance !== observed.node.instance) {
       lost.set(observed.node.instance, observed.epoch);
@@ -212,10 +212,10 @@ export function selfChecker(hasLastResort = false): Checker {
     latest.set(node.instance, epoch);
     if (!observed.isSelf) return null;
     if (leader?.instance !== node.instance) {
-      return `E5: ${node.id} says that it leads, but names ${leader?.id ?? 'nobody'}`;
+      return `E5: ${node.id} claims leadership, but names ${leader?.id ?? 'nobody'}`;
     }
-    if (isOver) return `E8: ${node.id} says that it leads after its end`;
-    if (!hasLastResort && unwilling.has(node.instance)) {
+    if (isOver) return `E8: ${node.id} claims leadership after stopping`;
+    if (!hasLastResort && nonCandidates.has(node.instance)) {
       return `E13: ${node.id} leads without being a candidate`;
     }
     if (epoch > (lost.get(node.instance) ?? 0)) return null;
@@ -232,7 +232,7 @@ export function selfChecker(hasLastResort = false): Checker {
  */
 export function rivalChecker(): Checker {
   const leading = new Map<string, number>();
-  const heard = new Map<string, { count: number; readonly since: number }>();
+  const received = new Map<string, { count: number; readonly since: number }>();
   return (observed) => {
     if (observed.type === 'ended') leading.delete(observed.node.instance);
     if (observed.type === 'read') {
@@ -240,18 +240,18 @@ export function rivalChecker(): Checker {
       if (isSelf) leading.set(node.instance, epoch);
       else leading.delete(node.instance);
     }
-    if (observed.type !== 'heard' || leading.size < 2) return null;
+    if (observed.type !== 'received' || leading.size < 2) return null;
     const { node, from, local } = observed;
     const epoch = leading.get(node.instance);
     if (epoch === undefined || epoch !== leading.get(from.instance)) return null;
     const key = `${epoch} ${from.instance} ${node.instance}`;
-    const there = heard.get(key) ?? { count: 0, since: local };
-    heard.set(key, there);
+    const there = received.get(key) ?? { count: 0, since: local };
+    received.set(key, there);
     there.count += 1;
-    const back = heard.get(`${epoch} ${node.instance} ${from.instance}`);
-    const isTold = Math.min(there.count, back?.count ?? 0) > UNDECIDED_MESSAGES;
-    if (!isTold || local - there.since < UNDECIDED_MS) return null;
-    return `E6: ${node.id} and ${from.id} hear each other, and both lead in epoch ${epoch}`;
+    const back = received.get(`${epoch} ${node.instance} ${from.instance}`);
+    const hasEnoughMessages = Math.min(there.count, back?.count ?? 0) > UNDECIDED_MESSAGES;
+    if (!hasEnoughMessages || local - there.since < UNDECIDED_MS) return null;
+    return `E6: ${node.id} and ${from.id} are connected, but both lead in epoch ${epoch}`;
   };
 }
 
@@ -259,9 +259,9 @@ export function rivalChecker(): Checker {
 export function termChecker(): Checker {
   return (observed) => {
     if (observed.type !== 'term' || observed.isAborted) return null;
-    const { node, epoch, told } = observed;
-    if (told.leader?.instance === node.instance && told.epoch === epoch) return null;
-    return `Q7: ${node.id} is told of epoch ${told.epoch} before the signal of its term ${epoch} aborts`;
+    const { node, epoch, change } = observed;
+    if (change.leader?.instance === node.instance && change.epoch === epoch) return null;
+    return `Q7: ${node.id} is notified of epoch ${change.epoch} before the signal of its term ${epoch} aborts`;
   };
 }
 
@@ -285,12 +285,12 @@ export function sizeChecker(): Checker {
 export function stallChecker(minLeaderSuspicionMs: number): Checker {
   return (observed) => {
     if (observed.type === 'frozen' && observed.isSelf) {
-      return `E8: ${observed.node.id} says that it leads while it is frozen`;
+      return `E8: ${observed.node.id} claims leadership while it is frozen`;
     }
     if (observed.type !== 'stalled' || !observed.isSelf) return null;
     const { node, stalledMs } = observed;
     if (stalledMs <= minLeaderSuspicionMs) return null;
-    return `E8: ${node.id} says that it leads after it stood still for ${stalledMs} ms`;
+    return `E8: ${node.id} claims leadership after a pause of ${stalledMs} ms`;
   };
 }
 
@@ -330,21 +330,21 @@ export function evictionChecker(
   options: Pick<CheckerOptions, 'suspicionMs' | 'minLeaderSuspicionMs'>,
 ): Checker {
   const { suspicionMs, minLeaderSuspicionMs } = options;
-  const heard = new Map<string, Map<string, number>>();
+  const received = new Map<string, Map<string, number>>();
   const away = new Set<string>();
   const judge = (what: string, of: Identity, by: Identity, local: number, minMs: number) => {
-    const silence = local - (heard.get(by.instance)?.get(of.instance) ?? -Infinity);
+    const silence = local - (received.get(by.instance)?.get(of.instance) ?? -Infinity);
     // Allow half a millisecond for rounding errors from clock rates.
     if (silence >= minMs - 0.5) return null;
     return `M5: ${by.id} ${what} ${of.id} after ${Math.round(silence)} ms of silence`;
   };
   return (observed) => {
     if (observed.type === 'away') away.add(observed.node.instance);
-    else if (observed.type === 'heard') {
+    else if (observed.type === 'received') {
       const { node, from, local } = observed;
-      const known = heard.get(node.instance);
+      const known = received.get(node.instance);
       if (known !== undefined) known.set(from.instance, local);
-      else heard.set(node.instance, new Map([[from.instance, local]]));
+      else received.set(node.instance, new Map([[from.instance, local]]));
     } else if (observed.type === 'memberleave' && observed.reason === 'evicted') {
       const { node, member, local } = observed;
       return judge('evicts', member, node, local, suspicionMs);
@@ -413,7 +413,7 @@ export function fenceChecker(): Checker {
 function leaseChecker(): Checker {
   return (observed) => {
     if (observed.type !== 'leases' || observed.holders.length < 2) return null;
-    return `Q6: ${observed.holders.map(({ id }) => id).join(' and ')} lead at one time`;
+    return `Q6: ${observed.holders.map(({ id }) => id).join(' and ')} lead at the same time`;
   };
 }
 
@@ -435,7 +435,9 @@ export function claimChecker(): Checker {
     overtaken = new Map(
       older.map(({ node: { instance } }) => [instance, overtaken.get(instance) ?? at]),
     );
-    const late = older.find(({ node }) => at - (overtaken.get(node.instance) ?? at) > ROBBED_MS);
+    const late = older.find(
+      ({ node }) => at - (overtaken.get(node.instance) ?? at) > STEAL_NOTICE_MS,
+    );
     if (late === undefined) return null;
     return `B5: ${late.node.id} still leads in epoch ${late.epoch} after another has led in ${newest}`;
   };
@@ -453,7 +455,7 @@ export function boundChecker(): Checker {
 const UNDECIDED_MESSAGES = 30;
 const UNDECIDED_MS = 8_000;
 /** How long a running tab may take to notice that its lock was stolen. */
-const ROBBED_MS = 50;
+const STEAL_NOTICE_MS = 50;
 /** The silence after which a member can be suspected. */
 const QUIET_MS = 1_500;
 /** The shorter silence that suffices for a leader that the signaling server has lost (M17). */

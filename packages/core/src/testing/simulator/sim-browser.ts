@@ -24,7 +24,7 @@ export interface SimBrowserParts {
 /** Observes a simulated browser. */
 export interface SimBrowserWatcher {
   /** Adds a lock change or an injected fault to the trace. */
-  told(id: string, what: string): void;
+  trace(id: string, what: string): void;
   /** A message reaches a page. */
   delivered(to: SimPage, from: SimPage, data: unknown): void;
 }
@@ -50,7 +50,7 @@ export class SimBrowser {
     this.isWebKit = isWebKit;
     this.#watcher = watcher;
     this.counter = new SimCounter(scheduler, random);
-    this.manager = new SimLockManager((clientId, what) => watcher.told(idOf(clientId), what));
+    this.manager = new SimLockManager((clientId, what) => watcher.trace(idOf(clientId), what));
     this.channels = new SimChannels(this.timing, (to, from, data) => {
       watcher.delivered(to, from, data);
     });
@@ -58,7 +58,7 @@ export class SimBrowser {
 
   /** Sets how the durable epoch counter fails. Pass `null` to repair it. */
   failCounter(failure: CounterFailure): void {
-    this.#watcher.told('sim', `counter ${failure ?? 'ok'}`);
+    this.#watcher.trace('sim', `counter ${failure ?? 'ok'}`);
     this.counter.failure = failure;
   }
 
@@ -69,7 +69,7 @@ export class SimBrowser {
    * @param holdMs - How long the stolen locks are held.
    */
   steal(ending: string, holdMs = 0): void {
-    this.#watcher.told('sim', `steal ${ending} for ${holdMs} ms`);
+    this.#watcher.trace('sim', `steal ${ending} for ${holdMs} ms`);
     const { held = [] } = this.manager.snapshot();
     const names = new Set(held.map(({ name = '' }) => name));
     for (const name of names) if (name.endsWith(ending)) this.#steal(name, holdMs);
@@ -90,9 +90,9 @@ export class SimBrowser {
       answered: () => undefined,
       stolen: () => undefined,
     };
-    this.manager.ask(claim);
+    this.manager.request(claim);
     const { scheduler } = this.timing;
-    scheduler.schedule(scheduler.now + holdMs, () => this.manager.giveBack(claim));
+    scheduler.schedule(scheduler.now + holdMs, () => this.manager.release(claim));
   }
 }
 
@@ -126,12 +126,12 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     this.locks = new SimPageLocks({
       manager: browser.manager,
       clientId,
-      tell: (happen) => {
-        if (!this.isStopped) this.#toBrowser.send(happen);
+      toBrowser: (callback) => {
+        if (!this.isStopped) this.#toBrowser.send(callback);
       },
       toPage: new SimPipe(browser.timing),
-      arrive: (happen) => this.#arriveFrom('locks', happen),
-      afterwards: (happen) => void scheduler.schedule(scheduler.now, () => this.arrive(happen)),
+      arrive: (callback) => this.#arriveFrom('locks', callback),
+      afterwards: (callback) => void scheduler.schedule(scheduler.now, () => this.arrive(callback)),
       isWebKit: browser.isWebKit,
     });
   }
@@ -185,8 +185,8 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     if (this.#isHidden && !wasHidden) this.#tick();
   }
 
-  arriveMessage(happen: () => void): void {
-    this.#arriveFrom('channels', happen);
+  arriveMessage(callback: () => void): void {
+    this.#arriveFrom('channels', callback);
   }
 
   override resume(first: () => void): void {
@@ -215,12 +215,12 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
   }
 
   /** Tasks are ordered within a source, but browsers do not order locks relative to channels. */
-  #arriveFrom(source: Source, happen: () => void): void {
+  #arriveFrom(source: Source, callback: () => void): void {
     this.arrive(() => {
       const { scheduler } = this.#browser.timing;
       const isLate = this.#late?.source === source && this.#late.until >= scheduler.now;
-      if (!isLate) return happen();
-      scheduler.schedule(this.#late?.until ?? 0, () => this.arrive(happen));
+      if (!isLate) return callback();
+      scheduler.schedule(this.#late?.until ?? 0, () => this.arrive(callback));
     });
   }
 }

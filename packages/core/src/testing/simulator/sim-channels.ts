@@ -5,7 +5,7 @@ import { SimPipe, type SimPipeTiming } from './sim-pipe.ts';
 export interface ChannelPage {
   readonly isStopped: boolean;
   /** Runs a task in the page, immediately or when the page resumes. */
-  arriveMessage(happen: () => void): void;
+  arriveMessage(callback: () => void): void;
 }
 
 /** The BroadcastChannels of one simulated browser. */

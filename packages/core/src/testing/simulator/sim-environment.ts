@@ -28,11 +28,11 @@ export interface SimPlace {
 /** Observes traffic between nodes. */
 export interface SimEnvironmentWatcher {
   /** A message arrived. `what` describes it for the trace. */
-  heard(to: Identity, from: Identity, local: number, what: () => string): void;
+  received(to: Identity, from: Identity, local: number, what: () => string): void;
   /** All of the node's links have closed. */
   closed(node: Identity): void;
   /** A tab leads in an epoch that could not be stored. */
   unstored(epoch: number): void;
   /** Adds a line to the trace. */
-  told(id: string, what: string): void;
+  trace(id: string, what: string): void;
 }

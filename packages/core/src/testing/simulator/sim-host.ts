@@ -85,12 +85,12 @@ export class SimHost implements Host {
   }
 
   /** Runs an external event. It is queued if the host is paused, and dropped if it has stopped. */
-  arrive(happen: () => void): void {
+  arrive(callback: () => void): void {
     if (this.#condition === 'running') {
       this.#ran();
-      happen();
+      callback();
     } else if (this.#condition === 'paused' && this.#held.length < MAX_HELD_COUNT) {
-      this.#held.push(happen);
+      this.#held.push(callback);
     }
   }
 
@@ -116,10 +116,10 @@ export class SimHost implements Host {
     this.#held = [];
     const { now } = this.#scheduler;
     this.#releasingCount += held.length;
-    for (const happen of held) {
+    for (const callback of held) {
       this.#scheduler.schedule(now, () => {
         this.#releasingCount -= 1;
-        this.arrive(happen);
+        this.arrive(callback);
       });
     }
     this.#resetTimers();

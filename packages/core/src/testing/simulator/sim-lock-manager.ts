@@ -11,18 +11,18 @@ export interface LockClaim {
 
 /** The authoritative Web Locks state in the browser process. Pages learn of changes later. */
 export class SimLockManager {
-  readonly #told: (clientId: string, what: string) => void;
+  readonly #trace: (clientId: string, what: string) => void;
   #held: LockClaim[] = [];
   #waiting: LockClaim[] = [];
 
   /** @param trace - Records each grant and steal. */
-  constructor(told: (clientId: string, what: string) => void) {
-    this.#told = told;
+  constructor(trace: (clientId: string, what: string) => void) {
+    this.#trace = trace;
   }
 
-  ask(claim: LockClaim): void {
+  request(claim: LockClaim): void {
     if (claim.how === 'steal') {
-      this.#rob(claim.name);
+      this.#revoke(claim.name);
       this.#waiting.unshift(claim);
     } else if (claim.how === 'wait' || this.#isFree(claim, this.#waiting)) {
       this.#waiting.push(claim);
@@ -33,7 +33,7 @@ export class SimLockManager {
   }
 
   /** Releases a lock or cancels a pending request. Does nothing if the lock was stolen. */
-  giveBack(claim: LockClaim): void {
+  release(claim: LockClaim): void {
     this.#keep((other) => other !== claim);
   }
 
@@ -52,11 +52,11 @@ export class SimLockManager {
     this.#grant();
   }
 
-  #rob(name: string): void {
+  #revoke(name: string): void {
     const robbed = this.#held.filter((claim) => claim.name === name);
     this.#held = this.#held.filter((claim) => claim.name !== name);
     for (const claim of robbed) {
-      this.#told(claim.clientId, `is robbed of ${name}`);
+      this.#trace(claim.clientId, `is robbed of ${name}`);
       claim.stolen();
     }
   }
@@ -73,7 +73,7 @@ export class SimLockManager {
     }
     this.#waiting = passed;
     for (const claim of granted) {
-      if (claim.mode === 'exclusive') this.#told(claim.clientId, `holds ${claim.name}`);
+      if (claim.mode === 'exclusive') this.#trace(claim.clientId, `holds ${claim.name}`);
       claim.answered(true);
     }
   }

@@ -40,12 +40,12 @@ export class SimMesh implements SimEnvironment {
       latencyMs,
       watcher: {
         delivered: (to, from, lane, bytes) => {
-          watcher.heard(to, from, to.host.now(), () => `${lane} ${describeBytes(bytes)}`);
+          watcher.received(to, from, to.host.now(), () => `${lane} ${describeBytes(bytes)}`);
         },
         closed: (transport) => watcher.closed(transport),
       },
     });
-    this.net = new SimNet(this.network, ids, (what) => watcher.told('sim', what));
+    this.net = new SimNet(this.network, ids, (what) => watcher.trace('sim', what));
   }
 
   place(id: string, parts: SimHostParts): SimPlace {
@@ -56,7 +56,7 @@ export class SimMesh implements SimEnvironment {
       start: ({ election: elect, voter = true, clock: _clock, ...options }) => {
         const election = elect?.();
         const isVoter = voter && electionMode(election) === 'quorum';
-        const store = isVoter && this.store(id).for((happen) => host.arrive(happen));
+        const store = isVoter && this.store(id).for((callback) => host.arrive(callback));
         const made = { ...options, ...(store && { store }), ...(election && { election }) };
         const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
         return createNode(resolved, host);
@@ -77,10 +77,10 @@ export class SimMesh implements SimEnvironment {
     const known = this.#stores.get(id);
     if (known !== undefined) return known;
     const store = new SimStore({
-      act: (what) => this.#watcher.told('sim', `store ${id} ${what}`),
-      later: (happen) => {
+      act: (what) => this.#watcher.trace('sim', `store ${id} ${what}`),
+      later: (callback) => {
         const delayMs = between(this.#diskRandom, DISK_MS);
-        this.#scheduler.schedule(this.#scheduler.now + delayMs, happen);
+        this.#scheduler.schedule(this.#scheduler.now + delayMs, callback);
       },
     });
     this.#stores.set(id, store);

@@ -111,9 +111,9 @@ export class SimNet {
   }
 
   #check(...ids: readonly string[]): void {
-    const stranger = ids.find((id) => !this.#ids().includes(id));
-    if (stranger === undefined) return;
-    throw new RangeError(`id must be one of ${this.#ids().join(', ')}, got ${stranger}`);
+    const unknownId = ids.find((id) => !this.#ids().includes(id));
+    if (unknownId === undefined) return;
+    throw new RangeError(`id must be one of ${this.#ids().join(', ')}, got ${unknownId}`);
   }
 }
 

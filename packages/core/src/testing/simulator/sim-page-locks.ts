@@ -6,11 +6,11 @@ export interface PageLocksParts {
   readonly clientId: string;
   readonly toPage: SimPipe;
   /** Runs a task in the browser process, in order. Does nothing once the page has closed. */
-  tell(happen: () => void): void;
+  toBrowser(callback: () => void): void;
   /** Runs a task in the page, immediately or when the page resumes. */
-  arrive(happen: () => void): void;
+  arrive(callback: () => void): void;
   /** Runs a task after the page has drained its backlog. */
-  afterwards(happen: () => void): void;
+  afterwards(callback: () => void): void;
   /** Reports stolen locks late. See {@link SimPageLocks}. */
   readonly isWebKit: boolean;
 }
@@ -24,7 +24,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
   readonly request: LockManager['request'];
   readonly #parts: PageLocksParts;
   /** Steals that WebKit has yet to report. */
-  #untold: (() => void)[] = [];
+  #unreportedSteals: (() => void)[] = [];
 
   constructor(parts: PageLocksParts) {
     this.#parts = parts;
@@ -35,9 +35,9 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
   }
 
   query(): Promise<LockManagerSnapshot> {
-    const { manager, tell, toPage, arrive } = this.#parts;
+    const { manager, toBrowser, toPage, arrive } = this.#parts;
     return new Promise((resolve) => {
-      tell(() => {
+      toBrowser(() => {
         const snapshot = manager.snapshot();
         toPage.send(() => arrive(() => resolve(snapshot)));
       });
@@ -53,12 +53,12 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
     if (problem !== null) return Promise.reject(new DOMException(problem, 'NotSupportedError'));
     const { signal, mode = 'exclusive', steal, ifAvailable } = options;
     if (signal?.aborted) return Promise.reject(signal.reason);
-    const { manager, clientId, tell, toPage, arrive } = this.#parts;
+    const { manager, clientId, toBrowser, toPage, arrive } = this.#parts;
     return new Promise((resolve, reject) => {
-      const giveBack = () => tell(() => manager.giveBack(claim));
+      const release = () => toBrowser(() => manager.release(claim));
       // Aborting works even after the grant, until the callback is invoked.
       const abort = () => {
-        giveBack();
+        release();
         reject(signal?.reason);
       };
       const begin = (isHeld: boolean) => {
@@ -66,7 +66,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         signal?.removeEventListener('abort', abort);
         const work = resultOf(() => callback(isHeld ? { name, mode } : null));
         work.then(resolve, reject);
-        if (isHeld) work.then(giveBack, giveBack);
+        if (isHeld) work.then(release, release);
       };
       const claim: LockClaim = {
         name,
@@ -74,26 +74,26 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         clientId,
         how: steal ? 'steal' : ifAvailable ? 'ifAvailable' : 'wait',
         answered: (isHeld) => toPage.send(() => arrive(() => this.#call(() => begin(isHeld)))),
-        stolen: () => toPage.send(() => arrive(() => this.#rob(() => reject(stolen())))),
+        stolen: () => toPage.send(() => arrive(() => this.#revoke(() => reject(stolen())))),
       };
       signal?.addEventListener('abort', abort);
-      tell(() => manager.ask(claim));
+      toBrowser(() => manager.request(claim));
     });
   }
 
   #call(begin: () => void): void {
-    this.#tellThefts();
+    this.#reportSteals();
     begin();
   }
 
-  #rob(tell: () => void): void {
-    if (!this.#parts.isWebKit) return tell();
-    this.#untold.push(tell);
-    this.#parts.afterwards(() => this.#tellThefts());
+  #revoke(notify: () => void): void {
+    if (!this.#parts.isWebKit) return notify();
+    this.#unreportedSteals.push(notify);
+    this.#parts.afterwards(() => this.#reportSteals());
   }
 
-  #tellThefts(): void {
-    for (const tell of this.#untold.splice(0)) tell();
+  #reportSteals(): void {
+    for (const notify of this.#unreportedSteals.splice(0)) notify();
   }
 }
 
@@ -101,9 +101,11 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
 function problemOf(name: string, options: LockOptions): string | null {
   const { signal, mode, steal, ifAvailable } = options;
   if (name.startsWith('-')) return 'names must not begin with -';
-  if (steal && ifAvailable) return 'steal and ifAvailable exclude each other';
+  if (steal && ifAvailable) return 'steal and ifAvailable are mutually exclusive';
   if (steal && mode === 'shared') return 'only exclusive locks can be stolen';
-  return signal && (steal || ifAvailable) ? 'signal is for requests that wait' : null;
+  return signal && (steal || ifAvailable)
+    ? 'signal cannot be combined with steal or ifAvailable'
+    : null;
 }
 
 async function resultOf(work: () => unknown): Promise<unknown> {

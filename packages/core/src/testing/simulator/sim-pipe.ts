@@ -17,9 +17,9 @@ export class SimPipe {
     this.#timing = timing;
   }
 
-  send(happen: () => void): void {
+  send(callback: () => void): void {
     const { scheduler, random, latencyMs } = this.#timing;
     this.#lastAt = Math.max(this.#lastAt, scheduler.now + between(random, latencyMs));
-    scheduler.schedule(this.#lastAt, happen);
+    scheduler.schedule(this.#lastAt, callback);
   }
 }

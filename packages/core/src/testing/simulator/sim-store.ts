@@ -9,7 +9,7 @@ export interface SimDisk {
   /** Adds a line to the trace. */
   act(what: string): void;
   /** Runs a callback after the disk's latency, even if the node has crashed by then. */
-  later(happen: () => void): void;
+  later(callback: () => void): void;
 }
 
 /** A node's durable store. It survives crashes, and writes in progress still complete. */
@@ -41,7 +41,7 @@ export class SimStore {
   }
 
   /** @internal Returns a view for one node instance. Results are deferred while it is paused. */
-  for(arrive: (happen: () => void) => void): Store {
+  for(arrive: (callback: () => void) => void): Store {
     const answer = <T>(work: () => T) =>
       new Promise<T>((resolve, reject) => {
         this.#disk.later(() => {
@@ -56,20 +56,20 @@ export class SimStore {
   }
 
   #read(key: string): Uint8Array | null {
-    if (this.#failure === 'read') throw new DoyenError('storage-failed', 'the disk does not read');
+    if (this.#failure === 'read') throw new DoyenError('storage-failed', 'simulated read failure');
     return this.#records.get(key)?.slice() ?? null;
   }
 
   #write(key: string, next: Uint8Array, previous: Uint8Array | null): void {
     if (this.#failure === 'write')
-      throw new DoyenError('storage-failed', 'the disk does not write');
+      throw new DoyenError('storage-failed', 'simulated write failure');
     if (!isSameRecord(this.#records.get(key) ?? null, previous)) {
-      throw new DoyenError('storage-conflict', 'another has written meanwhile');
+      throw new DoyenError('storage-conflict', 'another writer changed the record');
     }
     this.#writeCount += 1;
     const isTorn = this.#failure === 'torn';
     this.#records.set(key, isTorn ? next.slice(0, Math.floor(next.length / 2)) : next);
-    if (isTorn) throw new DoyenError('storage-failed', 'the disk stopped in the middle');
+    if (isTorn) throw new DoyenError('storage-failed', 'simulated torn write');
   }
 }
 

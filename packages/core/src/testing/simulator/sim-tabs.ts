@@ -30,11 +30,11 @@ export class SimTabs implements SimEnvironment {
       ...browser,
       random: seededRandom(seed, 1),
       watcher: {
-        told: (id, what) => watcher.told(id, what),
+        trace: (id, what) => watcher.trace(id, what),
         delivered: (to, from, data) => {
-          const [hearer, speaker] = [this.#nodes.get(to), this.#nodes.get(from)];
-          if (!hearer || !speaker) return;
-          watcher.heard(hearer, speaker, to.now(), () => JSON.stringify(data));
+          const [receiver, sender] = [this.#nodes.get(to), this.#nodes.get(from)];
+          if (!receiver || !sender) return;
+          watcher.received(receiver, sender, to.now(), () => JSON.stringify(data));
         },
       },
     });
@@ -69,7 +69,9 @@ export class SimTabs implements SimEnvironment {
     const node = createTabsNode({ ...own, cluster: this.#cluster, id }, page);
     return Object.defineProperty(node, 'voters', {
       get: () => {
-        throw new RangeError('voters are for simulations of a mesh, this one is of tabs');
+        throw new RangeError(
+          'node.voters requires engine: "mesh", but this simulation uses "tabs".',
+        );
       },
     }) as MeshNode;
   }

@@ -111,7 +111,7 @@ export class Simulation {
   /** Injects browser faults. @throws RangeError with `engine: 'mesh'`. */
   get browser(): SimBrowser {
     if (this.#environment instanceof SimTabs) return this.#environment.browser;
-    throw new RangeError("a browser is for simulations with engine: 'tabs'");
+    throw new RangeError("sim.browser requires simulate({ engine: 'tabs' }).");
   }
 
   /** Whether the simulation uses `engine: 'tabs'`. */
@@ -198,7 +198,9 @@ export class Simulation {
   add(id: string, options: SimNodeOptions = {}): SimNode {
     const known = this.#processes.get(id);
     if (known?.isUp) {
-      throw new RangeError(`id must be new or that of a node that has ended, got ${id}`);
+      throw new RangeError(
+        `sim.add(): ${id} is already running. Use a new id, or call sim.restart().`,
+      );
     }
     this.#act(`add ${id}`);
     return this.#start(id, options, this.now);
@@ -325,14 +327,14 @@ export class Simulation {
   fence(name: string): SimFence {
     const known = this.#fences.get(name);
     if (known !== undefined) return known;
-    let lastTold = '';
+    let lastLine = '';
     const fence = new SimFence(this.cluster, (use) => {
       const entry = { at: this.now, ...use };
       const { epoch, holder } = entry.token;
-      const told = `fence ${name} ${entry.verdict} epoch=${epoch} holder=${holder}`;
+      const line = `fence ${name} ${entry.verdict} epoch=${epoch} holder=${holder}`;
       // Leaders write repeatedly, so trace only a change of token or verdict.
-      if (told !== lastTold) this.#trace.add(this.now, 'sim', told);
-      lastTold = told;
+      if (line !== lastLine) this.#trace.add(this.now, 'sim', line);
+      lastLine = line;
       this.#observe({ type: 'fence', name, entry });
       return entry;
     });
@@ -359,8 +361,7 @@ export class Simulation {
 
   /** @internal The virtual time, how to repeat the run, and the end of its trace. */
   where(): string {
-    const replay =
-      this.#options.replay ?? `the same test repeats it: simulate({ seed: ${this.seed} })`;
+    const replay = this.#options.replay ?? `reproduce with simulate({ seed: ${this.seed} })`;
     return `at ${this.now} ms, seed ${this.seed}; ${replay}\n${this.#trace.tail(TAIL_LINES)}`;
   }
 
@@ -369,9 +370,9 @@ export class Simulation {
     this.#observe(observation);
   }
 
-  #timer(ms: number, node: string | undefined, ring: () => void): () => void {
-    if (node !== undefined) return this.#process(node).host.timer(ring, ms);
-    const task = this.#scheduler.schedule(this.now + ms, ring);
+  #timer(ms: number, node: string | undefined, callback: () => void): () => void {
+    if (node !== undefined) return this.#process(node).host.timer(callback, ms);
+    const task = this.#scheduler.schedule(this.now + ms, callback);
     return () => {
       task.cancelled = true;
     };
@@ -412,7 +413,10 @@ export class Simulation {
 
   /** Returns whether `isMet()` became true by `until`. */
   async #loop(until: number, isMet: () => boolean): Promise<boolean> {
-    if (this.#isRunning) throw new TypeError('A simulation can run once at a time only.');
+    if (this.#isRunning)
+      throw new TypeError(
+        'The simulation is already running. Await the previous run() or runUntil() first.',
+      );
     this.#isRunning = true;
     const settling = new Settling();
     try {
@@ -476,7 +480,9 @@ export class Simulation {
 
   get #mesh(): SimMesh {
     if (this.#environment instanceof SimMesh) return this.#environment;
-    throw new RangeError('tabs of one browser have neither a network nor stores of their own');
+    throw new RangeError(
+      'The network and stores require engine: "mesh", but this simulation uses "tabs".',
+    );
   }
 
   #makeEnvironment(): SimMesh | SimTabs {
@@ -493,13 +499,13 @@ export class Simulation {
   #environmentWatcher(): SimEnvironmentWatcher {
     const logsMessages = this.#options.trace === 'messages';
     return {
-      heard: (to, from, local, what) => {
-        this.#observe({ type: 'heard', node: to, from, local });
+      received: (to, from, local, what) => {
+        this.#observe({ type: 'received', node: to, from, local });
         if (logsMessages) this.#trace.add(this.now, to.id, `heard ${from.id} ${what()}`);
       },
       closed: (node) => this.#observe({ type: 'ended', node, how: 'closed' }),
       unstored: (epoch) => this.#observe({ type: 'unstored', epoch }),
-      told: (id, what) => this.#trace.add(this.now, id, what),
+      trace: (id, what) => this.#trace.add(this.now, id, what),
     };
   }
 
@@ -516,7 +522,7 @@ export class Simulation {
   #upProcess(id: string): SimProcess {
     const process = this.#process(id);
     if (process.isUp) return process;
-    throw new RangeError(`${id} must run, but it has ended`);
+    throw new RangeError(`${id} is not running. Call sim.restart() first.`);
   }
 }
 

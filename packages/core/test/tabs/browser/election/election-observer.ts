@@ -85,7 +85,7 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
         settle();
       };
       const look = () => isMet() && end(resolve);
-      const fail = () => reject(new Error(`Never came: ${isMet}\n${this.timeline}`));
+      const fail = () => reject(new Error(`Timed out waiting for: ${isMet}\n${this.timeline}`));
       const limit = setTimeout(() => end(fail), WITHIN_MS);
       this.#waiting.add(look);
       look();

@@ -25,26 +25,26 @@ import { agrees, perform, strategyOf } from './script.ts';
  * `write n1` writes with the node's latest token, even if that term has ended. `settle` clears all
  * faults and fails unless the nodes converge in time (`within=5000`). See `perform` for the rest.
  */
-export class Story {
+export class ScriptRunner {
   readonly sim: Simulation;
   readonly #lineage: Lineage;
   /** The initial voters. Empty without a quorum. */
-  readonly #founders: readonly string[];
+  readonly #initialVoters: readonly string[];
   /** Instances that have withdrawn their candidacy. */
-  readonly #unwilling = new Set<string>();
+  readonly #nonCandidates = new Set<string>();
   /** The latest term of each node that works on a fence. */
   readonly #terms = new Map<string, Term>();
 
   /** @throws TypeError if the line is not a `start` command. */
   constructor(line: string, options: Pick<SimulateOptions, 'trace' | 'replay'> = {}) {
     const [verb, ...words] = line.trim().split(/\s+/);
-    if (verb !== 'start') throw new TypeError(`a story must begin with start, got ${line}`);
+    if (verb !== 'start') throw new TypeError(`a script must begin with start, got ${line}`);
     const pairs = words.filter((word) => word.includes('=')).map((word) => word.split('='));
     const values = new Map(pairs.map(([name = '', value = '']) => [name, value]));
     const [low = 10, high = 10] = (values.get('latency') ?? '10-10').split('-').map(Number);
     const rank = strategyOf(values.get('strategy') ?? 'oldest-node');
-    this.#founders = values.get('quorum')?.split(',') ?? [];
-    const voters = this.#founders;
+    this.#initialVoters = values.get('quorum')?.split(',') ?? [];
+    const voters = this.#initialVoters;
     const preVote = values.get('preVote') !== 'off';
     const election = voters.length > 0 ? () => quorum({ voters, rankBy: rank(), preVote }) : rank;
     const isOfTabs = values.get('engine') === 'tabs';
@@ -58,16 +58,16 @@ export class Story {
       ...(isOfTabs ? { engine: 'tabs', browser: browserOf(values) } : { election }),
       started: (node, sim) => {
         if (voters.length === 0 && !isOfTabs) this.#lineage.follow(node);
-        if (values.get('fence') === 'on') employ(node, sim, this.#terms);
+        if (values.get('fence') === 'on') startFencedWork(node, sim, this.#terms);
       },
     });
   }
 
-  async tell(line: string): Promise<void> {
+  async execute(line: string): Promise<void> {
     const [verb, within] = line.trim().split(/\s+/);
     if (verb === 'settle') return this.#settle(Number(within?.split('=')[1] ?? AGREEMENT_MS));
     await this.#perform(line);
-    this.#fail(this.#lineage.complaint);
+    this.#fail(this.#lineage.violation);
   }
 
   async #perform(line: string): Promise<void> {
@@ -77,8 +77,8 @@ export class Story {
     else await perform(this.sim, line);
     if (!isDone) return;
     const { instance } = this.sim.node(id);
-    if (on === 'on') this.#unwilling.delete(instance);
-    else this.#unwilling.add(instance);
+    if (on === 'on') this.#nonCandidates.delete(instance);
+    else this.#nonCandidates.add(instance);
   }
 
   /** Writes to the fence like an application that does not check whether its term is valid. */
@@ -93,62 +93,62 @@ export class Story {
    */
   async #settle(withinMs: number): Promise<void> {
     const { sim } = this;
-    await this.tell('calm');
+    await this.execute('calm');
     await sim.run(LEAVE_MS);
     await this.#reviveVoters();
-    await this.#makeWilling();
-    const isAgreed = () => agrees(sim) && isWhole(sim);
+    await this.#ensureCandidate();
+    const isAgreed = () => agrees(sim) && isFullyConnected(sim);
     await sim.runUntil(isAgreed, { withinMs });
-    await sim.run(STANDING_BACK_MS);
+    await sim.run(INELIGIBLE_MS);
     // Messages queued during a pause may have mentioned a node that has since stopped.
     await sim.runUntil(isAgreed, { withinMs });
-    this.#fail(this.#lineage.complaint ?? this.#complaint());
+    this.#fail(this.#lineage.violation ?? this.#violation());
     const counts = changeCounts(sim);
     await sim.run(CALM_MS);
     const isCalm = () => counts === changeCounts(sim);
     await sim.runUntil(() => isCalm() && agrees(sim), { withinMs: 0 });
   }
 
-  #fail(complaint: string | null): void {
-    if (complaint !== null) throw new SimulationError(`${complaint}\n${this.sim.where()}`);
+  #fail(violation: string | null): void {
+    if (violation !== null) throw new SimulationError(`${violation}\n${this.sim.where()}`);
   }
 
   /** Restarts stopped voters with their stores intact, so that a majority is available. */
   async #reviveVoters(): Promise<void> {
     const { sim } = this;
-    if (this.#founders.length === 0) return;
+    if (this.#initialVoters.length === 0) return;
     const named = sim.running.flatMap((id) => sim.node(id).voters.config?.voters ?? []);
-    const voters = new Set([...this.#founders, ...named.map(({ id }) => id)]);
+    const voters = new Set([...this.#initialVoters, ...named.map(({ id }) => id)]);
     for (const id of voters) {
-      await this.tell(`store ${id} ok`);
+      await this.execute(`store ${id} ok`);
       const isUp = sim.running.includes(id);
-      if (!isUp || sim.node(id).voters.role === 'observer') await this.tell(`restart ${id}`);
+      if (!isUp || sim.node(id).voters.role === 'observer') await this.execute(`restart ${id}`);
     }
     await sim.run(LEAVE_MS);
   }
 
   /** Makes a node a candidate when there is none. */
-  async #makeWilling(): Promise<void> {
+  async #ensureCandidate(): Promise<void> {
     const running = this.sim.running.map((id) => this.sim.node(id));
     const nodes = running.filter(
-      (node) => this.#founders.length === 0 || node.voters.role === 'voter',
+      (node) => this.#initialVoters.length === 0 || node.voters.role === 'voter',
     );
     const [first] = nodes;
-    const isAble = nodes.some(({ instance }) => !this.#unwilling.has(instance));
-    if (first !== undefined && !isAble) await this.tell(`candidacy ${first.id} on`);
+    const isAble = nodes.some(({ instance }) => !this.#nonCandidates.has(instance));
+    if (first !== undefined && !isAble) await this.execute(`candidacy ${first.id} on`);
   }
 
   /** E1, E7, E13: describes the violation if there is no leader, or the wrong one. */
-  #complaint(): string | null {
+  #violation(): string | null {
     const [first] = this.sim.running.map((id) => this.sim.node(id));
     if (first === undefined) return null;
     const { members, leadership } = first;
     const leader = members.find(({ instance }) => instance === leadership.current?.instance);
     if (leader === undefined) return 'E1: nobody leads';
-    const able = members.filter(({ instance }) => !this.#unwilling.has(instance));
-    if (!able.includes(leader)) return `E13: ${leader.id} leads, but is no candidate`;
+    const able = members.filter(({ instance }) => !this.#nonCandidates.has(instance));
+    if (!able.includes(leader)) return `E13: ${leader.id} leads, but is not a candidate`;
     // Quorum and tab elections keep a leader until it fails, regardless of rank.
-    if (this.#founders.length > 0 || this.sim.isOfTabs) return null;
+    if (this.#initialVoters.length > 0 || this.sim.isOfTabs) return null;
     const { epoch } = leadership;
     const better = able.find((one) => !this.#lineage.mayHold(epoch, leader.instance, one));
     return better
@@ -162,12 +162,12 @@ function browserOf(values: ReadonlyMap<string, string>): 'chromium' | 'webkit' {
 }
 
 /** Makes a node write to a fenced resource five times per second while its term is valid. */
-function employ(node: SimNode, sim: Simulation, terms: Map<string, Term>): void {
+function startFencedWork(node: SimNode, sim: Simulation, terms: Map<string, Term>): void {
   let latest: Term | null = null;
-  node.leadership.addEventListener('change', (told) => {
+  node.leadership.addEventListener('change', (change) => {
     if (latest === null) return;
     const { epoch, signal } = latest;
-    sim.observe({ type: 'term', node, epoch, isAborted: signal.aborted, told });
+    sim.observe({ type: 'term', node, epoch, isAborted: signal.aborted, change });
   });
   const work = async (term: Term) => {
     latest = term;
@@ -183,7 +183,7 @@ function employ(node: SimNode, sim: Simulation, terms: Map<string, Term>): void 
 }
 
 /** Whether all nodes have identical rosters, with every member alive and directly linked. */
-function isWhole(sim: Simulation): boolean {
+function isFullyConnected(sim: Simulation): boolean {
   const rosters = sim.running.map((id) => {
     const { members } = sim.node(id);
     const isNear = members.every(({ status, link }) => status === 'alive' && link !== 'relayed');
@@ -201,7 +201,7 @@ function changeCounts(sim: Simulation): string {
 
 function startOf(word: string): { readonly id: string } & SimNodeOptions {
   const [, id = '', mark, value] = /^([^@~]+)(?:([@~])(-?\d+))?$/.exec(word) ?? [];
-  if (id === '') throw new TypeError(`no such node in a story: ${word}`);
+  if (id === '') throw new TypeError(`invalid node in the start command: ${word}`);
   if (mark === undefined) return { id };
   return mark === '@' ? { id, startedAt: Number(value) } : { id, clock: { jumpMs: Number(value) } };
 }
@@ -211,7 +211,7 @@ const LEAVE_MS = 1_500;
 /** The 20 s suspicion window, plus time to reconnect. */
 export const AGREEMENT_MS = 30_000;
 /** A former leader is ineligible for up to 20 s (E8), on a clock that may run 10% slow. */
-const STANDING_BACK_MS = 23_000;
+const INELIGIBLE_MS = 23_000;
 /** Longer than any message can stay in flight. */
 const CALM_MS = 10_000;
 const WORK_MS = 200;
