@@ -47,7 +47,11 @@ export default defineConfig({
     server: { deps: { external: [/\/packages\/core\/dist\//] } },
     // Simulations allocate many short-lived objects.
     execArgv: ['--min-semi-space-size=16'],
-    coverage: { include: ['packages/*/src/**/*.ts'], reporter: ['text-summary', 'html'] },
+    coverage: {
+      include: ['packages/*/src/**/*.ts'],
+      reporter: ['text-summary', 'html'],
+      reportOnFailure: true,
+    },
     projects: PROJECTS.map(({ name, include }, index) => ({
       ...(!END_TO_END.includes(name) && { extends: true }),
       test: {

@@ -78,6 +78,5 @@ function settings(folder, entry, types) {
       reportTempFolder: path.join(root, '.cache/api'),
       includeForgottenExports: true,
     },
-    messages: { compilerMessageReporting: { default: { logLevel: 'error' } } },
   };
 }

@@ -18,7 +18,8 @@ test('every test file runs in exactly one suite', async () => {
 });
 
 test('every project pattern matches a file', () => {
-  const isStale = (pattern: string) => !files.some((file) => path.posix.matchesGlob(file, pattern));
+  const tests = files.filter((file) => file.endsWith('.test.ts'));
+  const isStale = (pattern: string) => !tests.some((file) => path.posix.matchesGlob(file, pattern));
   expect(PROJECTS.flatMap(({ include }) => include).filter(isStale)).toEqual([]);
 });
 
