@@ -16,12 +16,10 @@ export {
 } from './client/events.ts';
 export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
 export type { ClientMessage, HelloMessage } from './protocol/client-messages.ts';
-/** @internal Shared with `@doyen/webrtc`. */
 export {
   CLOSE,
   type ErrorCode,
   type IceServer,
-  isIceServers,
   isRoomId,
   type LeftReason,
   MAX_DATA_BYTES,
@@ -34,3 +32,8 @@ export {
   SUBPROTOCOL,
 } from './protocol/protocol.ts';
 export { roomIdOf } from './protocol/room-id.ts';
+
+// Shared with `@doyen/webrtc`. Kept separate so that only this export is stripped from the types.
+
+/** @internal */
+export { isIceServers } from './protocol/protocol.ts';
