@@ -42,8 +42,8 @@ describe('what fences are told', () => {
     ],
     [
       'a misspelt name of a guard',
-      () => nodeGuard({ fence, maxBodyBytes: 1 } as never, () => undefined),
-      'unknown option "maxBodyBytes"',
+      () => nodeGuard({ fence, maxBodySize: 1 } as never, () => undefined),
+      'unknown option "maxBodySize"',
     ],
     [
       'a cluster that is no name',
