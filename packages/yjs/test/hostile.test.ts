@@ -200,12 +200,12 @@ describe('a hostile member', () => {
 
 describe('a hostile server', () => {
   test.each([
-    ['nothing', Uint8Array.of()],
+    ['an empty message', Uint8Array.of()],
     ['an unknown type', Uint8Array.of(99, 1, 2)],
     ['a sync message without content', Uint8Array.of(0)],
-    ['a state vector that is none', Uint8Array.of(0, 0, 1, 200)],
-    ['an answer that is none', Uint8Array.of(0, 1, 2, 9, 9)],
-    ['awareness that is none', Uint8Array.of(1, 3, 1, 5, 3)],
+    ['an invalid state vector', Uint8Array.of(0, 0, 1, 200)],
+    ['an invalid sync reply', Uint8Array.of(0, 1, 2, 9, 9)],
+    ['an invalid awareness update', Uint8Array.of(1, 3, 1, 5, 3)],
   ])('Y5: %s from the server does not throw', async (_what, bytes) => {
     const cluster = new ProviderCluster({ seed: 6, nodes: 2 });
     try {
