@@ -97,7 +97,7 @@ describe('checkers', () => {
 
   it('E8: a node that says it leads after its end is found', () => {
     const end = reading({ isSelf: true, leader: a, isOver: true });
-    expect(verdicts(selfChecker(), [end])).toEqual([expect.stringMatching(/^E8: a says/)]);
+    expect(verdicts(selfChecker(), [end])).toEqual([expect.stringMatching(/^E8: a claims/)]);
     expect(verdicts(selfChecker(), [reading({ isOver: true })])).toEqual([]);
   });
 
