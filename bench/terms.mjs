@@ -144,5 +144,6 @@ function countsOf(sim) {
   return { messages, writes };
 }
 
-// Version 1, type 8 (election), a 1- or 2-byte length, version 1, type 0 or 1 (request or vote).
-const ELECTION_MESSAGE = / control 0108(?:[0-7][0-9a-f]|[89a-f][0-9a-f][0-7][0-9a-f])010[01]/g;
+// A version, type 8 (ballot), a 1- or 2-byte length, a version, type 0 or 1 (request or vote).
+const ELECTION_MESSAGE =
+  / control [0-9a-f]{2}08(?:[0-7][0-9a-f]|[89a-f][0-9a-f][0-7][0-9a-f])[0-9a-f]{2}0[01]/g;

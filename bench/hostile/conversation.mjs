@@ -43,7 +43,7 @@ export class Conversation {
   #makers = {
     hello: (peer) => this.hello(peer),
     ping: () => this.#ping(),
-    pong: () => this.#ping(),
+    pong: () => ({ ...this.#ping(), claim: this.#dice.below(2 ** 28) }),
     records: (peer) => ({
       records: this.#dice.once(200) ? [this.#leave(peer)] : this.#records(20),
     }),
@@ -51,6 +51,7 @@ export class Conversation {
     relay: (peer) => this.#relay(peer),
     channel: () => ({
       channel: `channel-${this.#dice.below(300)}`,
+      base: Math.max(0, this.#sequence - this.#dice.below(3)),
       sequence: ++this.#sequence,
       epoch: this.#dice.once(2) ? 0 : this.#epoch(),
       data: this.#dice.bytes(this.#dice.below(100)),
@@ -101,7 +102,11 @@ export class Conversation {
       candidate: !dice.once(4),
       claimed: dice.once(4) ? this.#epoch() : 0,
       reason: dice.pick(['elected', 'preempted', 'transferred']),
+      succeeds: dice.below(3),
       yielded: dice.below(3),
+      nodeCount: dice.below(10),
+      createdAt: dice.below(5_000),
+      sideSize: dice.below(10),
       hidden: dice.once(2),
       meta: dice.pick(METAS),
     };

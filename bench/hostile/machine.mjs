@@ -5,9 +5,9 @@ import { decode, encode } from '../../packages/core/dist/machine/wire/message.js
 import { Conversation } from './conversation.mjs';
 
 const PEERS = 8;
+const [VERSION] = encode({ type: 'transfer', epoch: 1 });
 /** The codec's type codes. */
 const PING = 1;
-const PONG = 2;
 const RECORDS = 3;
 /** All peers together send 500 messages per second. */
 const MESSAGE_MS = 2;
@@ -66,6 +66,8 @@ export class MachineTarget {
     const isViolation = ({ type }) => type === 'violation';
     const answers = effects.filter(({ type }) => type === 'send').length;
     this.#maxAnswers = Math.max(this.#maxAnswers, answers);
+    // Before a peer's hello is accepted, other versions are dropped without a violation.
+    if (bytes[0] !== VERSION) return null;
     return effects.some(isViolation) ? null : this.#talk.types[bytes[1]];
   }
 
@@ -84,8 +86,7 @@ export class MachineTarget {
       if (type !== 'send') continue;
       if (bytes[1] === RECORDS && isRefusal(bytes)) this.#refused.add(Number(peer));
       if (bytes[1] !== PING) continue;
-      const pong = Uint8Array.from(bytes);
-      pong[1] = PONG;
+      const pong = encode({ ...decode(bytes), type: 'pong', claim: 0 });
       this.#machine.input(this.#now, (it) => it.receive(peer, pong));
     }
     return effects;
