@@ -1,8 +1,9 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { command, forwardSignals } from './command.mjs';
-import { install, root, tool } from './workspace.mjs';
+import { forwardSignals } from './command.mjs';
+import { install, root } from './workspace.mjs';
 
 const USAGE = `Runs a cluster with random faults in virtual time, and prints what happened:
 
@@ -12,7 +13,6 @@ After the last fault, the nodes must converge within 30 s (change this with --wi
 --shrink [--out FILE] minimizes a failing run and saves it as a scenario, by default in
 packages/core/scenarios, where the tests replay it.
 `;
-const BUILD_LIMIT_MS = 120_000;
 
 const values = args({
   help: { type: 'boolean', default: false },
@@ -38,11 +38,7 @@ const forMs = number('seconds', 0) * 1000;
 const withinMs = number('within', 0) * 1000;
 
 forwardSignals();
-await build();
-const { runSchedule, scenarioOf, shrinkSchedule } = await import(
-  '../test-support/fault-schedules/schedule-run.js'
-);
-const { knownFaults } = await import('../test-support/fault-schedules/fault-schedule.js');
+const { knownFaults, runSchedule, scenarioOf, shrinkSchedule } = await loadSchedules();
 
 const faults = new Set(knownFaults({ voting: values.quorum, tabs: values.tabs }));
 for (const fault of values.without) {
@@ -71,11 +67,25 @@ if (run.error !== null) {
   process.exitCode = 1;
 }
 
-async function build() {
+/** Bundles the fault schedules with the core's sources, because Node 20 cannot import TypeScript. */
+async function loadSchedules() {
   if (!(await install())) throw new Error('The dependencies could not be installed.');
-  const args = [tool('typescript', 'tsc'), '-b', 'packages/core'];
-  const { code } = await command(process.execPath, args, { cwd: root, limitMs: BUILD_LIMIT_MS });
-  if (code !== 0) throw new Error('The core does not compile.');
+  const { build } = await import('esbuild');
+  const outfile = path.join(root, `.cache/sim-${process.pid}.mjs`);
+  await build({
+    stdin: {
+      contents: "export * from './schedule-run.ts'; export * from './fault-schedule.ts';",
+      resolveDir: path.join(root, 'test-support/fault-schedules'),
+    },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    conditions: ['doyen-source'],
+    sourcemap: 'inline',
+    outfile,
+  });
+  process.setSourceMapsEnabled(true);
+  return import(pathToFileURL(outfile).href).finally(() => rmSync(outfile));
 }
 
 function write(shrunk) {
