@@ -91,6 +91,11 @@ export const PROJECTS = [
     include: ['packages/signaling/test/cluster/failures.test.ts'],
   },
   {
+    name: 'model-check',
+    description: 'exhaustive state search of the quorum election',
+    include: ['packages/core/test/checker/checker.test.ts'],
+  },
+  {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
     include: [
