@@ -73,10 +73,7 @@ async function loadSchedules() {
   const { build } = await import('esbuild');
   const outfile = path.join(root, `.cache/sim-${process.pid}.mjs`);
   await build({
-    stdin: {
-      contents: "export * from './schedule-run.ts'; export * from './fault-schedule.ts';",
-      resolveDir: path.join(root, 'test-support/fault-schedules'),
-    },
+    entryPoints: [path.join(root, 'test-support/fault-schedules/index.ts')],
     bundle: true,
     platform: 'node',
     format: 'esm',
