@@ -3,7 +3,7 @@ import { scriptedEngine } from '../node/scripted-engine.ts';
 import { member } from '../node/scripted-machine.ts';
 import { settle } from '../node/virtual-host.ts';
 
-it('E8: the signals of a term abort before anything else of the same drain is told', async () => {
+it('E8: term signals abort before any event of the same drain is dispatched', async () => {
   const { input, leadership, log, engine } = scriptedEngine();
   for (const name of ['first', 'second']) {
     void leadership.lead(({ signal }) => {
@@ -30,7 +30,7 @@ it('E8: the signals of a term abort before anything else of the same drain is to
   expect(log.indexOf('abort second')).toBeLessThan(log.indexOf('event memberleave'));
 });
 
-it('E8: at the abort isSelf and isValid() are false already', () => {
+it('E8: isSelf and isValid() are already false in an abort listener', () => {
   const { input, leadership } = scriptedEngine();
   const seen: boolean[] = [];
   void leadership.lead((term) => {
@@ -42,7 +42,7 @@ it('E8: at the abort isSelf and isValid() are false already', () => {
   expect(seen).toEqual([false, false]);
 });
 
-it('an event that a listener causes is told after those that were there before', () => {
+it('an event caused by a listener is dispatched after those already queued', () => {
   const { input, leadership, log } = scriptedEngine();
   leadership.addEventListener('change', ({ leader }) => {
     if (leader) input((script) => script.endTerm('resigned'));
@@ -54,7 +54,7 @@ it('an event that a listener causes is told after those that were there before',
   expect(log).toEqual(['event change', 'event memberjoin', 'event change']);
 });
 
-it('what a transport reports inside send() does not overtake what is still to be sent', () => {
+it('a reentrant report during send() does not reorder pending sends', () => {
   const scene = scriptedEngine();
   scene.onSend = () => {
     scene.onSend = () => undefined;
@@ -67,7 +67,7 @@ it('what a transport reports inside send() does not overtake what is still to be
   expect(scene.log).toEqual(['send first', 'send second', 'send third']);
 });
 
-it('a transport that throws has dropped the message, is told of once, and gets the next ones', () => {
+it('a throwing transport drops the message, raises one fault and stays in use', () => {
   const scene = scriptedEngine();
   scene.onSend = () => {
     throw new Error('socket closed');
@@ -82,7 +82,7 @@ it('a transport that throws has dropped the message, is told of once, and gets t
   expect(scene.log.filter((line) => line.startsWith('send'))).toHaveLength(3);
 });
 
-it('the deadline is kept with one timer, and moving it away costs none', async () => {
+it('the deadline uses one timer, even when postponed', async () => {
   const { host, input, script } = scriptedEngine();
   input((s) => {
     s.deadline = 100;
@@ -106,7 +106,7 @@ it('the deadline is kept with one timer, and moving it away costs none', async (
   expect(script.inputs).toHaveLength(2);
 });
 
-it('W4: nothing more happens once the page has gone', async () => {
+it('W4: the engine stops after pagehide', async () => {
   const { engine, host, input, log, script } = scriptedEngine();
   input((s) => {
     s.deadline = 100;
@@ -123,13 +123,13 @@ it('W4: nothing more happens once the page has gone', async () => {
   expect(engine.state).toBe('left');
 });
 
-it('a strategy that calls into its node is told so, and nothing changes', () => {
+it('a strategy that calls into its node throws and changes nothing', () => {
   const { engine, input, script } = scriptedEngine();
   input(() => expect(() => engine.setCandidacy(false)).toThrow('must not call into its node'));
   expect(script.inputs.map(([name]) => name)).not.toContain('setIneligible');
 });
 
-it('E8: a term that an abort listener of the term before ends is over, and the next one begins', async () => {
+it("E8: a term ended by the previous term's abort listener is skipped", async () => {
   const { input, leadership } = scriptedEngine();
   const epochs: number[] = [];
   void leadership.lead(({ epoch, signal }) => {

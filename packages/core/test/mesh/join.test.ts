@@ -31,13 +31,13 @@ it('E1: two nodes of one process elect the older one', async () => {
   expect(a.leadership.isSelf).toBe(true);
 });
 
-it('rejects with the reason of a signal that has aborted before', async () => {
+it('rejects with the reason of an already aborted signal', async () => {
   const transport = memory();
   const signal = AbortSignal.abort('not now');
   await expect(join({ cluster: 'c', transport, signal })).rejects.toBe('not now');
 });
 
-it('rejects with the reason of a signal that aborts before it has resolved, and opens nothing', async () => {
+it('rejects without starting the transport when aborted while joining', async () => {
   let isStarted = false;
   const transport: Transport = {
     start: () => {
@@ -53,7 +53,7 @@ it('rejects with the reason of a signal that aborts before it has resolved, and 
   expect(isStarted).toBe(false);
 });
 
-it('M7: an abort later means leave, so that join, abort, join works', async () => {
+it('M7: aborting after join() leaves the cluster, and the id can rejoin', async () => {
   const network = new MemoryNetwork();
   const controller = new AbortController();
   const { signal } = controller;

@@ -19,7 +19,7 @@ test('E4: with a store the epoch outlives a restart of the whole cluster', async
   }
 });
 
-test('E4: a store that holds something else keeps the node from leading, and is left as it is', async () => {
+test('E4: unrecognized store contents prevent leadership and are not overwritten', async () => {
   const store = memoryStore();
   const bytes = new TextEncoder().encode('no epoch');
   await store.write('c\na', bytes, null);
@@ -35,7 +35,7 @@ test('E4: a store that holds something else keeps the node from leading, and is 
   expect(await store.read('c\na')).toEqual(bytes);
 });
 
-test('E4: a store wants an id, as it remembers for one', async () => {
+test('E4: a store requires a stable id', async () => {
   const options = { cluster: 'c', transport: memory(), store: memoryStore() };
   await expect(join(options)).rejects.toThrow('store requires a stable id');
 });

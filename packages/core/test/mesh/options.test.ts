@@ -4,7 +4,7 @@ import { resolveOptions } from '../../src/mesh/options.ts';
 
 const given = { cluster: 'c', transport: memory() };
 
-describe('wrong options', () => {
+describe('invalid options', () => {
   it.each<[unknown, typeof TypeError, string]>([
     [undefined, TypeError, 'options must be an object, got undefined'],
     [['c'], TypeError, 'options must be an object, got an array'],
@@ -36,7 +36,7 @@ describe('wrong options', () => {
     [
       { ...given, id: '\ud800' },
       RangeError,
-      // A lone surrogate has no UTF-8: two ids that differ here would be one on the wire.
+      // UTF-8 cannot encode a lone surrogate, so distinct ids would collide on the wire.
       'id must be 1 to 128 bytes of UTF-8 without control characters, got "\\ud800"',
     ],
     [
@@ -98,7 +98,7 @@ describe('wrong options', () => {
       'meta must be at most 1024 bytes of JSON, got 1025',
     ],
     [{ ...given, signal: {} }, TypeError, 'signal must be an AbortSignal, got an object'],
-  ])('%j say what was expected and what came', async (options, type, message) => {
+  ])('%j are rejected with the expected and the actual value', async (options, type, message) => {
     const error = await join(options as JoinOptions).catch((reason: unknown) => reason);
     expect([(error as Error).constructor, (error as Error).message]).toEqual([
       type,
@@ -107,8 +107,8 @@ describe('wrong options', () => {
   });
 });
 
-describe('right options', () => {
-  it('are filled up with the defaults', () => {
+describe('valid options', () => {
+  it('are merged with the defaults', () => {
     const { detection, joinGraceMs, election } = resolveOptions(given);
     expect({ detection, joinGraceMs }).toEqual(DEFAULTS);
     expect(election.name).toBe('oldest-node');
@@ -120,12 +120,12 @@ describe('right options', () => {
     expect([resolved.transport, resolved.election]).toEqual([given.transport, election]);
   });
 
-  it('with a short window bring the shortest suspicion of a leader down with it', () => {
+  it('cap the default minLeaderSuspicionMs at suspicionMs', () => {
     const detection = { heartbeatIntervalMs: 100, suspicionMs: 1500 };
     expect(resolveOptions({ ...given, detection }).detection.minLeaderSuspicionMs).toBe(1500);
   });
 
-  it('take undefined as not given', () => {
+  it('treat undefined as omitted', () => {
     const options = { ...given, id: undefined, signal: undefined } as unknown as JoinOptions;
     expect(resolveOptions(options).joinGraceMs).toBe(3000);
   });

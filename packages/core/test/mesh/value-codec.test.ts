@@ -6,7 +6,7 @@ const { decode } = valueCodec;
 const encode = (value: unknown) => valueCodec.encode(value, 'value');
 const copy = (value: unknown) => decode(encode(value));
 
-/** Everything that a structured clone keeps, nested. */
+/** Arbitrary nested values that survive a structured clone. */
 const values = fc.letrec((tie) => ({
   value: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },
@@ -34,13 +34,13 @@ const values = fc.letrec((tie) => ({
   ),
 })).value;
 
-describe('values as bytes', () => {
-  it('L8: arrive as what they are, whatever the application calls its classes', () => {
+describe('value codec', () => {
+  it('L8: decodes a typed array subclass as its built-in type', () => {
     class Vector extends Float32Array {}
     expect(copy(Vector.of(1, 2))).toEqual(Float32Array.of(1, 2));
   });
 
-  it('L8: arrive as a structured clone does', () => {
+  it('L8: round-trips values like structuredClone()', () => {
     fc.assert(
       fc.property(values, (value) => {
         expect(copy(value)).toEqual(structuredClone(value));
@@ -60,7 +60,7 @@ describe('values as bytes', () => {
     expect('cause' in (copy(new Error('alone')) as Error)).toBe(false);
   });
 
-  it('L8: what cannot be sent is refused by its path', () => {
+  it('L8: reports the path of an unserializable value', () => {
     const loop: Record<string, unknown> = {};
     loop['self'] = loop;
     const refused = [
@@ -73,7 +73,7 @@ describe('values as bytes', () => {
     for (const [value, message] of refused) expect(() => encode(value)).toThrow(message);
   });
 
-  it('L8: bytes of anybody are a value or an error, at once, and change no prototype', () => {
+  it('L8: untrusted bytes decode or throw without hanging or polluting prototypes', () => {
     const read = (bytes: Uint8Array) => {
       try {
         return decode(bytes);
@@ -82,7 +82,7 @@ describe('values as bytes', () => {
         return undefined;
       }
     };
-    // Types in use, so that many of them go deep.
+    // Favor valid type tags so that many inputs nest deeply.
     const likely = fc.constantFrom(116, 117, 118, 119, 120, 122, 123, 124, 125, 126, 127, 1, 2, 36);
     fc.assert(
       fc.property(fc.array(fc.oneof(likely, fc.nat(255))), (bytes) => {
@@ -104,13 +104,13 @@ describe('values as bytes', () => {
     const tagged = { $: 'constructor', content: 'x' };
     expect(copy(tagged)).toEqual(tagged);
     expect(Object.keys(Object.prototype)).toEqual([]);
-    // Deeper than any stack, and lengths that no message has.
+    // Nesting that would overflow the stack, then impossible lengths.
     read(new Uint8Array(1_000_000).map((_, index) => (index % 2 ? 1 : 117)));
     read(Uint8Array.of(117, 255, 255, 255, 255, 255, 255, 127));
     read(Uint8Array.of(116, 255, 255, 255, 255, 15));
   });
 
-  it('L8: a long number takes no longer to read than other bytes', () => {
+  it('L8: a huge bigint round-trips without stalling', () => {
     const long = 1n << 8_000_000n;
     expect(copy(long) === long).toBe(true);
   });

@@ -14,7 +14,7 @@ it('is the same object for the same name', () => {
   expect(channels.channel('work')).not.toBe(channels.channel('play'));
 });
 
-it('gives what came early to its first listener, in order, before what comes later', async () => {
+it('delivers buffered messages to the first listener in order, before newer ones', async () => {
   const { channels } = scriptedEngine();
   const seen: number[] = [];
   channels.deliver(message('work', Uint8Array.of(1)));
@@ -29,7 +29,7 @@ it('gives what came early to its first listener, in order, before what comes lat
   expect(seen).toEqual([1, 2, 3, 4]);
 });
 
-it('M11: what waits for a listener is bounded over all channels, and room comes back', async () => {
+it('M11: channels share one bounded buffer, and delivery frees space', async () => {
   const { channels } = scriptedEngine();
   const large = new Uint8Array(100 * 1024);
   expect(channels.deliver(message('a', large))).toBe(true);
@@ -40,7 +40,7 @@ it('M11: what waits for a listener is bounded over all channels, and room comes 
   expect(channels.deliver(message('c', large))).toBe(true);
 });
 
-it('M11: empty messages count as well', () => {
+it('M11: empty messages count toward the buffer limit', () => {
   const { channels } = scriptedEngine();
   let count = 0;
   while (count < 10_000 && channels.deliver(message(`c${count}`, new Uint8Array()))) count += 1;
@@ -58,7 +58,7 @@ it.each([
   ['sent', 'sent'],
   ['queued', 'queued'],
   ['dropped', 'dropped'],
-] as const)('says %s when the transport does', (answer, result) => {
+] as const)('returns %s when the transport does', (answer, result) => {
   const scene = scriptedEngine();
   scene.script.reactions['channelSend'] = () => {
     scene.script.send('a ping', 'control');
@@ -68,7 +68,7 @@ it.each([
   expect(scene.channels.channel('work').send('other', Uint8Array.of(1))).toBe(result);
 });
 
-it('says dropped when there is no route', () => {
+it('returns dropped when there is no route', () => {
   const { channels } = scriptedEngine();
   expect(channels.channel('work').send('nobody', Uint8Array.of(1))).toBe('dropped');
 });
@@ -77,7 +77,7 @@ it.each([
   [new Uint8Array(16 * 1024 * 1024 + 1), RangeError, 'at most 16777216 bytes, got 16777217'],
   ['text', TypeError, 'data must be a Uint8Array, got "text"'],
   [[1], TypeError, 'data must be a Uint8Array, got an array'],
-])('refuses what it cannot carry', (data, type, message) => {
+])('rejects invalid or oversized data', (data, type, message) => {
   const { channels, script } = scriptedEngine();
   const send = (): unknown => channels.channel('work').send('other', data as Uint8Array);
   expect(send).toThrow(type);
@@ -90,7 +90,7 @@ it.each([
   ['ä'.repeat(65), RangeError],
   ['line\nbreak', RangeError],
   [7, TypeError],
-])('refuses the name %j', (name, type) => {
+])('rejects the name %j', (name, type) => {
   const { channels } = scriptedEngine();
   expect(() => channels.channel(name as string)).toThrow(type);
 });

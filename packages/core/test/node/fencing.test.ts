@@ -3,7 +3,7 @@ import { memoryFence } from '../../src/fence/index.ts';
 import { quorum, type Term } from '../../src/index.ts';
 import { type Simulation, simulate } from '../../src/testing/index.ts';
 
-/** Each node works on the fence while it leads; gives who did, and why terms ended. */
+/** Has each node use the fence while it leads. Records admissions and why terms ended. */
 function employ(sim: Simulation, fence = memoryFence()) {
   const admitted: { id: string; epoch: number }[] = [];
   const ends: string[] = [];
@@ -24,7 +24,7 @@ function employ(sim: Simulation, fence = memoryFence()) {
 }
 
 describe('a leader and its fence', () => {
-  test('X2: opens it before its work starts', async () => {
+  test('X2: the fence is opened before work starts', async () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     const order: string[] = [];
     const fence = {
@@ -39,7 +39,7 @@ describe('a leader and its fence', () => {
     expect(order).toEqual(['open 1', 'work 1']);
   });
 
-  test('X2: steps down when it has admitted a newer one, and works again above it', async () => {
+  test('X2: a fenced leader steps down, and work resumes at a higher epoch', async () => {
     const sim = simulate({ seed: 1, nodes: 2 });
     const { fence, admitted, ends } = employ(sim);
     await sim.run(5000);
@@ -51,7 +51,7 @@ describe('a leader and its fence', () => {
     expect(admitted.at(-1)?.epoch).toBeGreaterThan(50);
   });
 
-  test('X2: whose calls of lead() go on when it is fenced', async () => {
+  test('X2: lead() survives being fenced', async () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     const fence = memoryFence();
     await fence.open({ cluster: 'sim', epoch: 9, holder: 'elsewhere' });
@@ -65,7 +65,7 @@ describe('a leader and its fence', () => {
     await lead;
   });
 
-  test('X2: of another cluster fails for good', async () => {
+  test('X2: lead() rejects if the fence belongs to another cluster', async () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     const fence = memoryFence();
     await fence.open({ cluster: 'another', epoch: 1, holder: 'x' });
@@ -75,7 +75,7 @@ describe('a leader and its fence', () => {
     expect(await failure).toMatchObject({ code: 'fenced', verdict: 'foreign' });
   });
 
-  test('X2: that never answers holds up its own term only, and no leave', async () => {
+  test('X2: an unresponsive fence blocks neither later terms nor leave()', async () => {
     const sim = simulate({ seed: 1, nodes: 2 });
     const opened: number[] = [];
     const worked: number[] = [];
@@ -105,7 +105,7 @@ describe('a leader and its fence', () => {
     expect(isOver).toBe(true);
   }, 5000);
 
-  test('X4: two sides that share one do not take it from each other in turns', async () => {
+  test('X4: a fence shared across a partition does not flap between the sides', async () => {
     const sim = simulate({ seed: 3, nodes: 4 });
     const { admitted, ends } = employ(sim);
     await sim.run(10_000);
@@ -115,7 +115,7 @@ describe('a leader and its fence', () => {
     ]);
     await sim.run(300_000);
     const holders = admitted.map(({ id }) => id).filter((id, at, all) => id !== all[at - 1]);
-    // One side begins; each time that the other has waited it may get it once, at a doubled price.
+    // Each takeover doubles the backoff, which bounds the number of holders.
     expect(holders.length).toBeGreaterThan(0);
     expect(holders.length).toBeLessThanOrEqual(16);
     expect(ends.filter((end) => end.endsWith('fenced')).length).toBeLessThanOrEqual(16);
@@ -125,7 +125,7 @@ describe('a leader and its fence', () => {
     );
   });
 
-  test('X2, Q8: where voters decide, the next epoch is above what the fence has admitted', async () => {
+  test("X2, Q8: in quorum mode, the next epoch exceeds the fence's high-water mark", async () => {
     const election = () => quorum({ voters: ['n1', 'n2', 'n3'] });
     const sim = simulate({ seed: 1, nodes: 3, election });
     const { fence, admitted, ends } = employ(sim);

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 
 const entry = fileURLToPath(new URL('../../src/index.ts', import.meta.url));
 
-/** Runs `script` after the bundled core in a Node process of its own. */
+/** Bundles `script` with the core and runs it in a separate Node process. */
 async function run(script: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'doyen-import-'));
   const outfile = join(folder, 'script.mjs');
@@ -29,7 +29,7 @@ async function run(script: string): Promise<string> {
   }
 }
 
-it('importing the core touches nothing', async () => {
+it('importing the core has no side effects', async () => {
   const script = `
     const names = ['setTimeout', 'setInterval', 'queueMicrotask', 'fetch', 'crypto'];
     const before = Object.keys(globalThis).length;
@@ -42,7 +42,7 @@ it('importing the core touches nothing', async () => {
   expect(await run(script)).toBe('0');
 });
 
-it('a process ends by itself once its node has left', async () => {
+it('the process exits once its node has left', async () => {
   const script = `
     import { join, memory } from '@doyen/core';
     const node = await join({ cluster: 'c', transport: memory() });
@@ -52,7 +52,7 @@ it('a process ends by itself once its node has left', async () => {
   expect(await run(script)).toBe('left');
 });
 
-it('an error of a listener is reported by the platform, and breaks nothing', async () => {
+it('a throwing listener is reported as uncaught and does not break the node', async () => {
   const script = `
     import { join, memory } from '@doyen/core';
     process.on('uncaughtException', (error) => console.log(error.message));

@@ -4,7 +4,7 @@ import type { Term } from '../../src/index.ts';
 import { scriptedEngine } from './scripted-engine.ts';
 import { settle } from './virtual-host.ts';
 
-/** Work that goes on until its term ends, and tells what it does. */
+/** Work that runs until its term ends and logs its start and end. */
 function untilAborted(log: string[]): (term: Term) => Promise<void> {
   return ({ epoch, signal }) => {
     log.push(`begin ${epoch}`);
@@ -33,7 +33,7 @@ describe('lead()', () => {
     expect(log).toEqual(['begin 1', 'end 1 higher-epoch', 'begin 3']);
   });
 
-  it('starts at once when this node leads already', () => {
+  it('starts immediately if this node already leads', () => {
     const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     input((script) => script.startTerm(4));
@@ -75,7 +75,7 @@ describe('lead()', () => {
     expect(leadership.isSelf).toBe(false);
   });
 
-  it('rejects with whatever work throws, also when nothing of it can be read', async () => {
+  it('rejects with whatever work throws, even a revoked proxy', async () => {
     const { input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     const { proxy, revoke } = Proxy.revocable({}, {});
@@ -87,7 +87,7 @@ describe('lead()', () => {
     expect(script.inputs).toEqual([['resign']]);
   });
 
-  it('swallows the abort reason of the term, also as the cause of a platform error', async () => {
+  it("swallows the term's abort reason, even when wrapped as a cause", async () => {
     const { input, leadership, script } = scriptedEngine();
     const epochs: number[] = [];
     void leadership.lead(async ({ epoch, signal }) => {
@@ -105,7 +105,7 @@ describe('lead()', () => {
     expect(script.inputs).toEqual([]);
   });
 
-  it('lets the work of a new term wait for that of the old one, and tells of an overrun', async () => {
+  it("waits for the previous term's work and reports an overrun", async () => {
     const { host, input, leadership } = scriptedEngine();
     const log: string[] = [];
     leadership.addEventListener('overrun', ({ epoch }) => log.push(`overrun ${epoch}`));
@@ -171,7 +171,7 @@ describe('lead()', () => {
     expect(leadership.isSelf).toBe(true);
   });
 
-  it('rejects with the reason at once when its signal has aborted before', async () => {
+  it('rejects immediately if its signal is already aborted', async () => {
     const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     input((script) => script.startTerm(1));
@@ -258,7 +258,7 @@ describe('lead()', () => {
       TypeError,
       'unknown option "withinMs"',
     ],
-  ])('says what is wrong with its arguments', async (call, type, message) => {
+  ])('rejects invalid arguments', async (call, type, message) => {
     const error = await call().catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(type);
     expect((error as Error).message).toContain(message);
@@ -325,7 +325,7 @@ describe('resign() and transfer()', () => {
     expect(log).toEqual(['begin 1', 'end 1 transferred']);
   });
 
-  it('E13: after a failed transfer this node leads on, and interrupted work is run anew', async () => {
+  it('E13: after a failed transfer, the node keeps leading and restarts its work', async () => {
     const { input, leadership } = scriptedEngine();
     const log: string[] = [];
     const done: number[] = [];
@@ -346,7 +346,7 @@ describe('resign() and transfer()', () => {
     expect(done).toEqual([1, 1]);
   });
 
-  it('E13: work may wait for its own resign(): after 500 ms that resolves, and the work ends', async () => {
+  it('E13: work can await its own resign(), which resolves after 500 ms', async () => {
     const { host, input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     let isOver = false;
@@ -361,7 +361,7 @@ describe('resign() and transfer()', () => {
     expect([isOver, script.inputs]).toEqual([true, [['resign']]]);
   });
 
-  it('E13: work may wait for its own transfer(), and is run anew when that fails later', async () => {
+  it('E13: work can await its own transfer() and restarts if it later fails', async () => {
     const { host, input, leadership, script } = scriptedEngine();
     const log: string[] = [];
     void leadership.lead(async () => {
@@ -379,7 +379,7 @@ describe('resign() and transfer()', () => {
     expect([log, leadership.isSelf]).toEqual([['begin', 'end', 'begin'], true]);
   });
 
-  it('E13: work that is interrupted by a transfer may resign at its end, however late', async () => {
+  it('E13: work interrupted by a transfer can still resign later', async () => {
     const { host, input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     let runs = 0;
@@ -400,7 +400,7 @@ describe('resign() and transfer()', () => {
     expect(script.inputs).toEqual([['transfer', 'other'], ['resign']]);
   });
 
-  it('E13: transfer() refuses who does not lead, and whom it does not know', async () => {
+  it('E13: transfer() rejects on a follower or with an invalid target', async () => {
     const { input, leadership, script } = scriptedEngine();
     expect(code(await leadership.transfer('other').catch((error) => error))).toBe('not-leader');
     input((s) => s.startTerm(1));
@@ -410,7 +410,7 @@ describe('resign() and transfer()', () => {
     expect(script.inputs).toEqual([]);
   });
 
-  it('E13: a transfer whose term ends while work is drained has not taken place', async () => {
+  it('E13: a transfer is abandoned if the term ends while work drains', async () => {
     const { input, leadership, script } = scriptedEngine();
     let finish = (): void => undefined;
     void leadership.lead(
@@ -427,7 +427,7 @@ describe('resign() and transfer()', () => {
     expect(script.inputs).toEqual([]);
   });
 
-  it('E13: resign() during a transfer waits for its end', async () => {
+  it('E13: resign() waits for a pending transfer', async () => {
     const { input, leadership, script } = scriptedEngine();
     input((s) => s.startTerm(1));
     script.reactions['resign'] = () => script.endTerm('resigned');
@@ -464,7 +464,7 @@ describe('a term', () => {
     expect(term.isValid()).toBe(false);
   });
 
-  it('Q7: confirm() resolves with the round that it asked for', async () => {
+  it('Q7: confirm() resolves when its round succeeds', async () => {
     const scene = scriptedEngine();
     const term = await openTerm(scene);
     const confirmed = term.confirm();
@@ -491,7 +491,7 @@ describe('a term', () => {
     expect(code(await term.confirm().catch((reason: unknown) => reason))).toBe('leadership-lost');
   });
 
-  it('Q7: confirm() rejects at once while 64 rounds wait for answers', async () => {
+  it('Q7: confirm() rejects immediately while 64 rounds are pending', async () => {
     const scene = scriptedEngine();
     const term = await openTerm(scene);
     const endings: string[] = [];
@@ -518,12 +518,12 @@ describe('a term', () => {
     expect(code(await refused)).toBe('leadership-lost');
   });
 
-  it('Q7: work that waits to start leaves the page its turns while rounds are refused at once', async () => {
+  it('Q7: pending work does not starve the event loop when rounds fail immediately', async () => {
     const { host, input, leadership, script } = scriptedEngine();
     let rounds = 0;
     script.reactions['requestConfirmation'] = () => {
       rounds += 1;
-      // Asked without end, it would keep this test from ever failing.
+      // Break out of a busy loop so that the test fails instead of hanging.
       script.election.isInTerm = rounds >= 1000;
     };
     const log: string[] = [];
@@ -541,7 +541,7 @@ describe('a term', () => {
     expect(log).toEqual(['begin 1']);
   });
 
-  it('work that lets confirm() reject because its term is over ends no lead() call', async () => {
+  it('lead() survives a confirm() rejection caused by the end of the term', async () => {
     const scene = scriptedEngine();
     const epochs: number[] = [];
     void scene.leadership.lead(async (term) => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { systemHost } from '../../src/platform/system-host.ts';
 
-// Node has no document: two event targets stand for the page and its window.
+// Node has no DOM, so two event targets stand in for the document and the window.
 const page = Object.assign(new EventTarget(), { visibilityState: 'visible' });
 let view: EventTarget;
 let controller: AbortController;
@@ -48,7 +48,7 @@ it('B2: freeze, resume, visibility and the network are reported', () => {
   expect(seen).toEqual(['hidden', 'freeze', 'resume', 'visible', 'online']);
 });
 
-it('a page that starts hidden says so', () => {
+it('a page that starts hidden is reported as hidden', () => {
   page.visibilityState = 'hidden';
   expect(watched()).toEqual(['hidden']);
 });
@@ -68,7 +68,7 @@ it('nothing is reported once the signal has aborted', () => {
   expect(seen).toEqual([]);
 });
 
-it('a worker or a Node process has no page, and needs none', () => {
+it('lifecycle watching works without a document', () => {
   vi.stubGlobal('document', undefined);
   const seen = watched();
   view.dispatchEvent(new Event('online'));

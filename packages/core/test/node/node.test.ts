@@ -33,7 +33,7 @@ describe('a node', () => {
     expect(node.instance).toMatch(/^[0-9a-z]{16}$/);
   });
 
-  it('E9: leads alone after joinGraceMs when its transport finds nothing out', async () => {
+  it('E9: leads alone after joinGraceMs if discovery never completes', async () => {
     const cluster = new MemoryCluster();
     const silent: Transport = {
       start: () => undefined,
@@ -58,7 +58,7 @@ describe('a node', () => {
     expect(testNodes.map(({ node }) => node.leadership.isSelf)).toEqual([true, false, false]);
   });
 
-  it('M3: what it says of itself reaches the others', async () => {
+  it('M3: propagates its metadata to other members', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     const meta = { color: 'red' };
@@ -74,7 +74,7 @@ describe('a node', () => {
     expect(() => a?.node.setMeta(() => 1)).toThrow(TypeError);
   });
 
-  it('M7, E7: a leave is told first, and the next leader follows without suspicion', async () => {
+  it('M7, E7: memberleave fires first, and a successor is elected without suspicion', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
@@ -99,7 +99,7 @@ describe('a node', () => {
     ]);
   });
 
-  it('M7: leave() is idempotent, and what comes after it has no effect', async () => {
+  it('M7: leave() is idempotent, and later calls have no effect', async () => {
     const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     await cluster.pass(10);
@@ -118,7 +118,7 @@ describe('a node', () => {
     expect(cluster.host.timerCount).toBe(0);
   });
 
-  it('M7: lead() is refused from the moment on at which the state is left', async () => {
+  it('M7: lead() rejects as soon as the state is left', async () => {
     const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     await cluster.pass(10);
@@ -134,7 +134,7 @@ describe('a node', () => {
     expect(await Promise.all(answers)).toEqual(['left', 'left', 'left']);
   });
 
-  it('M7: a leave that nobody acknowledges ends after a second', async () => {
+  it('M7: an unacknowledged leave completes after one second', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     b?.transport.crash();
@@ -148,7 +148,7 @@ describe('a node', () => {
     expect(hasLeft).toBe(true);
   });
 
-  it('a leave before it is ready ends ready() with the code left', async () => {
+  it('leaving while joining rejects ready() with code left', async () => {
     const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
     const ready = codeOf(node.ready());
@@ -161,7 +161,7 @@ describe('a node', () => {
     );
   });
 
-  it('tells when its transport does not close', async () => {
+  it('reports a fault when its transport does not close', async () => {
     const cluster = new MemoryCluster();
     const transport: Transport = {
       start: (handler) => handler.discovery(0),
@@ -177,7 +177,7 @@ describe('a node', () => {
     expect(faults).toEqual(['close-failed']);
   });
 
-  it('is not made when its transport cannot start', () => {
+  it('is not created when its transport fails to start', () => {
     const cluster = new MemoryCluster();
     const transport: Transport = {
       start: () => {
@@ -190,7 +190,7 @@ describe('a node', () => {
     expect(cluster.host.timerCount).toBe(0);
   });
 
-  it('E12: says so when its cluster elects in another way, and waits', async () => {
+  it('E12: reports an election mismatch and waits', async () => {
     const cluster = new MemoryCluster();
     const { node: first } = cluster.add('a');
     await cluster.pass(1000);
@@ -209,7 +209,7 @@ describe('a node', () => {
 });
 
 describe('the page lifecycle', () => {
-  it('B2, W4: pagehide says goodbye within its own task', async () => {
+  it('B2, W4: pagehide leaves synchronously', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
@@ -221,7 +221,7 @@ describe('the page lifecycle', () => {
     expect(cluster.host.timerCount).toBe(1);
   });
 
-  it('B2, E8: freeze hands the lead over, and a thawed node follows', async () => {
+  it('B2, E8: freeze hands over leadership, and the node resumes as a follower', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
@@ -254,7 +254,7 @@ describe('the page lifecycle', () => {
 });
 
 describe('leadership', () => {
-  it('E13, Q10: a transfer goes to the member that was named, work drained first', async () => {
+  it('E13, Q10: transfer() drains work, then hands over to the named member', async () => {
     const cluster = new MemoryCluster();
     const [a, b, c] = await cluster.of('a', 'b', 'c');
     if (!a || !b || !c) throw new Error('three nodes were asked for');
@@ -276,7 +276,7 @@ describe('leadership', () => {
     expect(b.node.leadership.current?.id).toBe('c');
   });
 
-  it('E13: a transfer to a dead member fails, and the leader goes on', async () => {
+  it('E13: a transfer to a dead member fails, and the leader keeps leading', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
@@ -323,7 +323,7 @@ describe('leadership', () => {
     expect(page.node.leadership.isSelf).toBe(true);
   });
 
-  it('E8, M9: after a stall isSelf reads false before anything was told', async () => {
+  it('E8, M9: after a stall, isSelf is false before any event fires', async () => {
     const cluster = new MemoryCluster();
     const [a] = await cluster.of('a', 'b');
     expect(a?.node.leadership.isSelf).toBe(true);
@@ -345,7 +345,7 @@ describe('leadership', () => {
     expect(outcomes).toEqual([true, false, 'leadership-lost']);
   });
 
-  it('E14: the minEpoch is awaited before the first claim, and the epoch starts above it', async () => {
+  it('E14: minEpoch is awaited before the first claim, and the epoch starts above it', async () => {
     const cluster = new MemoryCluster();
     let answer = (_epoch: number): void => undefined;
     const { node } = cluster.add('a', {
@@ -366,24 +366,27 @@ describe('leadership', () => {
     ['throws', () => JSON.parse('{')],
     ['gives no epoch', () => Promise.resolve(-1)],
     ['takes longer than 5 s', () => new Promise<number>(() => undefined)],
-  ])('E14: a minEpoch that %s makes the node ineligible, and is told', async (_how, minEpoch) => {
-    const cluster = new MemoryCluster();
-    const { node } = cluster.add('a', { minEpoch });
-    const faults: string[] = [];
-    node.addEventListener('fault', ({ code }) => faults.push(code));
-    await cluster.pass(20_000);
-    expect(faults).toEqual(['min-epoch-failed']);
-    expect([node.leadership.current, node.state]).toEqual([null, 'joined']);
-  });
+  ])(
+    'E14: a minEpoch callback that %s makes the node ineligible and raises a fault',
+    async (_how, minEpoch) => {
+      const cluster = new MemoryCluster();
+      const { node } = cluster.add('a', { minEpoch });
+      const faults: string[] = [];
+      node.addEventListener('fault', ({ code }) => faults.push(code));
+      await cluster.pass(20_000);
+      expect(faults).toEqual(['min-epoch-failed']);
+      expect([node.leadership.current, node.state]).toEqual([null, 'joined']);
+    },
+  );
 });
 
 describe('channels', () => {
-  it('say dropped when nobody is there to broadcast to', async () => {
+  it('return dropped when a broadcast has no recipients', async () => {
     const { node } = new MemoryCluster().add('a');
     expect(node.channel('work').broadcast(Uint8Array.of(1))).toBe('dropped');
   });
 
-  it('carry messages between members, stamped in a term', async () => {
+  it('carry messages between members, tagged with the epoch when sent in a term', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');
@@ -404,7 +407,7 @@ describe('channels', () => {
     ]);
   });
 
-  it('M11: what comes for a channel that nobody listens to is dropped with an event', async () => {
+  it('M11: overflow on a channel without listeners fires a dropped event', async () => {
     const cluster = new MemoryCluster();
     const [a, b] = await cluster.of('a', 'b');
     if (!a || !b) throw new Error('two nodes were asked for');

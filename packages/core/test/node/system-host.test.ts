@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { sleepAwareClock, systemHost } from '../../src/platform/system-host.ts';
 
-/** A clock over two sources that a test moves. */
+/** A clock whose monotonic and wall sources the test controls. */
 function clock(): { read: () => number; move: (monotonicMs: number, wallMs: number) => number } {
   let monotonic = 1000;
   let wall = 1_700_000_000_000;
@@ -20,7 +20,7 @@ function clock(): { read: () => number; move: (monotonicMs: number, wallMs: numb
   };
 }
 
-it('M9: the clock advances by what the machine slept', () => {
+it('M9: the clock includes time spent in system sleep', () => {
   const { move } = clock();
   expect(move(10, 60_010)).toBe(60_010);
   expect(move(5, 5)).toBe(60_015);
@@ -38,15 +38,15 @@ it('M9: a monotonic clock that counts sleep itself is not counted twice', () => 
   expect(move(60_000, 60_000)).toBe(60_000);
 });
 
-it('M9: the rounding of clocks does not add up', () => {
+it('M9: clock rounding errors do not accumulate', () => {
   const { move } = clock();
   let elapsed = 0;
-  // A wall clock of whole milliseconds, read each tenth of one.
+  // Sample a wall clock with 1 ms resolution every 0.1 ms.
   for (let tick = 1; tick <= 10_000; tick += 1) elapsed = move(0.1, tick % 10 === 0 ? 1 : 0);
   expect(elapsed).toBeCloseTo(1000);
 });
 
-it('the system gives time, chance and timers', async () => {
+it('the system host provides a clock, randomness and timers', async () => {
   const host = systemHost();
   const before = host.now();
   await new Promise<void>((resolve) => host.timer(resolve, 5));
@@ -56,7 +56,7 @@ it('the system gives time, chance and timers', async () => {
   for (const draw of draws) expect(draw >= 0 && draw < 1).toBe(true);
 });
 
-it('a timer that is cancelled does not fire', async () => {
+it('a canceled timer does not fire', async () => {
   const host = systemHost();
   let hasFired = false;
   const cancel = host.timer(() => {

@@ -1,9 +1,9 @@
 import { expectTypeOf, it } from 'vitest';
 import type { DoyenError, DoyenNode, JoinOptions, Member, Transport } from '../../src/index.ts';
 
-// Checked by the compiler: nothing here runs but the empty shells of the tests.
+// These assertions are checked at compile time only.
 
-it('listeners know the event that they listen to', () => {
+it('listeners infer their event type', () => {
   const listen = (node: DoyenNode): void => {
     node.addEventListener('memberleave', (event) => {
       expectTypeOf(event.member).toEqualTypeOf<Member>();
@@ -25,7 +25,7 @@ it('listeners know the event that they listen to', () => {
   expectTypeOf(listen).toBeFunction();
 });
 
-it('join() asks for a cluster and a transport, and for nothing that it does not know', () => {
+it('join() requires a cluster and a transport and rejects unknown options', () => {
   const transport = {} as Transport;
   expectTypeOf({ cluster: 'c', transport }).toExtend<JoinOptions>();
   expectTypeOf({ cluster: 'c' }).not.toExtend<JoinOptions>();
@@ -44,7 +44,7 @@ it('a node is an event target, and can be disposed of', () => {
   expectTypeOf(rename).toBeFunction();
 });
 
-it('work may look at its term, and need not return a promise', () => {
+it('work receives its term and may be synchronous', () => {
   const lead = async (node: DoyenNode): Promise<void> => {
     await node.leadership.lead(() => undefined);
     await node.leadership.lead(async (term) => {

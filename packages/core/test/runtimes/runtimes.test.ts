@@ -8,12 +8,12 @@ import { startWorkerd } from '../../../../scripts/workerd.mjs';
 import { root } from '../../../../scripts/workspace.mjs';
 import type { Result } from './results.ts';
 
-// In the repository: Bun looks for packages beside the script.
+// Stay inside the repository, because Bun resolves packages relative to the script.
 const folder = mkdtempSync(path.join(root, 'node_modules/.doyen-runtimes-'));
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** One file for a runtime, with everything but its own modules. */
+/** Bundles a runtime's script, leaving its built-in modules external. */
 async function bundle(runtime: string): Promise<string> {
   const outfile = path.join(folder, `${runtime}.mjs`);
   await build({
@@ -36,7 +36,7 @@ async function runScript(name: string, args: readonly string[]): Promise<Result[
   return JSON.parse(stdout);
 }
 
-/** Asks a Durable Object what a contract finds in it: workerd has no scripts, and only serves requests. */
+/** Runs a contract suite in a Durable Object over HTTP, since workerd only serves requests. */
 async function runWorker(part: string): Promise<Result[]> {
   const workerd = await startWorkerd({
     folder,

@@ -13,7 +13,7 @@ describe('faults', () => {
     capabilities: { maxBytes: 16 * 1024 * 1024 },
   });
 
-  it('a cut drops both directions silently, until it is joined', async () => {
+  it('cut() silently drops both directions until join()', async () => {
     const { a, b } = await pair();
     a.faulty.cut('b');
     expect(a.say(1)).toBe('sent');
@@ -28,7 +28,7 @@ describe('faults', () => {
     expect([a.heard(), b.heard()]).toEqual([[4], [3]]);
   });
 
-  it('a one-way cut drops only what goes to the member', async () => {
+  it('a one-way cut drops only outgoing messages', async () => {
     const { a, b } = await pair();
     a.faulty.cut('b', { oneWay: true });
     a.say(1);
@@ -37,7 +37,7 @@ describe('faults', () => {
     expect([a.heard(), b.heard()]).toEqual([[2], []]);
   });
 
-  it('a cut names a member or one link', async () => {
+  it('cut() also accepts a link key', async () => {
     const { a, b } = await pair();
     a.faulty.cut(a.recorder.links[0] as string);
     a.say(1);
@@ -45,7 +45,7 @@ describe('faults', () => {
     expect(b.heard()).toEqual([]);
   });
 
-  it('a crashed node neither sends nor hears, and the others are told nothing', async () => {
+  it('a crashed node neither sends nor receives, and peers are not notified', async () => {
     const { a, b } = await pair();
     const before = b.recorder.reports.length;
     a.faulty.crash();
@@ -57,7 +57,7 @@ describe('faults', () => {
     expect(a.faulty.condition).toBe('crashed');
   });
 
-  it('what the node says when it is told of the freeze still goes out', async () => {
+  it('messages sent from the freeze handler are still delivered', async () => {
     const { a, b } = await pair((recorder, faulty) => {
       recorder.lifecycle = (kind) => {
         if (kind === 'freeze')
@@ -70,7 +70,7 @@ describe('faults', () => {
     expect(b.heard()).toEqual([9]);
   });
 
-  it('a thawed node is told so first, then hears what was held, then its late words go out', async () => {
+  it('thaw() reports resume, then releases held incoming and outgoing messages', async () => {
     const { a, b } = await pair();
     a.faulty.freeze();
     const before = a.recorder.reports.length;
@@ -95,7 +95,7 @@ describe('faults', () => {
     await third.faulty.close();
   });
 
-  it('M11: what is held while frozen is bounded, and the loss is told', async () => {
+  it('M11: the freeze buffer is bounded, and overflow is reported', async () => {
     const { a, b } = await pair();
     a.faulty.freeze();
     for (let index = 0; index < 17_000; index += 1) b.say(index & 255);

@@ -3,7 +3,7 @@ import { type FaultyTransport, faults } from '@doyen/core/testing';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { MemoryNetwork } from '../../src/transport/memory.ts';
 
-/** A busy machine is slow at times. */
+/** A generous timeout for loaded machines. */
 const WITHIN = { timeout: 30_000, interval: 100 };
 const nodes: DoyenNode[] = [];
 
@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 describe('nodes over faulty transports', () => {
-  it('E13, M9: a frozen leader has handed over, and follows when it is thawed', async () => {
+  it('E13, M9: a frozen leader hands over and resumes as a follower', async () => {
     const { leader, others } = await cluster();
     const [next, last] = others;
     leader.transport.freeze();
@@ -25,7 +25,7 @@ describe('nodes over faulty transports', () => {
     expect(leader.node.leadership.epoch).toBe(2);
   });
 
-  it('M4: a member to which the link is cut is reached over another one', async () => {
+  it('M4: a member behind a cut link is reached through a relay', async () => {
     const { leader, others } = await cluster();
     const [cut] = others;
     leader.transport.cut(cut.node.id);
@@ -37,7 +37,7 @@ describe('nodes over faulty transports', () => {
     const heard: ChannelMessageEvent[] = [];
     cut.node.channel('work').addEventListener('message', (event) => heard.push(event));
     await vi.waitUntil(() => {
-      // What is on its way while the route changes may be lost.
+      // In-flight messages may be lost while the route changes.
       leader.node.channel('work').send(cut.node.id, Uint8Array.of(7));
       return heard.length > 0;
     }, WITHIN);
@@ -50,7 +50,7 @@ interface Member {
   readonly transport: FaultyTransport;
 }
 
-/** Three nodes that agree on the first. */
+/** Starts three nodes, with the first as leader. */
 async function cluster(): Promise<{ leader: Member; others: [Member, Member] }> {
   const network = new MemoryNetwork();
   const start = async (id: string, startedAt: number): Promise<Member> => {
@@ -75,7 +75,7 @@ function follows(node: DoyenNode, leader: DoyenNode): Promise<void> {
   return until(node, () => node.leadership.current?.instance === leader.instance);
 }
 
-/** Resolves when it is so, looking at every change. */
+/** Resolves once `isMet()` is true, checking on every leadership change. */
 async function until(node: DoyenNode, isMet: () => boolean): Promise<void> {
   while (!isMet()) {
     await new Promise((resolve) => {

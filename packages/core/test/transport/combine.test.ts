@@ -12,7 +12,7 @@ import {
 import { tabs } from '../../src/tabs/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 
-describe('combine, met over the first', () => {
+describe('combine, linked by the first transport', () => {
   transportContract({
     suite: { describe, it },
     setup: () => {
@@ -25,7 +25,7 @@ describe('combine, met over the first', () => {
   });
 });
 
-describe('combine, met over the second', () => {
+describe('combine, linked by the second transport', () => {
   transportContract({
     suite: { describe, it },
     setup: () => {
@@ -38,10 +38,10 @@ describe('combine, met over the second', () => {
   });
 });
 
-/** Guards against hanging; a busy machine is slow at times. */
+/** A generous timeout for loaded machines. */
 const WITHIN = { timeout: 20_000 };
 
-/** A transport that does nothing by itself, with the handler that it was given. */
+/** A stub transport that exposes its handler. */
 class Puppet implements Transport {
   handler!: TransportHandler;
   readonly sent: string[] = [];
@@ -71,7 +71,7 @@ function start(transport: Transport): Recorder {
 }
 
 describe('combine', () => {
-  it('keeps apart links of different transports that have the same key', () => {
+  it('distinguishes links with the same key on different transports', () => {
     const [one, two] = [new Puppet(), new Puppet()];
     const transport = combine(one, two);
     const recorder = start(transport);
@@ -87,7 +87,7 @@ describe('combine', () => {
     expect(recorder.of('hint').map(({ peer }) => peer)).toEqual([first]);
   });
 
-  it('discovery has answered once all have, and counts what is pending in all', () => {
+  it('reports discovery once every transport has, and sums the pending counts', () => {
     const [one, two] = [new Puppet(), new Puppet()];
     const recorder = start(combine(one, two));
     one.handler.discovery(2);
@@ -101,7 +101,7 @@ describe('combine', () => {
     expect(recorder.of('discovery').map(({ pending }) => pending)).toEqual([3, 4, 1, 0]);
   });
 
-  it('faults and the lifecycle of a host pass through', () => {
+  it('forwards faults and lifecycle events', () => {
     const [one, two] = [new Puppet(), new Puppet()];
     const recorder = start(combine(one, two));
     one.handler.fault('test:code', 'message');
@@ -110,7 +110,7 @@ describe('combine', () => {
     expect(recorder.of('lifecycle').map(({ kind }) => kind)).toEqual(['freeze']);
   });
 
-  it('B3: the timers of one of them are those of all; without any there are none', async () => {
+  it('B3: provides a timer only if one of its transports does', async () => {
     const [one, two] = [new Puppet(), tabs({ name: 'timed', locks: null })];
     const { timer } = combine(one, two);
     await new Promise<void>((resolve) => timer?.(resolve, 1));
@@ -129,7 +129,7 @@ describe('combine', () => {
     expect(one.signal.aborted).toBe(true);
   });
 
-  it('closing waits for all, also when one fails to', async () => {
+  it('close() closes every transport even if one throws', async () => {
     const [one, two] = [new Puppet(), new Puppet()];
     one.close = () => {
       throw new Error('stuck');
@@ -140,7 +140,7 @@ describe('combine', () => {
     expect(two.closeCount).toBe(1);
   });
 
-  it('refuses what is no transport, nothing at all, and one twice', () => {
+  it('rejects invalid, missing and duplicate transports', () => {
     const one = new Puppet();
     expect(() => combine()).toThrow(new TypeError('combine(): pass at least one transport.'));
     const expected = 'combine(): every transport must be an object with start, send, close';
@@ -186,7 +186,7 @@ describe('combine(tabs(), another)', () => {
     expect(device.leadership.epoch).toBeGreaterThan(epoch);
   });
 
-  it('M4, B1: of two ways to a member the one within the browser carries, however fast the other', async () => {
+  it('M4, B1: prefers the in-browser route regardless of latency', async () => {
     const lanes: string[] = [];
     const counted = (name: string, transport: Transport): Transport => {
       const send = transport.send.bind(transport);
@@ -204,7 +204,7 @@ describe('combine(tabs(), another)', () => {
     two.channel('work').addEventListener('message', () => {
       heard += 1;
     });
-    // Until both links have answered the first that came up carries.
+    // The first link to come up is used until both have replied.
     await expect
       .poll(() => {
         one.channel('work').send('two', Uint8Array.of(7));
@@ -221,7 +221,7 @@ describe('combine(tabs(), another)', () => {
     expect(new Set(lanes)).toEqual(new Set(['near']));
   });
 
-  it('B1: who is reached in two ways is one member, and stays direct when one way ends', async () => {
+  it('B1: a member with two links is listed once and stays direct when one closes', async () => {
     const [first, second] = [near(), wide()];
     const one = await add('one', combine(first, second));
     const two = await add('two', combine(near(), wide()));

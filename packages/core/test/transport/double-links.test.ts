@@ -3,7 +3,7 @@ import { combine, type DoyenNode, highestId, type JoinOptions } from '../../src/
 import { MemoryCluster } from '../node/memory-cluster.ts';
 import { Wire } from './wire.ts';
 
-/** Two nodes that cannot be members of one cluster, with two links between them. */
+/** Creates two incompatible nodes connected by two links. */
 async function twoLinks(ids: readonly [string, string], other: Partial<JoinOptions> = {}) {
   const cluster = new MemoryCluster();
   const wires = [1, 2].map((cost) => new Wire(cluster.host, { cost, delayMs: 40 }));
@@ -17,13 +17,13 @@ async function twoLinks(ids: readonly [string, string], other: Partial<JoinOptio
   return nodes;
 }
 
-it('M1: of two nodes with one id and two links one leads, and neither ends', async () => {
+it('M1: with a duplicate id over two links, one node leads and both stay joined', async () => {
   const nodes = await twoLinks(['ada', 'ada']);
   expect(nodes.map(({ state }) => state)).toEqual(['joined', 'joined']);
   expect(nodes.filter(({ leadership }) => leadership.isSelf)).toHaveLength(1);
 });
 
-it('E12: of two nodes with different elections and two links one leads', async () => {
+it('E12: with mismatched elections over two links, one node leads', async () => {
   const nodes = await twoLinks(['ada', 'bob'], { election: highestId() });
   expect(nodes.filter(({ leadership }) => leadership.isSelf)).toHaveLength(1);
 });

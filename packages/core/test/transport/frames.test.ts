@@ -13,18 +13,21 @@ describe('chunks', () => {
     MAX_FRAME_BYTES + 1,
     5_000_000,
     MAX_WHOLE_BYTES,
-  ])('W3: a message of %i bytes is cut into frames of at most 64 KiB and rejoined', (length) => {
-    const message = new Uint8Array(length);
-    for (let index = 0; index < length; index += 251) message[index] = index & 255;
-    const frames = [...cut(message, 'data')];
-    expect(frames.every((frame) => frame.length <= MAX_FRAME_BYTES)).toBe(true);
-    const joiner = new Reassembler();
-    const results = frames.map((frame) => joiner.push(frame));
-    expect(results.slice(0, -1).every((result) => result === 'partial')).toBe(true);
-    expect(Buffer.compare(results.at(-1) as Uint8Array, message)).toBe(0);
-  });
+  ])(
+    'W3: a message of %i bytes is split into frames of at most 64 KiB and reassembled',
+    (length) => {
+      const message = new Uint8Array(length);
+      for (let index = 0; index < length; index += 251) message[index] = index & 255;
+      const frames = [...cut(message, 'data')];
+      expect(frames.every((frame) => frame.length <= MAX_FRAME_BYTES)).toBe(true);
+      const joiner = new Reassembler();
+      const results = frames.map((frame) => joiner.push(frame));
+      expect(results.slice(0, -1).every((result) => result === 'partial')).toBe(true);
+      expect(Buffer.compare(results.at(-1) as Uint8Array, message)).toBe(0);
+    },
+  );
 
-  it('W3: the frames of the two lanes may come interleaved', () => {
+  it('W3: frames of the two lanes can be interleaved', () => {
     const [control, data] = LANES.map((lane) => [
       ...cut(new Uint8Array(200_000).fill(LANES.indexOf(lane) + 1), lane),
     ]) as [Uint8Array[], Uint8Array[]];
@@ -52,7 +55,7 @@ describe('chunks', () => {
     expect(results.at(-1)).toBe('malformed');
   });
 
-  it('W3: no bytes whatever make the joiner throw or give more than it got', () => {
+  it('W3: arbitrary input never makes the reassembler throw or emit extra bytes', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 30 }), (frames) => {
         const joiner = new Reassembler();

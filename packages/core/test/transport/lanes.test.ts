@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_WHOLE_BYTES, Reassembler } from '../../src/transport/frames.ts';
 import { Lanes } from '../../src/transport/lanes.ts';
 
-/** A channel whose network moves only when told to. */
+/** A channel that drains only on demand. */
 class SlowChannel {
   readonly frames: Uint8Array[] = [];
   bufferedBytes = 0;
@@ -36,7 +36,7 @@ function messagesIn(frames: readonly Uint8Array[]): number[] {
 }
 
 describe('lanes', () => {
-  it('W3: control overtakes data that waits, and both arrive in the order of their lane', () => {
+  it('W3: control overtakes queued data, and each lane stays in order', () => {
     const channel = new SlowChannel();
     const lanes = new Lanes(channel);
     expect(lanes.send(new Uint8Array(1_000_000).fill(1), 'data')).toBe('queued');
@@ -48,14 +48,14 @@ describe('lanes', () => {
     expect(messagesIn(channel.frames)).toEqual([3, 4, 1, 2]);
   });
 
-  it('W3: data in the channel stays near 64 KiB, so that control waits for little', () => {
+  it('W3: buffered data stays near 64 KiB to keep control latency low', () => {
     const channel = new SlowChannel();
     const lanes = new Lanes(channel);
     for (let index = 0; index < 1_000; index += 1) lanes.send(new Uint8Array(1_000), 'data');
     expect(channel.bufferedBytes).toBeLessThanOrEqual(2 * 64 * 1024);
   });
 
-  it('W3: a channel that counts nothing is not flooded either', () => {
+  it('W3: a channel that always reports an empty buffer is not flooded', () => {
     const channel = new SlowChannel();
     Object.defineProperty(channel, 'bufferedBytes', { get: () => 0, set: () => undefined });
     const lanes = new Lanes(channel);
@@ -65,7 +65,7 @@ describe('lanes', () => {
     expect(messagesIn(channel.frames)).toEqual([0]);
   });
 
-  it('W3: back-pressure is an answer: sent, then queued, then dropped, then sent again', () => {
+  it('W3: send() reports backpressure: sent, queued, dropped, then sent again', () => {
     const channel = new SlowChannel();
     const lanes = new Lanes(channel);
     expect(lanes.send(new Uint8Array(60_000), 'data')).toBe('sent');
@@ -76,7 +76,7 @@ describe('lanes', () => {
     expect(lanes.send(new Uint8Array(10_000), 'data')).toBe('sent');
   });
 
-  it('W3: control that piles up in a dead channel is dropped in the end', () => {
+  it('W3: control messages on a dead channel are eventually dropped', () => {
     const lanes = new Lanes(new SlowChannel());
     const results = Array.from({ length: 100 }, () =>
       lanes.send(new Uint8Array(60_000), 'control'),
@@ -86,7 +86,7 @@ describe('lanes', () => {
     expect(results[99]).toBe('dropped');
   });
 
-  it('W3: a message beyond the bound is dropped', () => {
+  it('W3: an oversized message is dropped', () => {
     const lanes = new Lanes(new SlowChannel());
     expect(lanes.send(new Uint8Array(MAX_WHOLE_BYTES + 1), 'data')).toBe('dropped');
   });

@@ -16,7 +16,7 @@ describe('memory transport', () => {
     [null, 'options must be an object, got null'],
     [{ network: 'lan' }, 'network must be a MemoryNetwork, got "lan"'],
     [{ net: new MemoryNetwork() }, 'unknown option "net"'],
-  ])('names what is wrong with the options %j', (options, message) => {
+  ])('rejects the invalid options %j', (options, message) => {
     expect(() => memory(options as MemoryOptions)).toThrow(TypeError);
     expect(() => memory(options as MemoryOptions)).toThrow(`memory(): ${message}`);
   });

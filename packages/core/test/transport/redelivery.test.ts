@@ -4,7 +4,7 @@ import { faults } from '../../src/testing/faults.ts';
 import { MemoryCluster } from '../node/memory-cluster.ts';
 import { Wire } from './wire.ts';
 
-/** How a link ends. */
+/** Link failure modes. */
 const ENDINGS: Readonly<Record<string, (wire: Wire) => void>> = {
   'is closed': (wire) => wire.down('closed'),
   fails: (wire) => wire.down('failed'),
@@ -16,11 +16,11 @@ const ENDINGS: Readonly<Record<string, (wire: Wire) => void>> = {
   'loses what the receiver says': (wire) => wire.mute(1),
 };
 
-/** Shorter and longer than it takes to notice a silence, and to replace the link. */
+/** Outages both shorter and longer than it takes to detect and replace a silent link. */
 const DOWN_MS = [300, 1700, 4100];
 
 let cluster: MemoryCluster;
-/** Between the two members: a direct link, and a dearer one over a server. */
+/** The two members share a direct link and a costlier one through a server. */
 let direct: Wire;
 let server: Wire;
 let ada: DoyenNode;
@@ -42,7 +42,7 @@ function listen(node: DoyenNode): void {
   });
 }
 
-/** Sends the next number, in a message of so many bytes. */
+/** Sends the next sequence number in a message of `sizeBytes`. */
 function say(sizeBytes = 4): void {
   const data = new Uint8Array(sizeBytes);
   new DataView(data.buffer).setUint32(0, sentCount);
@@ -50,12 +50,12 @@ function say(sizeBytes = 4): void {
   ada.channel('work').send('bob', data);
 }
 
-/** Says something every 20 ms for so long. */
+/** Sends a message every 20 ms for `ms`. */
 async function talk(ms: number): Promise<void> {
   for (const end = cluster.host.now() + ms; cluster.host.now() < end; await cluster.pass(20)) say();
 }
 
-/** Over which links Ada's messages go. */
+/** Returns the links that carry Ada's messages. */
 async function carriers(): Promise<Wire[]> {
   const before = [direct, server].map(({ ends }) => ends[0].dataCount);
   await talk(2000);
@@ -77,7 +77,7 @@ describe('combine, with two links between two members', () => {
   });
 
   for (const [ending, end] of Object.entries(ENDINGS)) {
-    it(`M14: every message comes once and in order while one link ${ending} again and again`, async () => {
+    it(`M14: messages arrive once and in order while one link repeatedly ${ending}`, async () => {
       for (const wire of [direct, server, direct, server]) {
         for (const downMs of DOWN_MS) {
           end(wire);
@@ -91,7 +91,7 @@ describe('combine, with two links between two members', () => {
     });
   }
 
-  it('M14: a silent link is left for the other one before it has missed its heartbeats', async () => {
+  it('M14: traffic fails over from a silent link before its heartbeats time out', async () => {
     await talk(1000);
     ENDINGS['falls silent']?.(direct);
     say();
@@ -99,7 +99,7 @@ describe('combine, with two links between two members', () => {
     expect(heard).toEqual(all());
   });
 
-  it('M4: the cheaper link carries whenever it is up, also after it came back', async () => {
+  it('M4: the cheaper link is used whenever it is up, including after recovery', async () => {
     expect(await carriers()).toEqual([direct]);
     direct.down('failed');
     expect(await carriers()).toEqual([server]);
@@ -110,7 +110,7 @@ describe('combine, with two links between two members', () => {
     expect(heard).toEqual(all());
   });
 
-  it('M14: a member that was evicted meanwhile gets nothing of before', async () => {
+  it('M14: messages sent before an eviction are not redelivered', async () => {
     for (const wire of [direct, server]) ENDINGS['falls silent']?.(wire);
     say();
     await cluster.pass(30_000);
@@ -123,7 +123,7 @@ describe('combine, with two links between two members', () => {
     expect(heard).toEqual([1]);
   });
 
-  it('M14: neither does one that was started anew, nor anybody after a pause as long', async () => {
+  it('M14: messages are not redelivered after a restart or a long stall', async () => {
     for (const wire of [direct, server]) ENDINGS['falls silent']?.(wire);
     say();
     cluster.host.stall(30_000);
@@ -142,7 +142,7 @@ describe('combine, with two links between two members', () => {
     expect(heard).toEqual([2]);
   });
 
-  it('M14: what a transport refused is not sent again, as its sender knows that it is lost', async () => {
+  it('M14: a message reported as dropped is not retransmitted', async () => {
     const { send } = direct.ends[0];
     direct.ends[0].send = () => 'dropped';
     expect(ada.channel('work').send('bob', new Uint8Array(4))).toBe('dropped');
@@ -152,7 +152,7 @@ describe('combine, with two links between two members', () => {
     expect(heard).toEqual([]);
   });
 
-  it('M11, M14: 16 MiB are kept for a member, and the loss of more shows as a gap', async () => {
+  it('M11, M14: 16 MiB are buffered per member, and overflow is reported as a gap', async () => {
     const missed: number[] = [];
     bob.channel('work').addEventListener('gap', (event) => missed.push(event.missed));
     ENDINGS['falls silent']?.(direct);
@@ -166,7 +166,7 @@ describe('combine, with two links between two members', () => {
   });
 });
 
-describe('combine, where another member links the two besides', () => {
+describe('combine, with a third member as a relay', () => {
   beforeEach(async () => {
     const other = new Wire(cluster.host, { cost: 2, delayMs: 60 });
     ada = cluster.add('ada', { transport: combine(direct.ends[0], server.ends[0]) }).node;
@@ -179,7 +179,7 @@ describe('combine, where another member links the two besides', () => {
   });
 
   for (const [ending, end] of Object.entries(ENDINGS)) {
-    it(`M14: every message comes once and in order while the direct link ${ending} again and again`, async () => {
+    it(`M14: messages arrive once and in order while the direct link repeatedly ${ending}`, async () => {
       for (const downMs of [...DOWN_MS, ...DOWN_MS]) {
         direct.up();
         await talk(1130);
@@ -191,7 +191,7 @@ describe('combine, where another member links the two besides', () => {
     });
   }
 
-  it('M4: the direct link carries whenever it is up, also after it came back', async () => {
+  it('M4: the direct link is used whenever it is up, including after recovery', async () => {
     expect(await carriers()).toEqual([server]);
     for (let turn = 0; turn < 2; turn += 1) {
       direct.up();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type TimerWorker, WorkerTimer } from '../../src/platform/worker-timer.ts';
 
-/** A worker that answers when it is told to. */
+/** A fake worker that replies on demand. */
 class HandWorker implements TimerWorker {
   onmessage: Worker['onmessage'] = null;
   onerror: Worker['onerror'] = null;
@@ -72,7 +72,7 @@ describe('timers of a hidden page', () => {
     expect(fired).toEqual(['one']);
   });
 
-  it('B3: a cancelled timer fires in neither way', () => {
+  it('B3: a canceled timer never fires', () => {
     const cancel = timers.set(() => fired.push('one'), 100);
     cancel();
     cancel();
@@ -96,7 +96,7 @@ describe('timers of a hidden page', () => {
     expect(fired).toEqual(['visible', 'process', 'hidden', 'hidden too']);
   });
 
-  it('B3: a worker that cannot be made, or does not start, is told once; plain timers remain', () => {
+  it('B3: a worker failure is reported once, and plain timers take over', () => {
     timers.set(() => fired.push('one'), 100);
     workers[0]?.fail('blocked by the policy of the page');
     timers.set(() => fired.push('two'), 100);
@@ -119,14 +119,14 @@ describe('timers of a hidden page', () => {
     expect(problems[1]).toContain('SecurityError: denied');
   });
 
-  it('B3: with worker: false there is none, and nothing to tell', () => {
+  it('B3: worker: false creates no worker and reports no problem', () => {
     const plain = new WorkerTimer(false, (why) => problems.push(why));
     plain.set(() => fired.push('one'), 100);
     vi.advanceTimersByTime(100);
     expect([fired, problems, workers]).toEqual([['one'], [], []]);
   });
 
-  it('B3: closed, it ends its worker, and what is set still fires', () => {
+  it('B3: close() terminates the worker, and timers still fire', () => {
     timers.set(() => fired.push('one'), 100);
     timers.close();
     timers.set(() => fired.push('two'), 100);

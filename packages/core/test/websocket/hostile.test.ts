@@ -6,7 +6,7 @@ import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
 import { ListeningEndpoint } from './listening-endpoint.ts';
 
-describe('what sockets may do', () => {
+describe('misbehaving sockets', () => {
   let endpoint: ListeningEndpoint;
   const started: WebSocketTransport[] = [];
 
@@ -26,7 +26,7 @@ describe('what sockets may do', () => {
     return recorder;
   }
 
-  /** Opens a socket by hand, and sends a frame that no client may send. */
+  /** Opens a raw socket and sends an illegal frame. */
   async function sendIllegalFrame(): Promise<void> {
     const port = Number(new URL(endpoint.url).port);
     const socket = connect(port, '127.0.0.1');
@@ -49,17 +49,20 @@ describe('what sockets may do', () => {
       },
     ],
     ['after the node has left', () => endpoint.listener.close()],
-  ])('W8: an illegal frame on a socket that came %s ends nothing', async (_, prepare) => {
-    // An error that nobody hears would end the process, and the test with it.
-    await prepare();
-    await sendIllegalFrame();
-    expect(endpoint.sockets.at(-1)?.readyState).toBeGreaterThanOrEqual(WebSocket.CLOSING);
-  });
+  ])(
+    'W8: an illegal frame on a socket accepted %s does not crash the process',
+    async (_, prepare) => {
+      // An unhandled error event would crash the process and fail the test.
+      await prepare();
+      await sendIllegalFrame();
+      expect(endpoint.sockets.at(-1)?.readyState).toBeGreaterThanOrEqual(WebSocket.CLOSING);
+    },
+  );
 
   it('W8: a socket may be accepted long after it was opened', async () => {
     const dialer = start(endpoint.dialer(), 'ada');
     const [socket] = await once(endpoint.server, 'connection');
-    // Other code has it meanwhile, and lets it in.
+    // Simulate application code holding the socket before admitting it.
     await new Promise((resolve) => setTimeout(resolve, 100));
     expect(dialer.reports).toEqual([]);
     expect(socket.readyState).toBe(WebSocket.OPEN);
@@ -69,7 +72,7 @@ describe('what sockets may do', () => {
     expect(dialer.of('fault')).toEqual([]);
   });
 
-  it('W8: a WebSocket that cannot be made is an outage, and dialled again', async () => {
+  it('W8: a throwing WebSocket constructor counts as an outage and is retried', async () => {
     start(endpoint.listener, 'edge');
     let count = 0;
     class Moody extends WebSocket {
@@ -86,7 +89,7 @@ describe('what sockets may do', () => {
     ]);
   });
 
-  it('W8: sockets that throw when they are closed keep no other one open', async () => {
+  it('W8: every socket is closed even if close() throws', async () => {
     const closed: string[] = [];
     const socket = (name: string) => ({
       binaryType: '',
@@ -106,7 +109,7 @@ describe('what sockets may do', () => {
     expect(closed).toEqual(['one', 'two', 'late']);
   });
 
-  it('W8: nothing is reported after a close amid a report', async () => {
+  it('W8: nothing is reported after a handler closes the transport', async () => {
     start(endpoint.listener, 'edge');
     const transport = endpoint.dialer();
     class Leaver extends Recorder {

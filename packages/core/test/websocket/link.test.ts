@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Link } from '../../src/transport/websocket/link.ts';
 
-it('W8: a link that closes does not wait for its data once the other end has gone', async () => {
+it('W8: a closing link stops flushing once the peer disconnects', async () => {
   const timers: (() => void)[] = [];
   const socket = Object.assign(new EventTarget(), {
     readyState: 1,
@@ -27,7 +27,7 @@ it('W8: a link that closes does not wait for its data once the other end has gon
   for (let count = 0; count < 2; count += 1) link.send(new Uint8Array(100_000), 'data');
   const closed = link.close(1000);
   socket.dispatchEvent(new Event('close'));
-  // The pause in which the link waited for its data. It sets no further timer.
+  // Fire the pending flush timer. The link must not need another.
   timers.at(-1)?.();
   await closed;
   expect(link.isUp).toBe(true);

@@ -24,7 +24,7 @@ describe('a WebSocket between members that share a secret', () => {
     return recorder;
   }
 
-  /** Dials as a stranger who answers each message with what `reply` gives; resolves to the close code. */
+  /** Connects as an attacker that answers each message with `reply`. Returns the close code. */
   async function intrude(reply: (data: Buffer, count: number) => unknown): Promise<number> {
     const socket = new WebSocket(endpoint.url);
     let count = 0;
@@ -37,7 +37,7 @@ describe('a WebSocket between members that share a secret', () => {
     return code;
   }
 
-  it('W6: is a link once both have proved it, and carries both lanes', async () => {
+  it('W6: becomes a link after mutual authentication and carries both lanes', async () => {
     const listener = start(endpoint.listener, 'edge');
     const transport = endpoint.dialer({ secret });
     const dialer = start(transport, 'ada');
@@ -52,7 +52,7 @@ describe('a WebSocket between members that share a secret', () => {
   it.each([
     ['no secret', undefined],
     ['another secret', createSecret()],
-  ])('W6: a member with %s gets no link, and both ends tell', async (_, other) => {
+  ])('W6: a member with %s gets no link, and both ends report a fault', async (_, other) => {
     const listener = start(endpoint.listener, 'edge');
     const transport = endpoint.dialer(other === undefined ? {} : { secret: other });
     const dialer = start(transport, 'eve');
@@ -92,7 +92,7 @@ describe('a WebSocket between members that share a secret', () => {
     await transport.close();
   });
 
-  it('W6: a proof counts on no other socket, and not for the end that made it', async () => {
+  it('W6: a proof cannot be replayed or reflected', async () => {
     const listener = start(endpoint.listener, 'edge');
     const sent: unknown[] = [];
     class Overheard extends WebSocket {
@@ -111,7 +111,7 @@ describe('a WebSocket between members that share a secret', () => {
     expect(listener.of('linkUp').length).toBe(1);
   });
 
-  it('W6: a stranger between two members that both listen gets no link to either', async () => {
+  it('W6: an attacker relaying between two listeners gets no link to either', async () => {
     const other = await ListeningEndpoint.open({ secret });
     const members = [start(endpoint.listener, 'edge'), start(other.listener, 'brink')];
     const sockets = [endpoint, other].map(({ url }) => new WebSocket(url));

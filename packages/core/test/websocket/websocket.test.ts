@@ -6,7 +6,7 @@ import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
 import { ListeningEndpoint } from './listening-endpoint.ts';
 
-/** Guards against hanging; a busy machine is slow at times. */
+/** A generous timeout for loaded machines. */
 const WITHIN = { timeout: 20_000 };
 
 describe('WebSocket links', () => {
@@ -36,7 +36,7 @@ describe('WebSocket links', () => {
     return node;
   }
 
-  /** Connects a socket that belongs to no node; gives the code and the reason with which it is closed. */
+  /** Connects a raw socket and returns its close code and reason. */
   async function intrude(first?: string | Uint8Array): Promise<[code: number, reason: string]> {
     const socket = new WebSocket(endpoint.url);
     await once(socket, 'open');
@@ -47,7 +47,7 @@ describe('WebSocket links', () => {
 
   const names = (node: DoyenNode) => node.members.map(({ id }) => id);
 
-  it('W8: members that only dial reach each other over the one that listens', async () => {
+  it('W8: dial-only members reach each other through the listener', async () => {
     const nodes = [await enter('edge', endpoint.listener)];
     for (const id of ['ada', 'bob']) nodes.push(await enter(id, endpoint.dialer()));
     await vi.waitUntil(() => nodes.every((node) => names(node).length === 3), { timeout: 10_000 });
@@ -63,7 +63,7 @@ describe('WebSocket links', () => {
     expect(await heard).toEqual(['ada', 7]);
   });
 
-  it('M14: with combine() no message is lost or doubled while sockets break', async () => {
+  it('M14: combine() neither loses nor duplicates messages when sockets break', async () => {
     const other = await ListeningEndpoint.open();
     ended.push(() => other.close());
     const ada = await enter('ada', combine(endpoint.dialer(), other.dialer()));
@@ -80,7 +80,7 @@ describe('WebSocket links', () => {
     expect(heard).toEqual([...Array(200).keys()]);
   });
 
-  it('W8: a link that is lost is dialled again, and the outage is one fault', async () => {
+  it('W8: a lost link reconnects and reports one fault', async () => {
     const listener = start(endpoint.listener, 'edge');
     const dialer = start(endpoint.dialer(), 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
@@ -91,7 +91,7 @@ describe('WebSocket links', () => {
     await listener.until('a link', () => listener.links.length === 1, 5000);
   });
 
-  it('W8: a node of another cluster gets no link, and says so', async () => {
+  it('W8: a node from another cluster is refused and reports a fault', async () => {
     const listener = start(endpoint.listener, 'edge');
     const dialer = start(endpoint.dialer(), 'ada', 'letters');
     await dialer.until('a fault', () => dialer.of('fault').length === 1, 5000);
@@ -118,7 +118,7 @@ describe('WebSocket links', () => {
     expect(listener.of('linkUp')).toEqual([]);
   });
 
-  it('W8: garbage after the greeting ends only the link that it came on', async () => {
+  it('W8: garbage after the greeting closes only that link', async () => {
     const listener = start(endpoint.listener, 'edge');
     const dialer = start(endpoint.dialer(), 'ada');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
@@ -131,7 +131,7 @@ describe('WebSocket links', () => {
     expect(dialer.links).toHaveLength(1);
   });
 
-  it('W8: at maxLinks the oldest socket that is no link yet makes way, and no link does', async () => {
+  it('W8: at maxLinks, pending sockets are evicted but established links are not', async () => {
     const listener = start(endpoint.listener, 'edge');
     const silent = Array.from({ length: 3 }, () => new WebSocket(endpoint.url));
     await Promise.all(silent.map((socket) => once(socket, 'open')));
@@ -153,7 +153,7 @@ describe('WebSocket links', () => {
     expect(recorder.of('linkUp')).toEqual([]);
   });
 
-  it('W8: sockets that come before the node starts wait for it, and after its end are closed', async () => {
+  it('W8: sockets wait for the node to start and are closed once it leaves', async () => {
     const dialer = start(endpoint.dialer(), 'ada');
     await vi.waitUntil(() => endpoint.sockets.length === 1);
     start(endpoint.listener, 'edge');
@@ -164,7 +164,7 @@ describe('WebSocket links', () => {
     expect(await intrude()).toEqual([1001, 'left']);
   });
 
-  it('W8: wrong options are refused by name', () => {
+  it('W8: errors name the invalid option', () => {
     expect(() => websocket({ url: 'https://example.org' })).toThrow(
       'url must be a ws: or wss: URL',
     );
