@@ -12,7 +12,7 @@ import {
   fenceContract,
 } from '../../src/testing/contracts/fence-contract.ts';
 
-/** A resource on which everything can be done wrong that a fence must do right. */
+/** A resource that can be configured to violate each fence guarantee. */
 class LaxResource implements FenceHarness {
   #texts: string[] = [];
   #mark: FencingToken | null = null;
@@ -110,7 +110,7 @@ describe('fenceContract', () => {
     expect(await failures(() => new LaxResource(mistake))).not.toEqual([]);
   });
 
-  it('asks for a way to restart what is durable', async () => {
+  it('requires a restart hook for a durable fence', async () => {
     const setup = () => Object.assign(new LaxResource(), { restart: undefined });
     expect((await failures(setup as () => FenceHarness)).length).toBeGreaterThan(0);
   });

@@ -19,7 +19,7 @@ import { DoyenError } from '../../src/index.ts';
 import { memoryStore } from '../../src/store/index.ts';
 import { token } from './token.ts';
 
-/** What a handler does, said in a way that both kinds of handlers can be made of. */
+/** Handler behavior shared by both kinds of guard. */
 type Act = (body: string, isGuarded: boolean) => Promise<string> | string;
 
 interface Site {
@@ -123,7 +123,7 @@ describe.each([
     expect(done).toEqual(['first']);
   });
 
-  it('X1: what changes something needs a token, what reads does not', async () => {
+  it('X1: writes require a token, and reads do not', async () => {
     const seen: boolean[] = [];
     const act: Act = (_body, isGuarded) => String(seen.push(isGuarded));
     const { url, fetch } = await open({ fence: memoryFence() }, act);
@@ -156,7 +156,7 @@ describe.each([
     expect([done, await fence.highestEpoch()]).toEqual([[], 0]);
   });
 
-  it('E11, X3: an epoch that no cluster can have reached is not believed', async () => {
+  it('E11, X3: an implausible epoch is rejected', async () => {
     const fence = memoryFence();
     const { url, fetch } = await open({ fence }, () => '');
     const client = httpFence({ url, fetch });
@@ -176,7 +176,7 @@ describe.each([
     expect(await fence.highestEpoch()).toBeGreaterThan(Date.now());
   });
 
-  it('X3: the token of a stranger has no effect, however high its epoch is', async () => {
+  it('X3: an unauthorized token has no effect, regardless of its epoch', async () => {
     const fence = memoryFence();
     const seen: string[] = [];
     const isLoggedIn = async (request: unknown) => userOf(request) === 'ada';
@@ -224,7 +224,7 @@ describe.each([
     }
   });
 
-  it('X3: judges a token again when the body has come', async () => {
+  it('X3: rechecks the token after reading the body', async () => {
     const done: string[] = [];
     const fence = memoryFence();
     const { url, fetch } = await open({ fence }, (body) => String(done.push(body)));
@@ -343,7 +343,7 @@ describe.each([
     expect(failures).toEqual([expect.objectContaining({ code: 'fenced', highestEpoch: 9 })]);
   });
 
-  it('refuses wrong options by name', async () => {
+  it('names the invalid option', async () => {
     const fence = memoryFence();
     await expect(open({ fence, maxBodyBytes: Number.NaN }, () => '')).rejects.toThrow(RangeError);
     const text = '7' as unknown as number;

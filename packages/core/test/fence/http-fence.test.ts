@@ -9,7 +9,7 @@ import { token } from './token.ts';
 
 const URL = 'http://resource.test/';
 
-describe('X3: httpFence before nodeGuard, in processes that are killed', () => {
+describe('X3: httpFence against nodeGuard, with killed processes', () => {
   let server: Awaited<ReturnType<typeof buildServer>>;
   beforeAll(async () => {
     server = await buildServer();
@@ -23,7 +23,7 @@ describe('X3: httpFence before nodeGuard, in processes that are killed', () => {
   });
 });
 
-describe('X3: httpFence before fetchGuard', () => {
+describe('X3: httpFence against fetchGuard', () => {
   fenceContract({
     suite: { describe, it },
     setup() {
@@ -40,7 +40,7 @@ describe('X3: httpFence before fetchGuard', () => {
 });
 
 describe('httpFence', () => {
-  it('gives the response, whatever its status, and sends what it was given', async () => {
+  it('forwards the request and returns the response regardless of status', async () => {
     const seen: Request[] = [];
     const fetch = async (request: Request) => {
       seen.push(request.clone());
@@ -81,7 +81,7 @@ describe('httpFence', () => {
     expect((await fence.admit(token(1), { method: 'PUT' })).status).toBe(412);
   });
 
-  it('says so when what answers is no fence', async () => {
+  it('rejects when the server is not a fence', async () => {
     for (const [status, highestEpoch] of [
       [200, null],
       [404, null],

@@ -16,7 +16,7 @@ describe('X3: memoryFence', () => {
     capabilities: { isDurable: false },
   });
 
-  it('X1: token and effect take no time between them', () => {
+  it('X1: the token check and the effect are atomic', () => {
     const fence = memoryFence();
     let isDone = false;
     void fence.admit(token(1), () => {
@@ -25,7 +25,7 @@ describe('X3: memoryFence', () => {
     expect(isDone).toBe(true);
   });
 
-  it('X2: opening waits for an effect of the older token that has begun, and lets no other begin', async () => {
+  it("X2: open() waits for an older token's running effect and blocks new ones", async () => {
     const fence = memoryFence();
     const { promise, resolve } = withResolvers<void>();
     const order: string[] = [];
@@ -42,7 +42,7 @@ describe('X3: memoryFence', () => {
     expect(order).toEqual(['effect of 1', 'opened for 2']);
   });
 
-  it('gives what the effect gives, and rejects with what it throws', async () => {
+  it("returns the effect's result and propagates its error", async () => {
     const fence = memoryFence();
     expect(await fence.admit(token(1), async () => 'value')).toBe('value');
     const failure = new Error('full');
@@ -50,7 +50,7 @@ describe('X3: memoryFence', () => {
     expect(await fence.admit(token(1), () => 'next')).toBe('next');
   });
 
-  it('X1: a token that its owner changes afterwards is the one that was shown', async () => {
+  it('X1: mutating a token after presenting it has no effect', async () => {
     const fence = memoryFence();
     const changing = { ...token(1) };
     const { promise, resolve } = withResolvers<void>();
@@ -80,7 +80,7 @@ describe('X3: memoryFence', () => {
     await fence.open(token(1, 'x', 'orders'));
   });
 
-  it('refuses wrong options by name', () => {
+  it('names the invalid option', () => {
     expect(() => memoryFence({ cluster: '' })).toThrow(/cluster must be 1 to 128 bytes/);
     expect(() => memoryFence({ cluster: 7 as unknown as string })).toThrow(TypeError);
   });
@@ -95,7 +95,7 @@ describe('minEpochOf', () => {
     expect(await minEpochOf()()).toBe(0);
   });
 
-  it('E11: fails when one of the fences cannot say', async () => {
+  it('E11: rejects when any fence cannot be read', async () => {
     const silent = { highestEpoch: () => Promise.reject(new Error('unreachable')) };
     await expect(minEpochOf(memoryFence(), silent)()).rejects.toThrow('unreachable');
   });

@@ -14,7 +14,7 @@ import { token } from './token.ts';
 const fence = memoryFence();
 const handler = () => new Response();
 
-describe('what fences are told', () => {
+describe('fence arguments', () => {
   test.each<[string, () => unknown, string]>([
     ['no options', () => memoryFence(null as never), 'options must be an object, got null'],
     ['no store', () => storeFence({} as never), 'store must be an object with read, write'],
@@ -83,11 +83,14 @@ describe('what fences are told', () => {
   test.each([
     ['in memory', () => memoryFence()],
     ['over a store', () => storeFence({ store: memoryStore() })],
-  ])('X1, X2: what is no effect is refused, and raises no mark %s', async (_kind, make) => {
-    const untouched = make();
-    await expect(untouched.admit(token(7), 'write' as never)).rejects.toThrow(
-      'effect must be a function, got "write"',
-    );
-    expect(await untouched.highestEpoch()).toBe(0);
-  });
+  ])(
+    'X1, X2: an invalid effect is rejected without raising the high-water mark %s',
+    async (_kind, make) => {
+      const untouched = make();
+      await expect(untouched.admit(token(7), 'write' as never)).rejects.toThrow(
+        'effect must be a function, got "write"',
+      );
+      expect(await untouched.highestEpoch()).toBe(0);
+    },
+  );
 });

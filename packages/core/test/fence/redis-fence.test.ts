@@ -61,7 +61,7 @@ describe.each([
     expect(await command('TTL', key)).toBe(-1);
   });
 
-  it('teaches a Redis the script that has forgotten it', async () => {
+  it('reloads the script when Redis no longer has it', async () => {
     const { client, command } = await server.connection();
     const fence = redisFence({ client, key: new RedisBench(server).key });
     await fence.open(token(1));
@@ -70,7 +70,7 @@ describe.each([
     expect(await fence.highestEpoch()).toBe(2);
   });
 
-  it('X1: what is no mark admits nobody, and is left as it is', async () => {
+  it('X1: a corrupt high-water mark admits nobody and is not overwritten', async () => {
     const { client, command } = await server.connection();
     for (const fields of [
       ['epoch', '1'],
@@ -109,7 +109,7 @@ describe.each([
 describe('redisFence', () => {
   const client: Connection['client'] = { sendCommand: async () => 'OK' };
 
-  it('M11: refuses effects that are none or too large, by name', async () => {
+  it('M11: rejects invalid or oversized effects', async () => {
     const fence = redisFence({ client, key: 'k' });
     const many = Array.from({ length: 1025 }, () => ['PING'] as const);
     await expect(fence.admit(token(1), many)).rejects.toThrow(/effect must be at most 1024/);
@@ -124,7 +124,7 @@ describe('redisFence', () => {
     expect(() => redisFence({ client, key: '' })).toThrow(/key must be/);
   });
 
-  it('says so when what answers is no script', async () => {
+  it('rejects a reply that did not come from the script', async () => {
     const fence = redisFence({ client, key: 'k' });
     await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fence-failed' });
   });

@@ -31,7 +31,7 @@ describe('X3: storeFence', () => {
     await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fenced', highestEpoch: 2 });
   });
 
-  it('X1: what is no mark admits nobody, and is left as it is', async () => {
+  it('X1: a corrupt high-water mark admits nobody and is not overwritten', async () => {
     for (const text of ['', '{', '7', '{"cluster":"c","epoch":"7","holder":"x"}']) {
       const store = memoryStore();
       const bytes = new TextEncoder().encode(`${text} `);

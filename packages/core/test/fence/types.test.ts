@@ -14,9 +14,9 @@ import {
 import type { DoyenNode, JoinOptions } from '../../src/index.ts';
 import { token } from './token.ts';
 
-// Checked by the compiler: nothing here runs but the empty shells of the tests.
+// These assertions are checked at compile time only.
 
-it('admit() gives what its kind of effect gives', () => {
+it('admit() infers its result type from the effect', () => {
   const use = async (database: IDBDatabase): Promise<void> => {
     const memory = memoryFence();
     expectTypeOf(await memory.admit(token(1), () => 7)).toEqualTypeOf<number>();

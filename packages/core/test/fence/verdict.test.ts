@@ -45,7 +45,7 @@ describe('judge', () => {
     expect(judge(null, token(MAX_EPOCH))).toBe('admitted');
   });
 
-  it('X1: what has no cluster or no holder is no token', () => {
+  it('X1: a token requires a cluster and a holder', () => {
     for (const name of ['', 'line\nbreak', '\ud800', 'x'.repeat(129), 7, null, undefined]) {
       for (const part of ['cluster', 'holder']) {
         expect(() => judge(null, { ...token(1), [part]: name })).toThrow(BAD_TOKEN);
@@ -69,7 +69,7 @@ describe('judge', () => {
 });
 
 describe('FencedError', () => {
-  it('X2: tells its verdict, the mark, and that nothing changed', () => {
+  it('X2: reports the verdict, the high-water mark and that nothing changed', () => {
     const error = new FencedError(token(3), { verdict: 'stale', highestEpoch: 9 });
     expect(error).toBeInstanceOf(DoyenError);
     expect(error).toMatchObject({
@@ -81,7 +81,7 @@ describe('FencedError', () => {
     expect(error.message).toMatch(/epoch 3 .* epoch 9; nothing changed/);
   });
 
-  it('X2: of another cluster it tells no epoch that could be taken for one of this', () => {
+  it("X2: does not expose another cluster's epoch", () => {
     expect(new FencedError(token(3), { verdict: 'foreign', highestEpoch: 9 }).highestEpoch).toBe(0);
   });
 });

@@ -13,7 +13,7 @@ import {
 } from '../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
-/** How often anybody has told of another leader since `at`. */
+/** Counts the leader changes reported since `at`. */
 function changesSince(sim: Simulation, at: number): number {
   return sim.ids.flatMap((id) => eventsOf(sim, id, 'change', at)).length;
 }
@@ -75,7 +75,7 @@ describe('stickiness', () => {
   it('Q4: voters that hear a leader refuse even a real candidacy', async () => {
     const sim = await led({ vote: { preVote: false } });
     const [before] = [sim.node('n2').voters.config];
-    // n3 is removed and does not hear of it: it stands, with the votes that it thinks it has.
+    // n3 misses its own removal and campaigns with a stale config.
     sim.net.partition([['n3'], ['n1', 'n2']]);
     expect(await settle(sim, sim.node('n1').voters.remove('n3'))).toBe('done');
     await sim.run(30_000);
@@ -161,7 +161,7 @@ describe('check-quorum', () => {
   });
 });
 
-describe('when a voter stands', () => {
+describe('campaign timing', () => {
   it('Q5: voters that start together use one epoch', async () => {
     for (let seed = 1; seed <= 10; seed += 1) {
       const sim = await led({ seed, vote: { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] } });
@@ -169,7 +169,7 @@ describe('when a voter stands', () => {
     }
   });
 
-  it('Q5: the first in rank stands first, one rank step before the next', async () => {
+  it('Q5: voters campaign in rank order, one rank step apart', async () => {
     for (let seed = 1; seed <= 10; seed += 1) {
       const sim = await led({ seed });
       sim.crash('n1');
@@ -178,7 +178,7 @@ describe('when a voter stands', () => {
     }
   });
 
-  it('Q5, Q6: a voter that has started again stands in its turn, though it has heard no leader', async () => {
+  it('Q5, Q6: a restarted voter campaigns in turn without having heard from a leader', async () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const sim = await led({ seed });
       const leader = leaderOf(sim) as string;
@@ -206,7 +206,7 @@ describe('when a voter stands', () => {
     },
   );
 
-  it('Q5: nobody stands within its own sticky window', async () => {
+  it('Q5: a voter never campaigns within its sticky window', async () => {
     const sim = await led();
     sim.crash('n1');
     const at = sim.now;
@@ -216,13 +216,13 @@ describe('when a voter stands', () => {
     expect(sim.now - at).toBeLessThan(3500 + 300 + 400 + 300);
   });
 
-  it('Q5: who fails stands again later and later, up to a bound', async () => {
+  it('Q5: failed campaigns back off up to a limit', async () => {
     const sim = await led();
     for (const id of ['n1', 'n2']) sim.crash(id);
     await sim.run(300_000);
     const sent = sim.stats('n3').messagesSent;
     await sim.run(60_000);
-    // Its trials go to nobody that is in the roster any more.
+    // No pre-vote recipients remain in the roster.
     expect(sim.stats('n3').messagesSent - sent).toBeLessThan(200);
     for (const id of ['n1', 'n2']) sim.restart(id);
     const at = sim.now;
@@ -244,7 +244,7 @@ describe('when a voter stands', () => {
     }
   });
 
-  it('Q4, Q5: a network that loses, doubles and reorders costs no leader its term', async () => {
+  it('Q4, Q5: a leader survives packet loss, duplication and reordering', async () => {
     for (let seed = 1; seed <= 3; seed += 1) {
       const sim = await led({ seed });
       sim.net.loss(0.1);

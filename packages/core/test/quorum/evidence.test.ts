@@ -12,7 +12,7 @@ import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];
 
-/** Three voters whose applications know so much; a test may change it. */
+/** Three voters with the given evidence, which tests may mutate. */
 function knowing<Evidence>(
   known: Record<string, Evidence>,
   vote: Partial<QuorumOptions<Evidence>> = {},
@@ -30,17 +30,17 @@ function violationsOf(sim: Simulation, id: string): string[] {
 }
 
 describe('evidence', () => {
-  it('Q3: nobody who is behind most is elected, whatever its rank', async () => {
+  it('Q3: a voter behind the majority is never elected, regardless of rank', async () => {
     expect(await nextLeader(knowing({ n1: 1, n2: 5, n3: 5 }))).toBe('n2');
     expect(await nextLeader(knowing({ n1: [2, 9], n2: [2, 9], n3: [3, 1] }))).toBe('n1');
     expect(await nextLeader(knowing({ n1: ['a', 1], n2: ['b', 0], n3: ['b', 1] }))).toBe('n2');
   });
 
-  it('Q3: of equals the first in rank is elected', async () => {
+  it('Q3: rank breaks ties', async () => {
     expect(await nextLeader(knowing({ n1: 'x', n2: 'x', n3: 'x' }))).toBe('n1');
   });
 
-  it('Q3: with a comparison of the application the order is its own', async () => {
+  it('Q3: a custom comparator defines the order', async () => {
     const compareEvidence = (a: { at: number }, b: { at: number }) => b.at - a.at;
     const known = { n1: { at: 3 }, n2: { at: 1 }, n3: { at: 1 } };
     expect(await nextLeader(knowing(known, { compareEvidence }))).toBe('n2');
@@ -95,7 +95,7 @@ describe('evidence', () => {
     },
   );
 
-  it('Q3: what cannot be compared with each other elects nobody', async () => {
+  it('Q3: incomparable evidence elects nobody', async () => {
     const sim = knowing({ n1: 'text', n2: 7, n3: ['list'] });
     await sim.run(30_000);
     expect(leaderOf(sim)).toBeNull();
@@ -147,7 +147,7 @@ describe('evidence', () => {
   });
 });
 
-describe('what a leader is told', () => {
+describe('evidence passed to the leader', () => {
   it('Q11: the newest evidence among those who elected it is there before any work runs', async () => {
     // n1 is elected by n2 or n3, or both; whatever it has is never behind them.
     const known: Record<string, number> = { n1: 4, n2: 3, n3: 2 };

@@ -11,8 +11,8 @@ import {
 } from '../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
 
-describe('founding', () => {
-  it('Q0: the lowest id founds once all are there, and whoever ranks first leads in epoch 1', async () => {
+describe('bootstrap', () => {
+  it('Q0: the lowest id bootstraps once all are present, and the top rank leads epoch 1', async () => {
     const sim = await led({ vote: { voters: ['b', 'a', 'c'] } });
     const { config } = sim.node('a').voters;
     expect(config?.voters.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
@@ -26,7 +26,7 @@ describe('founding', () => {
     expect(first).toBeDefined();
   });
 
-  it('Q0: while a founder is missing nobody votes, however long that is', async () => {
+  it('Q0: nobody votes while an initial voter is missing', async () => {
     const sim = voting({ nodes: ['n1', 'n2'] });
     await sim.run(60_000);
     for (const id of sim.ids) {
@@ -38,7 +38,7 @@ describe('founding', () => {
     expect(sim.node('n3').leadership.epoch).toBe(1);
   });
 
-  it('Q0: a founder that sees nobody is no group of one', async () => {
+  it('Q0: an isolated initial voter does not form its own group', async () => {
     const sim = voting();
     sim.net.partition([['n1'], ['n2'], ['n3']]);
     await sim.run(60_000);
@@ -47,12 +47,12 @@ describe('founding', () => {
     await nextLeader(sim);
   });
 
-  it('Q0: a single founder leads at once', async () => {
+  it('Q0: a single initial voter leads immediately', async () => {
     const sim = voting({ vote: { voters: ['n1'] } });
     await sim.runUntil(() => isLed(sim), { withinMs: 1000 });
   });
 
-  it('Q0: founders that were told different lists found nothing, and say so', async () => {
+  it('Q0: mismatched voter lists prevent bootstrap and are reported', async () => {
     const sim = voting({
       nodes: ['n1', 'n2', { id: 'n3', election: () => quorum({ voters: ['n1', 'n3'] }) }],
     });
@@ -63,7 +63,7 @@ describe('founding', () => {
     expect(violation).toMatchObject({ code: 'Q0', reason });
   });
 
-  it('Q0: nobody votes before every founder has stored the first config', async () => {
+  it('Q0: nobody votes until every initial voter has stored the first config', async () => {
     const sim = voting();
     await sim.runUntil(() => sim.node('n3').voters.role === 'founding');
     await sim.runUntil(() => sim.store('n3').writeCount === 1);
@@ -78,7 +78,7 @@ describe('founding', () => {
     await nextLeader(sim);
   });
 
-  it('Q0: the lowest id may end and come back at any write of the founding', async () => {
+  it('Q0: the lowest id can crash and restart at any write during bootstrap', async () => {
     for (const count of [1, 2, 3]) {
       const sim = voting();
       await sim.runUntil(() => sim.store('n1').writeCount === count, { withinMs: 3000 });
@@ -91,7 +91,7 @@ describe('founding', () => {
     }
   });
 
-  it('Q0: a founder whose storage is lost while they found leaves nobody to lead, and no second group', async () => {
+  it('Q0: storage loss during bootstrap yields no leader and no second group', async () => {
     const sim = voting();
     await sim.runUntil(() => sim.node('n1').voters.config !== null);
     sim.crash('n3');
@@ -103,7 +103,7 @@ describe('founding', () => {
     expect(votersOf(sim.node('n3'))).toBe('n1 n2 n3');
   });
 
-  it('Q0: a founder that has lost its storage founds nothing beside voters that live', async () => {
+  it('Q0: an initial voter that lost its storage does not bootstrap beside live voters', async () => {
     const sim = await led({ nodes: 3, vote: { voters: ['n1'] } });
     for (const id of ['n2', 'n3']) {
       expect(await settle(sim, sim.node('n1').voters.add(id))).toBe('done');
@@ -120,7 +120,7 @@ describe('founding', () => {
     await sim.runUntil(isTold, { withinMs: 1000 });
   });
 
-  it('Q0, E4: when all have lost their storage they found anew, above the epochs that others know', async () => {
+  it('Q0, E4: after total storage loss, voters bootstrap again above known epochs', async () => {
     const sim = await led({ nodes: ['n1', 'n2', 'n3', { id: 'n4', voter: false }] });
     sim.leave(await nextLeader(sim));
     const before = sim.node(await nextLeader(sim)).leadership.epoch;
@@ -129,7 +129,7 @@ describe('founding', () => {
     expect(sim.node('n4').leadership.epoch).toBeGreaterThan(before);
   });
 
-  it('Q0, E4: after all have restarted they are the voters that they were, and epochs go on', async () => {
+  it('Q0, E4: voters and epochs survive a full restart', async () => {
     const sim = await led();
     const before = sim.node('n1').voters.config;
     for (const id of sim.ids) sim.crash(id);
@@ -140,7 +140,7 @@ describe('founding', () => {
     expect(sim.node('n3').leadership.epoch).toBe(2);
   });
 
-  it('E11: a minEpoch lifts the first epoch; one that fails makes a voter that never stands', async () => {
+  it('E11: minEpoch raises the first epoch, and a voter never campaigns if it fails', async () => {
     const sim = voting({
       nodes: [
         { id: 'n1', minEpoch: () => Promise.reject(new Error('no')) },

@@ -47,8 +47,8 @@ describe('transfer', () => {
     expect(eventsOf(sim, 'n1', 'change').at(-1)).toMatchObject({ leader: 'n3' });
   });
 
-  it('Q10: the permit skips the trial and the stickiness of voters that hear the giver', async () => {
-    // All hear n1, which has beaten just now; nobody hears a silence.
+  it('Q10: a permit bypasses pre-vote and leader stickiness', async () => {
+    // Every voter has just received a heartbeat from n1.
     for (let seed = 1; seed <= 10; seed += 1) {
       const sim = await led({ seed, vote: { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] } });
       const from = leaderOf(sim) as string;
@@ -126,11 +126,11 @@ describe('transfer', () => {
     );
     expect(term.signal.reason).toMatchObject({ code: 'transferred' });
     expect(sim.node('n1').leadership).toMatchObject({ isSelf: true, epoch: 1 });
-    // Its work runs anew, in the same term.
+    // Its work restarts in the same term.
     expect((await termOf(sim, 'n1')).isValid(1000)).toBe(true);
   });
 
-  it('Q10: to nobody, to itself, or by who does not lead it is refused', async () => {
+  it('Q10: is rejected for an unknown target, for the leader itself, or on a follower', async () => {
     const sim = await led();
     const { leadership } = sim.node('n1');
     expect(await settle(sim, leadership.transfer('nobody'))).toBe('RangeError');
@@ -139,7 +139,7 @@ describe('transfer', () => {
     expect(leadership).toMatchObject({ isSelf: true, epoch: 1 });
   });
 
-  it('Q10: a second one waits for the first, whether that comes about or not', async () => {
+  it('Q10: a second transfer waits for the first to settle', async () => {
     const sim = await led();
     const { leadership } = sim.node('n1');
     const outcomes = [outcomeOf(leadership.transfer('n2')), outcomeOf(leadership.transfer('n3'))];
@@ -210,7 +210,7 @@ describe('resignation', () => {
     }
   });
 
-  it('Q10: who has resigned is elected again only once another has led, or 10 s have passed', async () => {
+  it('Q10: a resigned node is reelected only after another has led or 10 s have passed', async () => {
     const sim = await led();
     for (const id of ['n2', 'n3']) sim.node(id).leadership.setCandidacy(false);
     expect(await settle(sim, sim.node('n1').leadership.resign())).toBe('done');

@@ -35,7 +35,7 @@ const ROLES: readonly [string, () => PollingStation][] = [
   ],
 ];
 
-describe('hostile ballots', () => {
+describe('hostile voting messages', () => {
   it('Q8: the voter of these tests is elected by one other vote, and leads', () => {
     const station = new PollingStation();
     expect(votingOf(station.machine).role).toBe('voter');
@@ -45,7 +45,7 @@ describe('hostile ballots', () => {
     expect(station.violations()).toEqual([]);
   });
 
-  it.each(ROLES)('M11, Q8: %s throws at nothing that it is told', (_, make) => {
+  it.each(ROLES)('M11, Q8: %s never throws on any message', (_, make) => {
     fc.assert(
       fc.property(fc.array(ballots, { minLength: 1, maxLength: 6 }), (messages) => {
         const station = make();
@@ -125,7 +125,7 @@ describe('hostile ballots', () => {
     expect(station.replies('request-vote')).toEqual([]);
   });
 
-  it('Q10: a permit in a question binds nobody but the followers of who gave it', () => {
+  it("Q10: a permit in a RequestVote binds only its issuer's followers", () => {
     const station = new PollingStation();
     station.hear(beat(5), 'you');
     station.replies('ack');
@@ -155,7 +155,7 @@ describe('votes', () => {
     }
   });
 
-  it('Q3: one an epoch, to the first that asks; a repeated question is answered as before', () => {
+  it('Q3: one vote per epoch goes to the first requester, and repeats get the same answer', () => {
     const station = new PollingStation();
     station.hear(ask(5));
     station.hear(ask(5, { candidate: { ...SHE, instance: 'she-1' } }), 'she');
@@ -207,7 +207,7 @@ describe('votes', () => {
     expect(votingOf(station.machine).config).toEqual(config);
   });
 
-  it('Q4: a trial moves nobody: nothing is written, and the vote is free afterwards', () => {
+  it('Q4: a pre-vote writes nothing and does not commit the vote', () => {
     const station = new PollingStation();
     const { writeCount } = station;
     for (const epoch of [5, 6, 7]) station.hear(ask(epoch, { isPreVote: true }));
@@ -221,7 +221,7 @@ describe('votes', () => {
     expect(station.replies('vote')).toMatchObject([{ denial: null }]);
   });
 
-  it('Q8: answers count once a voter and storage, for this very question only', () => {
+  it('Q8: replies count once per voter and storage, and only for the current request', () => {
     const five = ['me', 'she', 'yan', 'you', 'zoe'];
     const voters = five.map((id) => ({ id, storageId: `s-${id}` }));
     const config = { ...CONFIG, voters };
@@ -245,7 +245,7 @@ describe('votes', () => {
     expect(station.replies('heartbeat').length).toBeGreaterThan(0);
   });
 
-  it('Q1, Q8: the own vote is stored before anybody is asked', () => {
+  it('Q1, Q8: a candidate stores its own vote before requesting others', () => {
     const station = new PollingStation({}, { preVote: false });
     const { writeCount } = station;
     const { epoch } = station.until('request-vote');
@@ -288,7 +288,7 @@ describe('higher epochs', () => {
     expect(leads(station.machine, station.now)).toBe(false);
   });
 
-  it('Q8: a beat of a higher epoch ends a candidacy too', () => {
+  it('Q8: a higher-epoch heartbeat also ends a campaign', () => {
     const station = new PollingStation({}, { preVote: false });
     expect(station.until('request-vote').epoch).toBe(5);
     station.hear(beat(6));
@@ -298,7 +298,7 @@ describe('higher epochs', () => {
     expect(leads(station.machine, station.now)).toBe(false);
   });
 
-  it('Q4, Q8: a question of a higher epoch does not, while the leader is followed', () => {
+  it('Q4, Q8: a higher-epoch RequestVote does not depose a leader with followers', () => {
     const station = leader();
     station.hear(ask(9, { config: { ...CONFIG, epoch: 5 } }));
     expect(station.replies('vote')).toMatchObject([{ denial: 'sticky', reached: 5 }]);
@@ -312,7 +312,7 @@ describe('higher epochs', () => {
   });
 
   it.each([{ epoch: MAX_EPOCH }, { config: { ...CONFIG, epoch: MAX_EPOCH } }])(
-    'E11, Q1: a record of an epoch that is out of reach is not used, and told',
+    'E11, Q1: a record with an implausible epoch is ignored and reported',
     (stored) => {
       const station = new PollingStation(stored);
       expect(station.events).toContainEqual(expect.objectContaining({ code: 'storage-corrupt' }));

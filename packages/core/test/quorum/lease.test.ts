@@ -15,8 +15,8 @@ import {
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 describe('lease', () => {
-  it('Q6: it counts from when the beat was sent that a majority has acknowledged', async () => {
-    // There and back takes 200 ms, and the next beat follows after 500.
+  it('Q6: starts when the heartbeat acknowledged by a majority was sent', async () => {
+    // The round trip takes 200 ms, and heartbeats are 500 ms apart.
     const sim = await led({ latencyMs: [100, 100] });
     const term = await termOf(sim, 'n1');
     const until = sim.now + 5000;
@@ -27,8 +27,8 @@ describe('lease', () => {
     });
   });
 
-  it('Q6: it is renewed also when many beats are on their way at a time', async () => {
-    // There and back takes a hundred beats.
+  it('Q6: is renewed with many heartbeats in flight', async () => {
+    // A round trip spans 100 heartbeats.
     const sim = await led({ latencyMs: [100, 100], vote: { heartbeatMs: 2 } });
     expect(leaderOf(sim)).toBe('n1');
   });
@@ -78,7 +78,7 @@ describe('lease', () => {
   });
 
   it.each([5000, 20_000])(
-    'Q6: after a pause of %d ms the term is over before anything else is told',
+    'Q6: after a pause of %d ms, the term ends before any other event',
     async (ms) => {
       const sim = await led();
       const term = await termOf(sim, 'n1');
@@ -99,7 +99,7 @@ describe('lease', () => {
     },
   );
 
-  it('E8, Q6: after a stall the term is valid once a majority has acknowledged it anew', async () => {
+  it('E8, Q6: after a stall, the term is valid once a majority acknowledges it again', async () => {
     for (let offsetMs = 0; offsetMs < 1_000; offsetMs += 50) {
       const sim = await led();
       const term = await termOf(sim, 'n1');
@@ -187,7 +187,7 @@ describe('two leases', () => {
     }
   });
 
-  it('Q6: a voter that starts again is silent for a sticky window, and stands no sooner', async () => {
+  it('Q6: a restarted voter stays silent and does not campaign for one sticky window', async () => {
     const sim = await led();
     for (const id of sim.ids) sim.crash(id);
     await sim.run(60_000);
@@ -240,7 +240,7 @@ describe('two leases', () => {
   });
 });
 
-describe('certainty', () => {
+describe('confirmation', () => {
   it('Q7: a confirmation is a fresh round to a majority of the voters', async () => {
     const sim = await led({ latencyMs: [50, 50] });
     const term = await termOf(sim, 'n1');
@@ -250,7 +250,7 @@ describe('certainty', () => {
     expect(sim.now - at).toBeLessThan(250);
   });
 
-  it('Q7: however many ask at once, it takes two rounds, and all are told', async () => {
+  it('Q7: any number of concurrent confirmations resolve in two rounds', async () => {
     const sim = await led({ latencyMs: [50, 50] });
     const term = await termOf(sim, 'n1');
     const { messagesSent } = sim.stats('n1');

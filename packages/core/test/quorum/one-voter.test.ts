@@ -14,8 +14,8 @@ function leader(): PollingStation {
 
 const leads = ({ machine, now }: PollingStation) => machine.validUntil(now) > 0;
 
-describe('one voter that stands', () => {
-  it('Q4: whoever is asked by others all the time stands when its time has come', () => {
+describe('a campaigning voter', () => {
+  it('Q4: incoming vote requests do not postpone its campaign', () => {
     const station = new PollingStation();
     for (let count = 0; count < 8; count += 1) {
       station.hear(ask(5 + count, { isPreVote: true }));
@@ -24,7 +24,7 @@ describe('one voter that stands', () => {
     expect(station.replies('request-vote')).not.toEqual([]);
   });
 
-  it('Q5: it asks less and less often, until a leader is heard', () => {
+  it('Q5: it backs off until it hears from a leader', () => {
     const station = new PollingStation();
     const asked = (ms: number) => {
       station.said.length = 0;
@@ -53,7 +53,7 @@ describe('one voter that stands', () => {
     expect(station.now - heardAt).toBeLessThanOrEqual(3300);
   });
 
-  it('Q5: a beat during its candidacy ends that, and it follows', () => {
+  it('Q5: a heartbeat ends its campaign and makes it a follower', () => {
     const station = new PollingStation();
     const { epoch } = station.until('request-vote');
     station.hear(beat(4));
@@ -91,7 +91,7 @@ describe('one voter that leads', () => {
     expect(leads(station)).toBe(true);
   });
 
-  it('Q6: a lease ends when the last acknowledged beat was sent long enough ago', () => {
+  it('Q6: its lease expires relative to when the last acknowledged heartbeat was sent', () => {
     const station = leader();
     const { now } = station;
     station.run(2399);
@@ -133,7 +133,7 @@ describe('one voter that leads', () => {
     expect(refusals).toEqual([null]);
   });
 
-  it('Q10: whoever has given a permit does not lead, whatever is acknowledged afterwards', () => {
+  it('Q10: it stops leading after issuing a permit, despite later acknowledgments', () => {
     const station = leader();
     station.machine.input(station.now, ({ election }) => {
       expect(election.transfer('you')).toBe(true);
@@ -186,14 +186,14 @@ describe('candidates', () => {
   });
 });
 
-/** A voter that has asked for real votes, and the epoch. */
+/** Returns a voter that has sent RequestVote, and its epoch. */
 function standing(): [PollingStation, number] {
   const station = new PollingStation();
   station.hear({ ...vote(station.until('request-vote').epoch), isPreVote: true });
   return [station, station.until('request-vote').epoch];
 }
 
-/** Grants the vote, and acknowledges the first beat if one comes. */
+/** Grants the vote and acknowledges the first heartbeat, if any. */
 function elect(station: PollingStation, epoch: number): void {
   station.hear(vote(epoch));
   for (const beat of station.replies('heartbeat')) station.hear(ack(beat));

@@ -4,7 +4,7 @@ import { highestId } from '../../src/machine/election/strategy.ts';
 
 const voters = ['a', 'b', 'c'];
 const NAME = '1 to 128 bytes of UTF-8 without control characters';
-/** As an application without types may call it. */
+/** Calls quorum() as untyped code would. */
 const given = (options: unknown) => () => quorum(options as never);
 
 describe('options of quorum()', () => {
@@ -84,7 +84,7 @@ describe('options of quorum()', () => {
     expect(given(options)).toThrow(`quorum(): ${message}`);
   });
 
-  it('Q6: the beats follow the sticky window', () => {
+  it('Q6: the heartbeat interval derives from the sticky window', () => {
     expect(given({ voters, stickyMs: 100 })).not.toThrow();
     expect(given({ voters, removeAfterMs: null, backoffFactor: 1.25 })).not.toThrow();
   });

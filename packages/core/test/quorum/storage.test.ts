@@ -44,7 +44,7 @@ describe('the record of a voter', () => {
     sim.store('n3').fail('write');
     sim.crash('n1');
     await sim.run(30_000);
-    // n3 would have voted for n2, which stands as the next in rank.
+    // n3 would have voted for n2, which campaigns as the next in rank.
     expect(leaderOf(sim)).toBeNull();
     expect(sim.node('n3').voters.role).toBe('observer');
     expect(eventsOf(sim, 'n3', 'fault')).toMatchObject([{ code: 'storage-failed' }]);
@@ -149,7 +149,7 @@ describe('lost storage', () => {
   });
 
   it('Q2: a voter that has lost its storage is no second vote', async () => {
-    // n2 votes for n1, loses its storage, and n3 stands in the same epoch.
+    // n2 votes for n1 and loses its storage, then n3 campaigns in the same epoch.
     const sim = await led();
     sim.net.partition([['n1'], ['n2', 'n3']]);
     sim.restart('n2', { amnesia: true });
@@ -180,7 +180,7 @@ describe('lost storage', () => {
     expect(sim.node(next).leadership.epoch).toBe(2);
   });
 
-  it('Q2: whoever has no store observes: it follows, never leads, and has a role to say so', async () => {
+  it('Q2: a node without a store is an observer that follows and never leads', async () => {
     const sim = await led({ nodes: ['n1', 'n2', 'n3', { id: 'n0', voter: false }] });
     expect(sim.node('n0').voters).toMatchObject({ role: 'observer', config: { version: 1 } });
     for (const id of ['n1', 'n2']) sim.crash(id);

@@ -17,7 +17,7 @@ import { type Simulation, simulate } from '../../src/testing/simulator/simulate.
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** All that run have these voters in their config. */
+/** Waits until every running node has these voters in its config. */
 async function untilVoters(sim: Simulation, voters: string, withinMs = 40_000): Promise<void> {
   const isTold = () => sim.running.every((id) => votersOf(sim.node(id)) === voters);
   await sim.runUntil(isTold, { withinMs });
@@ -60,7 +60,7 @@ describe('changing the voters', () => {
     expect(eventsOf(sim, 'n1', 'change')).toHaveLength(1);
   });
 
-  it('Q9: what is asked for at once is done one by one', async () => {
+  it('Q9: concurrent changes are applied one at a time', async () => {
     const sim = await led({ nodes: FIVE });
     const { voters } = sim.node('n1');
     const outcomes = [voters.add('n4'), voters.add('n5'), voters.remove('n2')].map(outcomeOf);
@@ -72,14 +72,14 @@ describe('changing the voters', () => {
     expect(told).toContain('n1 n2 n3 n4 n5 1.3');
   });
 
-  it('Q9: what is so already is done, and no other config is written', async () => {
+  it('Q9: a no-op change succeeds without writing a config', async () => {
     const sim = await led();
     expect(await settle(sim, sim.node('n1').voters.add('n2'))).toBe('done');
     expect(await settle(sim, sim.node('n1').voters.remove('stranger'))).toBe('done');
     expect(sim.node('n1').voters.config?.version).toBe(1);
   });
 
-  it('Q9: the winner writes the config anew under its epoch before it leads', async () => {
+  it('Q9: the winner rewrites the config in its epoch before leading', async () => {
     const sim = await led({ nodes: 4 });
     await settle(sim, sim.node('n1').voters.add('n4'));
     sim.crash('n1');
@@ -240,7 +240,7 @@ describe('refusals', () => {
     expect(sim.now - at).toBeLessThanOrEqual(10_001);
   });
 
-  it('Q9: not-following: who cannot keep up would cost a majority, and stays an observer', async () => {
+  it('Q9: not-following: a lagging member stays an observer to protect the majority', async () => {
     const sim = await led({ nodes: 4 });
     const outcome = outcomeOf(sim.node('n1').voters.add('n4'));
     await sim.run(150);
@@ -320,7 +320,7 @@ describe('refusals', () => {
   });
 });
 
-describe('removal without asking', () => {
+describe('automatic removal', () => {
   it('Q12: a voter that is gone is removed, down to three', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     sim.crash('n5');
@@ -366,7 +366,7 @@ describe('removal without asking', () => {
     expect(sim.node('n5').voters.role).toBe('voter');
   });
 
-  it('Q12: without removeAfterMs nobody is removed, and minVoters moves the minEpoch', async () => {
+  it('Q12: removal requires removeAfterMs, and minVoters sets the lower bound', async () => {
     const never = await led({ vote: { voters: FIVE, removeAfterMs: null } });
     const lower = await led({ vote: { minVoters: 2 } });
     never.crash('n5');

@@ -1,5 +1,4 @@
-// A member, store or fence that names an epoch that no cluster can have reached must not end the leadership
-// of this one.
+// An implausible epoch from a member, store or fence must not leave the cluster leaderless.
 import { describe, expect, it } from 'vitest';
 import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
 import { quorum } from '../../src/mesh/quorum.ts';
@@ -15,7 +14,7 @@ const ELECTIONS: [string, SimulateOptions['election']][] = [
 ];
 /** The highest epoch that can be written, some below it, and one that is absurd only today. */
 const ABSURD = [2 ** 53 - 2 ** 32, 2 ** 53 - 2 ** 32 - 1, 2 ** 53 - 2 ** 33, 2 ** 52, 2 ** 51];
-/** The highest that is believed when simulations begin: the microseconds since 1970. */
+/** The highest plausible epoch when a simulation starts: microseconds since 1970. */
 const MAX_BELIEVED = 1_800_000_000_000_000;
 /** A year in which any epoch that can be written is believed. */
 const FAR_FUTURE_MS = 1000 * 365 * 86_400_000;
@@ -30,7 +29,7 @@ function storesOf(ids: readonly string[]): Record<string, Store> {
   return Object.fromEntries(ids.map((id) => [id, memoryStore()]));
 }
 
-/** One of `ids` leads, and all of them follow it at one epoch; gives who. */
+/** Waits until all of `ids` agree on an epoch and a leader among them. Returns the leader. */
 async function led(sim: Simulation, ids = IDS): Promise<string> {
   const leaderOf = () => ids.find((id) => sim.node(id).leadership.isSelf);
   await sim.runUntil(() => {
@@ -125,7 +124,7 @@ describe.each(ELECTIONS)('under %s', (_, election) => {
     expect(Math.max(...IDS.map((id) => sim.node(id).leadership.epoch))).toBeLessThan(100);
   });
 
-  it('E11: a minEpoch that is out of reach is left out, and told', async () => {
+  it('E11: an implausible minEpoch is ignored and reported', async () => {
     const minEpoch = async () => 2 ** 53 - 2 ** 32;
     const sim = simulate({ seed: 1, minEpoch, ...(election && { election }) });
     await led(sim);
@@ -133,7 +132,7 @@ describe.each(ELECTIONS)('under %s', (_, election) => {
   });
 });
 
-it('E4, E11: a stored epoch that is out of reach is left out, and replaced', async () => {
+it('E4, E11: an implausible stored epoch is ignored and replaced', async () => {
   const stores = storesOf(IDS);
   const bytes = new TextEncoder().encode(String(2 ** 53 - 2 ** 32));
   for (const id of IDS) await stores[id]?.write(`sim\n${id}`, bytes, null);

@@ -164,7 +164,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(next()).toBe(2);
   });
 
-  it('L2: a leader that stood still for a moment goes on with its calls, in order', async () => {
+  it('L2: a leader resumes its calls in order after a brief stall', async () => {
     const { sim, db, log } = bench();
     await sim.run(5000);
     const before = watch(db('n3').write('a'));
@@ -181,7 +181,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(log).toEqual(['open n1', 'n1 a', 'n1 b', 'n1 c', 'n1 d']);
   });
 
-  it('L4: a call ends in time, by its signal, and with its node; the method is told', async () => {
+  it('L4: a timeout, abort or leave ends a call and notifies the method', async () => {
     const { sim, db, log } = bench();
     await sim.run(5000);
     const controller = new AbortController();
@@ -255,7 +255,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(answer()).toBe('n1');
   });
 
-  it('L5: calls of a leader that a fence refuses go the way of those of a lost one', async () => {
+  it('L5: calls to a fenced leader are treated like calls to a lost one', async () => {
     const refusal = Object.assign(new Error('stale'), { code: 'fenced', highestEpoch: 5 });
     const { sim, db } = simulateService(
       engine,

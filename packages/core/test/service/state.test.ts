@@ -72,7 +72,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     expect(values()).toEqual(['a', 'a']);
   });
 
-  it('L9: only a term that still runs sets; what cannot be sent changes nothing', async () => {
+  it('L9: set() requires an active term and a serializable value', async () => {
     const { sim, feed, set, values, terms } = bench();
     await sim.run(5000);
     set('n1', 'a');

@@ -10,7 +10,7 @@ import {
 } from './simulated-service.ts';
 
 describe.each(ENGINES)('streams over the %s engine', (engine) => {
-  /** Generators that note how far they have come. */
+  /** Generators that record their progress. */
   function bench(retry: readonly 'count'[] = []) {
     const log: string[] = [];
     const open = ({ id, sim }: FactoryContext) => ({
@@ -105,7 +105,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect([taken.length, end()]).toEqual([7, 'pending']);
   });
 
-  it('L7: a stream ends with its leader, or begins anew at the next one', async () => {
+  it('L7: a stream ends with its leader or restarts on the next one', async () => {
     for (const act of ['crash', 'transfer', 'pause'] as const) {
       for (const retry of [[], ['count']] as const) {
         const { sim, db } = bench(retry as never);

@@ -6,13 +6,13 @@ import { type Lie, ModelDisk } from './model-disk.ts';
 
 const OLD = new Uint8Array(100).fill(1);
 const NEXT = new Uint8Array(200).fill(2);
-/** What a crash before this one has left. */
+/** A temporary file left by an earlier crash. */
 const LEFT: [string, Uint8Array] = ['record.0123456789abcdef.tmp', new Uint8Array(50).fill(3)];
 
 const starts: (Uint8Array | null)[] = [null, OLD];
 
 describe('fileStore(), when its process dies', () => {
-  it('Q1: at any moment of a write: the old record is there or the new one, and nothing that disturbs', async () => {
+  it('Q1: a crash at any step of a write leaves the old record or the new one', async () => {
     for (const previous of starts) {
       const found = new Set<number | undefined>();
       for await (const { disk, isDone } of deaths(previous)) {
@@ -28,15 +28,15 @@ describe('fileStore(), when its process dies', () => {
     }
   });
 
-  it('Q1: at any moment of a write, and the power with it: the same', async () => {
+  it('Q1: a power failure at any step of a write leaves the old record or the new one', async () => {
     expect(await problems(null)).toEqual([]);
   });
 
-  it('Q1: on a disk that only says that it has synced a file, a torn record is found', async () => {
+  it('Q1: detects a torn record when the disk fakes a file sync', async () => {
     expect(await problems('file')).toContain('torn');
   });
 
-  it('Q1: on a disk that only says that it has synced a folder, a record is found lost', async () => {
+  it('Q1: detects a lost record when the disk fakes a directory sync', async () => {
     expect(await problems('folder')).toEqual(expect.arrayContaining(['lost', 'taken back']));
   });
 });
@@ -82,7 +82,7 @@ async function* deaths(previous: Uint8Array | null, lie: Lie = null): AsyncGener
   }
 }
 
-/** Writes, and dies after `life` acts on the disk; gives whether the write had resolved by then. */
+/** Crashes a write after `life` disk operations. Returns whether it had resolved. */
 function writeUntilDeath(
   disk: ModelDisk,
   previous: Uint8Array | null,

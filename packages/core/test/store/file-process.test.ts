@@ -65,7 +65,7 @@ describe.runIf(process.platform === 'linux')('fileStore(), in real processes', (
     expect([...new Set(found)]).toEqual([OLD.join(), NEXT.join()]);
   });
 
-  it('Q1: one that slept through the write of another does not overwrite it when it wakes', async () => {
+  it('Q1: a paused writer does not overwrite a newer record when it resumes', async () => {
     const store = fileStore(join(folder, 'record'));
     for (let act = 0; ; act += 1) {
       const previous = await store.read('k');
@@ -83,7 +83,7 @@ describe.runIf(process.platform === 'linux')('fileStore(), in real processes', (
     expect(await readdir(folder)).toEqual(['record']);
   });
 
-  it('Q1: three that count in one record lose nothing and count nothing twice', async () => {
+  it('Q1: three processes increment a counter with no lost or duplicate updates', async () => {
     const wins = 30;
     await writeFile(join(folder, 'record'), new Uint8Array(4));
     const said = [1, 2, 3].map(() => start({ wins }).said);
@@ -95,7 +95,7 @@ describe.runIf(process.platform === 'linux')('fileStore(), in real processes', (
   });
 });
 
-/** Resolves with `false` once the process stands still, for which there is no event; `true`: it is gone. */
+/** Polls until the process is stopped (`false`) or has exited (`true`). */
 async function stopped({ pid }: ChildProcess): Promise<boolean> {
   for (;;) {
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');

@@ -5,7 +5,7 @@ import { isSameRecord } from '../../src/store/record.ts';
 import { type Gate, ModelDisk } from './model-disk.ts';
 
 describe('fileStore(), when several processes write', () => {
-  it('Q1: two of them, in every order of their acts, replace only what they have compared', async () => {
+  it('Q1: compare-and-swap holds for every interleaving of two writers', async () => {
     let orders = 0;
     for (const start of [null, Uint8Array.of(9)]) {
       orders += await everyOrder(async (choose) => {
@@ -16,14 +16,14 @@ describe('fileStore(), when several processes write', () => {
     expect(orders).toBeGreaterThan(1000);
   });
 
-  it('Q1: likewise when one of them stops for ever at any of its acts', async () => {
+  it('Q1: compare-and-swap holds when a writer halts at any step', async () => {
     await everyOrder(async (choose) => {
       const race = new Race({ start: null, writers: 2, attempts: 1, mortals: 1 });
       expect(await race.run(choose)).toEqual([]);
     });
   });
 
-  it('Q1: four of them that try again when they are disturbed, in random orders', async () => {
+  it('Q1: compare-and-swap holds for random interleavings of four retrying writers', async () => {
     const seeds = fc.array(fc.nat(), { minLength: 50, maxLength: 300 });
     await fc.assert(
       fc.asyncProperty(seeds, async (seed) => {
@@ -49,7 +49,7 @@ describe('fileStore(), when several processes write', () => {
 /** Picks one of `count` things to do next. */
 type Choose = (count: number) => number;
 
-/** Runs `body` with every series of choices that it can be given; gives how many there are. */
+/** Runs `body` with every possible sequence of choices and returns their count. */
 async function everyOrder(body: (choose: Choose) => Promise<void>): Promise<number> {
   const path: { choice: number; count: number }[] = [];
   for (let orders = 1; ; orders += 1) {
@@ -94,7 +94,7 @@ class Race {
     this.#disk = new ModelDisk(options.start ? [['record', options.start]] : []);
   }
 
-  /** Lets the writers act in the order that `choose` says; gives what was wrong. */
+  /** Runs the writers in the order picked by `choose` and returns any violations. */
   async run(choose: Choose): Promise<string[]> {
     const { writers, mortals = 0 } = this.#options;
     for (let writer = 0; writer < writers; writer += 1) void this.#write(writer);

@@ -33,7 +33,7 @@ describe('fileStore()', () => {
     expect(await store.read('b')).toEqual(Uint8Array.of(1));
   });
 
-  it('Q1: what crashes left beside the record is not read, and goes with the next write', async () => {
+  it('Q1: crash leftovers are ignored and removed by the next write', async () => {
     const store = fileStore(join(folder, 'record'));
     await writeFile(join(folder, 'record.0123456789abcdef.tmp'), 'torn');
     expect(await store.read('k')).toBeNull();
@@ -91,7 +91,7 @@ describe('fileStore()', () => {
     expect(await readdir(folder)).toEqual(['record']);
   });
 
-  it('Q1: two ways to the folder lead to one record', async () => {
+  it('Q1: two paths to the same directory share one record', async () => {
     await mkdir(join(folder, 'real'));
     await symlink(join(folder, 'real'), join(folder, 'link'));
     await fileStore(join(folder, 'real', 'record')).write('k', Uint8Array.of(1), null);
@@ -118,7 +118,7 @@ describe('fileStore()', () => {
     expect(() => fileStore(undefined as unknown as string)).toThrow(TypeError);
   });
 
-  it('Q1: where there are no files, the first use says so', async () => {
+  it('Q1: fails on first use without a file system', async () => {
     const { process } = globalThis;
     const platforms = [undefined, {}, { getBuiltinModule: () => undefined }];
     for (const shim of platforms) {

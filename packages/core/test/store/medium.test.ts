@@ -4,13 +4,13 @@ import { type Medium, storeOn } from '../../src/store/medium.ts';
 
 const BYTE = Uint8Array.of(1);
 
-/** A medium that does as it is told. */
+/** A stub medium with the given overrides. */
 function medium(acts: Partial<Medium>): Medium {
   return { read: async () => null, replace: async () => true, ...acts };
 }
 
-describe('a store, whatever it is on', () => {
-  it('Q1: what is there and is no record is said to be corrupt, and is not touched', async () => {
+describe('a store on any medium', () => {
+  it('Q1: an invalid record is reported as corrupt and preserved', async () => {
     for (const found of [new Uint8Array(0), new Uint8Array(64 * 1024 + 1), 'text', 5, {}]) {
       const replaced: string[] = [];
       const store = storeOn({
@@ -22,7 +22,7 @@ describe('a store, whatever it is on', () => {
     }
   });
 
-  it('Q1: a failure is told with its code and its cause', async () => {
+  it('Q1: a failure carries its code and cause', async () => {
     const cause = new Error('the disk is on fire');
     const fail = () => Promise.reject(cause);
     const store = storeOn({ read: fail, replace: fail });
@@ -53,7 +53,7 @@ describe('a store, whatever it is on', () => {
     expect([first.status, second.status]).toEqual(['rejected', 'fulfilled']);
   });
 
-  it('Q1: one thing is done at a time', async () => {
+  it('Q1: operations are serialized', async () => {
     let running = 0;
     const enter = async <T>(result: T): Promise<T> => {
       running += 1;

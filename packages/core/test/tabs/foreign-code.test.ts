@@ -4,7 +4,7 @@ import { Channels } from '../../src/node/channel.ts';
 import { createTabsNode } from '../../src/tabs/join.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 
-/** Two tabs of one cluster, which have met, and what they have told since. */
+/** Opens two connected tabs and records their subsequent events. */
 async function openTwo() {
   const harness = new BrowserHarness();
   const events: string[] = [];
@@ -39,7 +39,7 @@ it('B1: what foreign code puts on the channels throws nothing and changes nothin
   expect(events).toEqual([]);
 });
 
-it('B8: a tab of another version is no member, and each tab tells of it once', async () => {
+it('B8: a tab of another version is not a member, and each tab reports it once', async () => {
   const { harness, one, two, events } = await openTwo();
   const lobby = harness.page('other').openChannel('doyen/c/all');
   const answers: unknown[] = [];
@@ -52,7 +52,7 @@ it('B8: a tab of another version is no member, and each tab tells of it once', a
   expect(answers).toHaveLength(4);
 });
 
-it('B1: a part of Doyen that fails on a message keeps no event from anybody', async () => {
+it('B1: an internal message handler that throws does not suppress events', async () => {
   const { harness, two, events } = await openTwo();
   const deliver = vi.spyOn(Channels.prototype, 'deliver').mockImplementation(() => {
     throw new Error('broken');

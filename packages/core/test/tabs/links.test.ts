@@ -90,7 +90,7 @@ describe('links between tabs', () => {
     expect(faults(one)).toEqual([]);
   });
 
-  it('B1, E9: who holds a lock and does not answer is waited for, but not for long', async () => {
+  it('B1, E9: discovery waits only briefly for an unresponsive lock holder', async () => {
     const frozen = browser.tab();
     const name = `doyen/c${cluster}/alive/i-frozen/1`;
     void frozen.request(name, () => new Promise(() => undefined));
@@ -132,7 +132,7 @@ describe('links between tabs', () => {
     expect(one.recorder.of('linkDown')[0]?.why).toBe('closed');
   });
 
-  it('B1: a tab that is robbed of its lock comes back under another one, with new links', async () => {
+  it('B1: a tab whose lock is stolen returns with a new lock and new links', async () => {
     const [one, two] = [start('a'), start('b')];
     await linked(one, two);
     const [oldKey] = one.recorder.links;
@@ -262,7 +262,7 @@ describe('links between tabs', () => {
     expect(one.transport.send(key, Uint8Array.of(1), 'data')).toBe('sent');
   });
 
-  it('M11: at maxLinks no more links are made, which is said once; who leaves makes room', async () => {
+  it('M11: reaching maxLinks is reported once, and a departure frees a slot', async () => {
     const one = start('a', { maxLinks: 1 });
     const two = start('b');
     await linked(one, two);
@@ -281,7 +281,7 @@ describe('links between tabs', () => {
     expect(one.recorder.links).toHaveLength(1);
   });
 
-  it('without locks, a link that is silent for a minute ends, and is made anew if the other lives', async () => {
+  it('without locks, a link closes after a silent minute and reopens if the peer is alive', async () => {
     const [one, two] = [start('a', { locks: null }), start('b', { locks: null })];
     await linked(one, two);
     const [key] = one.recorder.links;

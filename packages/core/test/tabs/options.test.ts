@@ -18,7 +18,7 @@ function problemOf(options: unknown): string {
   }
 }
 
-it('wrong options are refused by name', () => {
+it('errors name the invalid option', () => {
   expect(problemOf(undefined)).toBe('none');
   expect(problemOf({ name: 'my-app.v2', maxLinks: 3, worker: false, locks: null })).toBe('none');
   expect(problemOf(null)).toBe('TypeError: tabs(): options must be an object, got null');
@@ -114,7 +114,7 @@ it('B4: a new tab key waits for a busy browser to grant its lock', async () => {
   }
 });
 
-it('B4: where nothing can be kept, a browser key is refused with a code', async () => {
+it('B4: a browser key fails with an error code when storage is unavailable', async () => {
   await expect(browserKey()).rejects.toMatchObject({ name: 'DoyenError', code: 'unsupported' });
   const open = () => {
     throw new DOMException('denied', 'SecurityError');

@@ -58,7 +58,7 @@ it('E11, B2: a visible tab whose minEpoch has failed is offered no lead', async 
   expect(terms).toEqual(['begin 1']);
 });
 
-it('E11: a tab that has left tells nothing more when its minEpoch fails', async () => {
+it('E11: a minEpoch failure is not reported after the tab has left', async () => {
   const harness = new BrowserHarness();
   const page = harness.page('only');
   const minEpoch = () =>

@@ -38,7 +38,7 @@ describe('the tabs of a simulated browser', () => {
     expect(events.filter(({ type }) => type === 'fault')).toEqual([]);
   });
 
-  it('B7: a leader that has just stood still reports no fault when another tab takes the lock', async () => {
+  it('B7: a leader that just stalled reports no fault when another tab takes the lock', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     sim.pause(leader);
     await sim.run(2_500);
@@ -52,7 +52,7 @@ describe('the tabs of a simulated browser', () => {
     expect(events.filter(({ type }) => type === 'fault')).toEqual([]);
   });
 
-  it('B5: after a takeover only the new leader tells the others of itself', async () => {
+  it('B5: only the new leader announces itself after a takeover', async () => {
     const { sim, leader } = await led({ nodes: 4 });
     const post = vi.spyOn(Peer.prototype, 'post');
     sim.crash(leader);
@@ -82,7 +82,7 @@ describe('the tabs of a simulated browser', () => {
     expect([leadership.isSelf, leadership.epoch]).toEqual([true, 1]);
   });
 
-  it('B7: nobody takes the place of who is next, and has just begun to store its epoch', async () => {
+  it('B7: a successor that has just started storing its epoch is not displaced', async () => {
     const { sim, leader } = await led({ nodes: 3 });
     await sim.run(10_000);
     sim.browser.steal('leader', 1_000);
@@ -93,7 +93,7 @@ describe('the tabs of a simulated browser', () => {
     expect(sim.trace()).not.toContain('thief  is robbed');
   });
 
-  it('M1: a tab that comes anew under the id of one that crashed joins after that has left', async () => {
+  it("M1: a tab reusing a crashed tab's id joins after the old one is removed", async () => {
     for (let seed = 1; seed <= 110; seed += 1) {
       const sim = simulate({ seed, engine: 'tabs', latencyMs: [1, 10] });
       await sim.run(500);
@@ -108,7 +108,7 @@ describe('the tabs of a simulated browser', () => {
     }
   });
 
-  it('E11: a minEpoch that is out of reach is left out, and told', async () => {
+  it('E11: an implausible minEpoch is ignored and reported', async () => {
     const { sim, leader } = await led({ minEpoch: async () => 2 ** 53 - 2 ** 32 });
     const { leadership, events } = sim.node(leader);
     expect(leadership.epoch).toBe(1);
@@ -117,7 +117,7 @@ describe('the tabs of a simulated browser', () => {
     ]);
   });
 
-  it('B5: one that comes asks for its place in the line once', async () => {
+  it('B5: a joining tab queues only once', async () => {
     const { sim } = await led({ nodes: 1 });
     expect(sim.trace().match(/holds doyen\/sim\/next/g)).toHaveLength(1);
   });
@@ -186,7 +186,7 @@ describe('the tabs of a simulated browser', () => {
     expect(sim.browser.manager.snapshot().held).toEqual([]);
   });
 
-  it('E5: a tab tells that it leads, also when its work lets go of the lead at once', async () => {
+  it('E5: a tab reports its leadership even if its work gives it up immediately', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     const [next = ''] = sim.ids.filter((id) => id !== leader);
     const { leadership, events } = sim.node(next);
@@ -210,7 +210,7 @@ describe('the tabs of a simulated browser', () => {
     expect(await confirmed).toBe(false);
   });
 
-  it('B7: a tab that stood still listens before it takes the lead from anybody', async () => {
+  it('B7: a tab that stalled listens before taking over leadership', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const { sim, leader } = await led({ seed, nodes: 3, latencyMs: [30, 60] });
       const [next = '', last = ''] = sim.ids.filter((id) => id !== leader);

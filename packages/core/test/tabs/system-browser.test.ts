@@ -6,7 +6,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it('L4: a timer for ever does not fire at once', () => {
+it('L4: an infinite timer does not fire immediately', () => {
   vi.useFakeTimers();
   const ring = vi.fn();
   systemBrowser({} as LockManager).timer(ring, Number.POSITIVE_INFINITY);
@@ -14,7 +14,7 @@ it('L4: a timer for ever does not fire at once', () => {
   expect(ring).not.toHaveBeenCalled();
 });
 
-it('B3: a page that may have no worker says so once, however often it is hidden', () => {
+it('B3: a blocked worker is reported once, however often the page is hidden', () => {
   const page = Object.assign(new EventTarget(), { visibilityState: 'hidden' });
   const refuse = vi.fn(function Worker() {
     throw new Error('refused');

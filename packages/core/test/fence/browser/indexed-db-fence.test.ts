@@ -37,7 +37,7 @@ describe('X3: indexedDbFence in Chromium, by the contract', () => {
   });
   afterAll(() => browser.close());
 
-  // The titles are told here, the bodies run in the page.
+  // Tests are registered here and run in the page.
   fenceContract({
     suite: {
       describe,
@@ -141,7 +141,7 @@ describe('indexedDbFence in Chromium', () => {
     expect(await page.evaluate(() => app.highestEpoch())).toBe(0);
   });
 
-  it('gives what the effect gives, also when that comes after the transaction', async () => {
+  it("returns the effect's result even if it resolves after the transaction", async () => {
     const value = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const fence = app.indexedDbFence({ database, stores: ['list'] });
@@ -181,7 +181,7 @@ describe('indexedDbFence in Chromium', () => {
     ]);
   });
 
-  it('X1: what is no mark admits nobody, and is left as it is', async () => {
+  it('X1: a corrupt high-water mark admits nobody and is not overwritten', async () => {
     const outcome = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const marks = () =>

@@ -38,7 +38,7 @@ describe('indexedDbStore() in Chromium, by the contract', () => {
   });
   afterAll(() => browser.close());
 
-  // The titles are told here, the bodies run in the page.
+  // Tests are registered here and run in the page.
   storeContract({
     suite: {
       describe,
@@ -84,7 +84,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(asked).toEqual([['readwrite', 'strict']]);
   });
 
-  it('Q1: a browser that does not know strict durability is told of, and nothing is written', async () => {
+  it('Q1: a write fails if the browser lacks strict durability', async () => {
     const outcome = await page.evaluate(async () => {
       const { transaction } = IDBDatabase.prototype;
       IDBDatabase.prototype.transaction = function (stores, mode) {
@@ -127,7 +127,7 @@ describe('indexedDbStore() in Chromium', () => {
     }
   });
 
-  it('Q1: two tabs that count in one record lose nothing and count nothing twice', async () => {
+  it('Q1: two tabs increment a counter with no lost or duplicate updates', async () => {
     const tabs = [page, await open(context)];
     const losses = await Promise.all(tabs.map((tab) => tab.evaluate(() => app.count(100))));
     expect(await page.evaluate(() => app.read())).toEqual([200]);
@@ -150,7 +150,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(await page.evaluate(() => app.read())).toEqual([5]);
   });
 
-  it('Q1: nothing holds up the deletion of the database, and the next use makes it anew', async () => {
+  it('Q1: never blocks database deletion, and recreates it on next use', async () => {
     await page.evaluate(() => app.write([1], null));
     const outcome = await page.evaluate(
       () =>
@@ -200,7 +200,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(outcomes).toEqual(['storage-failed: VersionError', 'storage-failed: NotFoundError']);
   });
 
-  it('Q1: what is there and is no record is corrupt, and stays', async () => {
+  it('Q1: an invalid record is reported as corrupt and preserved', async () => {
     await page.evaluate(() => app.write([1], null));
     const outcomes = await page.evaluate(async () => {
       const database = await app.openDatabase('doyen-store', 1, []);
@@ -223,7 +223,7 @@ describe('indexedDbStore() in Chromium', () => {
     }
   });
 
-  it('Q1: a frame that may not store anything is told so', async () => {
+  it('Q1: fails in a frame without storage access', async () => {
     const outcome = await page.evaluate(async () => {
       const frame = document.createElement('iframe');
       frame.sandbox.add('allow-scripts');
@@ -296,7 +296,7 @@ describe('indexedDbStore() in a Chromium that is killed', () => {
 });
 
 describe('indexedDbStore() elsewhere', () => {
-  it('Q1: without IndexedDB the first use says so, and making a store does not', async () => {
+  it('Q1: missing IndexedDB fails on first use, not on construction', async () => {
     const store = indexedDbStore();
     await expect(store.read('k')).rejects.toMatchObject({ code: 'unsupported' });
     const failed = store.write('k', Uint8Array.of(1), null);

@@ -9,7 +9,7 @@ import { serveApp } from './serve-app.ts';
 declare const page: TestPage;
 declare const baseline: Baseline;
 
-/** Guards against hanging; a busy machine is slow at times. */
+/** A generous timeout for loaded machines. */
 const WITHIN = { timeout: 30_000, interval: 20, polling: 20 };
 
 describe('tabs in Chromium', () => {
@@ -37,7 +37,7 @@ describe('tabs in Chromium', () => {
     return tab;
   }
 
-  /** Gives the epoch. */
+  /** Waits for `leader` to lead and returns the epoch. */
   async function untilLed(tab: Page, leader: string, memberCount?: number): Promise<number> {
     await tab.waitForFunction(
       ([id, count]) => {
@@ -130,7 +130,7 @@ describe('tabs in Chromium', () => {
     const held = () =>
       other.evaluate(async () => (await navigator.locks.query()).held?.map(({ name }) => name));
     expect(await held()).toHaveLength(2);
-    // A page under Playwright does not enter that cache: it is told that it does.
+    // Pages never enter the back/forward cache under Playwright, so fake the events.
     const tell = (type: string) =>
       tab.evaluate(
         (name) => dispatchEvent(new PageTransitionEvent(name, { persisted: true })),

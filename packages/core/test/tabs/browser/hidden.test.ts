@@ -59,7 +59,7 @@ describe('hidden tabs whose plain timers come once a minute', { timeout: 120_000
     await tab.until(hasSent, { withinMs: BEATS_WITHIN_MS, args: [`${from}`, `${BEATS}`] });
   }
 
-  it('B3: beat on at their pace, and suspect nobody', async () => {
+  it('B3: keep their heartbeat rate and suspect nobody', async () => {
     const one = await enterHidden('one');
     const two = await enterHidden('two', one);
     const hidden = [one, two];

@@ -59,7 +59,7 @@ describe('the election of tabs that Chromium hides, freezes or stops', () => {
     expect(await one.evaluate(() => page.write())).toBe(`stale ${epoch}`);
   });
 
-  it('B2: the lead goes to the tab that can be seen, where that is asked for', async () => {
+  it('B2: preferVisible moves leadership to the visible tab', async () => {
     const tabs: Tab[] = [];
     for (const id of ['one', 'two']) {
       const tab = await browser.open(`${cluster.url(id)}&wait`);
