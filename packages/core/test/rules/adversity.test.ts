@@ -1,11 +1,11 @@
-// Faults that need no liar: dead links, slow clocks, stalls and restarts, each at the worst moment.
+// Non-Byzantine faults with worst-case timing: dead links, slow clocks, stalls and restarts.
 import { describe, expect, it } from 'vitest';
 import { cluster } from '../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from '../machine/machine-network.ts';
 
 describe('members under adversity', () => {
-  it('M18: a duplicate that is refused does not shut the living one out where no link leads to it', () => {
+  it('M18: a rejected duplicate does not lock out a live instance that has no direct link', () => {
     const network = linkedTrio();
     network.add('x', 'x-1', 9000);
     network.link('x-1', 'b-1', 'c-1');
@@ -19,7 +19,7 @@ describe('members under adversity', () => {
     }
   });
 
-  it('M18: a duplicate does not take the place of the living one where a round takes 1.1 s', () => {
+  it('M18: a duplicate does not replace the live instance with a 1.1 s round trip', () => {
     const network = linkedTrio();
     network.add('x', 'x-1', 9000);
     network.link('x-1', 'a-1', 'b-1', 'c-1');
@@ -53,7 +53,7 @@ describe('members under adversity', () => {
     await sim.runUntil(isLedByNext, { withinMs: 8000 });
   });
 
-  it('M4: in a cluster of 14 a dead link is found, and gone round, within seconds', async () => {
+  it('M4: a cluster of 14 detects and routes around a dead link within seconds', async () => {
     const sim = cluster({ seed: 5, nodes: 14 });
     await sim.run(40_000);
     sim.net.cut('n2', 'n3');
@@ -84,7 +84,7 @@ describe('elections under adversity', () => {
 });
 
 describe('applications under adversity', () => {
-  it('Q10: each of several transfers settles, also when its giver leaves meanwhile', async () => {
+  it('Q10: every pending transfer settles, even if the leader leaves', async () => {
     const sim = cluster({ nodes: 4 });
     await sim.run(6000);
     sim.crash('n2');

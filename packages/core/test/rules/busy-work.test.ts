@@ -1,4 +1,4 @@
-// Work that computes without a pause stalls its own node: that alone must not run it again and again.
+// CPU-bound work stalls its own node. That alone must not restart the work in a loop.
 import { describe, expect, it } from 'vitest';
 import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
@@ -10,8 +10,8 @@ import {
 } from '../../src/testing/simulator/simulate.ts';
 
 /**
- * Every node that leads computes for `ms` at a stretch, `afterMs` later; gives who did, in order, and
- * how their terms ended.
+ * Makes each leader block for `ms`, starting after `afterMs`. Returns the nodes that did, in order,
+ * and how their terms ended.
  */
 function employ(sim: Simulation, ms: number, afterMs = 0) {
   const [runs, ends]: [string[], string[]] = [[], []];
@@ -47,7 +47,7 @@ describe.each(ALONE)('a node alone under %s', (_, election) => {
   });
 });
 
-it('E15: work runs once where others are there, but none that may lead', async () => {
+it('E15: work runs once when no other member is eligible', async () => {
   const sim = simulate({ seed: 1, nodes: 2 });
   sim.node('n2').leadership.setCandidacy(false);
   await sim.runUntil(() => sim.node('n2').leadership.current?.id === 'n1');
@@ -76,14 +76,14 @@ it.each([
   },
 );
 
-it('E8, E13: work that computes is not run again by who has just stalled', async () => {
+it('E8, E13: a node that just stalled does not rerun CPU-bound work', async () => {
   const sim = simulate({ seed: 1, nodes: 3 });
   const { runs } = employ(sim, 2500);
   await sim.run(30_000);
   for (const [at, id] of runs.entries()) expect(id).not.toBe(runs[at + 1]);
 });
 
-describe('where voters decide', () => {
+describe('in quorum mode', () => {
   const election = () => quorum({ voters: ['n1', 'n2', 'n3'] });
 
   it.each([1500, 1900, 2500])('E8, Q6: work that computes for %d ms runs once', async (ms) => {
@@ -107,7 +107,7 @@ describe('where voters decide', () => {
     expect(ends).toEqual([`${leader} quorum-lost`]);
   });
 
-  it('E8, Q6: a term that another has followed is over, and is not resumed', async () => {
+  it('E8, Q6: a superseded term is never resumed', async () => {
     const sim = simulate({ seed: 1, nodes: 3, election });
     const { runs, ends } = employ(sim, 10_000);
     await sim.runUntil(() => ends.length > 0);

@@ -15,7 +15,7 @@ async function termOf(sim: Simulation, id: string): Promise<Term> {
 }
 
 describe('confirm', () => {
-  it('Q7: a round ends with the answer that makes most of the roster', async () => {
+  it('Q7: a round completes as soon as a majority of the roster replies', async () => {
     const sim = await settled({ nodes: 5, latencyMs: [20, 20] });
     const term = await termOf(sim, 'n1');
     let confirmedAt = 0;

@@ -6,8 +6,8 @@ import {
   settled,
 } from '../../../../test-support/simulated-cluster.ts';
 
-describe('second instances', () => {
-  it('M1: a sleeper that wakes with old links does not throw a restarted member out', async () => {
+describe('duplicate instances', () => {
+  it('M1: a node that wakes with stale links does not evict a restarted member', async () => {
     const sim = await settled({ nodes: 4 });
     sim.pause('n1');
     await sim.run(10_000);

@@ -31,7 +31,7 @@ describe('winner', () => {
     await settled({ nodes: ['a', 'Z', 'é', 'b'], election: () => highestId() }, 'é');
   });
 
-  it('E1: a suspect keeps its lead, but gains none', async () => {
+  it('E1: a suspect can keep leadership but cannot gain it', async () => {
     const sim = await settled({ nodes: 4 });
     sim.crash('n2');
     await sim.runUntil(() => eventsOf(sim, 'n3', 'membersuspect').length > 0);
@@ -51,7 +51,7 @@ describe('a newcomer', () => {
     }
   });
 
-  it('E2: founders keep their order, however late they hear of the first claim', async () => {
+  it('E2: initial members keep their order, however late the first claim arrives', async () => {
     const sim = await settled({ nodes: 5, startSpreadMs: 0, latencyMs: [5, 200] });
     for (const next of ['n2', 'n3', 'n4', 'n5']) {
       sim.crash(sim.running[0] ?? '');
@@ -110,7 +110,7 @@ describe('two leaders of one epoch', () => {
     expect(follows(sim, 'n1')).toBe(true);
   });
 
-  it('E6: a leader that another member follows goes before one that nobody follows', async () => {
+  it('E6: a leader with a follower beats one without', async () => {
     const sim = cluster({ nodes: ['n2', 'n3', { id: 'n1', startedAt: 3 }] });
     sim.net.partition([['n2', 'n3'], ['n1']]);
     await sim.runUntil(() => sim.node('n1').leadership.isSelf && follows(sim, 'n2', ['n2', 'n3']));
@@ -123,7 +123,7 @@ describe('two leaders of one epoch', () => {
 });
 
 describe('two claims of one epoch, and nobody who may lead', () => {
-  it('E6: the members soon have nothing more to tell each other', async () => {
+  it('E6: traffic soon returns to its idle level', async () => {
     const sim = cluster({ nodes: 6 });
     const halves = [
       ['n1', 'n2', 'n3'],
@@ -168,7 +168,7 @@ describe('preemption and loss', () => {
     expect(elapsed).toBeLessThan(100);
   });
 
-  it('E8: a paused leader does not say that it leads when it wakes, and its term is over', async () => {
+  it('E8: a paused leader wakes with its term ended and does not report leadership', async () => {
     const sim = await settled();
     let reason: unknown;
     let isSelfAtAbort: boolean | undefined;
@@ -219,7 +219,7 @@ describe('preemption and loss', () => {
   });
 
   it.each([300, 1000, 1900])(
-    'E8: a leader frozen for %d ms does not take the lead back',
+    'E8: a leader frozen for %d ms does not reclaim leadership',
     async (ms) => {
       const sim = await settled();
       sim.freeze('n1');
@@ -248,12 +248,12 @@ describe('preemption and loss', () => {
     for (const id of sim.ids) expect(eventsOf(sim, id, 'change', at)).toEqual([]);
   });
 
-  it('E14: a minEpoch keeps a reborn cluster above what its fences remember', async () => {
+  it("E14: minEpoch keeps a restarted cluster above its fences' high-water marks", async () => {
     const sim = await settled({ minEpoch: async () => 41 });
     expect(sim.node('n2').leadership.epoch).toBe(42);
   });
 
-  it('E12: newcomers that elect in another way wait until those before them have gone', async () => {
+  it('E12: newcomers with a different election wait until existing members leave', async () => {
     const sim = await settled();
     for (const id of ['m1', 'm2']) sim.add(id, { election: () => highestId() });
     await sim.run(30_000);
@@ -266,7 +266,7 @@ describe('preemption and loss', () => {
     await sim.runUntil(() => follows(sim, 'm2', ['m1', 'm2']), { withinMs: 5000 });
   });
 
-  it('E12: the smaller of two sides gives its lead up, whichever was there first', async () => {
+  it('E12: the smaller side yields leadership, whichever started first', async () => {
     const sim = await settled({ nodes: 2 });
     for (const id of ['m1', 'm2', 'm3']) sim.add(id, { election: () => highestId() });
     await sim.runUntil(() => follows(sim, 'm3', ['m1', 'm2', 'm3']), { withinMs: 20_000 });
@@ -274,7 +274,7 @@ describe('preemption and loss', () => {
     for (const id of ['n1', 'n2']) expect(sim.node(id).leadership.current).toBeNull();
   });
 
-  it('E12: two leaders that are alone and elect in different ways are one after a heartbeat', async () => {
+  it('E12: of two lone leaders with different elections, one yields after a heartbeat', async () => {
     const sim = cluster({ nodes: ['a', { id: 'b', election: () => highestId() }] });
     sim.net.partition([['a'], ['b']]);
     await sim.run(10_000);
@@ -290,14 +290,14 @@ describe('preemption and loss', () => {
     await sim.runUntil(() => follows(sim, 'n2'));
     await sim.run(30_000);
     expect(follows(sim, 'n2')).toBe(true);
-    // n1 has given up a lead and n3 never has, so n3 leads before n1.
+    // n1 has given up leadership before and n3 has not, so n3 ranks higher.
     sim.crash('n2');
     await sim.runUntil(() => follows(sim, 'n3', ['n1', 'n3']));
     sim.crash('n3');
     await sim.runUntil(() => follows(sim, 'n1'));
   });
 
-  it('E13: who resigns alone leads again after ten seconds', async () => {
+  it('E13: a lone node leads again ten seconds after resigning', async () => {
     const sim = cluster({ nodes: 1 });
     await sim.runUntil(() => sim.node('n1').leadership.isSelf);
     await sim.node('n1').leadership.resign();
@@ -308,7 +308,7 @@ describe('preemption and loss', () => {
     expect(sim.node('n1').leadership.epoch).toBe(2);
   });
 
-  it('E13: a transfer makes the target lead, which the giver does not take back', async () => {
+  it('E13: the previous leader does not reclaim leadership after a transfer', async () => {
     const sim = await settled();
     const transfer = sim.node('n1').leadership.transfer('n3');
     await sim.runUntil(() => follows(sim, 'n3'), { withinMs: 2000 });
@@ -353,7 +353,7 @@ it('E7: no leader is preempted by itself', async () => {
   expect(own.map(({ reason }) => reason)).toEqual(['elected', 'elected']);
 });
 
-it('E12: newcomers that elect in another way lead once those before them have crashed', async () => {
+it('E12: newcomers with a different election lead once existing members crash', async () => {
   const sim = await settled();
   sim.add('m1', { election: () => highestId() });
   await sim.run(10_000);

@@ -1,6 +1,6 @@
-// Messages that took 50 to 400 ms each once made links look dead: an answer that came after its time-out
-// was thrown away, so the time-out never learnt, pings went over others, and each of those was handed to
-// several helpers: at 12 nodes 22.8 kB/s a node instead of 0.6.
+// Regression: latencies of 50 to 400 ms made links look dead. Late replies were discarded, so the
+// timeout never adapted and pings became indirect probes through several peers. With 12 nodes, that
+// cost 22.8 kB/s per node instead of 0.6.
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/testing/simulator/simulate.ts';
 
@@ -15,7 +15,7 @@ it('M13: a slow network without losses costs little more than a fast one', async
   expect((sent() - before) / 15 / sim.ids.length).toBeLessThan(2_000);
 });
 
-it('M4: slow links are not taken for dead ones', async () => {
+it('M4: slow links are not mistaken for dead ones', async () => {
   const sim = simulate({ seed: 2, nodes: 12 });
   await sim.run(5_000);
   sim.net.latency([50, 400]);

@@ -40,7 +40,7 @@ describe('storms', () => {
 });
 
 describe('flapping', () => {
-  it('E7: a leader that comes and goes loses the lead once', async () => {
+  it('E7: a flapping leader loses leadership once', async () => {
     const sim = await settled({ nodes: 4 });
     const at = sim.now;
     for (let turn = 0; turn < 12; turn++) {

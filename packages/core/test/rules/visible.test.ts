@@ -21,7 +21,7 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       return sim;
     }
 
-    it('B2: without it the lead stays with a leader that is hidden', async () => {
+    it('B2: a hidden leader keeps leading when the option is off', async () => {
       const sim = simulate({ seed: 1, nodes: 2, election, latencyMs: [10, 10], jitter: false });
       await sim.runUntil(() => leaderOf(sim, 'n2') === 'n1');
       sim.hide('n1');
@@ -29,7 +29,7 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       expect(leaderOf(sim, 'n2')).toBe('n1');
     });
 
-    it('B2: a leader that stays hidden hands the lead to a visible member, once', async () => {
+    it('B2: a leader that stays hidden hands over to a visible member once', async () => {
       const sim = await tabs();
       sim.hide('n1');
       sim.hide('n2');
@@ -56,7 +56,7 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       }
     });
 
-    it('B2: nothing moves while somebody switches faster than that, nor while nobody can be seen', async () => {
+    it('B2: leadership does not move during rapid switching or while all members are hidden', async () => {
       const sim = await tabs();
       for (const id of ['n1', 'n2', 'n3']) sim.hide(id);
       await sim.run(30_000);
@@ -70,7 +70,7 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       expect(sim.node('n1').leadership.epoch).toBe(1);
     });
 
-    it('B2: the work of the leader is over before the member that can be seen begins', async () => {
+    it("B2: the leader's work ends before the visible member's work starts", async () => {
       const sim = await tabs();
       const order: string[] = [];
       for (const id of ['n1', 'n2']) {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { BrowserHarness } from './browser-harness.ts';
 
-// What browsers do, as it was seen in Chromium, Firefox and WebKit.
+// Models behavior observed in Chromium, Firefox and WebKit.
 
 describe('locks of a simulated browser', () => {
-  it('B5: an exclusive lock has one holder, and who has asked first is next', async () => {
+  it('B5: an exclusive lock has one holder and is granted in FIFO order', async () => {
     const harness = new BrowserHarness();
     const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
     const release = harness.hold(a, 'x');
@@ -17,7 +17,7 @@ describe('locks of a simulated browser', () => {
     expect(harness.takeLog()).toEqual(['a is done with x', 'b holds x']);
   });
 
-  it('B5: shared locks have many holders, but do not overtake who waits to be alone', async () => {
+  it('B5: shared locks have many holders but do not overtake an exclusive request', async () => {
     const harness = new BrowserHarness();
     const [a, b, c, d] = [
       harness.page('a'),
@@ -37,7 +37,7 @@ describe('locks of a simulated browser', () => {
     expect(harness.takeLog()).toEqual(['a is done with x', 'b is done with x', 'c holds x']);
   });
 
-  it('B5: who asks only for a free lock is told at once that it is not', async () => {
+  it('B5: an ifAvailable request returns immediately when the lock is held', async () => {
     const harness = new BrowserHarness();
     harness.hold(harness.page('a'), 'x');
     await harness.run(10);
@@ -76,7 +76,7 @@ describe('locks of a simulated browser', () => {
     expect(harness.takeLog()).toEqual(['b holds x']);
   });
 
-  it('B5: a theft goes ahead of all who wait, and the robbed holder is told', async () => {
+  it('B5: stealing a lock bypasses the queue and notifies the holder', async () => {
     const harness = new BrowserHarness();
     const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
     harness.hold(a, 'x');
@@ -91,7 +91,7 @@ describe('locks of a simulated browser', () => {
     ]);
   });
 
-  it('B5: a page that hung is called back for a lock that it was granted and robbed of meanwhile', async () => {
+  it('B5: a hung page still gets its callback for a lock granted and stolen meanwhile', async () => {
     for (const isWebKit of [false, true]) {
       const harness = new BrowserHarness({ isWebKit });
       const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
@@ -151,7 +151,7 @@ describe('locks of a simulated browser', () => {
     expect(harness.takeLog()).toEqual(['a loses x: AbortError', 'b holds x']);
   });
 
-  it('B5: the holders and the waiters can be asked for, by page', async () => {
+  it('B5: holders and waiters can be queried by page', async () => {
     const harness = new BrowserHarness();
     const [a, b] = [harness.page('a'), harness.page('b')];
     harness.hold(a, 'x');
@@ -222,7 +222,7 @@ describe('channels of a simulated browser', () => {
     expect(heard).toEqual(numbers);
   });
 
-  it('B1: after a hang, what was said may be heard before or after what became of the locks', async () => {
+  it('B1: after a hang, messages and lock events can arrive in either order', async () => {
     const orders = new Set<string>();
     for (let seed = 1; seed <= 40; seed += 1) {
       const harness = new BrowserHarness({ seed });
@@ -241,7 +241,7 @@ describe('channels of a simulated browser', () => {
     expect(orders).toEqual(new Set(['b holds lock,b hears a', 'b hears a,b holds lock']));
   });
 
-  it('B1: what a page has said before it crashed is still heard', async () => {
+  it('B1: messages sent before a crash are still delivered', async () => {
     const harness = new BrowserHarness();
     const [a, b] = [harness.page('a'), harness.page('b')];
     const heard: unknown[] = [];
@@ -256,14 +256,14 @@ describe('channels of a simulated browser', () => {
 });
 
 describe('the counter of a simulated browser', () => {
-  it('B5: no two counts give one number, and each is above what it was asked to exceed', async () => {
+  it('B5: values are unique and exceed the requested minimum', async () => {
     const harness = new BrowserHarness();
     const [a, b] = [harness.page('a'), harness.page('b')];
     const counts = [a.count(0), b.count(0), a.count(7), b.count(3)];
     expect(await answered(harness, Promise.all(counts))).toEqual([1, 2, 8, 9]);
   });
 
-  it('B5: a count under way goes through although its page crashes', async () => {
+  it('B5: an in-flight increment commits even if its page crashes', async () => {
     const harness = new BrowserHarness();
     const [a, b] = [harness.page('a'), harness.page('b')];
     void a.count(0);
@@ -287,7 +287,7 @@ describe('the counter of a simulated browser', () => {
   });
 });
 
-/** What comes of it within a second of virtual time. */
+/** Returns the promise's outcome within one second of virtual time. */
 async function answered<T>(harness: BrowserHarness, promise: Promise<T>): Promise<T> {
   await harness.run(1_000);
   return promise;

@@ -20,13 +20,13 @@ import {
   termChecker,
 } from '../../src/testing/simulator/checkers.ts';
 
-// A checker that cannot fail proves nothing: each is fed what must not happen.
+// Each checker is fed a violation to prove that it can fail.
 
 const a = { id: 'a', instance: 'a1' };
 const b = { id: 'b', instance: 'b1' };
 
 describe('checkers', () => {
-  it('E4: an epoch that goes back is found', () => {
+  it('E4: detects a decreasing epoch', () => {
     const read = (epoch: number) => reading({ epoch });
     expect(verdicts(epochChecker(), [read(1), read(2), read(2)])).toEqual([]);
     expect(verdicts(epochChecker(), [read(2), read(1)])).toEqual([
@@ -34,7 +34,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('E4: a change of leader without a higher epoch is found, a leader that returns is not', () => {
+  it('E4: detects a leader change without a higher epoch, but allows a returning leader', () => {
     const calm = [change(a, a, 1), change(a, null, 1), change(a, a, 1), change(a, b, 2)];
     expect(verdicts(changeChecker(), calm)).toEqual([]);
     const bad = [change(a, a, 2), change(a, null, 2), change(a, b, 2)];
@@ -43,7 +43,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('E3: following a leader that never claimed the epoch is found', () => {
+  it('E3: detects following a leader that never claimed the epoch', () => {
     expect(verdicts(authorChecker(false), [change(a, a, 1), change(b, a, 1)])).toEqual([]);
     const bad = [change(a, a, 1), change(b, a, 2)];
     expect(verdicts(authorChecker(false), bad)).toEqual([
@@ -51,14 +51,14 @@ describe('checkers', () => {
     ]);
   });
 
-  it('E3: an instance that claims an epoch twice is found', () => {
+  it('E3: detects an instance that claims an epoch twice', () => {
     const bad = [change(a, a, 3), change(a, null, 3), change(a, a, 3)];
     expect(verdicts(authorChecker(false), bad)).toEqual([
       expect.stringMatching(/E3: a claims epoch 3 after/),
     ]);
   });
 
-  it('E3: two authors of one epoch are found where epochs are exclusive', () => {
+  it('E3: detects two claimants of an exclusive epoch', () => {
     const two = [change(a, a, 1), change(b, b, 1)];
     expect(verdicts(authorChecker(false), two)).toEqual([]);
     expect(verdicts(authorChecker(true), two)).toEqual([
@@ -66,19 +66,19 @@ describe('checkers', () => {
     ]);
   });
 
-  it('B5: a tab that leads on in an older epoch than another has led in is found', () => {
+  it('B5: detects a tab that keeps leading in a superseded epoch', () => {
     const say = (at: number, ...epochs: number[]): Observation => {
       const claims = epochs.map((epoch, index) => ({ node: [a, b][index] ?? a, epoch }));
       return { type: 'claims', at, claims };
     };
-    // The notice of a theft is on its way for a moment.
+    // The notification of a stolen lock is briefly in flight.
     expect(verdicts(claimChecker(), [say(0, 1), say(10, 1, 2), say(20, 1, 2), say(30)])).toEqual(
       [],
     );
     const bad = [say(0, 1), say(10, 1, 2), say(900, 1, 2)];
     const complaint = expect.stringMatching(/B5: a still leads in epoch 1 after another/);
     expect(verdicts(claimChecker(), bad)).toEqual([complaint]);
-    // Also when the other leads no more.
+    // This applies even after the other tab stops leading.
     expect(verdicts(claimChecker(), [say(0, 2), say(10, 1), say(900, 1)])).toEqual([complaint]);
   });
 
@@ -89,19 +89,19 @@ describe('checkers', () => {
     expect(verdicts(authorChecker(true), two.toSpliced(1, 1))).toHaveLength(1);
   });
 
-  it('E5: a node that says it leads while it names another is found', () => {
+  it('E5: detects a node that reports leading while naming another leader', () => {
     const read = (leader: typeof a | null) => reading({ isSelf: true, leader });
     expect(verdicts(selfChecker(), [read(a)])).toEqual([]);
     expect(verdicts(selfChecker(), [read(b), read(null)])).toHaveLength(2);
   });
 
-  it('E8: a node that says it leads after its end is found', () => {
+  it('E8: detects a stopped node that reports leading', () => {
     const end = reading({ isSelf: true, leader: a, isOver: true });
     expect(verdicts(selfChecker(), [end])).toEqual([expect.stringMatching(/^E8: a claims/)]);
     expect(verdicts(selfChecker(), [reading({ isOver: true })])).toEqual([]);
   });
 
-  it('E8: a lost term that is resumed is found, a new one is not', () => {
+  it('E8: detects a resumed lost term, but allows a new one', () => {
     const leads = (epoch: number) => reading({ isSelf: true, leader: a, epoch });
     const calm = [leads(1), change(a, null, 1), leads(2)];
     expect(verdicts(selfChecker(), calm)).toEqual([]);
@@ -112,7 +112,7 @@ describe('checkers', () => {
     expect(verdicts(selfChecker(), [leads(1), frozen, leads(1)])).toHaveLength(1);
   });
 
-  it('E13: a leader that is no candidate is found', () => {
+  it('E13: detects a leader that is not a candidate', () => {
     const asked = (isCandidate: boolean): Observation => {
       return { type: 'candidacy', node: a, isCandidate };
     };
@@ -123,7 +123,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('E6: two leaders of one epoch that hear each other and do not decide are found', () => {
+  it('E6: detects an unresolved conflict between connected leaders of one epoch', () => {
     const both = [a, b].map((node) => reading({ node, isSelf: true, leader: node }));
     const heard = (node: typeof a, from: typeof a, local: number): Observation => {
       return { type: 'received', node, from, local };
@@ -141,7 +141,7 @@ describe('checkers', () => {
     expect(verdicts(rivalChecker(), [...both, decided, ...talk])).toEqual([]);
   });
 
-  it('Q7: a change that is told before the signal of the term has aborted is found', () => {
+  it("Q7: detects a change event fired before the term's signal aborts", () => {
     const told = (leader: typeof a | null, epoch: number, isAborted: boolean): Observation => {
       return { type: 'term', node: a, epoch: 2, isAborted, change: { leader, epoch } };
     };
@@ -150,7 +150,7 @@ describe('checkers', () => {
     expect(verdicts(termChecker(), early)).toHaveLength(2);
   });
 
-  it('M11: a roster with strangers, or with more members than ids, is found', () => {
+  it('M11: detects a roster with unknown members or more members than ids', () => {
     const started = [a, b].map((node): Observation => ({ type: 'started', node }));
     const size = (memberCount: number) => reading({ memberCount });
     expect(verdicts(sizeChecker(), [...started, joined(b), size(2)])).toEqual([]);
@@ -159,7 +159,7 @@ describe('checkers', () => {
     expect(verdicts(sizeChecker(), [...started, ghost])).toHaveLength(1);
   });
 
-  it('E8: a leader that still says so after a long stall is found', () => {
+  it('E8: detects a node that reports leading after a long stall', () => {
     const stalled = (isSelf: boolean, stalledMs: number): Observation => {
       return { type: 'stalled', node: a, isSelf, stalledMs };
     };
@@ -169,13 +169,13 @@ describe('checkers', () => {
     ]);
   });
 
-  it('E8: a leader that still says so while it is frozen is found', () => {
+  it('E8: detects a node that reports leading while frozen', () => {
     const frozen = (isSelf: boolean): Observation => ({ type: 'frozen', node: a, isSelf });
     expect(verdicts(stallChecker(2000), [frozen(false)])).toEqual([]);
     expect(verdicts(stallChecker(2000), [frozen(true)])).toHaveLength(1);
   });
 
-  it('M1: joins and leaves that are no pairs are found', () => {
+  it('M1: detects unpaired joins and leaves', () => {
     const other = { id: 'b', instance: 'b2' };
     const pairs = [joined(b), gone('evicted', 1), joined(b), gone('replaced', 2), joined(other)];
     expect(verdicts(rosterChecker(), pairs)).toEqual([]);
@@ -184,14 +184,14 @@ describe('checkers', () => {
     expect(verdicts(rosterChecker(), [joined(other), gone('leave', 1)])).toHaveLength(1);
   });
 
-  it('M7: a member that is back after it left or was replaced is found', () => {
+  it('M7: detects a member that reappears after leaving or being replaced', () => {
     for (const reason of ['leave', 'replaced'] as const) {
       const back = [joined(b), gone(reason, 1), joined(b)];
       expect(verdicts(rosterChecker(), back)).toEqual([expect.stringMatching(/^M7: b is back/)]);
     }
   });
 
-  it('M5: an eviction within the window is found, counted in the time of who evicts', () => {
+  it("M5: detects an eviction within the window, by the evicting node's clock", () => {
     const heard = (local: number): Observation => ({ type: 'received', node: a, from: b, local });
     const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
     expect(verdicts(evictionChecker(limits), [heard(5), gone('evicted', 20_005)])).toEqual([]);
@@ -202,7 +202,7 @@ describe('checkers', () => {
     expect(verdicts(evictionChecker(limits), [heard(5), gone('leave', 6)])).toEqual([]);
   });
 
-  it('M5: a leader that is given up after less silence than makes a suspect is found', () => {
+  it('M5: detects a leader abandoned before the suspicion threshold', () => {
     const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
     const heard: Observation = { type: 'received', node: a, from: b, local: 5 };
     const silent = (local: number): Observation => {
@@ -214,7 +214,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('M7: a leave of a member that did not leave is found', () => {
+  it('M7: detects a leave event for a member that did not leave', () => {
     const left: Observation = { type: 'ended', node: b, how: 'left' };
     const closed: Observation = { type: 'ended', node: b, how: 'closed' };
     expect(verdicts(departureChecker(), [left, closed, gone('leave', 1)])).toEqual([]);
@@ -223,7 +223,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('M5: proof of death of a member that lives is found', () => {
+  it('M5: detects proof of death for a live member', () => {
     const crashed: Observation = { type: 'ended', node: b, how: 'crashed' };
     expect(verdicts(departureChecker(), [crashed, gone('gone', 1)])).toEqual([]);
     expect(verdicts(departureChecker(), [gone('gone', 1)])).toEqual([
@@ -231,7 +231,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('M18: a duplicate of an instance that has ended is found', () => {
+  it('M18: detects a duplicate of an instance that has ended', () => {
     const older = { id: 'b', instance: 'b0' };
     const started = [older, b].map((node): Observation => ({ type: 'started', node }));
     const failed: Observation = { type: 'failed', node: b, code: 'duplicate-id' };
@@ -241,7 +241,7 @@ describe('checkers', () => {
     expect(verdicts(duplicateChecker(), alone)).toEqual([expect.stringMatching(/^M1: b fails/)]);
   });
 
-  it('X1: a fence that admits an older epoch, or two holders of one, is found', () => {
+  it('X1: detects a fence that admits an older epoch or two holders of one epoch', () => {
     const use = (epoch: number, holder: string, verdict: 'admitted' | 'stale' = 'admitted') => {
       const token = { cluster: 'sim', epoch, holder };
       return { type: 'fence', name: 'store', entry: { at: 0, token, verdict } } as const;
@@ -256,7 +256,7 @@ describe('checkers', () => {
     ]);
   });
 
-  it('M11: a queue over its bound is found', () => {
+  it('M11: detects a queue over its limit', () => {
     const queue = (count: number): Observation => ({ type: 'queue', what: 'it', count, max: 10 });
     expect(verdicts(boundChecker(), [queue(10)])).toEqual([]);
     expect(verdicts(boundChecker(), [queue(11)])).toEqual([
@@ -270,7 +270,7 @@ function change(node: typeof a, leader: typeof a | null, epoch: number) {
   return { type: 'change', node, leader, epoch, ...rest } satisfies Observation;
 }
 
-/** Reads of `a`, a follower in a cluster of two, but for what is given. */
+/** A reading of `a`, a follower in a two-node cluster, with the given overrides. */
 function reading(given: Partial<Extract<Observation, { type: 'read' }>>): Observation {
   const usual = { node: a, isSelf: false, epoch: 1, leader: null, isOver: false, memberCount: 2 };
   return { type: 'read', ...usual, ...given };

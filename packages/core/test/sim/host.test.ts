@@ -22,7 +22,7 @@ describe('SimHost', () => {
     expect(fired.log).toEqual([]);
   });
 
-  it('gives what was queued in a pause before overdue timers, each in its order', () => {
+  it('delivers tasks queued during a pause before overdue timers, each in order', () => {
     const { harness, host, fired } = watched();
     host.timer(fired('second'), 30);
     host.timer(fired('first'), 20);
@@ -84,7 +84,7 @@ describe('SimHost', () => {
 });
 
 describe('SimClock', () => {
-  it('stands still before its host starts', () => {
+  it('does not advance before its host starts', () => {
     const harness = new NetworkHarness();
     const clock = new SimClock(harness.scheduler, 40, 7);
     const first = { now: clock.now(), wall: clock.wallNow() };
@@ -94,7 +94,7 @@ describe('SimClock', () => {
     expect({ now: clock.now(), wall: clock.wallNow() }).toEqual({ now: 12, wall: first.wall + 5 });
   });
 
-  it('jumps on the wall only', () => {
+  it('jumps affect only the wall clock', () => {
     const harness = new NetworkHarness();
     const clock = new SimClock(harness.scheduler, 0, 0);
     const wall = clock.wallNow();

@@ -3,7 +3,7 @@ import type { Report } from '../../src/testing/contracts/recorder.ts';
 import { NetworkHarness, type Station } from './network-harness.ts';
 
 describe('SimNetwork', () => {
-  it('links all nodes, one link a pair, and tells each that discovery is over', () => {
+  it('links every pair of nodes once and reports the end of discovery', () => {
     const harness = new NetworkHarness();
     const all = ['a', 'b', 'c'].map((id) => harness.station(id));
     harness.run(50);
@@ -63,7 +63,7 @@ describe('SimNetwork', () => {
     expect(b.received()).not.toEqual(b.received().toSorted((one, two) => one - two));
   });
 
-  it('loses about as many messages as it is told to, and counts them', () => {
+  it('drops messages at about the configured rate and counts them', () => {
     const { harness, a, b } = pair();
     harness.network.lossRate = 0.25;
     for (let round = 0; round < 400; round += 1) a.send(1);
@@ -75,7 +75,7 @@ describe('SimNetwork', () => {
     expect(harness.network.stats('b').messagesReceived).toBe(b.received().length);
   });
 
-  it('cuts silently and also what is on its way; the link stays up and carries again', () => {
+  it('a cut silently drops traffic, including in-flight messages, and keeps the link up', () => {
     const { harness, a, b } = pair();
     a.send(1);
     harness.run(5);
@@ -91,7 +91,7 @@ describe('SimNetwork', () => {
     expect([a, b].map(({ recorder }) => recorder.of('linkDown'))).toEqual([[], []]);
   });
 
-  it('cuts one way only if told so', () => {
+  it('supports one-way cuts', () => {
     const { harness, a, b } = pair();
     harness.network.cut('a', 'b', true);
     a.send(1);
@@ -129,7 +129,7 @@ describe('SimNetwork', () => {
     expect([a, b].map(({ recorder }) => recorder.links.length)).toEqual([1, 1]);
   });
 
-  it('closes behind what was sent before, and reports nothing afterwards', async () => {
+  it('closes after delivering earlier messages, then reports nothing', async () => {
     const { harness, a, b } = pair();
     a.send(1, 'data');
     await a.transport.close();
@@ -155,7 +155,7 @@ describe('SimNetwork', () => {
     expect(b.recorder.links).toHaveLength(1);
   });
 
-  it('tells of proof of death to everybody who has a link', () => {
+  it('reports proof of death to every linked node', () => {
     const { harness, a, b } = pair();
     a.host.stop();
     a.transport.crash();

@@ -7,11 +7,11 @@ describe('random faults among voters', { timeout: TIMEOUT_MS }, () => {
     expect(await failures({ nodes: 2, from: 1, count: 4, voting: true })).toEqual([]);
   });
 
-  it('Q1, Q2, Q6, Q8, Q9: three voters come to rest under one leader after any faults', async () => {
+  it('Q1, Q2, Q6, Q8, Q9: three voters converge on one leader after any faults', async () => {
     expect(await failures({ nodes: 3, from: 1, count: 13, voting: true })).toEqual([]);
   });
 
-  it('Q1, Q2, Q6, Q8, Q9: five voters come to rest under one leader after any faults', async () => {
+  it('Q1, Q2, Q6, Q8, Q9: five voters converge on one leader after any faults', async () => {
     expect(await failures({ nodes: 5, from: 1, count: 4, voting: true })).toEqual([]);
   });
 });

@@ -7,11 +7,11 @@ describe('random faults among the tabs of a browser', { timeout: TIMEOUT_MS }, (
     expect(await failures({ nodes: 2, from: 1, count: 25, tabs: true })).toEqual([]);
   });
 
-  it('B5: three tabs come to rest under one leader after any faults', async () => {
+  it('B5: three tabs converge on one leader after any faults', async () => {
     expect(await failures({ nodes: 3, from: 1, count: 38, tabs: true })).toEqual([]);
   });
 
-  it('B5: eight tabs come to rest under one leader after any faults', async () => {
+  it('B5: eight tabs converge on one leader after any faults', async () => {
     expect(await failures({ nodes: 8, from: 1, count: 7, tabs: true })).toEqual([]);
   });
 });

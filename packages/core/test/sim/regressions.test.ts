@@ -4,7 +4,7 @@ import { perform } from '../../../../test-support/fault-schedules/script.ts';
 import { simulate } from '../../src/testing/simulator/simulate.ts';
 import { TIMEOUT_MS } from './failures.ts';
 
-// Stories that random faults have told once. Each is what was left after narrowing it down.
+// Minimized schedules from past random fault failures.
 
 describe('regressions', () => {
   // A member that had missed a replacement brought back the old instance; those who had replaced it

@@ -2,14 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { playScenario } from '../../../../test-support/fault-schedules/scenario.ts';
 
-// `npx vitest run packages/core/test/sim/scenarios.test.ts -u` writes the traces anew. Do that only
-// when you can say why each changed line is right.
+// `npx vitest run sim/scenarios.test.ts -u` regenerates the traces. Do so only if you can explain
+// every changed line.
 
 const folder = new URL('../../scenarios/', import.meta.url);
 const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));
 
 describe('scenarios', () => {
-  it('are there', () => {
+  it('exist', () => {
     expect(names.length).toBeGreaterThan(7);
   });
 

@@ -13,7 +13,7 @@ import type { SimNode } from '../../src/testing/simulator/sim-node.ts';
 import { SimulationError, simulate } from '../../src/testing/simulator/simulate.ts';
 
 describe('fault schedules', () => {
-  it('are the same for the same seed, end in calm, and leave out what they are told to', () => {
+  it('are deterministic, end with a quiet period and omit excluded faults', () => {
     const options = { seed: 5, nodes: 3, forMs: 600_000 };
     const script = faultSchedule(options);
     expect(script).toEqual(faultSchedule(options));
@@ -25,7 +25,7 @@ describe('fault schedules', () => {
     expect(without.some((line) => line.startsWith('partition'))).toBe(false);
   });
 
-  it('tell a failed run by its error, with the command that repeats it', async () => {
+  it('report a failed run with its error and a replay command', async () => {
     const script = ['start n1 n2 n3', 'crash n1', 'expect n1 within=10', 'calm'];
     const { error, views } = await runSchedule({ seed: 5, nodes: 3, forMs: 9_000, script });
     expect(error).toBeInstanceOf(SimulationError);
@@ -33,7 +33,7 @@ describe('fault schedules', () => {
     expect(views).toHaveLength(2);
   });
 
-  it('are narrowed down to the lines that make them fail', async () => {
+  it('shrink to the lines that cause the failure', async () => {
     const script = ['run 100', 'loss 0.01', 'run 5000', 'meta n3 7', 'partition n1 | n2 n3'];
     const options = { seed: 5, nodes: 3, forMs: 9_000 };
     const failing = [...script, 'crash n1', 'expect n1 within=50', 'heal', 'calm'];
@@ -44,20 +44,20 @@ describe('fault schedules', () => {
   });
 });
 
-describe('the end of a story', () => {
+describe('final checks of a script', () => {
   it('E7: finds a leader that is outranked, and has inherited no better rank', async () => {
     const { sim, execute } = startScript('start strategy=highest-id n1 n2');
     await execute('run 5000');
     await execute('add n3');
-    // The test withdraws the candidacy of n3 without telling the story, which then finds the lead of n2
-    // wrong.
+    // Withdraw n3's candidacy without the script runner knowing, so it considers n2 the wrong
+    // leader.
     sim.node('n3').leadership.setCandidacy(false);
     await expect(execute('settle')).rejects.toThrow(
       'E7: n2 leads in epoch 1, but n3 ranks above it',
     );
   });
 
-  it('E13: finds a leader that is no candidate', async () => {
+  it('E13: detects a leader that is not a candidate', async () => {
     const { sim, execute } = startScript('start n1 n2');
     await execute('expect n1');
     await execute('candidacy n2 off');
@@ -66,7 +66,7 @@ describe('the end of a story', () => {
     await expect(execute('settle')).rejects.toThrow('E13: n2 leads, but is not a candidate');
   });
 
-  it('E7: takes a leader for the right one that was given the lead, or won it at a meeting', async () => {
+  it('E7: accepts a leader chosen by a transfer or a merge', async () => {
     for (const giving of ['transfer leader n2', 'resign leader']) {
       const { execute } = startScript('start n1 n2 n3');
       await execute('expect n1');
@@ -83,7 +83,7 @@ describe('the end of a story', () => {
     await execute('settle');
   });
 
-  it('E7: finds a lead that was given, and taken all the same', () => {
+  it('E7: detects preemption of transferred leadership', () => {
     const lineage = new Lineage(highestId());
     const node = (id: string, startedAt: number) => {
       const leadership = new EventTarget();
@@ -108,7 +108,7 @@ describe('the end of a story', () => {
     expect(lineage.violation).toBe('E7: b preempts a in epoch 3');
   });
 
-  it('E10: finds a cluster that does not come to rest', async () => {
+  it('E10: detects a cluster that does not converge', async () => {
     const { sim, execute } = startScript('start n1 n2');
     // Later than everybody has come forward, and before the cluster has been calm for long enough.
     const late = sim.sleep(28_000).then(() => sim.node('n1').leadership.setCandidacy(false));
@@ -123,7 +123,7 @@ function startScript(start: string) {
 }
 
 describe('scripts', () => {
-  it('refuse a line that is no command', async () => {
+  it('reject an unknown command', async () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     await expect(perform(sim, 'explode n1')).rejects.toThrow(
       'no such command in a script: explode',
@@ -134,7 +134,7 @@ describe('scripts', () => {
     );
   });
 
-  it('let a leader give the lead up, whoever that is', async () => {
+  it('can make the current leader step down', async () => {
     const { sim, execute } = startScript('start n1 n2 n3');
     await execute('resign leader');
     await execute('run 5000');

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Scheduler } from '../../src/testing/simulator/scheduler.ts';
 
 describe('Scheduler', () => {
-  it('takes tasks by time, and those of one instant in the order of scheduling', () => {
+  it('runs tasks in time order, breaking ties by scheduling order', () => {
     const times = fc.array(fc.nat(20), { maxLength: 60 });
     fc.assert(
       fc.property(times, (planned) => {
@@ -31,7 +31,7 @@ describe('Scheduler', () => {
     expect(scheduler.now).toBe(7);
   });
 
-  it('leaves out cancelled tasks and what is due later', () => {
+  it('skips canceled tasks and tasks that are not yet due', () => {
     const scheduler = new Scheduler();
     const ran: number[] = [];
     const first = scheduler.schedule(1, () => ran.push(1));

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { agrees } from '../../../../test-support/fault-schedules/script.ts';
 
 describe('simulate', () => {
-  it('gives the same bytes for the same seed, every message included, and others for another', async () => {
+  it('produces identical traces for the same seed and different traces for another', async () => {
     const [one, two, other] = [await eventful(7), await eventful(7), await eventful(8)];
     expect(one).toBe(two);
     expect(one).not.toBe(other);
@@ -19,7 +19,7 @@ describe('simulate', () => {
     expect(sim.node('a').leadership.current?.id).toBe('b');
   });
 
-  it('takes the election and what else join() takes', async () => {
+  it('accepts an election and other join() options', async () => {
     const sim = simulate({ seed: 1, nodes: 3, election: highestId, meta: { from: 'test' } });
     await sim.runUntil(() => agrees(sim));
     expect(sim.node('n1').leadership.current).toMatchObject({ id: 'n3', meta: { from: 'test' } });
@@ -35,7 +35,7 @@ describe('simulate', () => {
     expect((await leader).id).toBe(sim.node('n1').leadership.current?.id);
   });
 
-  it('runs for as long as it is told, and not at all before', async () => {
+  it('advances only when run, by the requested duration', async () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     expect([sim.now, sim.node('n1').leadership.isSelf]).toEqual([0, false]);
     await sim.run(1_234);
@@ -43,7 +43,7 @@ describe('simulate', () => {
     await expect(Promise.all([sim.run(1), sim.run(1)])).rejects.toThrow(TypeError);
   });
 
-  it('says when, with which seed and after which events something was not reached', async () => {
+  it('reports the time, seed and recent events when a condition is not met', async () => {
     const sim = simulate({ seed: 42, nodes: 2, replay: 'npm run sim -- --seed 42' });
     const failure = await sim.runUntil(() => false, { withinMs: 900 }).catch(String);
     expect(failure).toContain('SimulationError: not met within 900 ms: () => false');
@@ -81,14 +81,14 @@ describe('simulate', () => {
     [{ seed: 1, trace: 'all' }, RangeError, "trace must be 'events' or 'messages', got \"all\""],
     [{ seed: 1, started: true }, TypeError, 'started must be a function, got true'],
     [{ seed: 1, latency: [1, 2] }, TypeError, 'unknown option "latency"'],
-  ])('names what is wrong with the options %j', (options, type, message) => {
+  ])('rejects the invalid options %j', (options, type, message) => {
     expect(refusalOf(() => simulate(options as SimulateOptions))).toEqual([
       type,
       expect.stringContaining(message),
     ]);
   });
 
-  it('names what is wrong with the arguments of what happens', async () => {
+  it('rejects invalid method arguments', async () => {
     const sim = simulate({ seed: 1, nodes: 2 });
     const until = (...args: unknown[]) => sim.runUntil(...(args as [() => boolean]));
     await expect(until(5)).rejects.toThrow('isMet must be a function, got 5');
@@ -271,7 +271,7 @@ describe('simulated faults', () => {
     const fence = sim.fence('store');
     for (const id of sim.ids) {
       const work = sim.node(id).leadership.lead(async (term) => {
-        // Careless on purpose: it does not look at its signal.
+        // Deliberately ignores its signal.
         for (let round = 0; round < 30; round += 1) {
           fence.admit(term.token);
           await sim.sleep(1_000);
@@ -306,7 +306,7 @@ async function settled(nodes: number) {
   return sim;
 }
 
-/** What is thrown, by its class and its words. */
+/** Returns the class and message of the thrown error. */
 function refusalOf(act: () => unknown): [unknown, string] {
   try {
     act();
