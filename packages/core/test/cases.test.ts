@@ -2,10 +2,10 @@ import { join, MemoryNetwork, memory } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
 import { eventsOf, settled } from '../../../test-support/simulated-cluster.ts';
 
-// Cases of docs/internals/CASES.md that no test of a rule covers.
+// Cases from docs/internals/CASES.md that the tests for individual rules do not cover.
 
 describe('one process', () => {
-  it('M18: of two living nodes with one id one fails with a code, and nobody else is disturbed', async () => {
+  it('M18: one of two live nodes with the same id fails with duplicate-id, without affecting others', async () => {
     const start = starter();
     const nodes = [await start('ada'), await start('bob')];
     await Promise.all(nodes.map((node) => node.leadership.waitForLeader()));
@@ -20,7 +20,7 @@ describe('one process', () => {
     await Promise.all([...nodes, double].map((node) => node.leave()));
   });
 
-  it('M7: join, abort and join in one turn leave one node', async () => {
+  it('M7: joining, aborting and rejoining in the same tick results in one node', async () => {
     const start = starter();
     const witness = await start('witness');
     const mounted = new AbortController();
@@ -36,7 +36,7 @@ describe('one process', () => {
     await Promise.all([second.leave(), witness.leave()]);
   });
 
-  it('M7: after leaving, joining again makes another instance of the same id', async () => {
+  it('M7: rejoining after leaving creates a new instance with the same id', async () => {
     const start = starter();
     const witness = await start('witness');
     const first = await start('tab');
@@ -52,7 +52,7 @@ describe('one process', () => {
 });
 
 describe('ten nodes', () => {
-  it('M5: a node whose ears come and go is removed at most once, and no other node is', async () => {
+  it('M5: a node with flapping inbound links is removed at most once, and no other node is removed', async () => {
     const sim = await settled({ nodes: 10 });
     const at = sim.now;
     const others = sim.ids.filter((id) => id !== 'n10');
@@ -70,7 +70,7 @@ describe('ten nodes', () => {
   });
 });
 
-/** Starts nodes of one cluster on a network of their own. */
+/** Returns a function that joins nodes to one cluster on an isolated network. */
 function starter() {
   const network = new MemoryNetwork();
   return (id: string, signal?: AbortSignal) => {

@@ -88,7 +88,7 @@ const MISTAKES = [
 ] as const;
 type Mistake = (typeof MISTAKES)[number];
 
-/** Titles of the contract's tests that a resource fails. */
+/** Returns the titles of the contract tests that a resource fails. */
 async function failures(setup: () => FenceHarness): Promise<string[]> {
   const tests: [title: string, body: () => Promise<void>][] = [];
   const suite = {
@@ -102,11 +102,11 @@ async function failures(setup: () => FenceHarness): Promise<string[]> {
 }
 
 describe('fenceContract', () => {
-  it('X3: passes a resource without mistakes', async () => {
+  it('X3: passes a correct resource', async () => {
     expect(await failures(() => new LaxResource())).toEqual([]);
   });
 
-  it.each(MISTAKES)('X3: finds the mistake: %s', async (mistake) => {
+  it.each(MISTAKES)('X3: detects a faulty resource: %s', async (mistake) => {
     expect(await failures(() => new LaxResource(mistake))).not.toEqual([]);
   });
 

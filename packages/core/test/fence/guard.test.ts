@@ -25,7 +25,7 @@ type Act = (body: string, isGuarded: boolean) => Promise<string> | string;
 interface Site {
   readonly url: string;
   fetch(request: Request): Promise<Response>;
-  /** What the guard has rejected with. */
+  /** Errors that the guard rejected with. */
   readonly failures: unknown[];
 }
 
@@ -71,13 +71,13 @@ async function listen(server: Server): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-/** A request whose body is on its way until the test calls `close()`. */
+/** Creates a request whose body keeps streaming until the test calls `close()`. */
 function unfinished(url: string, header: string) {
   let body: ReadableStreamDefaultController | undefined;
   const stream = new ReadableStream({
     start: (controller) => {
       body = controller;
-      // Before the first byte of the body, fetch() does not even send the headers.
+      // fetch() does not send the headers until the body yields its first byte.
       controller.enqueue(new Uint8Array(1));
     },
   });
@@ -86,7 +86,7 @@ function unfinished(url: string, header: string) {
   return { request, close: () => body?.close() };
 }
 
-/** The `authorization` header of a request, of `node:http` or of the fetch kind. */
+/** Returns the `authorization` header of a `node:http` or Fetch API request. */
 function userOf(request: unknown): string | null | undefined {
   const { headers } = request as Request | IncomingMessage;
   return headers instanceof Headers ? headers.get('authorization') : headers.authorization;
@@ -102,7 +102,7 @@ describe.each([
     body,
   });
 
-  it('X2: answers a refused token with 412, the mark and the verdict, and changes nothing', async () => {
+  it('X2: a rejected token gets a 412 with the high-water mark and verdict, and has no effect', async () => {
     const done: string[] = [];
     const { url, fetch } = await open({ fence: memoryFence() }, (body) => String(done.push(body)));
     await fetch(new Request(url, put('cluster=c; epoch=34; holder=x', 'first')));
@@ -140,7 +140,7 @@ describe.each([
     expect(seen).toEqual([false, false, false, true]);
   });
 
-  it('X1: a malformed token is answered with 400, and changes nothing', async () => {
+  it('X1: a malformed token gets a 400 and has no effect', async () => {
     const done: string[] = [];
     const fence = memoryFence();
     const { url, fetch } = await open({ fence }, (body) => String(done.push(body)));
@@ -168,7 +168,7 @@ describe.each([
     expect(await fence.highestEpoch()).toBe(0);
   });
 
-  it('E11, X3: leaders may count from the time, and from one', async () => {
+  it('E11, X3: accepts both counter-based and timestamp-based epochs', async () => {
     const fence = memoryFence();
     const { url, fetch } = await open({ fence }, () => '');
     const client = httpFence({ url, fetch });
@@ -201,7 +201,7 @@ describe.each([
     expect(seen).toEqual(['x']);
   });
 
-  it('X3: a login that fails lets nobody in, and its error is the application’s', async () => {
+  it('X3: an error in authorize denies the request and propagates to the application', async () => {
     const failure = new Error('the database of users is away');
     const fence = memoryFence();
     const authorize = () => Promise.reject(failure);
@@ -210,7 +210,7 @@ describe.each([
     expect([status, failures, await fence.highestEpoch()]).toEqual([500, [failure], 0]);
   });
 
-  it('X3: refuses a token before it reads the body', async () => {
+  it('X3: rejects a token before reading the body', async () => {
     const fence = memoryFence();
     await fence.open(token(5, 'x'));
     const { url, fetch } = await open({ fence }, () => '');
@@ -238,7 +238,7 @@ describe.each([
     expect(done).toEqual([]);
   });
 
-  it('M11, X3: holds 64 of the largest bodies at one time, and refuses more as busy', async () => {
+  it('M11, X3: buffers up to 64 maximum-size bodies and rejects more as busy', async () => {
     const { promise: mayBegin, resolve: begin } = withResolvers<void>();
     const { promise: isFull, resolve: full } = withResolvers<void>();
     const fence = memoryFence();
@@ -265,7 +265,7 @@ describe.each([
     expect((await send()).ok).toBe(true);
   });
 
-  it('X1: hundreds of requests at once are all handled, over a store too', async () => {
+  it('X1: handles hundreds of concurrent requests with a store fence', async () => {
     let count = 0;
     const site = await open({ fence: storeFence({ store: memoryStore() }) }, () => {
       count += 1;
@@ -281,7 +281,7 @@ describe.each([
     expect(count).toBe(300);
   });
 
-  it('X1: handles one guarded request at a time, and reads at any time', async () => {
+  it('X1: serializes guarded requests without blocking reads', async () => {
     const { promise: isFirst, resolve: begin } = withResolvers<void>();
     const { promise: mayEnd, resolve: end } = withResolvers<void>();
     const order: string[] = [];
@@ -303,7 +303,7 @@ describe.each([
     expect(order).toEqual(['one begins', 'one ends', 'two begins', 'two ends']);
   });
 
-  it('M11: a body over its bound is answered with 413, and nothing is done', async () => {
+  it('M11: an oversized body gets a 413 and does not reach the handler', async () => {
     const done: string[] = [];
     const options = { fence: memoryFence(), maxBodyBytes: 1000 };
     const { url, fetch } = await open(options, (body) => String(done.push(body)));
@@ -314,7 +314,7 @@ describe.each([
     expect(done).toEqual(['x'.repeat(1000)]);
   });
 
-  it('X1: a mark that cannot be stored is answered with 503, and nothing is done', async () => {
+  it('X1: responds with 503 and skips the handler if the high-water mark cannot be stored', async () => {
     const done: string[] = [];
     const store = {
       ...memoryStore(),
@@ -331,7 +331,7 @@ describe.each([
     expect(done).toEqual([]);
   });
 
-  it('what the handler throws is its own, also when it looks like a refusal of this fence', async () => {
+  it('propagates handler errors, including a FencedError from another fence', async () => {
     const other = memoryFence();
     await other.open(token(9));
     const { url, fetch, failures } = await open({ fence: memoryFence() }, async () => {
@@ -352,7 +352,7 @@ describe.each([
 });
 
 describe('nodeGuard', () => {
-  it('X3: a client that does not read its answer is cut off, and the next leader has its turn', async () => {
+  it('X3: disconnects a client that does not read its response, unblocking the next leader', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     closing.push(async () => void vi.useRealTimers());
     const { promise: isAnswering, resolve: answering } = withResolvers<void>();
@@ -377,7 +377,7 @@ describe('nodeGuard', () => {
     lazy.destroy();
   });
 
-  it('X1: a sender that stops in the middle holds nothing up, and its request is not done', async () => {
+  it('X1: a stalled upload neither blocks other requests nor reaches the handler', async () => {
     const done: string[] = [];
     const { url, fetch, failures } = await nodeSite({ fence: memoryFence() }, (body) =>
       String(done.push(body)),
@@ -399,7 +399,7 @@ describe('nodeGuard', () => {
     expect(failures).toEqual([]);
   });
 
-  it('leaves an answer alone that the handler has begun before it threw', async () => {
+  it('preserves a response that the handler started before throwing', async () => {
     const failure = new Error('later');
     const guard = nodeGuard(
       { fence: memoryFence() },

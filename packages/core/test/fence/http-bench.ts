@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 import { type Fence, httpFence } from '../../src/fence/index.ts';
 import type { FenceClient, FenceHarness } from '../../src/testing/contracts/fence-contract.ts';
 
-/** Effects on a list behind HTTP. */
+/** Creates a client that appends to a list over HTTP. */
 export function httpClient(
   fence: Fence<RequestInit | Request, Response>,
   failingUrl: string,
@@ -25,7 +25,7 @@ export function httpClient(
   };
 }
 
-/** The server as one file. */
+/** Bundles the test server into a single file. */
 export async function buildServer(): Promise<{ script: string; remove(): Promise<void> }> {
   const folder = await mkdtemp(join(tmpdir(), 'doyen-server-'));
   const script = join(folder, 'server.mjs');
@@ -39,7 +39,7 @@ export async function buildServer(): Promise<{ script: string; remove(): Promise
   return { script, remove: () => rm(folder, { recursive: true }) };
 }
 
-/** A server in a process of its own, which a restart kills. */
+/** Runs the server in a child process, which `restart()` kills. */
 export class HttpBench implements FenceHarness {
   readonly #script: string;
   readonly #folder: string;

@@ -57,7 +57,7 @@ describe('httpFence', () => {
     expect(await seen[0]?.text()).toBe('{}');
   });
 
-  it('X2: 412 with a mark is a refusal, whoever wrote the server', async () => {
+  it('X2: treats a 412 with a high-water mark from any server as a fencing rejection', async () => {
     const verdicts: unknown[] = [];
     for (const highestEpoch of [34, 33, 0]) {
       const headers = { 'Doyen-Fence-High': String(highestEpoch) };
@@ -76,7 +76,7 @@ describe('httpFence', () => {
     ]);
   });
 
-  it('a 412 without a mark is the answer of the application', async () => {
+  it('returns a 412 without a high-water mark as an application response', async () => {
     const fence = httpFence({ url: URL, fetch: async () => new Response('', { status: 412 }) });
     expect((await fence.admit(token(1), { method: 'PUT' })).status).toBe(412);
   });
@@ -98,7 +98,7 @@ describe('httpFence', () => {
     }
   });
 
-  it('rejects as fetch does when there is no answer', async () => {
+  it('propagates network and abort errors from fetch', async () => {
     const failure = new TypeError('fetch failed');
     const fence = httpFence({ url: URL, fetch: () => Promise.reject(failure) });
     await expect(fence.admit(token(1), {})).rejects.toBe(failure);
@@ -111,7 +111,7 @@ describe('httpFence', () => {
 });
 
 describe('the Doyen-Fence header', () => {
-  it('X1: carries every token unchanged', () => {
+  it('X1: round-trips every valid token', () => {
     const name = fc.string({ unit: 'binary', minLength: 1, maxLength: 30 }).filter(isName);
     const epoch = fc.integer({ min: 1, max: MAX_EPOCH });
     fc.assert(
@@ -143,12 +143,12 @@ describe('the Doyen-Fence header', () => {
     'cluster=%ED%A0%80; epoch=7; holder=x',
     'cluster=c; epoch=7; holder=x; close',
     'cluster=c; epoch=7; holder=x, cluster=c; epoch=8; holder=x',
-  ])('X1: is refused as a whole when it is malformed: %s', (header) => {
+  ])('X1: is rejected when malformed: %s', (header) => {
     const badToken = expect.objectContaining({ code: 'bad-token' });
     expect(() => parseFenceHeader(header)).toThrow(badToken);
   });
 
-  it('M11: is refused when it is longer than any token', () => {
+  it('M11: is rejected when longer than any valid token', () => {
     const header = `cluster=c; epoch=7; holder=${'%78'.repeat(1000)}`;
     expect(() => parseFenceHeader(header)).toThrow(expect.objectContaining({ code: 'bad-token' }));
   });

@@ -1,4 +1,4 @@
-// A server with a list in a file, guarded by a fence in another file; its folder is the argument.
+// Serves a file-backed list guarded by a file-backed fence. The argument is the data directory.
 import { open, readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

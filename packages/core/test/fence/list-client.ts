@@ -1,7 +1,7 @@
 import type { FunctionFence } from '../../src/fence/index.ts';
 import type { FenceClient } from '../../src/testing/contracts/fence-contract.ts';
 
-/** Effects of a fence that calls functions, on a list in this process. */
+/** Creates a client that appends to an in-memory list through a function fence. */
 export function listClient(fence: FunctionFence, texts: Pick<string[], 'push'>): FenceClient {
   return {
     fence,

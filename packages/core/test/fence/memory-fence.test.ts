@@ -62,7 +62,7 @@ describe('X3: memoryFence', () => {
     expect(await fence.highestEpoch()).toBe(1);
   });
 
-  it('M11: more than 1024 waiting effects are refused as busy', async () => {
+  it('M11: rejects as busy when 1024 effects are already queued', async () => {
     const fence = memoryFence();
     const { promise, resolve } = withResolvers<void>();
     let count = 0;
@@ -74,7 +74,7 @@ describe('X3: memoryFence', () => {
     expect(count).toBe(1024);
   });
 
-  it('X1: a named cluster is the only one admitted', async () => {
+  it('X1: admits only the configured cluster', async () => {
     const fence = memoryFence({ cluster: 'orders' });
     await expect(fence.open(token(1, 'x', 'other'))).rejects.toMatchObject({ verdict: 'foreign' });
     await fence.open(token(1, 'x', 'orders'));
@@ -87,7 +87,7 @@ describe('X3: memoryFence', () => {
 });
 
 describe('minEpochOf', () => {
-  it('E11: is the highest mark of several fences, 0 of none', async () => {
+  it('E11: returns the highest epoch across fences, or 0 if there are none', async () => {
     const fences = [memoryFence(), memoryFence(), memoryFence()] as const;
     await fences[0].open(token(4));
     await fences[1].open(token(9));

@@ -16,73 +16,80 @@ const handler = () => new Response();
 
 describe('fence arguments', () => {
   test.each<[string, () => unknown, string]>([
-    ['no options', () => memoryFence(null as never), 'options must be an object, got null'],
-    ['no store', () => storeFence({} as never), 'store must be an object with read, write'],
-    ['no address', () => httpFence({} as never), 'url must be a string or URL, got undefined'],
+    ['null options', () => memoryFence(null as never), 'options must be an object, got null'],
+    ['missing store', () => storeFence({} as never), 'store must be an object with read, write'],
+    ['missing url', () => httpFence({} as never), 'url must be a string or URL, got undefined'],
     [
-      'no fetch',
+      'invalid fetch',
       () => httpFence({ url: 'http://a', fetch: 5 as never }),
       'fetch must be a function, got 5',
     ],
     [
-      'no client',
+      'missing client',
       () => redisFence({ key: 'a' } as never),
       'client must be an object with call or sendCommand',
     ],
-    ['a misspelt name', () => memoryFence({ clusters: 'a' } as never), 'unknown option "clusters"'],
     [
-      'a misspelt name of a store fence',
+      'unknown memoryFence option',
+      () => memoryFence({ clusters: 'a' } as never),
+      'unknown option "clusters"',
+    ],
+    [
+      'unknown storeFence option',
       () => storeFence({ store: memoryStore(), resource: 'a' } as never),
       'unknown option "resource"',
     ],
     [
-      'a misspelt name of an HTTP fence',
+      'unknown httpFence option',
       () => httpFence({ url: 'http://a', cluster: 'a' } as never),
       'unknown option "cluster"',
     ],
     [
-      'a misspelt name of a guard',
+      'unknown nodeGuard option',
       () => nodeGuard({ fence, maxBodySize: 1 } as never, () => undefined),
       'unknown option "maxBodySize"',
     ],
     [
-      'a cluster that is no name',
+      'non-string cluster',
       () => memoryFence({ cluster: 5 as never }),
       'cluster must be 1 to 128 bytes of UTF-8 without control characters, got 5',
     ],
     [
-      'no database',
+      'missing database',
       () => indexedDbFence({ stores: [] } as never),
       'database must be an object with transaction, got undefined',
     ],
     [
-      'a bound that is no number',
+      'non-numeric maxBodyBytes',
       () => fetchGuard({ fence, maxBodyBytes: '1' as never }, handler),
       'maxBodyBytes must be 0 or more, got "1"',
     ],
     [
-      'nothing to guard with',
+      'missing fence',
       () => fetchGuard({} as never, handler),
       'fence must be an object with open, admit, highestEpoch',
     ],
     [
-      'no handler of the fetch kind',
+      'missing fetchGuard handler',
       () => fetchGuard({ fence }, undefined as never),
       'handler must be a function, got undefined',
     ],
     [
-      'no handler of node:http',
+      'invalid nodeGuard handler',
       () => nodeGuard({ fence }, 'GET' as never),
       'handler must be a function, got "GET"',
     ],
-  ])('X3: %s is refused by name when the fence is made', (_what, make, message) => {
-    expect(make).toThrow(TypeError);
-    expect(make).toThrow(message);
-  });
+  ])(
+    'X3: construction throws an error that names the invalid argument: %s',
+    (_what, make, message) => {
+      expect(make).toThrow(TypeError);
+      expect(make).toThrow(message);
+    },
+  );
 
   test.each([
     ['in memory', () => memoryFence()],
-    ['over a store', () => storeFence({ store: memoryStore() })],
+    ['in a store', () => storeFence({ store: memoryStore() })],
   ])(
     'X1, X2: an invalid effect is rejected without raising the high-water mark %s',
     async (_kind, make) => {

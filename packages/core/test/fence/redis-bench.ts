@@ -7,7 +7,7 @@ import { startRedis } from '../../../../test-support/brokers/redis.mjs';
 import { type RedisClient, redisFence } from '../../src/fence/index.ts';
 import type { FenceClient, FenceHarness } from '../../src/testing/contracts/fence-contract.ts';
 
-/** A client of either package, connected. */
+/** A connected `redis` or `ioredis` client. */
 export interface Connection {
   readonly client: RedisClient;
   command(...words: string[]): Promise<unknown>;
@@ -18,7 +18,7 @@ export type Connect = (socket: string) => Promise<Connection>;
 
 export async function nodeRedis(path: string): Promise<Connection> {
   const client = createClient({ socket: { path, reconnectStrategy: false } });
-  // What a lost connection means shows in the commands that it fails.
+  // Connection errors surface as failed commands.
   client.on('error', () => undefined);
   await client.connect();
   return {
@@ -39,7 +39,7 @@ export async function ioRedis(path: string): Promise<Connection> {
   };
 }
 
-/** A Redis of its own that keeps every write, and lists in it, each guarded by a fence. */
+/** A dedicated Redis server that persists every write. */
 export class RedisServer {
   readonly #folder: string;
   readonly #connect: Connect;
@@ -67,7 +67,7 @@ export class RedisServer {
     return connection;
   }
 
-  /** Kills it in whatever it does, and starts it on what it had stored. */
+  /** Kills the server and restarts it from its persisted data. */
   async crash(): Promise<void> {
     await this.#redis.kill();
     this.disconnect();
@@ -85,7 +85,7 @@ export class RedisServer {
   }
 }
 
-/** A list that nobody has used yet. */
+/** A harness with a fresh list and fence key. */
 export class RedisBench implements FenceHarness {
   readonly key = `{${crypto.randomUUID()}}:fence`;
   readonly list = this.key.replace('fence', 'list');

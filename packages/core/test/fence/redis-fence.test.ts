@@ -9,7 +9,7 @@ import { token } from './token.ts';
 describe.each([
   { name: 'redis', connect: nodeRedis },
   { name: 'ioredis', connect: ioRedis },
-])('X3: redisFence with a client of $name', ({ connect }) => {
+])('X3: redisFence with the $name client', ({ connect }) => {
   let server: RedisServer;
   beforeAll(async () => {
     server = await RedisServer.start(connect);
@@ -19,7 +19,7 @@ describe.each([
 
   fenceContract({ suite: { describe, it }, setup: () => new RedisBench(server) });
 
-  it('X1: Redis decides as judge() does, up to the highest epoch', async () => {
+  it('X1: the Redis script matches judge() for epochs up to MAX_EPOCH', async () => {
     const { client } = await server.connection();
     const epoch = fc.oneof(fc.integer({ min: 1, max: 4 }), fc.constantFrom(...HIGHEST));
     const name = fc.constantFrom('x', 'y', 'ä; =%\u{1f600}');
@@ -39,7 +39,7 @@ describe.each([
     );
   });
 
-  it('gives the replies to all commands, and lets numbers be written as numbers', async () => {
+  it("returns every command's reply and accepts numeric arguments", async () => {
     const { client } = await server.connection();
     const { key, list } = new RedisBench(server);
     const fence = redisFence({ client, key });
@@ -52,7 +52,7 @@ describe.each([
     expect(await fence.admit(token(1), effect)).toEqual(['OK', 42, null, 0]);
   });
 
-  it('X1: the mark is a hash that never expires', async () => {
+  it('X1: stores the high-water mark in a hash that never expires', async () => {
     const { client, command } = await server.connection();
     const { key } = new RedisBench(server);
     await redisFence({ client, key }).open(token(MAX_EPOCH, 'x'));
@@ -70,7 +70,7 @@ describe.each([
     expect(await fence.highestEpoch()).toBe(2);
   });
 
-  it('X1: a corrupt high-water mark admits nobody and is not overwritten', async () => {
+  it('X1: a corrupt high-water mark rejects all tokens and is not overwritten', async () => {
     const { client, command } = await server.connection();
     for (const fields of [
       ['epoch', '1'],
@@ -85,7 +85,7 @@ describe.each([
     }
   });
 
-  it('X2: opening repairs a mark that a failover has lost', async () => {
+  it('X2: open() repairs a high-water mark lost in a Redis failover', async () => {
     const { client, command } = await server.connection();
     const { key } = new RedisBench(server);
     const fence = redisFence({ client, key });
@@ -95,7 +95,7 @@ describe.each([
     expect(await verdictOf(fence.open(token(11)))).toBe('stale');
   });
 
-  it('X1: a named cluster is the only one admitted', async () => {
+  it('X1: admits only the configured cluster', async () => {
     const { client } = await server.connection();
     const { key } = new RedisBench(server);
     const fence = redisFence({ client, key, cluster: 'orders' });

@@ -13,7 +13,7 @@ import { token } from './token.ts';
 describe('X3: storeFence', () => {
   fenceContract({ suite: { describe, it }, setup: () => new Processes() });
 
-  it('X1: no effect happens when the mark cannot be stored', async () => {
+  it('X1: does not run the effect if the high-water mark cannot be stored', async () => {
     const store = new FailingStore();
     const fence = storeFence({ store });
     await fence.open(token(1));
@@ -26,12 +26,12 @@ describe('X3: storeFence', () => {
       await expect(effect).rejects.toMatchObject({ code: 'storage-failed' });
       expect(isDone).toBe(false);
     }
-    // The second attempt failed, but had stored the mark.
+    // The second attempt failed after storing the high-water mark.
     expect(await fence.highestEpoch()).toBe(2);
     await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fenced', highestEpoch: 2 });
   });
 
-  it('X1: a corrupt high-water mark admits nobody and is not overwritten', async () => {
+  it('X1: a corrupt high-water mark rejects all tokens and is not overwritten', async () => {
     for (const text of ['', '{', '7', '{"cluster":"c","epoch":"7","holder":"x"}']) {
       const store = memoryStore();
       const bytes = new TextEncoder().encode(`${text} `);
@@ -43,7 +43,7 @@ describe('X3: storeFence', () => {
     }
   });
 
-  it('X2: opening repairs a mark that was restored from a backup', async () => {
+  it('X2: open() repairs a high-water mark restored from a backup', async () => {
     const store = memoryStore();
     await storeFence({ store }).open(token(10));
     const fence = storeFence({ store });
@@ -56,7 +56,7 @@ describe('X3: storeFence', () => {
     }
   });
 
-  it('X1: a mark that another fence on the same record has raised holds at once', async () => {
+  it('X1: immediately enforces a high-water mark raised by another fence on the same record', async () => {
     const store = memoryStore();
     const [one, two] = [storeFence({ store }), storeFence({ store })];
     await one.open(token(1));
@@ -70,7 +70,7 @@ describe('X3: storeFence', () => {
     expect(await one.highestEpoch()).toBe(5);
   });
 
-  it('X1: of two fences that raise the mark at one time, none overwrites the other', async () => {
+  it('X1: two fences raising the high-water mark concurrently do not overwrite each other', async () => {
     const store = memoryStore();
     const opened = [5, 3].map((epoch) => storeFence({ store }).open(token(epoch)));
     await expect(opened[0]).resolves.toBeUndefined();
@@ -78,7 +78,7 @@ describe('X3: storeFence', () => {
     expect(await storeFence({ store }).highestEpoch()).toBe(5);
   });
 
-  it('X1: however many ask for the mark at once, the store is read as often as it can answer', async () => {
+  it('X1: concurrent highestEpoch() calls share store reads', async () => {
     const store = memoryStore();
     let count = 0;
     const read = (key: string) => {
@@ -94,7 +94,7 @@ describe('X3: storeFence', () => {
     expect(count).toBeLessThanOrEqual(4);
   });
 
-  it('X1: a mark that could not be read once can be read the next time', async () => {
+  it('X1: highestEpoch() recovers after a failed read', async () => {
     const store = memoryStore();
     let failures = 1;
     const read = (key: string) =>
@@ -105,7 +105,7 @@ describe('X3: storeFence', () => {
     expect(await fence.highestEpoch()).toBe(0);
   });
 
-  it('keeps a mark for each key', async () => {
+  it('keeps a separate high-water mark per key', async () => {
     const store = memoryStore();
     await storeFence({ store, key: 'a' }).open(token(5));
     expect(await storeFence({ store, key: 'b' }).highestEpoch()).toBe(0);
@@ -114,7 +114,7 @@ describe('X3: storeFence', () => {
   });
 });
 
-/** A process that guards a list, and its successors: what of an old one is under way fails. */
+/** Simulates a process that guards a list. A restart fails its in-flight operations. */
 class Processes implements FenceHarness {
   readonly #texts: string[] = [];
   readonly #store = memoryStore();
@@ -157,7 +157,7 @@ class Processes implements FenceHarness {
   }
 }
 
-/** Fails each write, before or after it is done. */
+/** A store that can fail each write before or after applying it. */
 class FailingStore implements Store {
   failure: 'before' | 'after' | undefined;
   readonly #store = memoryStore();

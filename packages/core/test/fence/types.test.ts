@@ -37,7 +37,7 @@ it('admit() infers its result type from the effect', () => {
   expectTypeOf(use).toBeFunction();
 });
 
-it('every fence can be opened, and asked for its mark', () => {
+it('every fence is assignable to Fence, and minEpochOf() to the minEpoch option', () => {
   const fences = (database: IDBDatabase): readonly Fence[] => [
     memoryFence(),
     indexedDbFence({ database, stores: [] }),
@@ -48,7 +48,7 @@ it('every fence can be opened, and asked for its mark', () => {
   expectTypeOf(minEpochOf(memoryFence())).toExtend<NonNullable<JoinOptions['minEpoch']>>();
 });
 
-it('a fence takes the token of a term', () => {
+it("a fence accepts a term's token", () => {
   const lead = (node: DoyenNode, fence: FunctionFence) =>
     node.leadership.lead(async ({ token }) => {
       await fence.open(token);
@@ -57,7 +57,7 @@ it('a fence takes the token of a term', () => {
   expectTypeOf(lead).toBeFunction();
 });
 
-it('a guard is a listener of node:http', () => {
+it('nodeGuard() returns a node:http request listener', () => {
   const serve = () =>
     createServer(
       nodeGuard({ fence: memoryFence() }, async (request, response, guarded) => {
@@ -69,7 +69,7 @@ it('a guard is a listener of node:http', () => {
   expectTypeOf(serve).toBeFunction();
 });
 
-it('a guard takes a login that is written for the requests of its server', () => {
+it("a guard accepts an authorize callback typed for its server's requests", () => {
   const isLoggedIn = async ({ socket }: IncomingMessage) => socket.remoteAddress === '::1';
   const serve = () =>
     createServer(

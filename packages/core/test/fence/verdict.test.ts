@@ -6,7 +6,7 @@ import { DoyenError } from '../../src/index.ts';
 import { token } from './token.ts';
 
 describe('judge', () => {
-  it('X1: another cluster is foreign, a lower epoch stale, another holder of the epoch a conflict', () => {
+  it('X1: classifies another cluster as foreign, a lower epoch as stale, and a second holder as a conflict', () => {
     const mark = token(5, 'x');
     expect(judge(null, token(1))).toBe('admitted');
     expect(judge(mark, token(5, 'x'))).toBe('admitted');
@@ -16,7 +16,7 @@ describe('judge', () => {
     for (const epoch of [4, 5, 6]) expect(judge(mark, token(epoch, 'x', 'other'))).toBe('foreign');
   });
 
-  it('X1: whatever was admitted, nothing older and no second holder of an epoch comes after it', () => {
+  it('X1: admitted epochs never decrease, and each has one holder', () => {
     const tokens = fc.array(fc.tuple(fc.integer({ min: 1, max: 6 }), fc.constantFrom('x', 'y')));
     fc.assert(
       fc.property(tokens, (shown) => {
@@ -34,7 +34,7 @@ describe('judge', () => {
     );
   });
 
-  it('X1: an epoch that is no integer from 1 to the ceiling is refused with a code, whatever the mark', () => {
+  it('X1: throws bad-token unless the epoch is an integer from 1 to MAX_EPOCH', () => {
     const poisoned = [0, -1, 1.5, Number.NaN, Infinity, 2 ** 53 - 1, MAX_EPOCH + 1, 2 ** 60];
     const strange = ['5', 'x', null, undefined, 5n, [5], { valueOf: () => 5 }];
     for (const epoch of [...poisoned, ...strange]) {
@@ -56,13 +56,13 @@ describe('judge', () => {
     }
   });
 
-  it('X1: a token without order is refused by the compiler', () => {
+  it('X1: a token without a numeric epoch is a type error', () => {
     const mark = token(1);
-    // @ts-expect-error A random id does not tell newer from older.
+    // @ts-expect-error Random ids are not ordered.
     const guid = () => judge(mark, 'f81d4fae-7dec-11d0-a765-00a0c91e6bf6');
-    // @ts-expect-error Neither does one in the place of the epoch.
+    // @ts-expect-error A random id cannot serve as the epoch.
     const named = () => judge(mark, { cluster: 'c', epoch: 'f81d4fae', holder: 'x' });
-    // @ts-expect-error And who was last does not tell it either.
+    // @ts-expect-error A holder alone provides no ordering.
     const holder = () => judge(mark, { cluster: 'c', holder: 'x' });
     for (const attempt of [guid, named, holder]) expect(attempt).toThrow(BAD_TOKEN);
   });

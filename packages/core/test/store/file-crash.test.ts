@@ -11,7 +11,7 @@ const LEFT: [string, Uint8Array] = ['record.0123456789abcdef.tmp', new Uint8Arra
 
 const starts: (Uint8Array | null)[] = [null, OLD];
 
-describe('fileStore(), when its process dies', () => {
+describe('fileStore() crash recovery', () => {
   it('Q1: a crash at any step of a write leaves the old record or the new one', async () => {
     for (const previous of starts) {
       const found = new Set<number | undefined>();
@@ -23,7 +23,7 @@ describe('fileStore(), when its process dies', () => {
         expect(disk.names).toEqual(['record']);
         expect(await open(disk).read('k')).toEqual(OLD);
       }
-      // Each of both was seen: the deaths fall on either side of the rename.
+      // Both records were seen, so crashes occurred on both sides of the rename.
       expect([...found]).toEqual([previous?.length, NEXT.length]);
     }
   });
@@ -41,7 +41,7 @@ describe('fileStore(), when its process dies', () => {
   });
 });
 
-/** What is wrong after a power cut: at a death, or later, when its record has been read. */
+/** Returns the violations caused by a power failure at each crash point or after a later read. */
 async function problems(lie: Lie): Promise<string[]> {
   const found = new Set<string>();
   for (const previous of starts) {
@@ -72,7 +72,7 @@ interface Death {
   readonly isDone: boolean;
 }
 
-/** The disk after a process died before each act of a write in turn, and after the last one. */
+/** Yields the disk after a crash before each step of a write, and after the completed write. */
 async function* deaths(previous: Uint8Array | null, lie: Lie = null): AsyncGenerator<Death> {
   for (let life = 0; ; life += 1) {
     const disk = new ModelDisk([LEFT, ...(previous ? [['record', previous] as const] : [])], lie);

@@ -12,7 +12,7 @@ import type { Orders } from './file-writer.ts';
 
 const [OLD, NEXT] = [Uint8Array.of(1, 1), Uint8Array.of(2, 2)];
 
-describe.runIf(process.platform === 'linux')('fileStore(), in real processes', () => {
+describe.runIf(process.platform === 'linux')('fileStore() in real processes', () => {
   let tools: string;
   let folder: string;
   const children: ChildProcess[] = [];
@@ -45,7 +45,7 @@ describe.runIf(process.platform === 'linux')('fileStore(), in real processes', (
     return { child, said: text(child.stdout).then((said) => said.trim()) };
   }
 
-  it('Q1: killed at any moment of a write, it leaves the old record or the new one', async () => {
+  it('Q1: a process killed at any step of a write leaves the old record or the new one', async () => {
     const found: unknown[] = [];
     for (let act = 0; ; act += 1) {
       await rm(join(folder, 'record'), { force: true });
@@ -76,7 +76,7 @@ describe.runIf(process.platform === 'linux')('fileStore(), in real processes', (
       const seen = await store.read('k');
       await store.write('k', Uint8Array.of(1, act), seen);
       child.kill('SIGCONT');
-      // It had written before it stopped, or it never does.
+      // Either the write took effect before the pause, or it must fail with a conflict.
       expect(await said).toBe(seen?.[0] === 2 ? 'written' : 'storage-conflict');
       expect(await store.read('k')).toEqual(Uint8Array.of(1, act));
     }

@@ -4,7 +4,7 @@ import { FileMedium } from '../../src/store/file-store.ts';
 import { isSameRecord } from '../../src/store/record.ts';
 import { type Gate, ModelDisk } from './model-disk.ts';
 
-describe('fileStore(), when several processes write', () => {
+describe('fileStore() with concurrent writers', () => {
   it('Q1: compare-and-swap holds for every interleaving of two writers', async () => {
     let orders = 0;
     for (const start of [null, Uint8Array.of(9)]) {
@@ -36,7 +36,7 @@ describe('fileStore(), when several processes write', () => {
     );
   });
 
-  it('Q1: without the removal of what others have made, an overwritten record is found', async () => {
+  it("Q1: detects a lost update when writers do not remove each other's temporary files", async () => {
     const found = new Set<string>();
     await everyOrder(async (choose) => {
       const race = new Race({ start: null, writers: 2, attempts: 1, isRemoving: false });
@@ -46,7 +46,7 @@ describe('fileStore(), when several processes write', () => {
   });
 });
 
-/** Picks one of `count` things to do next. */
+/** Picks one of `count` possible next steps. */
 type Choose = (count: number) => number;
 
 /** Runs `body` with every possible sequence of choices and returns their count. */
@@ -73,13 +73,13 @@ interface RaceOptions {
   readonly start: Uint8Array | null;
   readonly writers: number;
   readonly attempts: number;
-  /** How many of the writers, the first ones, may stop for ever. */
+  /** How many writers, counting from the first, may crash. */
   readonly mortals?: number;
-  /** Whether writers see what others have made, which is how they come to remove it. */
+  /** Whether writers can list, and therefore remove, each other's temporary files. */
   readonly isRemoving?: boolean;
 }
 
-/** Writers that all expect the same record, and of which one acts at a time. */
+/** Interleaves writers that all expect the same record, one disk operation at a time. */
 class Race {
   readonly #options: RaceOptions;
   readonly #disk: ModelDisk;
@@ -130,7 +130,7 @@ class Race {
     else this.#outcomes.set(writer, outcome);
   }
 
-  /** Acts on what others do not see need not wait for their turn: their order changes nothing. */
+  /** Schedules a writer's operations, except writes and syncs, which others cannot observe. */
   #gate(writer: number): Gate {
     return async (act) => {
       if (/^(write|sync)/.test(act)) return;
@@ -164,7 +164,7 @@ class Race {
   }
 }
 
-/** Until nothing more happens by itself. */
+/** Waits for the microtask queue to drain. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -18,7 +18,7 @@ describe('fileStore()', () => {
     capabilities: { hasKeys: false },
   });
 
-  it('Q1: the file holds the bytes of the record, and nothing is left beside it', async () => {
+  it('Q1: the file contains exactly the record, and no temporary files remain', async () => {
     const store = fileStore(join(folder, 'record'));
     await store.write('k', Uint8Array.of(1, 2), null);
     const refused = store.write('k', Uint8Array.of(3), null);
@@ -27,7 +27,7 @@ describe('fileStore()', () => {
     expect(await readdir(folder)).toEqual(['record']);
   });
 
-  it('Q1: one file is one record, whatever the key', async () => {
+  it('Q1: a file holds one record regardless of the key', async () => {
     const store = fileStore(join(folder, 'record'));
     await store.write('a', Uint8Array.of(1), null);
     expect(await store.read('b')).toEqual(Uint8Array.of(1));
@@ -41,7 +41,7 @@ describe('fileStore()', () => {
     expect(await readdir(folder)).toEqual(['record']);
   });
 
-  it('Q1: files of others are left alone, also where names are alike', async () => {
+  it('Q1: unrelated files are preserved, even with similar names', async () => {
     const others = [
       'other.0123456789abcdef.tmp',
       'record.0123456789abcdef',
@@ -56,7 +56,7 @@ describe('fileStore()', () => {
     expect(await readdir(folder)).toEqual([...others, 'record'].sort());
   });
 
-  it('Q1: a file that is empty or too long is corrupt, and stays as it is', async () => {
+  it('Q1: an empty or oversized file is reported as corrupt and preserved', async () => {
     for (const length of [0, 64 * 1024 + 1, 1024 * 1024]) {
       await writeFile(join(folder, 'record'), new Uint8Array(length));
       const store = fileStore(join(folder, 'record'));
@@ -69,7 +69,7 @@ describe('fileStore()', () => {
     }
   });
 
-  it('Q1: a folder that is not there is a failure, not an empty record', async () => {
+  it('Q1: a missing directory is an error, not an empty store', async () => {
     const store = fileStore(join(folder, 'unmounted', 'record'));
     await expect(store.read('k')).rejects.toMatchObject({
       code: 'storage-failed',
@@ -82,7 +82,7 @@ describe('fileStore()', () => {
     await store.write('k', Uint8Array.of(1), null);
   });
 
-  it('Q1: a folder in the place of the file is a failure, and stays', async () => {
+  it("Q1: a directory at the file's path causes an error and is preserved", async () => {
     await mkdir(join(folder, 'record'));
     const store = fileStore(join(folder, 'record'));
     await expect(store.read('k')).rejects.toMatchObject({ code: 'storage-failed' });
@@ -100,7 +100,7 @@ describe('fileStore()', () => {
     await other.write('k', Uint8Array.of(2), Uint8Array.of(1));
   });
 
-  it('Q1: a relative path is taken from where the process was when the store was made', async () => {
+  it('Q1: a relative path is resolved when the store is created', async () => {
     const before = process.cwd();
     try {
       process.chdir(folder);

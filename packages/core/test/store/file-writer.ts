@@ -1,16 +1,16 @@
-// A process that writes one record, told what to do by its argument; see `file-process.test.ts`.
+// A child process for `file-process.test.ts` that writes one record as its argument specifies.
 import { FileMedium } from '../../src/store/file-store.ts';
 import { type FilePlace, type FileSystem, placeOf } from '../../src/store/file-system.ts';
 import { storeOn } from '../../src/store/medium.ts';
 
-/** What the process does, as JSON. */
+/** Instructions for the process, passed as JSON. */
 export interface Orders {
   readonly path: string;
-  /** Adds one to the number in the record until it has succeeded so often; prints how often it lost. */
+  /** Increments the stored counter this many times and prints the number of conflicts. */
   readonly wins?: number;
-  /** Writes the numbers `next` over `previous`, and prints how that ended. */
+  /** Replaces `previous` with `next` and prints the outcome. */
   readonly write?: { readonly next: number[]; readonly previous: number[] | null };
-  /** The process sends itself this signal before the act of this number. */
+  /** A signal that the process sends itself before the file operation at index `act`. */
   readonly signal?: { readonly name: 'SIGKILL' | 'SIGSTOP'; readonly act: number };
 }
 
@@ -48,7 +48,7 @@ async function write({ next, previous }: NonNullable<Orders['write']>): Promise<
   );
 }
 
-/** The file system, each act of which may be the one before which the signal comes. */
+/** Wraps the file system to count operations and send the signal before the chosen one. */
 function counted(files: FileSystem): FileSystem {
   let acts = 0;
   const act = <T extends object>(target: T, name: keyof T): void => {

@@ -32,7 +32,7 @@ describe('a store on any medium', () => {
     await expect(store.write('k', BYTE, null)).rejects.toThrow(/"k".*the disk is on fire/);
   });
 
-  it('Q1: a medium that throws at once fails like one that rejects', async () => {
+  it('Q1: a synchronous throw from the medium is treated as a rejection', async () => {
     const store = storeOn(
       medium({
         read: () => {
@@ -44,7 +44,7 @@ describe('a store on any medium', () => {
     await store.write('k', BYTE, null);
   });
 
-  it('Q1: a failure does not hold up what waits behind it', async () => {
+  it('Q1: a failure does not block queued operations', async () => {
     let failures = 1;
     const store = storeOn(
       medium({ read: async () => (failures-- > 0 ? Promise.reject(new Error('once')) : BYTE) }),
@@ -71,7 +71,7 @@ describe('a store on any medium', () => {
     ]);
   });
 
-  it('Q1: at most 64 wait; one more is refused, and the others go on', async () => {
+  it('Q1: queues up to 64 operations and rejects more without affecting the queue', async () => {
     const { promise: gate, resolve: open } = withResolvers<null>();
     const store = storeOn(medium({ read: () => gate }));
     const waiting = Array.from({ length: 64 }, () => store.read('k'));

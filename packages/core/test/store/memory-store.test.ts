@@ -16,7 +16,7 @@ describe('memoryStore()', () => {
     expect(await memoryStore().read('k')).toBeNull();
   });
 
-  it('Q1: holds 1024 records, and refuses one more', async () => {
+  it('Q1: holds up to 1024 records and rejects more', async () => {
     const store = memoryStore();
     for (let key = 0; key < 1024; key += 1) await store.write(`${key}`, Uint8Array.of(1), null);
     const refused = store.write('one more', Uint8Array.of(1), null);

@@ -1,9 +1,9 @@
 import type { FilePlace, FileSystem, OpenFile } from '../../src/store/file-system.ts';
 
-/** A sync that does nothing, as on a disk that lies. */
+/** The kind of sync that the disk acknowledges without performing it. */
 export type Lie = 'file' | 'folder' | null;
 
-/** Called before each act on the disk; the act waits for it, for ever if the process has died. */
+/** Awaited before each disk operation. It never resolves if the process has crashed. */
 export type Gate = (act: string) => Promise<void> | void;
 
 interface Inode {
@@ -11,12 +11,12 @@ interface Inode {
   isSynced: boolean;
 }
 
-/** What an act has changed in the folder: entries set, or removed. */
+/** The directory entries that one operation set or removed. */
 type Change = readonly (readonly [name: string, inode: Inode | null])[];
 
 /**
- * One folder on a disk. What is not synced is seen by every process, and may be lost when the power
- * is cut: changes of the folder each for itself, the bytes of a file from any point on.
+ * Models one directory on a disk. Unsynced changes are visible to every process but may be lost in
+ * a power failure: each directory change independently, and file contents by truncation.
  */
 export class ModelDisk {
   readonly #lie: Lie;
@@ -38,7 +38,7 @@ export class ModelDisk {
     return this.#entries.get(name)?.bytes ?? null;
   }
 
-  /** Every disk that may be found when the power is cut now. */
+  /** Yields each disk state that a power failure could leave at this point. */
   *afterPowerCut(): Generator<ModelDisk> {
     for (let kept = 0; kept < 2 ** this.#unsynced.length; kept += 1) {
       const changes = this.#unsynced.filter((_, index) => (kept >> index) & 1);
@@ -52,7 +52,7 @@ export class ModelDisk {
     }
   }
 
-  /** The file `name` on this disk, for one process. */
+  /** Returns one process's view of the file `name`. */
   place(name: string, gate: Gate = () => undefined): FilePlace {
     return { files: this.#files(gate), folder: FOLDER, name, hasFolderSync: true };
   }

@@ -20,10 +20,10 @@ async function openTwo() {
   return { harness, one, two, events };
 }
 
-/** Of what the platform copies, this alone cannot be turned into text. */
+/** Survives structured cloning, but throws when converted to a string. */
 const UNREADABLE = { toString: null, valueOf: null };
 
-it('B1: what foreign code puts on the channels throws nothing and changes nothing', async () => {
+it('B1: messages that third-party code posts on the channels are ignored', async () => {
   const { harness, events } = await openTwo();
   const { held = [] } = harness.browser.manager.snapshot();
   const seats = held.flatMap(({ name = '' }) => name.split('/alive/').slice(1));
@@ -65,7 +65,7 @@ it('B1: an internal message handler that throws does not suppress events', async
   expect(events).toEqual(['two statechange', 'one memberleave']);
 });
 
-it('B1: a tab whose channels all fail says so about twice a second, and leads on', async () => {
+it('B1: a leader whose channels all fail keeps leading and reports about two faults per second', async () => {
   const harness = new BrowserHarness();
   const page = harness.page('one');
   const open = page.openChannel.bind(page);

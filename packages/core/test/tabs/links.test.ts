@@ -54,7 +54,7 @@ describe('links between tabs', () => {
     for (let turn = 0; turn < 40; turn += 1) await new Promise((resolve) => setImmediate(resolve));
   }
 
-  it('B1: a released lock is proof of death: the hint, then the link down, and nothing else', async () => {
+  it('B1: a released lock proves that a tab is gone, and emits one hint followed by linkDown', async () => {
     const [one, two, three] = [start('a'), start('b'), start('c')] as const;
     await linked(one, two, three);
     two.locks.die();
@@ -71,7 +71,7 @@ describe('links between tabs', () => {
     expect([kinds(one), kinds(three)]).toEqual([['gone'], ['gone']]);
   });
 
-  it('B1: the goodbye of a tab counts, also where its lock is known to be free before that comes', async () => {
+  it('B1: a graceful close is recognized even if the lock release is observed first', async () => {
     const [one, two] = [start('a'), start('b')];
     await linked(one, two);
     one.transport.send(one.recorder.links[0] ?? '', Uint8Array.of(1), 'control');
@@ -82,7 +82,7 @@ describe('links between tabs', () => {
     expect(two.recorder.of('linkDown')[0]?.why).toBe('closed');
   });
 
-  it('B1, E9: the locks tell a lone tab at once that it is alone, without any timer', async () => {
+  it('B1, E9: with locks, a lone tab completes discovery without a timer', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout'] });
     const one = start('a');
     await turns();
@@ -104,7 +104,7 @@ describe('links between tabs', () => {
     expect(one.recorder.links).toEqual([]);
   });
 
-  it('B1: without locks answers are waited for, and a fault says what is missing', async () => {
+  it('B1: without locks, discovery waits for replies and reports a no-web-locks fault', async () => {
     vi.stubGlobal('navigator', undefined);
     const one = start('a', {}, false);
     await one.recorder.until('discovery', () => pending(one).length > 0, WITHIN_MS);
@@ -114,7 +114,7 @@ describe('links between tabs', () => {
     await two.recorder.until('discovery', () => pending(two).at(-1) === 0, WITHIN_MS);
   });
 
-  it('B1: locks that are refused, or never granted, do not stop a node; a fault says why', async () => {
+  it('B1: a node reports a fault and keeps running if its lock is denied or never granted', async () => {
     const refusing = {
       ...browser.tab(),
       request: () => Promise.reject(new DOMException('opaque', 'SecurityError')),
@@ -122,7 +122,7 @@ describe('links between tabs', () => {
     const one = start('a', { locks: refusing });
     await one.recorder.until('the fault', () => faults(one).length > 0, WITHIN_MS);
     expect(one.recorder.of('fault')[0]?.message).toContain('SecurityError: opaque');
-    // Somebody sits on the lock of this node.
+    // Another tab already holds this node's lock.
     void browser.tab().request(`doyen/c${cluster}/alive/i-b/1`, () => new Promise(() => undefined));
     const two = start('b');
     await linked(one, two);
@@ -155,7 +155,7 @@ describe('links between tabs', () => {
     ]);
   });
 
-  it('B1: after closing, no lock is held and none waited for', async () => {
+  it('B1: closing leaves no held or pending locks', async () => {
     const group = [start('a'), start('b'), start('c')];
     await linked(...group);
     await turns();
@@ -165,7 +165,7 @@ describe('links between tabs', () => {
     expect([browser.heldCount, browser.pendingCount]).toEqual([0, 0]);
   });
 
-  it('B1: closed before its lock is granted, it holds none', async () => {
+  it('B1: a transport closed before its lock is granted holds no lock', async () => {
     const one = start('a');
     await one.transport.close();
     await turns();
@@ -173,12 +173,13 @@ describe('links between tabs', () => {
     expect(one.recorder.reports).toEqual([]);
   });
 
-  it('B2: over pagehide no lock is held; back from the cache, the links are new', async () => {
+  it('B2: pagehide releases the lock, and a back/forward cache restore creates new links', async () => {
     const two = start('b');
     const view = new EventTarget();
     vi.stubGlobal('addEventListener', view.addEventListener.bind(view));
     const lastWord = Uint8Array.of(1);
-    // As the node does, which says goodbye, and watches the page before it starts its transport.
+    // Mimic the node, which registers its pagehide listener before starting the transport and uses
+    // it to send a leave message.
     view.addEventListener('pagehide', () => one.transport.send(oldKey ?? '', lastWord, 'control'));
     const one = start('a');
     await linked(one, two);
@@ -199,7 +200,7 @@ describe('links between tabs', () => {
     expect(browser.heldCount).toBe(2);
   });
 
-  it('what is sent while a link comes up arrives', async () => {
+  it('a message sent from the linkUp handler is delivered', async () => {
     const one = start('a');
     const { linkUp } = one.recorder;
     one.recorder.linkUp = (peer, info) => {
@@ -211,7 +212,7 @@ describe('links between tabs', () => {
     expect(two.recorder.reports.filter((report) => 'peer' in report)[0]?.type).toBe('linkUp');
   });
 
-  it('M11: what goes to one tab is copied to no other', async () => {
+  it('M11: a message to one tab is not copied to the others', async () => {
     let copies = 0;
     class Counted extends BroadcastChannel {
       override set onmessage(react: (event: MessageEvent) => void) {
@@ -230,7 +231,7 @@ describe('links between tabs', () => {
     expect(copies).toBe(2);
   });
 
-  it('M11: a part of a larger array travels without the rest', async () => {
+  it('M11: a subarray is sent without the rest of its buffer', async () => {
     const [one, two] = [start('a'), start('b')];
     await linked(one, two);
     const part = new Uint8Array(1_000).subarray(10, 12);
@@ -240,12 +241,12 @@ describe('links between tabs', () => {
     expect(message?.bytes.buffer.byteLength).toBe(2);
   });
 
-  it('M11: a link that is not emptied says queued, then drops data, and heartbeats later', async () => {
+  it('M11: under backpressure, a link queues, then drops data, then drops control messages', async () => {
     const [one, two] = [start('a'), start('b')];
     await linked(one, two);
     const key = one.recorder.links[0] ?? '';
     const mebibyte = new Uint8Array(1024 * 1024);
-    // In one turn: the other end takes nothing meanwhile.
+    // Send synchronously, so that the receiver cannot drain the link.
     const results = Array.from({ length: 34 }, () => one.transport.send(key, mebibyte, 'data'));
     expect([results[0], results[1], results[31], results[33]]).toEqual([
       'queued',
@@ -270,7 +271,7 @@ describe('links between tabs', () => {
     const three = start('c');
     const four = start('d');
     await turns();
-    // Long after the two have ceased to call.
+    // Wait until well after both new tabs have stopped retrying.
     await vi.advanceTimersByTimeAsync(60_000);
     expect(faults(one)).toEqual(['links-exhausted']);
     expect(one.recorder.links).toHaveLength(1);
@@ -295,7 +296,7 @@ describe('links between tabs', () => {
     await linked(one, two);
   });
 
-  it('with locks, silence ends no link', async () => {
+  it('with locks, an idle link stays open', async () => {
     const [one, two] = [start('a'), start('b')];
     await linked(one, two);
     const now = performance.now();
@@ -305,7 +306,7 @@ describe('links between tabs', () => {
     expect(one.recorder.of('linkDown')).toEqual([]);
   });
 
-  it('M11: whatever else is on its channels does no harm', async () => {
+  it('M11: malformed messages on the channels are ignored', async () => {
     const [one, two] = [start('a'), start('b')];
     await linked(one, two);
     const root = `doyen/c${cluster}`;
@@ -345,7 +346,7 @@ describe('links between tabs', () => {
     }
   });
 
-  it('clusters and names of different spelling never meet', async () => {
+  it('transports with different names do not connect', async () => {
     const one = start('a', { name: 'x' });
     const two = start('b', { name: 'x.y' });
     await one.recorder.until('discovery', () => pending(one).length > 0, WITHIN_MS);

@@ -45,7 +45,7 @@ it('errors name the invalid option', () => {
   expect(problemOf({ locks: {} })).toMatch(/^TypeError: tabs\(\): locks must be null or an object/);
 });
 
-it('join() refuses wrong options by name before it looks at the browser', async () => {
+it('join() names invalid options before checking for browser support', async () => {
   const problem = (options: object) =>
     joinTabs({ cluster: 'c', ...options } as JoinTabsOptions).catch(String);
   expect(await problem({ cluster: '' })).toMatch(/^RangeError: join\(\): cluster must be/);
@@ -62,7 +62,7 @@ it('join() refuses wrong options by name before it looks at the browser', async 
   );
 });
 
-it('B6: without BroadcastChannel joining fails with a code', async () => {
+it('B6: join() rejects as unsupported without BroadcastChannel', async () => {
   vi.stubGlobal('BroadcastChannel', undefined);
   try {
     const joining = join({ cluster: 'c', transport: tabs() });
@@ -72,7 +72,7 @@ it('B6: without BroadcastChannel joining fails with a code', async () => {
   }
 });
 
-it('a tabs transport serves one node once', () => {
+it('a tabs transport can be started only once', () => {
   const transport = tabs();
   const start = () => {
     const handler = {} as Parameters<typeof transport.start>[0];
@@ -83,11 +83,11 @@ it('a tabs transport serves one node once', () => {
   expect(start).toThrow(TypeError);
 });
 
-it('B4, B6: where there are no Web Locks, a tab key is refused with a code', async () => {
+it('B4, B6: tabKey() rejects as unsupported without Web Locks', async () => {
   vi.stubGlobal('navigator', {});
   try {
     await expect(tabKey()).rejects.toMatchObject({ name: 'DoyenError', code: 'unsupported' });
-    // And asked again, it tries again.
+    // A second call retries and fails the same way.
     await expect(tabKey()).rejects.toMatchObject({ code: 'unsupported' });
   } finally {
     vi.unstubAllGlobals();

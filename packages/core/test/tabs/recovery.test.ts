@@ -11,7 +11,7 @@ import { BrowserHarness } from '../sim/browser-harness.ts';
 const enter = (page: SimPage, options: Partial<JoinTabsOptions> = {}): DoyenNode =>
   createTabsNode({ cluster: 'c', id: page.id, ...options }, page);
 
-/** The terms of a node, as they begin and end. */
+/** Records the start and end of each of a node's terms. */
 function termsOf(node: DoyenNode): string[] {
   const terms: string[] = [];
   void node.leadership.lead(async ({ epoch, signal }) => {
@@ -23,7 +23,7 @@ function termsOf(node: DoyenNode): string[] {
 }
 
 it.each([true, false])(
-  'E5, E11: a tab whose minEpoch comes late (candidate: %s) still knows who leads',
+  'E5, E11: a tab whose minEpoch resolves late still agrees on the leader (candidate: %s)',
   async (candidate) => {
     const harness = new BrowserHarness();
     const leader = enter(harness.page('leader'));
@@ -42,7 +42,7 @@ it.each([true, false])(
   },
 );
 
-it('E11, B2: a visible tab whose minEpoch has failed is offered no lead', async () => {
+it('E11, B2: leadership is not transferred to a visible tab whose minEpoch failed', async () => {
   const harness = new BrowserHarness();
   const page = harness.page('leader');
   const terms = termsOf(enter(page, { preferVisible: { afterMs: 1_000 } }));
@@ -73,7 +73,7 @@ it('E11: a minEpoch failure is not reported after the tab has left', async () =>
   expect(events.at(-1)).toBe('statechange');
 });
 
-it('E7: a count that fails after another has succeeded ends no term', async () => {
+it('E7: a late failure of an earlier epoch increment does not end the term', async () => {
   const harness = new BrowserHarness();
   const page = harness.page('only');
   const count = page.count.bind(page);
@@ -86,7 +86,7 @@ it('E7: a count that fails after another has succeeded ends no term', async () =
   expect(terms).toEqual(['begin 1']);
 });
 
-it('B5, B8: a tab that has lost its own lock leads again, also after it met another version', async () => {
+it('B5, B8: a tab that lost its liveness lock is reelected, even after seeing another version', async () => {
   const harness = new BrowserHarness();
   const node = enter(harness.page('only'));
   await harness.run(1_000);
@@ -100,7 +100,7 @@ it('B5, B8: a tab that has lost its own lock leads again, also after it met anot
   expect(node.leadership.isSelf).toBe(true);
 });
 
-it('X2: a tab whose fences have seen higher epochs than its browser leads above them at once', async () => {
+it("X2: a tab immediately advances its epoch past its fences' high-water marks", async () => {
   const harness = new BrowserHarness();
   const fences = [memoryFence(), memoryFence()];
   for (const [at, fence] of fences.entries())
@@ -112,10 +112,10 @@ it('X2: a tab whose fences have seen higher epochs than its browser leads above 
   expect(epochs).toEqual([901]);
 });
 
-it('X4: two browsers that share a fence do not take it from each other all the time', async () => {
+it('X4: two browsers that share a fence do not preempt each other in a tight loop', async () => {
   const one = new BrowserHarness();
   const other = new BrowserHarness({ seed: 2, scheduler: one.scheduler });
-  // Otherwise the pages of both would draw the same ids.
+  // Otherwise both browsers would generate the same random ids.
   for (const id of ['unused', 'too']) other.page(id);
   const fence = memoryFence();
   let terms = 0;
@@ -138,7 +138,7 @@ it('X4: two browsers that share a fence do not take it from each other all the t
   expect(terms).toBeLessThan(30);
 });
 
-it('B1, L9: a member has the newest value although the leader has lost its seat meanwhile', async () => {
+it('B1, L9: a follower gets the latest state even if the leader lost its liveness lock', async () => {
   for (let seed = 1; seed <= 20; seed += 1) {
     const harness = new BrowserHarness({ seed, latencyMs: [1, 30] });
     const pages = ['one', 'two'].map((id) => harness.page(id)) as [SimPage, SimPage];
@@ -165,14 +165,14 @@ it('B1, L9: a member has the newest value although the leader has lost its seat 
   }
 });
 
-it('E13: a lone tab leads again 10 s after it resigned, also when timers fire early', async () => {
+it('E13: a lone tab is reelected 10 s after resigning, even if timers fire early', async () => {
   const harness = new BrowserHarness();
   const page = harness.page('only');
   const timer = page.timer.bind(page);
   page.timer = (callback, delayMs) => timer(callback, delayMs - 1);
   const node = enter(page);
   await harness.run(1_000);
-  // After this no tab takes the lock from one that is silent.
+  // Seeing another version stops tabs from stealing the lock from an unknown holder.
   harness.page('old').openChannel('doyen/c/all').postMessage([2, 'old']);
   await harness.run(100);
   void node.leadership.resign();
@@ -180,7 +180,7 @@ it('E13: a lone tab leads again 10 s after it resigned, also when timers fire ea
   expect(node.leadership.isSelf).toBe(true);
 });
 
-it('B8: a tab whose lock was stolen just after it had joined is not taken for one from before', async () => {
+it('B8: a lock stolen shortly after joining is not mistaken for cleared site data', async () => {
   const ends: unknown[] = [];
   for (let seed = 1; seed <= 40; seed += 1) {
     const harness = new BrowserHarness({ seed });
@@ -202,14 +202,14 @@ it('B8: a tab whose lock was stolen just after it had joined is not taken for on
   expect(ends).toEqual([]);
 });
 
-it('B8: after the data of the site were cleared, the tabs from before end', async () => {
+it('B8: tabs opened before site data was cleared fail with storage-cleared', async () => {
   const harness = new BrowserHarness();
   const old = ['one', 'two'].map((id) => enter(harness.page(id)));
   const codes: unknown[] = [];
   for (const node of old)
     node.addEventListener('statechange', ({ error }) => codes.push(error?.code));
   await harness.run(5_000);
-  // The browser gives newer pages other locks, and an empty database; the channels are the same.
+  // Newer pages get separate locks and an empty database, but share the same channels.
   const cleared = new BrowserHarness({ seed: 2, scheduler: harness.scheduler });
   Object.assign(cleared.browser, { channels: harness.browser.channels });
   for (const id of ['unused', 'too']) cleared.page(id);
@@ -220,7 +220,7 @@ it('B8: after the data of the site were cleared, the tabs from before end', asyn
   expect(young.map(({ leadership }) => leadership.current?.id)).toEqual(['three', 'three']);
 });
 
-it('B9: on plain http an id that is undefined counts as none', async () => {
+it('B9: an undefined id is treated as omitted on plain HTTP', async () => {
   const { navigator, indexedDB } = globalThis;
   onTestFinished(() => {
     Object.defineProperty(globalThis, 'navigator', { value: navigator, configurable: true });

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { Peer } from '../../src/tabs/peer.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/index.ts';
 
-/** Tabs of one browser: `leader` leads, the others follow. */
+/** Simulates the tabs of one browser until they agree on a leader. */
 async function led(options: Partial<SimulateOptions> = {}) {
   const sim = simulate({ seed: 1, engine: 'tabs', ...options });
   const leader = () => sim.running.find((id) => sim.node(id).leadership.isSelf);
@@ -13,20 +13,20 @@ async function led(options: Partial<SimulateOptions> = {}) {
   return { sim, leader: leader() ?? '' };
 }
 
-describe('the tabs of a simulated browser', () => {
-  it('B7: a leader that hangs is replaced although the disk is slower than the others ask', async () => {
+describe('tabs in a simulated browser', () => {
+  it('B7: a hung leader is replaced even if storage is slower than the takeover retries', async () => {
     for (const nodes of [2, 4]) {
       const { sim, leader } = await led({ nodes });
       sim.browser.failCounter('slow');
       sim.pause(leader);
       const others = sim.ids.filter((id) => id !== leader);
       const isReplaced = () => others.some((id) => sim.node(id).leadership.isSelf);
-      // Seconds for each write, and some are void as several tabs try.
+      // Each write takes seconds, and some are wasted because several tabs compete.
       expect(await sim.runUntil(isReplaced)).toBeLessThan(40_000);
     }
   });
 
-  it('B7: a leader that answers again before another has stored its epoch leads on', async () => {
+  it('B7: a leader keeps leadership if it resumes before a successor stores its epoch', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     sim.browser.failCounter('slow');
     sim.pause(leader);
@@ -66,7 +66,7 @@ describe('the tabs of a simulated browser', () => {
     expect([...new Set(told)]).toEqual(next);
   });
 
-  it('B5: a transfer that took too long is not carried out after all', async () => {
+  it('B5: a transfer that timed out does not take effect later', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     const [other = ''] = sim.ids.filter((id) => id !== leader);
     sim.pause(other);
@@ -97,7 +97,7 @@ describe('the tabs of a simulated browser', () => {
     for (let seed = 1; seed <= 110; seed += 1) {
       const sim = simulate({ seed, engine: 'tabs', latencyMs: [1, 10] });
       await sim.run(500);
-      // Now and then others hear of the new tab before the lock of the old one tells of its end.
+      // With some seeds, peers see the new tab before they see the old tab's lock released.
       sim.restart('n2');
       await sim.run(200);
       for (const id of ['n1', 'n3']) {
@@ -122,14 +122,14 @@ describe('the tabs of a simulated browser', () => {
     expect(sim.trace().match(/holds doyen\/sim\/next/g)).toHaveLength(1);
   });
 
-  it('B8: a tab that leaves before it has got its lock does not keep it', async () => {
+  it('B8: a tab that leaves before its lock is granted releases it', async () => {
     const sim = simulate({ seed: 1, engine: 'tabs', nodes: 1 });
     sim.leave('n1');
     await sim.run(1_000);
     expect(sim.browser.manager.snapshot().held).toEqual([]);
   });
 
-  it('B8: of the locks of a leader only one is waited for, by the tab that leads next', async () => {
+  it("B8: only the successor waits on the leader's locks, and only on the leader lock", async () => {
     const { sim, leader } = await led({ nodes: 4 });
     const awaited = () => {
       const { held = [], pending = [] } = sim.browser.manager.snapshot();
@@ -143,7 +143,7 @@ describe('the tabs of a simulated browser', () => {
     expect(awaited()).toEqual(['doyen/sim/leader']);
   });
 
-  it('B5: the others hear of a new leader before they hear what its work sends at once', async () => {
+  it('B5: followers learn of a new leader before they receive its first message', async () => {
     const { sim, leader } = await led({ nodes: 3 });
     const others = sim.ids.filter((id) => id !== leader);
     const heard: [string, string | undefined][] = [];
@@ -161,7 +161,7 @@ describe('the tabs of a simulated browser', () => {
     expect(heard).toEqual([[next, next]]);
   });
 
-  it('B8: a leader that crashes leaves the roster also where nobody else can lead', async () => {
+  it('B8: a crashed leader is removed even if there is no other candidate', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     const [other = ''] = sim.ids.filter((id) => id !== leader);
     const { leadership, members } = sim.node(other);
@@ -173,7 +173,7 @@ describe('the tabs of a simulated browser', () => {
     expect(await sim.runUntil(isAlone)).toBeLessThan(2_000);
   });
 
-  it('B5: a leader that leaves as soon as it hears that it leads is followed at once', async () => {
+  it('B5: a leader that leaves as soon as it is elected is replaced immediately', async () => {
     const { sim, leader } = await led({ nodes: 3 });
     const others = sim.ids.filter((id) => id !== leader);
     for (const id of others) {
@@ -197,10 +197,10 @@ describe('the tabs of a simulated browser', () => {
     expect(leaders.slice(-2)).toEqual([next, null]);
   });
 
-  it('Q7: what the browser said before a leader hung confirms nothing afterwards', async () => {
+  it('Q7: a lock query answered before the leader hung does not confirm leadership', async () => {
     const { sim, leader } = await led({ nodes: 2, latencyMs: [10, 10] });
     const confirmed = sim.node(leader).engine.confirm();
-    // The browser has answered, and the page has not heard it yet.
+    // The browser has responded, but the page has not received the response yet.
     await sim.run(15);
     sim.pause(leader);
     await sim.run(10_000);
@@ -210,11 +210,11 @@ describe('the tabs of a simulated browser', () => {
     expect(await confirmed).toBe(false);
   });
 
-  it('B7: a tab that stalled listens before taking over leadership', async () => {
+  it('B7: a tab resuming from a stall does not displace a healthy leader', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const { sim, leader } = await led({ seed, nodes: 3, latencyMs: [30, 60] });
       const [next = '', last = ''] = sim.ids.filter((id) => id !== leader);
-      // Whichever of the two is next in line: the other becomes it while it stands still.
+      // Crash the tab that is next in line, so that the other takes its place while paused.
       const idle = sim.trace().includes(`${next}  holds doyen/sim/next`) ? last : next;
       sim.pause(idle);
       sim.crash(idle === last ? next : last);

@@ -16,7 +16,7 @@ const member = `
     if (leader) parentPort.postMessage(leader.id);
   });`;
 
-it('B1: threads of one Node process are members, and a process ends once its nodes have left', async () => {
+it('B1: a Node worker thread can join, and exits once its node has left', async () => {
   const { outputFiles } = await build({
     stdin: { contents: member, resolveDir: fileURLToPath(new URL('.', import.meta.url)) },
     bundle: true,

@@ -9,14 +9,14 @@ interface Request {
 }
 
 /**
- * Web Locks of one browser, which Node has not: exclusive and shared locks, `steal`, and tabs that
- * die. Grants are quick: they may overtake messages that were sent before, as in a busy browser.
+ * A fake of one browser's Web Locks, with exclusive and shared locks, `steal`, and tab crashes. As
+ * in a busy browser, a grant can overtake messages that were sent earlier.
  */
 export class VirtualLocks {
   readonly #held = new Map<string, Request[]>();
   #pending: Request[] = [];
 
-  /** Locks as one tab has them, and how that dies. */
+  /** Returns the lock manager for a new tab. `die()` simulates a crash. */
   tab(): Locks & { die(): void } {
     const tab = {};
     const request = (name: string, ...rest: unknown[]) => this.#request(tab, name, rest);

@@ -4,7 +4,7 @@ import { type JoinTabsOptions, join } from '../../src/tabs/index.ts';
 
 let node: DoyenNode | undefined;
 
-// A page on plain http, in a browser that keeps nothing for it.
+// Simulate a plain HTTP page with storage blocked.
 beforeEach(() => {
   const open = () => {
     throw new DOMException('denied', 'SecurityError');
@@ -18,7 +18,7 @@ afterEach(async () => {
   vi.unstubAllGlobals();
 });
 
-/** Joins, and gives the next fault of this code. */
+/** Joins and returns the message of the next fault with this code. */
 async function faultOf(code: string, options: Partial<JoinTabsOptions> = {}): Promise<string> {
   const joined = await join({ cluster: code, ...options });
   node = joined;
@@ -27,12 +27,12 @@ async function faultOf(code: string, options: Partial<JoinTabsOptions> = {}): Pr
   });
 }
 
-it('B9: somebody leads where neither locks nor IndexedDB can be had, and says so', async () => {
+it('B9: without locks or IndexedDB, a tab still becomes leader and reports a fault', async () => {
   expect(await faultOf('storage-failed')).toMatch(/^epoch 1 was not stored: SecurityError/);
   expect(node?.leadership.isSelf).toBe(true);
 });
 
-it('B9: a minEpoch that is no epoch is refused without locks too', async () => {
+it('B9: an invalid minEpoch is also rejected without locks', async () => {
   const minEpoch = async () => '7' as unknown as number;
   expect(await faultOf('min-epoch-failed', { minEpoch })).toMatch(
     /must return a non-negative integer, got "7"/,

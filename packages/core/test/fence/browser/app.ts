@@ -1,4 +1,4 @@
-// What the pages of the tests run.
+// The script that runs in the test pages.
 import { createFenceStore, type FencingToken, indexedDbFence } from '../../../src/fence/index.ts';
 import { fenceContract } from '../../../src/testing/contracts/fence-contract.ts';
 
@@ -27,7 +27,7 @@ fenceContract({
   },
 });
 
-/** A database with a list, and with room for the marks of fences. */
+/** Opens a database with a list store and a fence store. */
 function openDatabase(name = 'resource'): Promise<IDBDatabase> {
   const request = indexedDB.open(name, 1);
   request.onupgradeneeded = () => {
@@ -62,7 +62,7 @@ function settled<Value>(request: IDBRequest<Value>): Promise<Value> {
   });
 }
 
-/** Appends; gives `admitted`, or what the refusal says. */
+/** Appends `text` and returns `admitted` or the reason for the rejection. */
 async function append(token: FencingToken, text: string): Promise<string> {
   return outcomeOf(listClient(await openDatabase()).append(token, text));
 }
@@ -72,13 +72,13 @@ async function outcomeOf(act: Promise<unknown>): Promise<string> {
     () => 'admitted',
     ({ code, verdict, highestEpoch, name }) => {
       if (verdict) return `${verdict} ${highestEpoch}`;
-      // Exceptions of the platform have numbers for codes.
+      // A DOMException has a numeric code, so use its name.
       return typeof code === 'string' ? code : name;
     },
   );
 }
 
-/** Appends in rising epochs, and says each number once it is done; never ends. */
+/** Appends forever with increasing epochs, reporting each epoch once it is committed. */
 async function appendOn(said: (epoch: number) => void): Promise<never> {
   const client = listClient(await openDatabase());
   for (let epoch = 1; ; epoch += 1) {
@@ -99,7 +99,7 @@ const app = {
   texts: async () => textsOf(await openDatabase()),
 };
 
-/** What a page of the tests offers as `app`. */
+/** The API that test pages expose as `app`. */
 export type App = typeof app;
 
 Object.assign(globalThis, { app });

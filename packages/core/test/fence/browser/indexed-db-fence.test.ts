@@ -28,7 +28,7 @@ async function open(context: BrowserContext): Promise<Page> {
   return page;
 }
 
-describe('X3: indexedDbFence in Chromium, by the contract', () => {
+describe('X3: indexedDbFence contract in Chromium', () => {
   let browser: Browser;
   let page: Page;
   beforeAll(async () => {
@@ -68,7 +68,7 @@ describe('indexedDbFence in Chromium', () => {
   });
   afterAll(() => browser.close());
 
-  it('X1: of two tabs with one epoch exactly one is ever admitted', async () => {
+  it('X1: admits exactly one of two tabs that present the same epoch', async () => {
     const tabs = [page, await open(context)];
     for (let epoch = 1; epoch <= 10; epoch += 1) {
       const outcomes = await Promise.all(
@@ -81,7 +81,7 @@ describe('indexedDbFence in Chromium', () => {
     expect((await page.evaluate(() => app.texts())).length).toBe(10);
   });
 
-  it('X1: the mark outlives the tab that raised it', async () => {
+  it('X1: the high-water mark outlives the tab that raised it', async () => {
     const other = await open(context);
     await other.evaluate((next) => app.append(next, 'x'), token(34));
     await other.close();
@@ -89,7 +89,7 @@ describe('indexedDbFence in Chromium', () => {
     expect(await page.evaluate(() => app.texts())).toEqual(['x']);
   });
 
-  it('X1: token and effect are one transaction, of strict durability', async () => {
+  it('X1: the token check and the effect share one transaction with strict durability', async () => {
     const asked = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const fence = app.indexedDbFence({ database, stores: ['list'] });
@@ -101,7 +101,7 @@ describe('indexedDbFence in Chromium', () => {
     expect(asked).toEqual({ mode: 'readwrite', durability: 'strict', stores });
   });
 
-  it('X1: an effect that fails, by itself or by a request, leaves neither a trace nor a mark', async () => {
+  it('X1: a failed effect or request rolls back both the writes and the high-water mark', async () => {
     const outcomes = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const fence = app.indexedDbFence({ database, stores: ['list'] });
@@ -119,7 +119,7 @@ describe('indexedDbFence in Chromium', () => {
           transaction.objectStore('list').add('e', 1);
         },
         (transaction) => transaction.abort(),
-        // Never says that it has failed.
+        // This promise never settles, because the request fails.
         (transaction) =>
           new Promise((resolve) => {
             transaction.objectStore('list').add('f', 1);
@@ -157,7 +157,7 @@ describe('indexedDbFence in Chromium', () => {
     expect(value).toEqual([1, 'late']);
   });
 
-  it('says so when the database is closed, or has no room for marks', async () => {
+  it('fails when the database is closed or has no fence store', async () => {
     const outcomes = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const fence = app.indexedDbFence({ database, stores: ['list'] });
@@ -181,7 +181,7 @@ describe('indexedDbFence in Chromium', () => {
     ]);
   });
 
-  it('X1: a corrupt high-water mark admits nobody and is not overwritten', async () => {
+  it('X1: a corrupt high-water mark rejects all tokens and is not overwritten', async () => {
     const outcome = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const marks = () =>
@@ -197,7 +197,7 @@ describe('indexedDbFence in Chromium', () => {
     expect(outcome).toEqual(['storage-corrupt', 'storage-corrupt', { epoch: 'one' }]);
   });
 
-  it('keeps a mark for each resource', async () => {
+  it('keeps a separate high-water mark per resource', async () => {
     const highs = await page.evaluate(async (next) => {
       const database = await app.openDatabase();
       const of = (resource: string) => app.indexedDbFence({ database, stores: [], resource });
@@ -208,8 +208,8 @@ describe('indexedDbFence in Chromium', () => {
   });
 });
 
-describe('indexedDbFence in a browser that is killed', () => {
-  it('X1: keeps what it has confirmed, and leaves no effect above the mark', async () => {
+describe('indexedDbFence after a browser crash', () => {
+  it('X1: keeps acknowledged effects, and none above the high-water mark', async () => {
     const profile = await mkdtemp(join(tmpdir(), 'doyen-profile-'));
     let killable = await launchKillable(profile);
     try {

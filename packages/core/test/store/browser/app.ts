@@ -1,4 +1,4 @@
-// What the pages of the tests run, and their workers.
+// The script that runs in the test pages and their workers.
 import { fileStore, indexedDbStore } from '@doyen/core/store';
 import { storeContract } from '@doyen/core/testing';
 
@@ -20,12 +20,12 @@ storeContract({
   },
 });
 
-/** Reads a record; gives its bytes, or the code of the error. */
+/** Reads a record and returns its bytes or the error code. */
 async function read(name?: string): Promise<number[] | null | string> {
   return settled(indexedDbStore(name === undefined ? {} : { name }).read('k'));
 }
 
-/** Writes a record; gives `null`, or the code of the error. */
+/** Writes a record and returns `null` or the error code. */
 async function write(next: number[], previous: number[] | null, name?: string): Promise<unknown> {
   const store = indexedDbStore(name === undefined ? {} : { name });
   const expected = previous && Uint8Array.from(previous);
@@ -33,8 +33,8 @@ async function write(next: number[], previous: number[] | null, name?: string): 
 }
 
 /**
- * Adds one to the number in the record until it has succeeded so often; gives how often it lost.
- * It begins as if there were no record, so of several callers all but one lose at least once.
+ * Increments the stored counter `wins` times and returns the number of conflicts. The first attempt
+ * assumes that there is no record, so all callers but one conflict at least once.
  */
 async function count(wins: number): Promise<number> {
   const store = indexedDbStore();
@@ -54,7 +54,7 @@ async function count(wins: number): Promise<number> {
   return losses;
 }
 
-/** Writes 1, 2, 3 … as four bytes each, and says each number once it is stored; never ends. */
+/** Writes sequentially numbered records forever, reporting each number once it is stored. */
 async function writeOn(said: (number: number) => void): Promise<never> {
   const store = indexedDbStore();
   let previous = await store.read('k');
@@ -77,7 +77,7 @@ async function settled(
   );
 }
 
-/** A tool of the tests: opens a database as another program would. */
+/** Opens a database directly, as another application would. */
 function openDatabase(name: string, version: number, stores: string[]): Promise<IDBDatabase> {
   return new Promise((resolve, reject) => {
     const request = indexedDB.open(name, version);
@@ -99,12 +99,12 @@ const app = {
   readFile: () => settled(fileStore('record').read('k')),
 };
 
-/** What a page of the tests offers as `app`. */
+/** The API that test pages expose as `app`. */
 export type App = typeof app;
 
 Object.assign(globalThis, { app });
 
-// In a worker: answers one question, which names a function of the app.
+// In a worker, each message calls the named `app` function and posts back its result.
 if (typeof document === 'undefined') {
   addEventListener('message', async ({ data: [name, ...args] }: MessageEvent) => {
     const answer = await (app[name as keyof App] as (...args: unknown[]) => unknown)(...args);

@@ -29,7 +29,7 @@ async function open(context: BrowserContext): Promise<Page> {
   return page;
 }
 
-describe('indexedDbStore() in Chromium, by the contract', () => {
+describe('indexedDbStore() contract in Chromium', () => {
   let browser: Browser;
   let page: Page;
   beforeAll(async () => {
@@ -69,7 +69,7 @@ describe('indexedDbStore() in Chromium', () => {
   });
   afterAll(() => browser.close());
 
-  it('Q1: a write asks for strict durability', async () => {
+  it('Q1: a write requests strict durability', async () => {
     const asked = await page.evaluate(async () => {
       const seen: unknown[] = [];
       const { transaction } = IDBDatabase.prototype;
@@ -97,7 +97,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(outcome).toEqual(['unsupported', null]);
   });
 
-  it('Q1: a record outlives a reload, and the tab that wrote it', async () => {
+  it('Q1: a record survives reloading and closing the tab that wrote it', async () => {
     await page.evaluate(() => app.write([1, 2, 3], null));
     await page.reload();
     await page.waitForFunction(() => 'app' in globalThis);
@@ -108,7 +108,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(await other.evaluate(() => app.write([4], [1, 2, 3]))).toBeNull();
   });
 
-  it('Q1: of two tabs that write at once exactly one wins, every time', async () => {
+  it('Q1: exactly one of two concurrent writes from different tabs succeeds', async () => {
     const tabs = [page, await open(context)];
     let previous: number[] | null = null;
     for (let round = 0; round < 30; round += 1) {
@@ -131,7 +131,7 @@ describe('indexedDbStore() in Chromium', () => {
     const tabs = [page, await open(context)];
     const losses = await Promise.all(tabs.map((tab) => tab.evaluate(() => app.count(100))));
     expect(await page.evaluate(() => app.read())).toEqual([200]);
-    // They did get in each other's way.
+    // Verify that the tabs actually contended.
     expect(losses.some((count) => count > 0)).toBe(true);
   });
 
@@ -165,11 +165,11 @@ describe('indexedDbStore() in Chromium', () => {
     expect(await page.evaluate(() => app.write([2], null))).toBeNull();
   });
 
-  it('Q1: a database that does not open fails the use after 10 s, and the next one tries again', async () => {
+  it('Q1: opening a blocked database times out after 10 s, and the next operation retries', async () => {
     await page.evaluate(() => app.write([1], null));
     await page.clock.install();
     const outcome = await page.evaluateHandle(async () => {
-      // It does not close when the database is to be deleted; so whoever comes later waits.
+      // This connection ignores `versionchange`, which blocks the deletion and later opens.
       const stubborn = await app.openDatabase('doyen-store', 1, []);
       indexedDB.deleteDatabase('doyen-store');
       return { stubborn, reading: app.read() };
@@ -180,7 +180,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(await page.evaluate(() => app.read())).toBeNull();
   });
 
-  it('Q1: cleared site data is an empty store, and not an error', async () => {
+  it('Q1: clearing site data empties the store without an error', async () => {
     await page.evaluate(() => app.write([1], null));
     const session = await context.newCDPSession(page);
     await session.send('Storage.clearDataForOrigin', {
@@ -191,7 +191,7 @@ describe('indexedDbStore() in Chromium', () => {
     expect(await page.evaluate(() => app.write([2], null))).toBeNull();
   });
 
-  it('Q1: a database of another program is left alone', async () => {
+  it("Q1: does not modify another application's database", async () => {
     const outcomes = await page.evaluate(async () => {
       (await app.openDatabase('newer', 2, ['records'])).close();
       (await app.openDatabase('foreign', 1, ['other'])).close();
@@ -239,12 +239,12 @@ describe('indexedDbStore() in Chromium', () => {
     expect(outcome).toBe('storage-failed: SecurityError');
   });
 
-  it('Q1: a file store says that a page has no files', async () => {
+  it('Q1: fileStore() rejects as unsupported in a browser', async () => {
     expect(await page.evaluate(() => app.readFile())).toBe('unsupported');
   });
 });
 
-describe('indexedDbStore() in a Chromium that is killed', () => {
+describe('indexedDbStore() after a Chromium crash', () => {
   let profile: string;
   let killable: KillableBrowser;
   beforeEach(async () => {
@@ -260,7 +260,7 @@ describe('indexedDbStore() in a Chromium that is killed', () => {
     return open(killable.browser.contexts()[0] as BrowserContext);
   }
 
-  it('Q1: a record is there when the browser was killed as soon as it was written', async () => {
+  it('Q1: a record survives a crash immediately after the write', async () => {
     let page = await start();
     expect(await page.evaluate(() => app.write([1, 2, 3], null))).toBeNull();
     await killable.kill();
@@ -272,7 +272,7 @@ describe('indexedDbStore() in a Chromium that is killed', () => {
     expect(await page.evaluate(() => app.read())).toEqual([4]);
   });
 
-  it('Q1: killed in the middle of writing, it has the last record that was confirmed or the next, whole', async () => {
+  it('Q1: a crash during a write leaves an intact record no older than the last acknowledged one', async () => {
     let page = await start();
     let confirmed = 0;
     const many = new Promise<void>((resolve) => {
@@ -295,7 +295,7 @@ describe('indexedDbStore() in a Chromium that is killed', () => {
   });
 });
 
-describe('indexedDbStore() elsewhere', () => {
+describe('indexedDbStore() with missing or failing IndexedDB', () => {
   it('Q1: missing IndexedDB fails on first use, not on construction', async () => {
     const store = indexedDbStore();
     await expect(store.read('k')).rejects.toMatchObject({ code: 'unsupported' });
@@ -303,7 +303,7 @@ describe('indexedDbStore() elsewhere', () => {
     await expect(failed).rejects.toMatchObject({ code: 'unsupported' });
   });
 
-  it('Q1: a database that refuses to open, as in some private windows, fails the use with its error', async () => {
+  it('Q1: a failure to open the database, as in some private windows, is reported with its cause', async () => {
     const cause = new DOMException('not in this window', 'InvalidStateError');
     const refusing = {
       open: () => {
@@ -323,19 +323,19 @@ describe('indexedDbStore() elsewhere', () => {
     }
   });
 
-  it('Q1: a write for which there is no space fails with the error of the browser', async () => {
+  it("Q1: a write that exceeds the quota fails with the browser's error as its cause", async () => {
     const cause = new DOMException('no space left', 'QuotaExceededError');
     const store = indexedDbStore({ indexedDB: fullDatabase(cause) });
     const failed = store.write('k', Uint8Array.of(1), null);
     await expect(failed).rejects.toMatchObject({ code: 'storage-failed', cause });
   });
 
-  it('Q1: a name must be a string', () => {
+  it('Q1: name must be a string', () => {
     expect(() => indexedDbStore({ name: 5 as unknown as string })).toThrow(TypeError);
   });
 });
 
-/** A database that has no space for what is put into it: no browser can be made to run out of it. */
+/** Fakes a database that is out of quota, which tests cannot force in a real browser. */
 function fullDatabase(error: DOMException): IDBFactory {
   const transaction = {
     durability: 'strict',

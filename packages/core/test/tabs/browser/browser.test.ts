@@ -53,7 +53,7 @@ describe('tabs in Chromium', () => {
 
   const logOf = (tab: Page) => tab.evaluate(() => page.log);
 
-  it('B1: twelve tabs that are opened at once agree on one leader', async () => {
+  it('B1: twelve tabs opened concurrently agree on one leader', async () => {
     const opened = await Promise.all(Array.from({ length: 12 }, () => chromium.open()));
     await Promise.all(
       opened.map((tab, index) =>
@@ -69,21 +69,22 @@ describe('tabs in Chromium', () => {
     const views = async () => new Set(await Promise.all(opened.map((tab) => tab.evaluate(seen))));
     await expect.poll(async () => (await views()).size, WITHIN).toBe(1);
     const logs = await Promise.all(opened.map(logOf));
-    // On a busy machine a tab may be suspected in the crowd, but it is not taken for dead.
+    // On a busy machine a tab may be suspected, but it must not be reported as having left.
     expect(logs.flat().filter((line) => line.startsWith('leave'))).toEqual([]);
   });
 
-  it('B1: a tab that is closed has left, without a suspicion first', async () => {
+  it('B1: a closed tab is removed without being suspected first', async () => {
     const leader = await enter('leader', 1);
     const heir = await enter('heir', 2);
     const epoch = await untilLed(heir, 'leader', 2);
     await leader.close({ runBeforeUnload: true });
     expect(await untilLed(heir, 'heir', 1)).toBeGreaterThan(epoch);
-    // Chromium gives a page half a second for its goodbye. On a busy machine only its lock tells of the end.
+    // Chromium allows half a second for unloading. On a busy machine the leave message may not be
+    // sent in time, and only the lock release is observed.
     expect((await logOf(heir)).at(-2)).toMatch(/^(leave|gone) leader$/);
   });
 
-  it('B1: a tab that crashes is gone at once, without a suspicion first', async () => {
+  it('B1: a crashed tab is removed immediately, without being suspected first', async () => {
     const leader = await enter('leader', 1);
     const heirs = [await enter('heir', 2), await enter('other', 3)];
     for (const heir of heirs) await untilLed(heir, 'leader', 3);
@@ -96,7 +97,7 @@ describe('tabs in Chromium', () => {
     }
   });
 
-  it('B1: frames and workers are members; a frame that is removed has left, a worker is gone', async () => {
+  it('B1: frames and workers can join; a removed frame leaves, and a terminated worker is gone', async () => {
     const tab = await enter('tab', 1);
     await tab.evaluate(async () => {
       const frame = document.createElement('iframe');
@@ -122,7 +123,7 @@ describe('tabs in Chromium', () => {
     expect(ends).toEqual(['leave frame', 'gone worker']);
   });
 
-  it('B2: a page that goes into the cache holds no lock, and is whole again when it is back', async () => {
+  it('B2: a page releases its lock in the back/forward cache and rejoins when restored', async () => {
     const tab = await enter('tab', 1);
     const other = await enter('other', 2);
     await untilLed(tab, 'tab', 2);
@@ -145,14 +146,14 @@ describe('tabs in Chromium', () => {
     expect(await held()).toHaveLength(2);
   });
 
-  it('B3: timers of a hidden page come from a worker, and are plain ones where that is forbidden', async () => {
+  it('B3: a hidden page uses worker timers, falling back to setTimeout if workers are blocked', async () => {
     for (const [path, faults] of [
       ['/', []],
       ['/strict', ['no-worker-timers']],
     ] as const) {
       const tab = await chromium.open(site.origin + path);
-      // Under Playwright no page is hidden, nor are its timers slow: it is told that it is, and
-      // those that the transport sets wait for ever where a worker can be had.
+      // Playwright never hides or throttles a page, so fake the visibility state. When a worker is
+      // available, also stub setTimeout so that it never fires.
       const seen = await tab.evaluate(async (isPlain) => {
         Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
         const reported: string[] = [];
@@ -176,14 +177,14 @@ describe('tabs in Chromium', () => {
     }
   });
 
-  it('B4: a tab key survives a reload; a duplicated tab gets one of its own', async () => {
+  it('B4: a tab key survives a reload, and a duplicated tab gets a new key', async () => {
     const tab = await chromium.open();
     const keyOf = (of: Page) => of.evaluate(() => page.tabKey());
     const key = await keyOf(tab);
     expect(await keyOf(tab)).toBe(key);
     await chromium.load(tab);
     expect(await keyOf(tab)).toBe(key);
-    // An opened page gets a copy of the session storage, as a duplicated one does.
+    // A popup inherits a copy of sessionStorage, just like a duplicated tab.
     const opening = tab.waitForEvent('popup');
     await tab.evaluate(() => void open(location.href));
     const copy = await opening;
@@ -195,7 +196,7 @@ describe('tabs in Chromium', () => {
     expect([await keyOf(tab), await keyOf(copy)]).toEqual([key, otherKey]);
   });
 
-  it('B4: a tab keeps its key although a frame in it has one too', async () => {
+  it('B4: a tab and its frame keep separate keys across a reload', async () => {
     const tab = await chromium.open();
     const keysOf = () =>
       tab.evaluate(async () => {
@@ -212,7 +213,7 @@ describe('tabs in Chromium', () => {
     expect(await keysOf()).toEqual(keys);
   });
 
-  it('B4: a browser has a key although other code has made the database, empty', async () => {
+  it('B4: browserKey() works even if other code created its database empty', async () => {
     const tab = await chromium.open();
     await tab.evaluate(async () => {
       const opening = indexedDB.open('doyen-browser-key');
@@ -222,7 +223,7 @@ describe('tabs in Chromium', () => {
     expect(await tab.evaluate(() => page.browserKey())).toMatch(/^[0-9a-z]{21}$/);
   });
 
-  it('B4, B6: all tabs and workers of a browser have one key, on plain http too', async () => {
+  it('B4, B6: all tabs and workers share one browser key, even on plain HTTP', async () => {
     const url = site.insecureOrigin;
     const opened = await Promise.all(Array.from({ length: 4 }, () => chromium.open(url)));
     const keys = await Promise.all(opened.map((tab) => tab.evaluate(() => page.browserKey())));
@@ -241,7 +242,7 @@ describe('tabs in Chromium', () => {
     expect(await stranger.evaluate(() => page.browserKey())).not.toBe(later);
   });
 
-  it('B6: an insecure page elects without locks, and says so; a tab key is refused there', async () => {
+  it('B6: an insecure page elects a leader without locks, reports a fault, and rejects tabKey()', async () => {
     const url = site.insecureOrigin;
     const one = await enter('one', 1, url);
     const two = await enter('two', 2, url);
@@ -257,7 +258,7 @@ describe('tabs in Chromium', () => {
     expect(await logOf(two)).toContain('leave one');
   });
 
-  it('B1: fifty joins and leaves leave no lock, channel, timer, worker or listener behind', async () => {
+  it('B1: joining and leaving fifty times leaks no locks, channels, timers, workers or listeners', async () => {
     const other = await enter('other', 1);
     const tab = await chromium.open();
     await tab.evaluate(() => page.countPlatform());
@@ -276,7 +277,7 @@ describe('tabs in Chromium', () => {
     expect([held?.length, pending?.length]).toEqual([1, 0]);
   });
 
-  it('M7: join, leave and join in one turn leave one member', async () => {
+  it('M7: joining, aborting and rejoining in the same tick adds one member', async () => {
     const other = await enter('other', 1);
     const tab = await chromium.open();
     const refusal = await tab.evaluate(async () => {
@@ -295,7 +296,7 @@ describe('tabs in Chromium', () => {
     expect(held).toHaveLength(2);
   });
 
-  it('B1: one roster and one leader over tabs of two browsers', async () => {
+  it('B1: tabs in two browsers agree on the members and the leader', async () => {
     const join = async (id: string, startedAt: number, profile: string): Promise<Page> => {
       const tab = await chromium.open(site.origin, profile);
       await tab.evaluate(
@@ -313,7 +314,7 @@ describe('tabs in Chromium', () => {
     await chromium.crash(a1);
     const epochs = await Promise.all([a2, b1, b2].map((tab) => untilLed(tab, 'a2')));
     expect(new Set(epochs).size).toBe(1);
-    // In the other browser it is only suspected yet.
+    // The other browser only suspects the crashed tab at this point.
     expect(await a2.evaluate(() => page.nodes[0]?.members.map(({ id }) => id))).toEqual([
       'a2',
       'b1',

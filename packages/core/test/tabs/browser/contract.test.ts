@@ -24,7 +24,7 @@ describe('tabs transport in Chromium', () => {
     await site.close();
   });
 
-  // The titles are taken from here, the tests run in the page.
+  // Tests are registered here and run in the page.
   transportContract({
     suite: {
       describe,

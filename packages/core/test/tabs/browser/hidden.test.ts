@@ -8,14 +8,14 @@ import { openSite, type Site } from '../../../../../test-support/site.ts';
 import type { TestPage } from './app/main.ts';
 
 declare const page: TestPage;
-/** When the node of the page last had something to say. */
+/** Timestamps of the messages sent by the page's node. */
 declare const sentAtMs: number[];
 
-/** A ping and an answer a second. */
+/** A node sends one ping and one acknowledgment per second. */
 const BEATS = 10;
 const BEATS_WITHIN_MS = 10_000;
 
-describe('hidden tabs whose plain timers come once a minute', { timeout: 120_000 }, () => {
+describe('hidden tabs whose timers are throttled to once a minute', { timeout: 120_000 }, () => {
   let browser: Chromium;
   let site: Site;
 
@@ -31,7 +31,7 @@ describe('hidden tabs whose plain timers come once a minute', { timeout: 120_000
     await site?.close();
   });
 
-  /** A tab with a node, in which timers follow from one another. */
+  /** Opens a hidden tab that runs a node and a chain of timers, which Chromium throttles. */
   async function enterHidden(id: string, beside?: Tab): Promise<Tab> {
     const tab = await browser.open(site.origin, beside);
     await tab.until(() => 'page' in globalThis);
@@ -51,7 +51,7 @@ describe('hidden tabs whose plain timers come once a minute', { timeout: 120_000
     return tab;
   }
 
-  /** From now on, by no more than it sends itself and answers. */
+  /** Waits for the tab to send `BEATS` more messages, counting both pings and replies. */
   async function untilBeating(tab: Tab): Promise<void> {
     const from = await tab.page.evaluate(() => performance.now());
     const hasSent = (since: string, count: string) =>
@@ -59,7 +59,7 @@ describe('hidden tabs whose plain timers come once a minute', { timeout: 120_000
     await tab.until(hasSent, { withinMs: BEATS_WITHIN_MS, args: [`${from}`, `${BEATS}`] });
   }
 
-  it('B3: keep their heartbeat rate and suspect nobody', async () => {
+  it('B3: keep their heartbeat rate and do not suspect each other', async () => {
     const one = await enterHidden('one');
     const two = await enterHidden('two', one);
     const hidden = [one, two];

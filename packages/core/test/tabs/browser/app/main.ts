@@ -4,7 +4,7 @@ import { transportContract } from '@doyen/core/testing';
 import { countPlatform } from '../../../../../../test-support/in-page/baseline.ts';
 import { webrtc } from '../../../../../webrtc/src/index.ts';
 
-/** The contract's tests by title, to be run one by one from outside. */
+/** Contract tests by title, which the test runner invokes one at a time. */
 const contract = new Map<string, () => Promise<void>>();
 let benches = 0;
 transportContract({
@@ -22,7 +22,7 @@ transportContract({
 const nodes: DoyenNode[] = [];
 const log: string[] = [];
 
-/** Joins, and writes down what happens from then on. */
+/** Joins the cluster and logs subsequent events. */
 async function enter(
   options: Omit<JoinOptions, 'transport'> & Partial<JoinOptions>,
 ): Promise<void> {
@@ -36,7 +36,7 @@ async function enter(
   });
 }
 
-/** What tests do in a page. */
+/** The API that the page exposes to tests. */
 const page = {
   contract,
   enter,

@@ -1,7 +1,7 @@
 import { join } from '@doyen/core';
 import { browserKey, tabs } from '@doyen/core/tabs';
 
-// A worker as a member: joins when it is told who it is, and tells who leads.
+// A worker that joins with the options it receives and posts each leader change.
 addEventListener('message', async ({ data }) => {
   if (data === 'browserKey') return postMessage(await browserKey());
   const node = await join({ ...data, transport: tabs() });

@@ -19,9 +19,9 @@ const BROWSERS = [
   { name: 'WebKit', launch: webkit.launch, isCached: true, hasFreeze: false, hasFiles: false },
 ];
 
-// WebKitGTK is for Linux, and so is the way to find the process of a tab.
+// Both WebKitGTK and the lookup of a tab's process require Linux.
 describe.runIf(process.platform === 'linux').each(BROWSERS)(
-  'the election of tabs in $name',
+  'leader election among tabs in $name',
   ({ name, launch, isCached, hasFreeze, hasFiles }) => {
     let site: Site;
     let browser: TestBrowser;
@@ -52,7 +52,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(maxLeaders, timeline).toBe(1);
     });
 
-    it('B5: twelve tabs that enter at once have one leader, and all name it', async () => {
+    it('B5: twelve tabs that join concurrently agree on one leader', async () => {
       const ids = Array.from({ length: 12 }, (_, index) => `t${index}`);
       const tabs = await Promise.all(ids.map((id) => browser.open(`${cluster.url(id)}&wait`)));
       await Promise.all(tabs.map((tab) => tab.evaluate(() => page.enter())));
@@ -62,7 +62,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.led(leader() ?? '');
     });
 
-    it('B5, B8, E4: a leader that is closed, then one that crashes, are followed by the next', async () => {
+    it('B5, B8, E4: the next tab takes over when the leader closes or crashes', async () => {
       const { one, two, epoch } = await cluster.openThree();
       cluster.lose('one');
       await one.close();
@@ -73,7 +73,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(await cluster.led('three')).toBeGreaterThan(second);
     });
 
-    it('B7, X1: a leader that hangs is replaced, knows it at once, and can do no more', async () => {
+    it('B7, X1: a hung leader is replaced, detects it immediately, and is fenced off', async () => {
       const { one, two, three, epoch } = await cluster.openThree();
       expect(await one.evaluate(() => page.write())).toBe(`admitted ${epoch}`);
       const beganMs = performance.timeOrigin + performance.now();
@@ -83,7 +83,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect((begin?.atMs ?? 0) - beganMs).toBeLessThan(REPLACED_MS);
       expect(await hanging).toBe(false);
       expect(await cluster.led(next.id)).toBe(next.epoch);
-      // The work was told before anything else was.
+      // The term's signal aborts before any other event fires.
       const events = cluster.log('one').map(({ event }) => event);
       expect(events.slice(events.indexOf('hung')).slice(0, 2)).toEqual(['hung', 'end']);
       const leader = next.id === 'two' ? two : three;
@@ -92,7 +92,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.until(() => cluster.log('three').some(({ event }) => event === 'stale one'));
     });
 
-    it('E13: a leader hands over to the tab that it names, or resigns for another to lead', async () => {
+    it('E13: a leader can transfer leadership to a specific tab or resign', async () => {
       const { one, three, epoch } = await cluster.openThree();
       await one.evaluate(() => page.transfer('three'));
       const second = await cluster.led('three');
@@ -102,7 +102,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(await cluster.led(cluster.view('three')?.leader ?? '')).toBeGreaterThan(second);
     });
 
-    it('B1: a message goes to the tab that it is for, or to all others, in order', async () => {
+    it('B1: direct messages and broadcasts reach their recipients in order', async () => {
       const { one, two } = await cluster.openThree();
       await one.evaluate(() => page.send(1, 'two'));
       await one.evaluate(() => page.send(2));
@@ -115,7 +115,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(heard('one')).toEqual(['two: 3']);
     });
 
-    it(`B2: a leader that navigates away is followed, and going back ${isCached ? 'it follows' : 'loads it anew (differs)'}`, async () => {
+    it(`B2: a leader that navigates away is replaced, and going back ${isCached ? 'restores it as a follower' : 'reloads it (browser-specific)'}`, async () => {
       const { one, epoch } = await cluster.openThree();
       await one.evaluate(() => void Object.assign(globalThis, { isOld: true }));
       await one.navigate(`${site.origin}/`);
@@ -126,11 +126,11 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.led('two');
     });
 
-    it('B4: a tab that is duplicated is a member of its own, with a key of its own', async () => {
+    it('B4: a duplicated tab is a separate member with its own key', async () => {
       const tab = await cluster.open('');
       const key = await tab.evaluate(() => page.tabKey());
       const copy = await browser.open(`${cluster.url('')}&wait`);
-      // That is what duplicating does.
+      // Duplicating a tab copies its sessionStorage.
       const stored = await tab.evaluate(() => ({ ...sessionStorage }));
       await copy.evaluate((values) => void Object.assign(sessionStorage, values), stored);
       expect(await copy.evaluate(() => page.tabKey())).not.toBe(key);
@@ -139,7 +139,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.led(cluster.ids[0] ?? '');
     });
 
-    it('B5, E4: the epoch rises when the whole browser is killed and started again', async () => {
+    it('B5, E4: the epoch increases after the browser is killed and restarted', async () => {
       const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));
       const epochs: number[] = [];
       for (const id of ['before', 'after']) {
@@ -155,7 +155,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(epochs[1]).toBeGreaterThan(epochs[0] ?? Number.POSITIVE_INFINITY);
     });
 
-    it('B2: freezes hidden pages, and keeps files for a leader, or does not (differs)', async () => {
+    it('B2: support for page freezing and OPFS is as documented (browser-specific)', async () => {
       const tab = await cluster.open('one');
       await cluster.led('one');
       const seen = await tab.evaluate(() => ({
@@ -168,5 +168,5 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
 );
 
 const HANG_MS = 6_000;
-/** It takes 3 to 3.5 s; the rest is for a busy machine. The benchmark of tabs measures it. */
+/** Failover takes 3 to 3.5 s in the tabs benchmark. The rest is margin for a busy machine. */
 const REPLACED_MS = 6_000;

@@ -8,8 +8,8 @@ import type { ElectionPage, Report } from './page.ts';
 
 declare const page: ElectionPage;
 
-// No other browser can be told to do this to a tab.
-describe('the election of tabs that Chromium hides, freezes or stops', () => {
+// Only Chromium lets a test trigger these lifecycle states.
+describe('leader election among hidden, frozen and suspended tabs in Chromium', () => {
   let site: Site;
   let browser: TestBrowser<Tab>;
   let cluster: ElectionObserver<Tab>;
@@ -37,7 +37,7 @@ describe('the election of tabs that Chromium hides, freezes or stops', () => {
     expect(cluster.faults).toEqual([]);
   });
 
-  it('B2: a frozen tab neither leads nor waits for the lead, and follows when it is thawed', async () => {
+  it('B2: a frozen tab gives up leadership and its place in the queue, and resumes as a follower', async () => {
     const { one, two, epoch } = await cluster.openThree();
     await two.freeze();
     await one.freeze();
@@ -47,7 +47,7 @@ describe('the election of tabs that Chromium hides, freezes or stops', () => {
     expect(await cluster.led('three')).toBe(next);
   });
 
-  it('B7: a leader whose process stops without a word is replaced, and follows when it goes on', async () => {
+  it('B7: a leader whose process is suspended is replaced, and resumes as a follower', async () => {
     const { one, two, three, epoch } = await cluster.openThree();
     expect(await one.evaluate(() => page.write())).toBe(`admitted ${epoch}`);
     await one.stop();
@@ -70,7 +70,7 @@ describe('the election of tabs that Chromium hides, freezes or stops', () => {
     expect(await tabs[0]?.evaluate(() => document.hidden)).toBe(true);
   });
 
-  it('B5: what is counted can be deleted while tabs wait or are frozen, and epochs still rise', async () => {
+  it('B5: epochs keep increasing if the counter is deleted while tabs are queued or frozen', async () => {
     const { one, two, three, epoch } = await cluster.openThree();
     await two.freeze();
     await three.evaluate(() => page.forget());

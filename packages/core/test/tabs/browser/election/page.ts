@@ -3,20 +3,20 @@ import type { DoyenNode, Term } from '../../../../src/index.ts';
 import { type JoinTabsOptions, join, tabKey } from '../../../../src/tabs/index.ts';
 
 /**
- * What a page tells the site of itself, so that no test has to ask: the page may hang, and its
- * browser may have no driver.
+ * A status report that a page posts to the test server. Tests cannot poll instead, because the page
+ * may hang or run in a browser without a driver.
  */
 export interface Report {
   readonly cluster: string;
   readonly id: string;
   /** When the page was loaded. */
   readonly loadedAtMs: number;
-  /** Counts the reports of a page from 0, as they can overtake each other. */
+  /** Zero-based sequence number, since reports can arrive out of order. */
   readonly number: number;
-  /** Wall clock, with fractions of milliseconds. */
+  /** Wall-clock time in fractional milliseconds. */
   readonly atMs: number;
   readonly event: string;
-  /** Whom the page takes for the leader. */
+  /** The leader according to this page. */
   readonly leader: string | null;
   readonly epoch: number;
 }
@@ -28,7 +28,7 @@ const id = address.get('id');
 let node: DoyenNode | undefined;
 let term: Term | undefined;
 let count = 0;
-/** When the page read for the first time that it leads no more, while it hung. */
+/** When `isSelf` first returned false during `hang()`. */
 let lostAtMs: number | undefined;
 
 async function enter(options: Partial<JoinTabsOptions> = {}): Promise<void> {
@@ -56,7 +56,7 @@ async function lead(begun: Term): Promise<void> {
   });
 }
 
-/** Lets nothing else run for so long; gives, in the same task, whether it thinks that it leads. */
+/** Blocks the event loop for `ms`, then returns `isSelf` from the same task. */
 function hang(ms: number): boolean | undefined {
   const endMs = performance.now() + ms;
   while (performance.now() < endMs) if (!node?.leadership.isSelf) lostAtMs ??= wallMs();
@@ -66,21 +66,21 @@ function hang(ms: number): boolean | undefined {
   return isSelf;
 }
 
-/** Sends one byte to a member, or to all. */
+/** Sends one byte to a member, or broadcasts it if `to` is omitted. */
 function send(byte: number, to?: string): string | undefined {
   const news = node?.channel('news');
   const data = new Uint8Array([byte]);
   return to === undefined ? news?.broadcast(data) : news?.send(to, data);
 }
 
-/** Writes with the token of the latest term here something that only the leader may write. */
+/** Attempts a fenced write with the token of this page's latest term. */
 async function write(): Promise<string> {
   return term ? writeGuarded(term.token) : 'no token';
 }
 
 /**
- * Deletes what is counted in this browser, and looks into the database afterwards as other code may, which makes
- * an empty one. Resolves once no page has it open.
+ * Deletes the epoch database, then recreates it empty, as third-party code would by opening it.
+ * Resolves once no page has it open.
  */
 function forget(): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -106,11 +106,12 @@ function tell(event: string, atMs = wallMs()): void {
     leader: current?.id ?? null,
     epoch,
   };
-  // `keepalive`: also from a page that goes. The browser refuses such a request while too many are on their way.
+  // `keepalive` lets the request outlive the page. Browsers limit such requests in flight, so fall
+  // back to a regular one.
   const request = { method: 'POST', body: JSON.stringify(report) };
   fetch('/report', { ...request, keepalive: true })
     .catch(() => fetch('/report', request))
-    // The site has gone first.
+    // The server has already shut down.
     .catch(() => undefined);
 }
 
@@ -134,5 +135,5 @@ export type ElectionPage = typeof page;
 Object.assign(globalThis, { page });
 addEventListener('error', ({ message }) => tell(`error ${message}`));
 addEventListener('unhandledrejection', ({ reason }) => tell(`error ${reason}`));
-// Twelve that are to enter at once are told when.
+// With `wait`, the test calls `enter()` itself, for example to join many tabs concurrently.
 if (cluster !== null && !address.has('wait')) void enter();
