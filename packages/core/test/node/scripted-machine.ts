@@ -4,7 +4,7 @@ import type { Effect, MachineEvent } from '../../src/machine/effect.ts';
 import type { Machine } from '../../src/machine/machine.ts';
 import type { Outgoing } from '../../src/machine/members/channels.ts';
 
-/** A machine that does what a test says, so that the runtime around it is tested alone. */
+/** A test-controlled state machine for testing the surrounding runtime in isolation. */
 export class ScriptedMachine {
   /** Names and arguments of the inputs, without `now`. */
   readonly inputs: unknown[][] = [];
@@ -14,7 +14,7 @@ export class ScriptedMachine {
   leader: Member | null = null;
   epoch = 0;
   isLeading = false;
-  /** Whether most members have answered since the last question. */
+  /** Whether a majority has replied since the last confirmation request. */
   isConfirmed = false;
   validForMs = 1000;
   deadline = Number.POSITIVE_INFINITY;
@@ -30,13 +30,13 @@ export class ScriptedMachine {
     requestConfirmation: () => this.#input('requestConfirmation'),
     isConfirmed: () => this.isConfirmed,
   };
-  /** What to do at an input, by its name. */
+  /** Input handlers, keyed by input name. */
   readonly reactions: Record<string, (...input: unknown[]) => void> = {};
-  /** What to do at the next word of discovery, which is no input of its own. */
+  /** Runs on each `discovery()` call, which is not recorded as an input. */
   act: (script: ScriptedMachine) => void = () => undefined;
   #effects: Effect[] = [];
 
-  /** The same object, as the type that the runtime wants. */
+  /** This object, cast to the type that the runtime expects. */
   get machine(): Machine {
     return this as unknown as Machine;
   }

@@ -6,7 +6,7 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** A host whose time only passes in `pass()`. */
+/** A host with a manually advanced clock. */
 export class VirtualHost implements Host {
   readonly #timers = new Set<Timer>();
   #now = 0;
@@ -46,12 +46,12 @@ export class VirtualHost implements Host {
     };
   }
 
-  /** The page reports its lifecycle. */
+  /** Emits a page lifecycle event. */
   report(kind: Lifecycle): void {
     this.#lifecycle(kind);
   }
 
-  /** Lets time pass, and every promise settle that it moves. */
+  /** Advances time, firing due timers and draining microtasks after each. */
   async pass(ms: number): Promise<void> {
     const end = this.#now + ms;
     await settle();
@@ -64,7 +64,7 @@ export class VirtualHost implements Host {
     this.#now = end;
   }
 
-  /** Time passes while nothing runs: timers are late afterwards. */
+  /** Advances time without firing timers, leaving them overdue. */
   stall(ms: number): void {
     this.#now += ms;
   }
@@ -74,7 +74,7 @@ export class VirtualHost implements Host {
   }
 }
 
-/** Lets every promise settle that needs no time. */
+/** Drains the microtask queue. */
 export async function settle(): Promise<void> {
   await new Promise((resolve) => setImmediate(resolve));
 }

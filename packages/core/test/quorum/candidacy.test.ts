@@ -21,7 +21,7 @@ function changesSince(sim: Simulation, at: number): number {
 const epochOf = (sim: Simulation, id: string) => sim.node(id).leadership.epoch;
 
 describe('pre-vote', () => {
-  it('Q4: a voter that was cut off for long comes back at the epoch that it left, and deposes nobody', async () => {
+  it('Q4: a voter returns from a long partition at the same epoch and does not depose the leader', async () => {
     const sim = await led();
     sim.net.partition([['n3'], ['n1', 'n2']]);
     await sim.run(120_000);
@@ -36,7 +36,7 @@ describe('pre-vote', () => {
     expect(leaderOf(sim)).toBe('n1');
   });
 
-  it('Q4: without it epochs are used up, and a healthy leader is deposed once', async () => {
+  it('Q4: without pre-vote, epochs inflate and a healthy leader is deposed once', async () => {
     const sim = await led({ vote: { preVote: false } });
     sim.net.partition([['n3'], ['n1', 'n2']]);
     await sim.run(60_000);
@@ -51,7 +51,7 @@ describe('pre-vote', () => {
 });
 
 describe('stickiness', () => {
-  it('Q4: a leader that one voter cannot reach leads on for the whole fault', async () => {
+  it('Q4: a leader keeps its term while one voter cannot reach it', async () => {
     const sim = await led();
     sim.net.cut('n1', 'n3');
     const at = sim.now;
@@ -61,7 +61,7 @@ describe('stickiness', () => {
     expect(leaderOf(sim)).toBe('n1');
   });
 
-  it('Q4: nor can a node whose only neighbour hears the leader depose it', async () => {
+  it('Q4: a node cannot depose the leader while its only neighbor receives heartbeats', async () => {
     const sim = await led({ nodes: 5, vote: { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] } });
     // n1 leads; n4 has a link to n2 only, n5 to n3 only.
     for (const id of ['n1', 'n3', 'n5']) sim.net.cut('n4', id);
@@ -72,7 +72,7 @@ describe('stickiness', () => {
     expect(epochOf(sim, 'n4')).toBe(1);
   });
 
-  it('Q4: voters that hear a leader refuse even a real candidacy', async () => {
+  it('Q4: voters with a live leader deny real vote requests too', async () => {
     const sim = await led({ vote: { preVote: false } });
     const [before] = [sim.node('n2').voters.config];
     // n3 misses its own removal and campaigns with a stale config.
@@ -88,8 +88,8 @@ describe('stickiness', () => {
     expect(sim.node('n3').voters.role).toBe('observer');
   });
 
-  it('Q4: the leader that a voter believes in may have its vote at once', async () => {
-    // n1 has forfeited its lease to n3 in vain. n2 is not told, and has heard n1 just now.
+  it('Q4: stickiness does not delay a vote for the current leader', async () => {
+    // n1 forfeits its lease in a failed transfer to n3. n2 misses that and still follows n1.
     const sim = await led();
     sim.node('n2').leadership.setCandidacy(false);
     await sim.run(500);
@@ -117,7 +117,7 @@ describe('check-quorum', () => {
       ],
     ],
   ] as const)(
-    'Q4: of %d voters, a leader without a majority says so within its lease',
+    'Q4: with %d voters, a leader that loses its majority steps down within its lease',
     async (count, groups) => {
       const voters = Array.from({ length: count }, (_, index) => `n${index + 1}`);
       const sim = await led({ vote: { voters } });
@@ -133,7 +133,7 @@ describe('check-quorum', () => {
     },
   );
 
-  it('Q4: one voter that answers, of two, is enough', async () => {
+  it('Q4: one responsive follower out of two is enough', async () => {
     const sim = await led();
     sim.crash('n3');
     const at = sim.now;
@@ -142,8 +142,8 @@ describe('check-quorum', () => {
     expect(leaderOf(sim)).toBe('n1');
   });
 
-  it('Q4: a leader without a quorum no longer holds voters back that hear it', async () => {
-    // n1 hears nobody, and all hear n1: nobody answers that it could count.
+  it('Q4: a leader without a quorum does not block a new election', async () => {
+    // Heartbeats from n1 arrive, but all acknowledgments are lost.
     const sim = await led();
     for (const id of ['n2', 'n3']) sim.net.cut(id, 'n1', { oneWay: true });
     const at = sim.now;
@@ -152,7 +152,7 @@ describe('check-quorum', () => {
     expect(sim.now - at).toBeLessThan(2400 + 3500 + 1500);
   });
 
-  it('Q4, Q8: a node that is stuck at a higher epoch is freed', async () => {
+  it('Q4, Q8: a node stuck at a higher epoch rejoins', async () => {
     const sim = await led({ vote: { preVote: false } });
     sim.net.partition([['n3'], ['n1', 'n2']]);
     await sim.run(30_000);
@@ -190,10 +190,10 @@ describe('campaign timing', () => {
   });
 
   it.each([
-    ['does not want to', (sim: Simulation) => sim.node('n2').leadership.setCandidacy(false)],
+    ['is not a candidate', (sim: Simulation) => sim.node('n2').leadership.setCandidacy(false)],
     ['is gone', (sim: Simulation) => sim.crash('n2')],
     ['is cut off', (sim: Simulation) => sim.net.partition([['n2'], ['n1', 'n3', 'n4', 'n5']])],
-    ['stands still', (sim: Simulation) => sim.pause('n2')],
+    ['is paused', (sim: Simulation) => sim.pause('n2')],
   ])(
     'Q5: when the next in rank %s, the one after it leads one rank step later',
     async (_, fail) => {
@@ -230,7 +230,7 @@ describe('campaign timing', () => {
     expect(sim.now - at).toBeLessThan(3000 + 10_000 + 1500);
   });
 
-  it('Q5: after the leader has crashed another leads in about five seconds, seen by all', async () => {
+  it('Q5: all voters follow a new leader within five seconds of a leader crash', async () => {
     for (const count of [3, 5]) {
       const voters = Array.from({ length: count }, (_, index) => `n${index + 1}`);
       for (let seed = 1; seed <= 5; seed += 1) {
@@ -258,14 +258,14 @@ describe('campaign timing', () => {
     }
   });
 
-  it('Q5: fifteen voters agree, and again when seven are gone', async () => {
+  it('Q5: fifteen voters elect a leader, and elect another after seven crash', async () => {
     const voters = Array.from({ length: 15 }, (_, at) => `v${String.fromCharCode(97 + at)}`);
     const sim = await led({ vote: { voters } });
     for (let count = 0; count < 7; count += 1) sim.crash(sim.running[0] as string);
     await nextLeader(sim);
   });
 
-  it('Q5, M7: after the leader has left another leads within a second', async () => {
+  it('Q5, M7: failover takes less than a second after the leader leaves', async () => {
     for (let seed = 1; seed <= 10; seed += 1) {
       const sim = await led({ seed });
       sim.leave('n1');
@@ -273,7 +273,7 @@ describe('campaign timing', () => {
     }
   });
 
-  it('Q5: a cluster of throttled voters agrees, and one that stays so is led', async () => {
+  it('Q5: throttled voters elect a stable leader and can fail over', async () => {
     const sim = voting({ seed: 3 });
     for (const id of sim.ids) sim.throttle(id, 1000);
     await nextLeader(sim, undefined, 30_000);
@@ -286,7 +286,7 @@ describe('campaign timing', () => {
   });
 });
 
-it('Q5: voters whose timers come once a second, at different moments, seldom split their votes', async () => {
+it('Q5: voters throttled to out-of-phase 1 s timers rarely split the vote', async () => {
   let splitCount = 0;
   for (let seed = 1; seed <= 60; seed++) {
     const sim = await led({ seed, latencyMs: [20, 60] });

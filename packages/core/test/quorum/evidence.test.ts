@@ -23,7 +23,7 @@ function knowing<Evidence>(
   return voting({ nodes: VOTERS.map((id) => ({ id, election: electionOf(id) })) });
 }
 
-/** Rules that a node's violations name, and what they say. */
+/** Returns a node's distinct violations as `rule: reason`. */
 function violationsOf(sim: Simulation, id: string): string[] {
   const told = eventsOf(sim, id, 'violation').map(({ code, reason }) => `${code}: ${reason}`);
   return [...new Set(told)];
@@ -50,13 +50,13 @@ describe('evidence', () => {
     ['nothing', undefined],
     ['null', null],
     ['not a number', Number.NaN],
-    ['endless', Number.POSITIVE_INFINITY],
+    ['infinite', Number.POSITIVE_INFINITY],
     ['a list with a hole', [3, Number.NaN]],
     ['an object', { at: 3 }],
     ['text too long', 'x'.repeat(200)],
     ['a big integer', 5n],
-  ])('Q3: a voter whose evidence is %s counts as behind, and stops nobody', async (_, broken) => {
-    // It ranks first, and its vote is needed, as n3 is gone.
+  ])('Q3: a voter whose evidence is %s counts as behind and can still vote', async (_, broken) => {
+    // n1 ranks first, and its vote is needed once n3 crashes.
     const sim = knowing({ n1: broken, n2: [3, 4], n3: [3, 4] });
     expect(await nextLeader(sim)).toBe('n2');
     sim.crash('n3');
@@ -67,7 +67,7 @@ describe('evidence', () => {
     if (broken !== undefined) expect(violationsOf(sim, 'n1').join()).toContain('Q3: ');
   });
 
-  it('Q3: evidence that throws counts as none, with a violation', async () => {
+  it('Q3: an evidence() that throws is reported and counts as no evidence', async () => {
     const evidence = (): never => {
       throw new Error('no database');
     };
@@ -85,9 +85,9 @@ describe('evidence', () => {
       },
       'threw oops',
     ],
-    ['gives NaN', () => Number.NaN, 'returned an invalid value: NaN'],
+    ['returns NaN', () => Number.NaN, 'returned an invalid value: NaN'],
   ])(
-    'Q3: a comparison that %s makes all evidence equal, with a violation',
+    'Q3: a comparator that %s is reported and makes all evidence equal',
     async (_, compareEvidence, told) => {
       const sim = knowing({ n1: 1, n2: 2, n3: 3 }, { compareEvidence });
       expect(await nextLeader(sim)).toBe('n1');
@@ -104,7 +104,7 @@ describe('evidence', () => {
     ]);
   });
 
-  it('Q3: newer evidence beats rank: whoever has it is elected within some rank steps', async () => {
+  it('Q3: newer evidence beats rank and wins within a few rank steps', async () => {
     const known: Record<string, number> = { n1: 1, n2: 1, n3: 1 };
     const sim = knowing(known);
     await nextLeader(sim);
@@ -116,7 +116,7 @@ describe('evidence', () => {
     expect(sim.now - at).toBeLessThan(2500);
   });
 
-  it('Q3: an unwilling voter that alone has the newest evidence leads as a last resort, and hands over', async () => {
+  it('Q3: a non-candidate that alone has the newest evidence leads as a last resort, then hands over', async () => {
     const known: Record<string, number> = { n1: 1, n2: 1, n3: 1 };
     const sim = knowing(known);
     await nextLeader(sim);
@@ -125,7 +125,7 @@ describe('evidence', () => {
     sim.node('n1').leadership.setCandidacy(false);
     await sim.run(1000);
     expect(leaderOf(sim)).toBeNull();
-    // n2 needs the vote of n1, which knows more and does not want to lead.
+    // n2 needs the vote of n1, which has newer evidence but is not a candidate.
     expect(await nextLeader(sim, undefined, 40_000)).toBe('n1');
     await sim.run(5000);
     expect(leaderOf(sim)).toBe('n1');
@@ -135,7 +135,7 @@ describe('evidence', () => {
     expect(leaderOf(sim)).toBe('n2');
   });
 
-  it('Q3: an unwilling voter whose evidence others have too never leads', async () => {
+  it('Q3: a non-candidate never leads if others have the same evidence', async () => {
     const sim = knowing({ n1: 9, n2: 9, n3: 9 });
     sim.node('n1').leadership.setCandidacy(false);
     await nextLeader(sim);
@@ -148,8 +148,8 @@ describe('evidence', () => {
 });
 
 describe('evidence passed to the leader', () => {
-  it('Q11: the newest evidence among those who elected it is there before any work runs', async () => {
-    // n1 is elected by n2 or n3, or both; whatever it has is never behind them.
+  it("Q11: the electing majority's newest evidence is available before any work runs", async () => {
+    // The winner is never behind the voters that elected it.
     const known: Record<string, number> = { n1: 4, n2: 3, n3: 2 };
     const sim = knowing(known);
     const seen: unknown[] = [];
@@ -167,7 +167,7 @@ describe('evidence passed to the leader', () => {
     expect(seen).toEqual([4, 12]);
   });
 
-  it('Q11: without evidence() there is none', async () => {
+  it('Q11: term.evidence is undefined without evidence()', async () => {
     const sim = voting();
     expect((await termOf(sim, 'n1')).evidence).toBeUndefined();
   });

@@ -72,7 +72,7 @@ describe('bootstrap', () => {
     expect(sim.node('n3').voters.role).toBe('observer');
     expect(sim.node('n1').voters).toMatchObject({ role: 'founding', config: { version: 1 } });
     expect(leaderOf(sim)).toBeNull();
-    // What it has introduced itself with is still there.
+    // The storage id that n3 announced is still on disk.
     sim.store('n3').fail(null);
     sim.restart('n3');
     await nextLeader(sim);
@@ -114,7 +114,7 @@ describe('bootstrap', () => {
     expect(leaderOf(sim)).not.toBe('n1');
     expect(sim.node('n2').leadership.epoch).toBe(epoch + 1);
     expect(sim.node('n1').voters.role).toBe('observer');
-    // The voter that it was is replaced by the one that it is.
+    // Its new storage id replaces the old one in the config.
     await sim.runUntil(() => sim.node('n1').voters.role === 'voter', { withinMs: 30_000 });
     const isTold = () => sim.ids.every((id) => votersOf(sim.node(id)) === 'n1 n2 n3');
     await sim.runUntil(isTold, { withinMs: 1000 });

@@ -13,7 +13,7 @@ import {
 import type { Term } from '../../src/node/term.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
-/** Work that goes on for `ms` after its term was interrupted; tells when it has ended. */
+/** Starts work that runs for another `ms` after its term aborts, and records when it ends. */
 function slowWork(
   sim: Simulation,
   id: string,
@@ -34,7 +34,7 @@ function slowWork(
 }
 
 describe('transfer', () => {
-  it('Q10: the target leads at the next epoch within some round trips, whatever its rank', async () => {
+  it('Q10: the target leads the next epoch within a few round trips, regardless of rank', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     const at = sim.now;
@@ -58,7 +58,7 @@ describe('transfer', () => {
     }
   });
 
-  it('Q10: the work is drained before the permit is given', async () => {
+  it('Q10: work drains before the permit is issued', async () => {
     const sim = await led();
     const work = slowWork(sim, 'n1', 400);
     await sim.run(1);
@@ -69,7 +69,7 @@ describe('transfer', () => {
     expect(taken?.at).toBeGreaterThan(at + 400);
   });
 
-  it('Q10: a permit forfeits the lease: from then on nothing of the term is valid', async () => {
+  it('Q10: a permit forfeits the lease and invalidates the term', async () => {
     const sim = await led({ latencyMs: [100, 100] });
     const term = await termOf(sim, 'n1');
     const done = settle(sim, sim.node('n1').leadership.transfer('n2'));
@@ -79,12 +79,12 @@ describe('transfer', () => {
   });
 
   it.each([
-    ['stands still', (sim: Simulation) => sim.pause('n3')],
+    ['is paused', (sim: Simulation) => sim.pause('n3')],
     ['is cut off', (sim: Simulation) => sim.net.partition([['n3'], ['n1', 'n2']])],
     ['has crashed', (sim: Simulation) => sim.crash('n3')],
     ['loses its disk', (sim: Simulation) => sim.store('n3').fail('write')],
   ])(
-    'Q10: to a target that %s it fails in time, and somebody leads again at once',
+    'Q10: a transfer to a target that %s times out, and a leader is elected promptly',
     async (_, fail) => {
       const sim = await led();
       fail(sim);
@@ -94,13 +94,13 @@ describe('transfer', () => {
       expect(sim.now - at).toBeLessThanOrEqual(3501);
       await nextLeader(sim, ['n1', 'n2'], 1500);
       expect(sim.node('n1').leadership.epoch).toBeGreaterThanOrEqual(2);
-      // Nothing of it outlasts the term.
+      // The failed transfer has no effect on the next term.
       await sim.run(30_000);
       expect(isLed(sim, ['n1', 'n2'])).toBe(true);
     },
   );
 
-  it('Q10: to a target that left meanwhile it fails', async () => {
+  it('Q10: a transfer fails if the target leaves while work drains', async () => {
     const sim = await led();
     slowWork(sim, 'n1', 400);
     await sim.run(1);
@@ -113,22 +113,25 @@ describe('transfer', () => {
 
   it.each([
     ['an observer', 'n4'],
-    ['a voter that does not want to', 'n2'],
+    ['a non-candidate', 'n2'],
     ['a voter that is suspected', 'n3'],
-  ])('Q10: to %s it fails at once, and the leader leads on in its term', async (_, target) => {
-    const sim = await led({ nodes: ['n1', 'n2', 'n3', { id: 'n4', voter: false }] });
-    sim.node('n2').leadership.setCandidacy(false);
-    sim.pause('n3');
-    await sim.runUntil(() => eventsOf(sim, 'n1', 'membersuspect').length > 0);
-    const term = await termOf(sim, 'n1');
-    expect(await settle(sim, sim.node('n1').leadership.transfer(target), 100)).toBe(
-      'transfer-failed',
-    );
-    expect(term.signal.reason).toMatchObject({ code: 'transferred' });
-    expect(sim.node('n1').leadership).toMatchObject({ isSelf: true, epoch: 1 });
-    // Its work restarts in the same term.
-    expect((await termOf(sim, 'n1')).isValid(1000)).toBe(true);
-  });
+  ])(
+    'Q10: a transfer to %s fails immediately, and the leader keeps its epoch',
+    async (_, target) => {
+      const sim = await led({ nodes: ['n1', 'n2', 'n3', { id: 'n4', voter: false }] });
+      sim.node('n2').leadership.setCandidacy(false);
+      sim.pause('n3');
+      await sim.runUntil(() => eventsOf(sim, 'n1', 'membersuspect').length > 0);
+      const term = await termOf(sim, 'n1');
+      expect(await settle(sim, sim.node('n1').leadership.transfer(target), 100)).toBe(
+        'transfer-failed',
+      );
+      expect(term.signal.reason).toMatchObject({ code: 'transferred' });
+      expect(sim.node('n1').leadership).toMatchObject({ isSelf: true, epoch: 1 });
+      // Its work restarts in the same term.
+      expect((await termOf(sim, 'n1')).isValid(1000)).toBe(true);
+    },
+  );
 
   it('Q10: is rejected for an unknown target, for the leader itself, or on a follower', async () => {
     const sim = await led();
@@ -149,7 +152,7 @@ describe('transfer', () => {
     expect(leaderOf(sim)).toBe('n2');
   });
 
-  it('Q10: when the giver is deposed in between, the next term knows nothing of it', async () => {
+  it('Q10: a transfer interrupted by loss of leadership does not affect the next term', async () => {
     const sim = await led();
     sim.pause('n3');
     const outcome = outcomeOf(sim.node('n1').leadership.transfer('n3'));
@@ -161,7 +164,7 @@ describe('transfer', () => {
     sim.net.heal();
     const next = await nextLeader(sim);
     if (next !== 'n1') {
-      // Until it has heard n1 again, the leader suspects it, and hands over to no suspect.
+      // Wait until the leader stops suspecting n1, since a suspect cannot be a transfer target.
       await sim.run(1000);
       expect(await settle(sim, sim.node(next).leadership.transfer('n1'))).toBe('done');
     }
@@ -170,7 +173,7 @@ describe('transfer', () => {
     expect(await settle(sim, sim.node('n1').leadership.transfer('n2'))).toBe('done');
   });
 
-  it('Q10: no two leases overlap, wherever a transfer is cut', async () => {
+  it('Q10: leases never overlap, whenever a partition interrupts a transfer', async () => {
     for (const afterMs of [0, 10, 20, 40, 60, 80]) {
       for (const cut of [['n1'], ['n3'], ['n1', 'n3']]) {
         const sim = await led({ latencyMs: [20, 20] });
@@ -185,7 +188,7 @@ describe('transfer', () => {
     }
   });
 
-  it('Q10, Q9: the voters do not change while the leader hands over', async () => {
+  it('Q10, Q9: voter changes are rejected during a transfer', async () => {
     const sim = await led({ nodes: 4 });
     sim.pause('n3');
     const transfer = outcomeOf(sim.node('n1').leadership.transfer('n3'));
@@ -195,7 +198,7 @@ describe('transfer', () => {
 });
 
 describe('resignation', () => {
-  it('Q10: the work is drained, then another leads within a second', async () => {
+  it('Q10: work drains, then another node leads within a second', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const sim = await led({ seed });
       const work = slowWork(sim, 'n1', 400);
@@ -232,7 +235,7 @@ describe('resignation', () => {
     await nextLeader(sim, ['n2', 'n3'], 1000);
   });
 
-  it('Q10: a lead that is withdrawn is given up at once', async () => {
+  it('Q10: a leader that withdraws its candidacy resigns immediately', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.node('n1').leadership.setCandidacy(false);

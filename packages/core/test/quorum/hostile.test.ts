@@ -20,10 +20,10 @@ import {
 
 const MAX_EPOCH = 2 ** 53 - 2 ** 32;
 
-/** A voter in each of the roles that there are. */
+/** A fixture for each role. */
 const ROLES: readonly [string, () => PollingStation][] = [
   ['a voter', () => new PollingStation()],
-  ['a founder', () => new PollingStation({ group: '', epoch: 0, config: null })],
+  ['a bootstrapping voter', () => new PollingStation({ group: '', epoch: 0, config: null })],
   ['an observer', () => new PollingStation({ storageId: 'another' })],
   [
     'a leader',
@@ -36,7 +36,7 @@ const ROLES: readonly [string, () => PollingStation][] = [
 ];
 
 describe('hostile voting messages', () => {
-  it('Q8: the voter of these tests is elected by one other vote, and leads', () => {
+  it('Q8: the fixture voter wins with one other vote', () => {
     const station = new PollingStation();
     expect(votingOf(station.machine).role).toBe('voter');
     station.win();
@@ -51,7 +51,7 @@ describe('hostile voting messages', () => {
         const station = make();
         for (const message of messages) {
           station.hear(message);
-          // The same, as something that this very voter could be asked.
+          // Repeat it with the voter's own group so that it passes the group check.
           if ('group' in message) station.hear({ ...message, group: 'g' }, 'she');
           station.run(700);
         }
@@ -61,7 +61,7 @@ describe('hostile voting messages', () => {
     );
   });
 
-  it.each(ROLES)('M11, Q8: nor at bytes that are flipped, cut or made up', (_, make) => {
+  it.each(ROLES)('M11, Q8: %s never throws on corrupted, truncated or random bytes', (_, make) => {
     const whole = [ask(5), vote(5), beat(5), ack(beat(5))].map((message) => encodeBallot(message));
     fc.assert(
       fc.property(fc.nat(3), fc.nat(), fc.nat(255), fc.uint8Array(), (kind, at, value, noise) => {
@@ -77,7 +77,7 @@ describe('hostile voting messages', () => {
     );
   });
 
-  it('M11, Q1: nor at whatever a store gives: that makes an observer, and a fault', () => {
+  it('M11, Q1: arbitrary stored bytes cause a fault and demote the voter to observer', () => {
     const { elect } = quorum({ voters: ['me'] });
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
@@ -92,20 +92,23 @@ describe('hostile voting messages', () => {
   });
 
   it.each([
-    ['a candidacy in the name of another', ask(9, { candidate: { ...SHE, instance: 'she-1' } })],
-    ['a candidacy of another start', ask(9, { candidate: { ...YOU, instance: 'you-2' } })],
-    ['a vote of another', vote(9, { voter: SHE })],
-    ['a beat in the name of another', beat(9, { leader: { ...SHE, instance: 'she-1' } })],
-    ['an answer of another', ack(beat(9), { voter: SHE })],
-    ['a candidacy of voters founded apart', ask(9, { group: 'other' })],
-    ['a beat of voters founded apart', beat(9, { group: 'other' })],
-    ['a vote of voters founded apart', vote(9, { group: 'other' })],
-    ['an epoch that is out of reach', ask(2 ** 51)],
-    ['an epoch above all', beat(MAX_EPOCH)],
-    ['a voter that has reached the end of epochs', vote(5, { reached: MAX_EPOCH })],
-    ['an answer from the end of epochs', ack(beat(5), { epoch: MAX_EPOCH })],
-    ['a config from the end of epochs', config({ epoch: MAX_EPOCH })],
-    ['a beat with such a config', beat(5, { config: { ...CONFIG, epoch: MAX_EPOCH } })],
+    ['a RequestVote with a forged sender', ask(9, { candidate: { ...SHE, instance: 'she-1' } })],
+    ['a RequestVote for another instance', ask(9, { candidate: { ...YOU, instance: 'you-2' } })],
+    ['a vote with a forged sender', vote(9, { voter: SHE })],
+    ['a heartbeat with a forged sender', beat(9, { leader: { ...SHE, instance: 'she-1' } })],
+    ['an ack with a forged sender', ack(beat(9), { voter: SHE })],
+    ['a RequestVote from another group', ask(9, { group: 'other' })],
+    ['a heartbeat from another group', beat(9, { group: 'other' })],
+    ['a vote from another group', vote(9, { group: 'other' })],
+    ['an implausible epoch', ask(2 ** 51)],
+    ['a heartbeat at the maximum epoch', beat(MAX_EPOCH)],
+    ['a voter at the maximum epoch', vote(5, { reached: MAX_EPOCH })],
+    ['an ack at the maximum epoch', ack(beat(5), { epoch: MAX_EPOCH })],
+    ['a config at the maximum epoch', config({ epoch: MAX_EPOCH })],
+    [
+      'a heartbeat with an implausible config',
+      beat(5, { config: { ...CONFIG, epoch: MAX_EPOCH } }),
+    ],
   ])('Q8, E11: %s is a violation and changes nothing', (_, message) => {
     const station = new PollingStation();
     const { writeCount } = station;
@@ -118,7 +121,7 @@ describe('hostile voting messages', () => {
     expect(view(station.machine)).toEqual(before);
   });
 
-  it('Q10: a permit of a node that does not lead is a violation', () => {
+  it('Q10: a permit from a non-leader is a violation', () => {
     const station = new PollingStation();
     station.hear({ type: 'transfer', epoch: 4 });
     expect(station.violations()).toEqual(['Q10']);
@@ -145,7 +148,7 @@ describe('hostile voting messages', () => {
 });
 
 describe('votes', () => {
-  it('Q8: a voter with a new storage refuses in the name of the group that asked', () => {
+  it("Q8: a voter with fresh storage denies the vote and echoes the requester's group", () => {
     const station = new PollingStation({ group: '', epoch: 0, config: null });
     for (const isPreVote of [true, false]) {
       station.hear(ask(5, { isPreVote, config: { ...CONFIG, voters: [SHE, YOU] } }));
@@ -163,7 +166,7 @@ describe('votes', () => {
     expect(station.replies('vote').map(({ denial }) => denial)).toEqual([null, 'voted', null]);
   });
 
-  it('Q1, Q3: a vote that was stored binds after a restart, for the one that has it too', () => {
+  it('Q1, Q3: after a restart, a stored vote is granted again only to the same candidate', () => {
     const votedFor = { ...YOU, instance: 'you-1' };
     const station = new PollingStation({ epoch: 5, votedFor });
     station.hear(ask(5, { candidate: { ...SHE, instance: 'she-1' } }), 'she');
@@ -171,7 +174,7 @@ describe('votes', () => {
     expect(station.replies('vote').map(({ denial }) => denial)).toEqual(['voted', null]);
   });
 
-  it('Q2, Q3: another start of the candidate, or another storage, is another candidate', () => {
+  it('Q2, Q3: a different instance or storage id counts as a different candidate', () => {
     const votedFor = { ...YOU, instance: 'you-0' };
     const station = new PollingStation({ epoch: 5, votedFor });
     station.hear(ask(5));
@@ -181,25 +184,25 @@ describe('votes', () => {
   });
 
   it.each([
-    ['an epoch that is over', ask(3), 'epoch'],
-    ['a config that is older', ask(5, { config: { ...CONFIG, epoch: 3, version: 9 } }), 'config'],
+    ['a stale epoch', ask(3), 'epoch'],
+    ['an older config', ask(5, { config: { ...CONFIG, epoch: 3, version: 9 } }), 'config'],
     [
       'a config without this voter',
       ask(5, { config: { ...CONFIG, voters: [SHE, YOU] } }),
       'not-a-voter',
     ],
     [
-      'a config without itself',
+      'a config without the candidate',
       ask(5, { config: { ...CONFIG, voters: [ME, SHE] } }),
       'not-a-voter',
     ],
-  ])('Q3: none for %s', (_, message, denial) => {
+  ])('Q3: a vote is denied for %s', (_, message, denial) => {
     const station = new PollingStation();
     station.hear(message);
     expect(station.replies('vote')).toMatchObject([{ denial }]);
   });
 
-  it('Q9: a candidate with a newer config has the vote, and the voter has the config', () => {
+  it('Q9: a voter grants its vote to a candidate with a newer config and adopts that config', () => {
     const station = new PollingStation();
     const config = { epoch: 4, version: 2, voters: [ME, YOU] };
     station.hear(ask(5, { config }));
@@ -227,7 +230,7 @@ describe('votes', () => {
     const config = { ...CONFIG, voters };
     const station = new PollingStation({ config }, { voters: five, preVote: false });
     expect(station.until('request-vote').epoch).toBe(5);
-    // Three of five are needed: the candidate and you are two, however often you say so.
+    // Three of five votes are needed. The candidate and `you` make two, despite the repeats.
     for (const patch of [
       {},
       {},
@@ -254,14 +257,14 @@ describe('votes', () => {
     expect(station.replies('vote')).toMatchObject([{ denial: 'voted' }]);
   });
 
-  it('Q11: evidence that cannot be compared is none, and the newest of the rest is the term’s', () => {
+  it('Q11: the term ignores incomparable evidence and gets the newest of the rest', () => {
     const station = new PollingStation({}, { evidence: () => 3 });
     station.win('{"at":9}');
     expect(votingOf(station.machine).evidence).toBe(3);
     expect(leads(station.machine, station.now)).toBe(true);
   });
 
-  it('M11, Q3: evidence that is no JSON is malformed', () => {
+  it('M11, Q3: evidence that is not JSON is malformed', () => {
     const station = new PollingStation();
     station.hear(ask(5, { evidence: '{"at' }));
     expect(station.violations()).toEqual(['M11']);
@@ -278,10 +281,10 @@ describe('higher epochs', () => {
   };
 
   it.each([
-    ['an answer', ack(beat(5), { epoch: 6 })],
-    ['a beat', beat(6)],
+    ['an ack', ack(beat(5), { epoch: 6 })],
+    ['a heartbeat', beat(6)],
     ['a vote', vote(5, { reached: 6, denial: 'epoch' })],
-  ])('Q8: %s of a higher epoch ends a term at once', (_, message) => {
+  ])('Q8: %s with a higher epoch ends the term immediately', (_, message) => {
     const station = leader();
     station.hear(message);
     expect(station.events).toContainEqual({ type: 'termend', epoch: 5, reason: 'higher-epoch' });
@@ -305,7 +308,7 @@ describe('higher epochs', () => {
     expect(leads(station.machine, station.now)).toBe(true);
   });
 
-  it('Q8: who is refused for another reason than a living leader is followed all the same', () => {
+  it('Q8: a voter adopts the epoch of a request that it denies for a reason other than stickiness', () => {
     const station = new PollingStation({}, { evidence: () => 5 });
     station.hear(ask(7, { evidence: '2' }));
     expect(station.replies('vote')).toMatchObject([{ denial: 'evidence', reached: 7 }]);

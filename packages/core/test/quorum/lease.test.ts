@@ -33,7 +33,7 @@ describe('lease', () => {
     expect(leaderOf(sim)).toBe('n1');
   });
 
-  it('Q6: the winner has none before a first round is acknowledged', async () => {
+  it('Q6: the winner has no lease until its first heartbeat is acknowledged', async () => {
     const sim = voting({ latencyMs: [200, 200] });
     await nextLeader(sim);
     const [won] = eventsOf(sim, 'n1', 'voters').filter(({ reason }) => reason?.endsWith(' 1.1'));
@@ -41,7 +41,7 @@ describe('lease', () => {
     expect((leads?.at ?? 0) - (won?.at ?? 0)).toBeGreaterThanOrEqual(400);
   });
 
-  it('Q6: a winner that is cut off before its first round never says that it leads', async () => {
+  it('Q6: a winner partitioned before its first heartbeat never reports leadership', async () => {
     const sim = voting();
     await sim.runUntil(() => sim.node('n1').voters.config?.epoch === 1);
     sim.net.partition([['n1'], ['n2', 'n3']]);
@@ -52,7 +52,7 @@ describe('lease', () => {
     expect(eventsOf(sim, 'n1', 'change')).toEqual([]);
   });
 
-  it('Q6: it ends while nothing runs: what a paused leader says is computed at each read', async () => {
+  it('Q6: the lease expires during a pause because validity is computed on each read', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.pause('n1');
@@ -66,7 +66,7 @@ describe('lease', () => {
     expect(sim.node('n1').leadership.isSelf).toBe(false);
   });
 
-  it('Q6: a pause that is shorter than the lease ends nothing', async () => {
+  it('Q6: the term survives a pause shorter than the lease', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.pause('n1');
@@ -105,7 +105,7 @@ describe('lease', () => {
       const term = await termOf(sim, 'n1');
       await sim.run(offsetMs);
       sim.pause('n1');
-      // A fresh lease outlasts it by a little.
+      // Slightly shorter than a fresh lease.
       await sim.run(2_200);
       expect(sim.node('n1').leadership.isSelf).toBe(false);
       sim.resume('n1');
@@ -116,7 +116,7 @@ describe('lease', () => {
     }
   });
 
-  it('E13, Q6: who hears from nobody after a stall stands back when it is heard again', async () => {
+  it('E13, Q6: a leader that loses its quorum after a stall is not reelected when it reconnects', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.pause('n1');
@@ -130,7 +130,7 @@ describe('lease', () => {
     expect(leaderOf(sim)).not.toBe('n1');
   });
 
-  it('Q6: a frozen leader gives its lease up, and another leads within a second', async () => {
+  it('Q6: a frozen leader releases its lease, and another node leads within a second', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.freeze('n1');
@@ -142,7 +142,7 @@ describe('lease', () => {
     expect(leaderOf(sim)).not.toBe('n1');
   });
 
-  it('Q6: when the clock of a leader jumps ahead, the lease is over at once, the term is not', async () => {
+  it('Q6: a forward clock jump expires the lease immediately but does not end the term', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.clock('n1', { jumpMs: 10_000 });
@@ -151,7 +151,7 @@ describe('lease', () => {
     expect([term.isValid(), term.signal.aborted]).toEqual([true, false]);
   });
 
-  it('Q6: when the wall clock of a leader jumps back, nothing happens', async () => {
+  it('Q6: a backward wall clock jump does not affect the lease', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     sim.clock('n1', { jumpMs: -3_600_000 });
@@ -176,16 +176,19 @@ describe('two leases', () => {
         sim.resume(id);
       },
     ],
-  ])('Q6: never overlap, also where all others %s once the leader is cut off', async (_, act) => {
-    for (let seed = 1; seed <= 5; seed += 1) {
-      const sim = await led({ seed });
-      cutOff(sim);
-      for (const id of ['n2', 'n3']) act(sim, id);
-      await runWatched(sim, 12_000);
-      expect(leadersOf(sim)).toHaveLength(1);
-      expect(leaderOf(sim)).not.toBe('n1');
-    }
-  });
+  ])(
+    'Q6: never overlap, even if all other voters %s after the leader is partitioned',
+    async (_, act) => {
+      for (let seed = 1; seed <= 5; seed += 1) {
+        const sim = await led({ seed });
+        cutOff(sim);
+        for (const id of ['n2', 'n3']) act(sim, id);
+        await runWatched(sim, 12_000);
+        expect(leadersOf(sim)).toHaveLength(1);
+        expect(leaderOf(sim)).not.toBe('n1');
+      }
+    },
+  );
 
   it('Q6: a restarted voter stays silent and does not campaign for one sticky window', async () => {
     const sim = await led();
@@ -198,7 +201,7 @@ describe('two leases', () => {
     expect(sim.now - at).toBeLessThan(4500);
   });
 
-  it('Q6: never overlap, though links move from one side to the other', async () => {
+  it('Q6: never overlap when a voter switches sides of a partition', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const sim = await led({ seed });
       sim.net.partition([['n1', 'n2'], ['n3']]);
@@ -217,7 +220,7 @@ describe('two leases', () => {
     [1, 1.24],
     [0.81, 1],
   ])(
-    'Q6: never overlap while clocks keep to the bound: a leader at %d, voters at %d',
+    'Q6: never overlap within the drift bound (leader rate %d, voter rate %d)',
     async (leader, voters) => {
       for (let seed = 1; seed <= 5; seed += 1) {
         const sim = await led({ seed });
@@ -231,7 +234,7 @@ describe('two leases', () => {
     },
   );
 
-  it('Q6: can overlap beyond that bound, and the simulator sees it', async () => {
+  it('Q6: can overlap beyond the drift bound, which the simulator detects', async () => {
     const sim = await led();
     sim.clock('n1', { rate: 0.4 });
     for (const id of ['n2', 'n3']) sim.clock(id, { rate: 1.6 });
@@ -241,7 +244,7 @@ describe('two leases', () => {
 });
 
 describe('confirmation', () => {
-  it('Q7: a confirmation is a fresh round to a majority of the voters', async () => {
+  it('Q7: confirmation takes a fresh round trip to a majority of voters', async () => {
     const sim = await led({ latencyMs: [50, 50] });
     const term = await termOf(sim, 'n1');
     const at = sim.now;
@@ -259,7 +262,7 @@ describe('confirmation', () => {
     expect(sim.stats('n1').messagesSent - messagesSent).toBeLessThan(20);
   });
 
-  it('Q7: members that do not vote confirm nothing', async () => {
+  it('Q7: observers do not count toward confirmation', async () => {
     const nodes = [
       'n1',
       'n2',
@@ -274,7 +277,7 @@ describe('confirmation', () => {
     expect(sim.now - at).toBeLessThan(3001);
   });
 
-  it('Q7: with one voter it needs nobody', async () => {
+  it('Q7: a sole voter confirms its own term', async () => {
     const sim = await led({ nodes: 2, vote: { voters: ['n1'] } });
     const term = await termOf(sim, 'n1');
     sim.crash('n2');
@@ -283,7 +286,7 @@ describe('confirmation', () => {
     expect(term.isValid(2000)).toBe(true);
   });
 
-  it('Q7: a round that is asked for between two leases waits for the next', async () => {
+  it('Q7: a confirmation requested between leases waits for the next lease', async () => {
     const sim = await led({ nodes: 4, latencyMs: [20, 20] });
     const term = await termOf(sim, 'n1');
     void sim.node('n1').voters.add('n4');
@@ -292,7 +295,7 @@ describe('confirmation', () => {
     expect(term.isValid()).toBe(true);
   });
 
-  it('Q7: ensure() refuses what no lease can give, and renews what it can', async () => {
+  it('Q7: ensure() renews the lease, but rejects a duration longer than any lease', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     expect(await settle(sim, term.ensure(2000))).toBe('done');
@@ -301,7 +304,7 @@ describe('confirmation', () => {
     expect(term.signal.aborted).toBe(false);
   });
 
-  it('Q7: what is asked before a pause is not confirmed after it', async () => {
+  it('Q7: a confirmation requested before a long pause rejects after it', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');
     const outcomes = [outcomeOf(term.confirm()), outcomeOf(term.ensure(2400))];
@@ -312,7 +315,7 @@ describe('confirmation', () => {
     expect(outcomes.map(({ value }) => value)).toEqual(['leadership-lost', 'leadership-lost']);
   });
 
-  it('Q7: a fence admits nothing of a leader that was cut off, however sure it is', async () => {
+  it('Q7: a fence rejects the token of a partitioned former leader', async () => {
     const sim = await led();
     const fence = sim.fence('store');
     const old = await termOf(sim, 'n1');

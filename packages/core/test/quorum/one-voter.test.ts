@@ -4,7 +4,7 @@ import { votingOf } from '../../src/mesh/voters.ts';
 import { claim, deliver, record } from '../machine/bench.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
 
-/** It leads in epoch 5, with the vote of `you`. */
+/** Returns a voter that won epoch 5 with the vote of `you`. */
 function leader(): PollingStation {
   const station = new PollingStation();
   station.win();
@@ -41,7 +41,7 @@ describe('a campaigning voter', () => {
     expect(asked(300)).toBeGreaterThan(0);
   });
 
-  it('Q5, M17: when the signaling server has lost the leader, it waits only until its promise is over', () => {
+  it('Q5, M17: it waits only for the sticky window when signaling reports the leader away', () => {
     const station = new PollingStation();
     station.hear(beat(5));
     deliver(station.machine, 'you', claim(5), station.now);
@@ -63,8 +63,8 @@ describe('a campaigning voter', () => {
   });
 });
 
-describe('one voter that follows', () => {
-  it('Q4: it elects nobody but the leader that it has heard, for a sticky window', () => {
+describe('a follower', () => {
+  it('Q4: it votes only for its current leader during the sticky window', () => {
     const station = new PollingStation();
     station.hear(beat(5));
     station.replies('ack');
@@ -82,8 +82,8 @@ describe('one voter that follows', () => {
   });
 });
 
-describe('one voter that leads', () => {
-  it('Q4: it elects nobody else as long as its lease may hold, not even who is a voter and asks', () => {
+describe('a leader', () => {
+  it('Q4: it denies all vote requests while its lease may be valid', () => {
     const station = leader();
     const config = { ...CONFIG, epoch: 5 };
     for (const isPreVote of [true, false]) station.hear(ask(6, { config, isPreVote }));
@@ -102,7 +102,7 @@ describe('one voter that leads', () => {
     expect(station.events).toContainEqual({ type: 'termend', epoch: 5, reason: 'quorum-lost' });
   });
 
-  it('Q6: what was acknowledged of another round, epoch or config gives no lease', () => {
+  it('Q6: an acknowledgment for another round, epoch or config does not renew the lease', () => {
     const station = leader();
     station.run(1000);
     const sent = station.replies('heartbeat').at(-1);
@@ -115,7 +115,7 @@ describe('one voter that leads', () => {
     expect(leads(station)).toBe(false);
   });
 
-  it('Q6, Q9: after a change of the voters the lease begins with what they acknowledge', () => {
+  it('Q6, Q9: after a voter change, the lease requires an acknowledgment of the new config', () => {
     const station = leader();
     expect(leads(station)).toBe(true);
     const refusals: unknown[] = [];
@@ -145,7 +145,7 @@ describe('one voter that leads', () => {
       for (const sent of station.replies('heartbeat')) station.hear(ack(sent));
       expect(leads(station)).toBe(false);
     }
-    // Only its target has its vote.
+    // It votes only for the transfer target.
     const config = { ...CONFIG, epoch: 5 };
     const permit = { epoch: 5, instance: 'me-1' };
     const candidate = { ...SHE, instance: 'she-1' };
@@ -158,7 +158,7 @@ describe('one voter that leads', () => {
 });
 
 describe('candidates', () => {
-  it('Q6: one that has left holds no lease', () => {
+  it('Q6: a candidate that has left holds no lease', () => {
     const [station, epoch] = standing();
     station.machine.input(station.now, (it) => it.leave());
     elect(station, epoch);
@@ -167,7 +167,7 @@ describe('candidates', () => {
     expect(station.machine.validUntil(station.now)).toBe(0);
   });
 
-  it('M7: one that leaves begins no term', () => {
+  it('M7: a candidate that is leaving does not start a term', () => {
     const [station, epoch] = standing();
     station.machine.input(station.now, (it) => it.leave());
     elect(station, epoch);
@@ -175,7 +175,7 @@ describe('candidates', () => {
     expect(station.events.filter(({ type }) => type.startsWith('term'))).toEqual([]);
   });
 
-  it('E13: one in whose name a claim was forged leads when it wins, and can resign', () => {
+  it('E13: a candidate can win and resign despite a claim forged in its name', () => {
     const [station, epoch] = standing();
     const forged = record({ id: 'me', instance: 'me-1', claimed: epoch });
     deliver(station.machine, 'she', asMessage(forged), station.now);

@@ -8,7 +8,7 @@ const NAME = '1 to 128 bytes of UTF-8 without control characters';
 const given = (options: unknown) => () => quorum(options as never);
 
 describe('options of quorum()', () => {
-  it('Q0: the first voters are named: the same ones in whatever order', () => {
+  it('Q0: the order of the initial voters does not matter', () => {
     expect(quorum({ voters: ['c', 'a', 'b'] })).toMatchObject({
       name: 'quorum/oldest-node',
       voters: ['a', 'b', 'c'],
@@ -42,7 +42,7 @@ describe('options of quorum()', () => {
       { voters, removeAfterMs: 'never' },
       'removeAfterMs must be an integer, 0 or more, got "never"',
     ],
-  ])('Q0: %o is a TypeError that says %s', (options, message) => {
+  ])('Q0: %o throws TypeError: %s', (options, message) => {
     expect(given(options)).toThrow(TypeError);
     expect(given(options)).toThrow(`quorum(): ${message}`);
   });
@@ -79,7 +79,7 @@ describe('options of quorum()', () => {
     [{ voters, maxBackoffMs: 0 }, 'maxBackoffMs must be an integer, 1 or more, got 0'],
     [{ voters, removeAfterMs: -1 }, 'removeAfterMs must be an integer, 0 or more, got -1'],
     [{ voters, minVoters: 0 }, 'minVoters must be an integer, 1 to 15, got 0'],
-  ])('Q0: %o is a RangeError that says %s', (options, message) => {
+  ])('Q0: %o throws RangeError: %s', (options, message) => {
     expect(given(options)).toThrow(RangeError);
     expect(given(options)).toThrow(`quorum(): ${message}`);
   });

@@ -13,9 +13,9 @@ import {
   voting,
 } from '../../../../test-support/simulated-cluster.ts';
 
-describe('the record of a voter', () => {
-  it('Q1: a vote outlives a restart: nobody else gets it in that epoch', async () => {
-    // n2 has voted for n1; it starts again while n1 is cut off, and n3 cannot win epoch 1 with it.
+describe('voter record', () => {
+  it('Q1: a vote survives a restart and is not granted twice in an epoch', async () => {
+    // n2 voted for n1 in epoch 1. It restarts while n1 is partitioned and must remember that vote.
     const sim = await led();
     sim.net.partition([['n1'], ['n2', 'n3']]);
     sim.restart('n2');
@@ -24,7 +24,7 @@ describe('the record of a voter', () => {
   });
 
   it.each([1, 2, 3, 4, 5])(
-    'Q1: voters end at durable write %d, and no epoch has two leaders',
+    'Q1: no epoch has two leaders when a voter crashes at durable write %d',
     async (count) => {
       for (const id of ['n1', 'n2', 'n3']) {
         const sim = voting({ seed: count });
@@ -39,7 +39,7 @@ describe('the record of a voter', () => {
     },
   );
 
-  it('Q1: nothing is answered before it is stored: a vote that cannot be written is not given', async () => {
+  it('Q1: a vote that cannot be persisted is not granted', async () => {
     const sim = await led();
     sim.store('n3').fail('write');
     sim.crash('n1');
@@ -51,7 +51,7 @@ describe('the record of a voter', () => {
     expect(sim.node('n2').voters.role).toBe('voter');
   });
 
-  it('Q1: a candidate whose own vote cannot be written asks nobody', async () => {
+  it('Q1: a candidate that cannot persist its own vote requests no others', async () => {
     const sim = await led();
     sim.store('n2').fail('write');
     const { writeCount } = sim.store('n3');
@@ -61,7 +61,7 @@ describe('the record of a voter', () => {
     expect(sim.store('n3').writeCount).toBe(writeCount);
   });
 
-  it('Q1: a record that was torn is not used, and stays as it is', async () => {
+  it('Q1: a torn record is neither used nor overwritten', async () => {
     const sim = await led();
     sim.store('n3').fail('torn');
     sim.crash('n1');
@@ -79,7 +79,7 @@ describe('the record of a voter', () => {
 });
 
 describe('lost storage', () => {
-  it('Q2: a store that cannot be read makes an observer, and says so', async () => {
+  it('Q2: an unreadable store causes a fault and demotes the voter to observer', async () => {
     const sim = await led();
     sim.crash('n3');
     sim.store('n3').fail('read');
@@ -90,7 +90,7 @@ describe('lost storage', () => {
     expect(isLed(sim)).toBe(true);
   });
 
-  it('Q2: a store that does not answer within 10 s is lost, whatever it does later', async () => {
+  it('Q2: a store that hangs for 10 s counts as failed, even if it responds later', async () => {
     const held: (() => void)[] = [];
     const store = {
       read: async () => null,
@@ -108,7 +108,7 @@ describe('lost storage', () => {
     expect(leaderOf(sim)).toBeNull();
   });
 
-  it('Q1, Q2: a record that another has written meanwhile makes an observer', async () => {
+  it('Q1, Q2: a conflicting write to its record demotes the voter to observer', async () => {
     const store = memoryStore();
     const sim = await led({ nodes: ['n1', 'n2', { id: 'n3', voter: false, store }] });
     const key = `${sim.cluster}\nn3`;
@@ -121,7 +121,7 @@ describe('lost storage', () => {
     expect(leaderOf(sim)).toBeNull();
   });
 
-  it('Q2: a voter that left comes back as the voter that it was', async () => {
+  it('Q2: a voter that leaves and restarts is still a voter', async () => {
     const sim = await led();
     sim.leave('n3');
     await sim.run(3000);
@@ -133,11 +133,11 @@ describe('lost storage', () => {
     await nextLeader(sim);
   });
 
-  it('Q2: a leader whose disk fails ends its term, and observes the next', async () => {
+  it('Q2: a leader whose disk fails ends its term and becomes an observer', async () => {
     const sim = await led({ nodes: 4 });
     const term = await termOf(sim, 'n1');
     sim.store('n1').fail('write');
-    // The next that it has to write.
+    // A config change forces a write.
     expect(await settle(sim, sim.node('n1').voters.add('n4'))).toBe('lost');
     expect(term.signal.reason).toMatchObject({ code: 'storage-failed' });
     expect(sim.node('n1').leadership.isSelf).toBe(false);
@@ -148,7 +148,7 @@ describe('lost storage', () => {
     expect(sim.node('n1').voters.role).toBe('observer');
   });
 
-  it('Q2: a voter that has lost its storage is no second vote', async () => {
+  it('Q2: a voter that lost its storage cannot vote twice', async () => {
     // n2 votes for n1 and loses its storage, then n3 campaigns in the same epoch.
     const sim = await led();
     sim.net.partition([['n1'], ['n2', 'n3']]);
@@ -160,7 +160,7 @@ describe('lost storage', () => {
     await nextLeader(sim);
   });
 
-  it('Q2: two of three that have lost their storage leave nobody to lead', async () => {
+  it('Q2: no leader is elected after two of three voters lose their storage', async () => {
     const sim = await led();
     for (const id of ['n2', 'n3']) sim.restart(id, { amnesia: true });
     await sim.run(60_000);
@@ -191,7 +191,7 @@ describe('lost storage', () => {
     expect(leaderOf(sim)).not.toBe('n0');
   });
 
-  it('Q2, Q9: refreshes that lose the storage do not outvote the living', async () => {
+  it('Q2, Q9: repeated reloads with storage loss leave no stale voters in the config', async () => {
     const sim = await led();
     for (let round = 0; round < 3; round += 1) {
       for (const id of ['n3', 'n2']) {

@@ -24,7 +24,7 @@ async function untilVoters(sim: Simulation, voters: string, withinMs = 40_000): 
 }
 
 describe('changing the voters', () => {
-  it('Q9: an observer that knows who votes is made a voter', async () => {
+  it('Q9: an observer can be promoted to voter', async () => {
     const sim = await led({ nodes: ['n1', 'n2', 'n3', 'n4'] });
     expect(sim.node('n4').voters.role).toBe('observer');
     expect(await settle(sim, sim.node('n1').voters.add('n4'))).toBe('done');
@@ -33,7 +33,7 @@ describe('changing the voters', () => {
     expect(sim.node('n4').voters.config).toMatchObject({ epoch: 1, version: 2 });
   });
 
-  it('Q9: a voter that was added counts, and one that was removed does not', async () => {
+  it('Q9: added voters count toward the quorum, and removed voters do not', async () => {
     const sim = await led({ nodes: FIVE });
     for (const id of ['n4', 'n5']) await settle(sim, sim.node('n1').voters.add(id));
     for (const id of ['n2', 'n3']) await settle(sim, sim.node('n1').voters.remove(id));
@@ -46,7 +46,7 @@ describe('changing the voters', () => {
     expect(['n4', 'n5']).toContain(await nextLeader(sim));
   });
 
-  it('Q9: a change leaves no moment without a lease for longer than a round takes', async () => {
+  it('Q9: a change suspends the lease for at most one round', async () => {
     const sim = await led({ nodes: 4, latencyMs: [20, 20] });
     let invalidSince: number | null = null;
     const outcome = outcomeOf(sim.node('n1').voters.add('n4'));
@@ -93,7 +93,7 @@ describe('changing the voters', () => {
     expect(written?.at).toBeLessThan(leads?.at ?? 0);
   });
 
-  it('Q9: a voter replaces another: the old one goes first', async () => {
+  it('Q9: replace() removes the old voter first', async () => {
     const sim = await led({ nodes: 4 });
     sim.crash('n3');
     expect(await settle(sim, sim.node('n1').voters.replace('n3', 'n4'))).toBe('done');
@@ -102,7 +102,7 @@ describe('changing the voters', () => {
     expect(told).toContain('n1 n2 1.2');
   });
 
-  it('Q9: a voter that has lost its storage is replaced by itself, asked for or not', async () => {
+  it('Q9: a voter that lost its storage is readmitted, manually or automatically', async () => {
     const sim = await led();
     sim.restart('n3', { amnesia: true });
     await sim.run(3000);
@@ -113,7 +113,7 @@ describe('changing the voters', () => {
     await sim.runUntil(() => isLed(sim), { withinMs: 100 });
   });
 
-  it('Q9: one that was removed for good is not added again by itself', async () => {
+  it('Q9: an explicitly removed voter is not readmitted automatically', async () => {
     const sim = await led({ nodes: FIVE, vote: { voters: FIVE } });
     const leader = leaderOf(sim) as string;
     const gone = leader === 'n5' ? 'n4' : 'n5';
@@ -124,7 +124,7 @@ describe('changing the voters', () => {
     expect(sim.node(gone).voters.role).toBe('observer');
   });
 
-  it('Q9: one that lost its storage, and went before it was added again, holds up nothing', async () => {
+  it('Q9: a voter that crashes while awaiting readmission does not block other changes', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     const [gone, later] = others(sim, leaderOf(sim) as string) as [string, string];
     sim.restart(gone, { amnesia: true });
@@ -132,7 +132,7 @@ describe('changing the voters', () => {
     for (const id of [gone, later]) sim.crash(id);
     await untilVoters(sim, FIVE.filter((id) => id !== gone && id !== later).join(' '), 60_000);
     const leader = sim.node(await nextLeader(sim));
-    // What cannot be done now is not tried again without a pause.
+    // The blocked readmission must not be retried in a busy loop.
     const advance = vi.spyOn(Machine.prototype, 'advance');
     await sim.run(10_000);
     expect(advance.mock.calls.length).toBeLessThan(2000);
@@ -141,7 +141,7 @@ describe('changing the voters', () => {
     await sim.runUntil(() => votersOf(leader).includes(gone), { withinMs: 30_000 });
   });
 
-  it('Q9: a voter that was promoted and has not heard of it votes all the same', async () => {
+  it('Q9: a voter that missed its own promotion still votes', async () => {
     const sim = await led({ nodes: 4 });
     outcomeOf(sim.node('n1').voters.add('n4'));
     await sim.runUntil(() => sim.node('n1').voters.config?.version === 2);
@@ -155,7 +155,7 @@ describe('changing the voters', () => {
     expect(sim.node('n4').voters.role).toBe('voter');
   });
 
-  it('Q9: a removed voter that has not heard of it disturbs nobody, and is told', async () => {
+  it('Q9: a voter that missed its own removal learns of it without disrupting the leader', async () => {
     for (const preVote of [true, false]) {
       const sim = await led({ nodes: FIVE, vote: { voters: FIVE, preVote, removeAfterMs: null } });
       const leader = leaderOf(sim) as string;
@@ -168,7 +168,7 @@ describe('changing the voters', () => {
       await sim.runUntil(() => sim.node(cut).voters.role === 'observer', { withinMs: 20_000 });
       await sim.run(20_000);
       expect(eventsOf(sim, leader, 'change', at)).toEqual([]);
-      // However high its epoch is by now, it can come back.
+      // It can be added again, however high its epoch has climbed.
       let outcome = 'lost';
       while (outcome === 'lost') {
         const now = await nextLeader(sim, undefined, 30_000);
@@ -178,7 +178,7 @@ describe('changing the voters', () => {
     }
   });
 
-  it('Q9: no two lead in one epoch, and none at one time, wherever a change is cut', async () => {
+  it('Q9: leaders never overlap or share an epoch, whenever a partition interrupts a change', async () => {
     for (const afterMs of [0, 100, 600, 1200, 1500, 1540, 1580, 1700]) {
       for (const [kind, id] of [
         ['add', 'n4'],
@@ -200,13 +200,13 @@ describe('changing the voters', () => {
   });
 });
 
-describe('refusals', () => {
-  it('Q9: not-leader: only the leader changes who votes', async () => {
+describe('rejected changes', () => {
+  it('Q9: not-leader: only the leader can change the voters', async () => {
     const sim = await led();
     expect(await settle(sim, sim.node('n2').voters.remove('n3'))).toBe('not-leader');
   });
 
-  it('Q9: leader-stays, never-empty: it hands over first, and the last one stays', async () => {
+  it('Q9: leader-stays, never-empty: neither the leader nor the last voter can be removed', async () => {
     const sim = await led();
     expect(await settle(sim, sim.node('n1').voters.remove('n1'))).toBe('leader-stays');
     expect(await settle(sim, sim.node('n1').leadership.transfer('n2'))).toBe('done');
@@ -216,7 +216,7 @@ describe('refusals', () => {
     expect(await settle(alone, alone.node('n1').voters.remove('n1'))).toBe('never-empty');
   });
 
-  it('Q2, Q9: one-at-a-time: a voter with another storage is not added beside the one that it was', async () => {
+  it('Q2, Q9: one-at-a-time: a voter with new storage cannot be added alongside its old entry', async () => {
     const sim = await led();
     sim.restart('n3', { amnesia: true });
     await sim.run(2500);
@@ -225,7 +225,7 @@ describe('refusals', () => {
     expect(isLed(sim)).toBe(true);
   });
 
-  it('Q9: not-a-member: nobody of that id is there, or it is not heard', async () => {
+  it('Q9: not-a-member: the id is unknown or suspect', async () => {
     const sim = await led({ nodes: 4 });
     expect(await settle(sim, sim.node('n1').voters.add('ghost'))).toBe('not-a-member');
     sim.crash('n4');
@@ -233,7 +233,7 @@ describe('refusals', () => {
     expect(await settle(sim, sim.node('n1').voters.add('n4'))).toBe('not-a-member');
   });
 
-  it('Q2, Q9: no-storage: it has nothing to remember its vote with', async () => {
+  it('Q2, Q9: no-storage: the member cannot persist its vote', async () => {
     const sim = await led({ nodes: ['n1', 'n2', 'n3', { id: 'n4', voter: false }] });
     const at = sim.now;
     expect(await settle(sim, sim.node('n1').voters.add('n4'))).toBe('no-storage');
@@ -253,9 +253,9 @@ describe('refusals', () => {
     expect(leaderOf(sim)).toBe('n1');
   });
 
-  it('Q9: not-following: a slow disk does not make a voter either', async () => {
+  it('Q9: not-following: a member whose disk fails is not promoted', async () => {
     const sim = await led({ nodes: 4 });
-    // It writes nothing any more from its very start.
+    // All of its writes fail from startup.
     sim.restart('n4', { amnesia: true });
     sim.store('n4').fail('write');
     await sim.run(3000);
@@ -265,26 +265,26 @@ describe('refusals', () => {
     expect(sim.node('n4').voters.role).toBe('observer');
   });
 
-  it('Q9: config-quorum: nobody is removed when too few of the rest answer', async () => {
-    // n2 is gone: without n3 the leader would be alone of two, for ever.
+  it('Q9: config-quorum: removal is rejected if too few remaining voters respond', async () => {
+    // With n2 down, removing n3 would leave the leader without a majority.
     const sim = await led();
     sim.crash('n2');
     await sim.run(4000);
     expect(await settle(sim, sim.node('n1').voters.remove('n3'))).toBe('config-quorum');
     expect(votersOf(sim.node('n1'))).toBe('n1 n2 n3');
     expect(leaderOf(sim)).toBe('n1');
-    // What helps is to remove the one that is gone.
+    // The remedy is to remove the crashed voter.
     expect(await settle(sim, sim.node('n1').voters.remove('n2'))).toBe('done');
   });
 
-  it('Q9: too-many: eight wait at most', async () => {
+  it('Q9: too-many: at most eight changes can be pending', async () => {
     const sim = await led({ nodes: ['n1', 'n2', 'n3', { id: 'n4', voter: false }] });
     const outcomes = Array.from({ length: 9 }, () => outcomeOf(sim.node('n1').voters.add('n4')));
     await sim.run(1);
     expect(outcomes.map(({ value }) => value)).toEqual([...Array(8).fill(null), 'too-many']);
   });
 
-  it('Q9: lost: the term ended, and the config shows what came of it', async () => {
+  it('Q9: lost: the term ended, and the config shows the outcome', async () => {
     const sim = await led({ seed: 2, nodes: 4 });
     const outcome = outcomeOf(sim.node('n1').voters.add('n4'));
     await sim.run(200);
@@ -294,13 +294,13 @@ describe('refusals', () => {
     ]);
     await sim.runUntil(() => outcome.value !== null, { withinMs: 3000 });
     expect(outcome.value).toBe('lost');
-    // The others elect a leader that has not heard of the change.
+    // The others elect a leader that never received the change.
     await nextLeader(sim, ['n2', 'n3']);
     sim.net.heal();
     await untilVoters(sim, 'n1 n2 n3');
   });
 
-  it('Q9: no id, a node that has left, and elections without votes are told apart', async () => {
+  it('Q9: changes are rejected for an invalid id, after leaving, and outside quorum mode', async () => {
     const sim = await led();
     const { voters } = sim.node('n2');
     expect(await settle(sim, voters.add(7 as never))).toBe('TypeError');
@@ -321,7 +321,7 @@ describe('refusals', () => {
 });
 
 describe('automatic removal', () => {
-  it('Q12: a voter that is gone is removed, down to three', async () => {
+  it('Q12: crashed voters are removed until three remain', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     sim.crash('n5');
     await untilVoters(sim, 'n1 n2 n3 n4');
@@ -333,14 +333,14 @@ describe('automatic removal', () => {
     expect(leaderOf(sim)).not.toBeNull();
   });
 
-  it('Q12: one that left is removed sooner, since nobody waits for its eviction', async () => {
+  it('Q12: a voter that leaves is removed without waiting for eviction', async () => {
     const sim = await led({ nodes: 4, vote: { voters: ['n1', 'n2', 'n3', 'n4'] } });
     sim.leave('n4');
     await sim.run(100);
     await untilVoters(sim, 'n1 n2 n3', 19_000);
   });
 
-  it('Q12: two that are gone at once are removed one after the other', async () => {
+  it('Q12: two voters that crash together are removed one at a time', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     for (const id of ['n4', 'n5']) sim.crash(id);
     await untilVoters(sim, 'n1 n2 n3', 60_000);
@@ -348,7 +348,7 @@ describe('automatic removal', () => {
     expect(versions).toEqual(expect.arrayContaining(['1.2', '1.3']));
   });
 
-  it('Q12: when most are gone nothing shrinks', async () => {
+  it('Q12: no voter is removed after a majority crashes', async () => {
     const sim = await led({ vote: { voters: FIVE } });
     for (const id of ['n3', 'n4', 'n5']) sim.crash(id);
     await sim.run(120_000);
@@ -356,7 +356,7 @@ describe('automatic removal', () => {
     expect(leaderOf(sim)).toBeNull();
   });
 
-  it('Q12: quiet is not gone: a voter in the roster stays one', async () => {
+  it('Q12: a silent voter is not removed while it is still in the roster', async () => {
     const sim = await led({ vote: { voters: FIVE, removeAfterMs: 1000 } });
     sim.pause('n5');
     await sim.run(15_000);

@@ -34,7 +34,7 @@ describe('members under adversity', () => {
     }
   });
 
-  it('M4, M10: links that die a minute apart do not isolate a node that everybody hears', async () => {
+  it('M4, M10: links that fail a minute apart do not isolate a reachable node', async () => {
     const sim = cluster({ nodes: 4 });
     await sim.run(8000);
     const links = [
@@ -63,7 +63,7 @@ describe('members under adversity', () => {
 });
 
 describe('elections under adversity', () => {
-  it('E11: a minEpoch far above the running epoch does not split the cluster for ever', () => {
+  it('E11: a minimum epoch far above the current one does not split the cluster permanently', () => {
     const network = new MachineNetwork();
     network.add('a', 'a-1', 1000);
     network.add('c', 'c-1', 3000);
@@ -102,7 +102,7 @@ describe('applications under adversity', () => {
     expect(settled).toBe(3);
   });
 
-  it('Q10: work of an old term that fails late does not resign a later term', async () => {
+  it("Q10: a late failure in an old term's work does not end a later term", async () => {
     const sim = cluster();
     await sim.run(6000);
     const { leadership } = sim.node('n1');
@@ -130,7 +130,7 @@ describe('applications under adversity', () => {
     expect(await led).toEqual(new Error('late'));
   });
 
-  it('X1: a stamped message that waits for its channel while the epoch rises is dropped', async () => {
+  it('X1: a stamped message buffered for an unopened channel is dropped when the epoch advances', async () => {
     const sim = cluster();
     await sim.run(6000);
     const isSent = new Promise<void>((resolve) => {

@@ -36,7 +36,7 @@ const ALONE: [string, SimulateOptions['election']][] = [
   ['quorum()', () => quorum({ voters: ['n1'] })],
 ];
 
-describe.each(ALONE)('a node alone under %s', (_, election) => {
+describe.each(ALONE)('a lone node under %s', (_, election) => {
   it.each([2500, 30_000])('E15: work that computes for %d ms runs once', async (ms) => {
     const sim = simulate({ seed: 1, nodes: 1, ...(election && { election }) });
     const { runs, ends } = employ(sim, ms);
@@ -60,7 +60,7 @@ it.each([
   ['n1', () => oldestNode()],
   ['n3', () => highestId()],
 ])(
-  'E8, E13: after a stall of the leader %s another leads, and goes on leading',
+  'E8, E13: after leader %s stalls, another node takes over and keeps leading',
   async (first, election) => {
     const sim = simulate({ seed: 1, nodes: 3, election });
     await sim.runUntil(() => sim.node(first).leadership.isSelf);
@@ -96,7 +96,7 @@ describe('in quorum mode', () => {
     }
   });
 
-  it('Q4: a leader that pauses and is cut off steps down all the same', async () => {
+  it('Q4: a leader that is partitioned during a pause still steps down', async () => {
     const sim = simulate({ seed: 1, nodes: 3, election });
     const { runs, ends } = employ(sim, 2500, 5000);
     await sim.runUntil(() => runs.length > 0);

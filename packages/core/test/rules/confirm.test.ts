@@ -3,7 +3,7 @@ import { settled } from '../../../../test-support/simulated-cluster.ts';
 import type { Term } from '../../src/node/term.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
-/** The term of a node that leads. */
+/** Returns the leader's current term. */
 async function termOf(sim: Simulation, id: string): Promise<Term> {
   let term: Term | undefined;
   void sim.node(id).leadership.lead(async (given) => {
@@ -31,7 +31,8 @@ describe('confirm', () => {
     const sim = await settled({ nodes });
     const term = await termOf(sim, 'n1');
     sim.net.partition([['n1'], sim.ids.filter((id) => id !== 'n1')]);
-    // Within the window: afterwards the others are no members any more, and it leads itself.
+    // Stay within the suspicion window. After it, the leader evicts the others and is its own
+    // majority.
     for (const waitMs of [0, 2000, 4000]) {
       await sim.run(waitMs);
       const outcomes: string[] = [];
@@ -45,7 +46,7 @@ describe('confirm', () => {
     expect(term.isValid()).toBe(false);
   });
 
-  it('Q7: alone, a leader confirms itself', async () => {
+  it('Q7: a lone leader confirms its own term', async () => {
     const sim = await settled({ nodes: 1 });
     const term = await termOf(sim, 'n1');
     await term.confirm();

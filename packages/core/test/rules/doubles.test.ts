@@ -22,7 +22,7 @@ describe('duplicate instances', () => {
     expect(knowsAll(sim)).toBe(true);
   });
 
-  it('M1: two restarts in a row leave the last instance, once', async () => {
+  it('M1: only the last instance remains after two quick restarts', async () => {
     const sim = await settled({ nodes: 4 });
     sim.net.latency([50, 400]);
     sim.restart('n2');
@@ -36,7 +36,7 @@ describe('duplicate instances', () => {
     }
   });
 
-  it('M1: a restart behind a dead link is replaced on the word of those who hear it', async () => {
+  it('M1: a restart behind a dead link is learned through other members', async () => {
     const sim = await settled({ nodes: 4 });
     sim.net.cut('n1', 'n4');
     sim.restart('n4');

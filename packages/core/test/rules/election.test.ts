@@ -22,7 +22,7 @@ describe('winner', () => {
     await sim.runUntil(() => follows(sim, 'a'));
   });
 
-  it('E1: equal startedAt is decided by the lowest id', async () => {
+  it('E1: the lowest id breaks a startedAt tie', async () => {
     const nodes = ['z', 'm', 'Z'].map((id) => ({ id, startedAt: 7 }));
     await settled({ nodes }, 'Z');
   });
@@ -41,7 +41,7 @@ describe('winner', () => {
 });
 
 describe('a newcomer', () => {
-  it('E2: is the youngest member of a cluster that is led, whatever its clock says', async () => {
+  it('E2: is the youngest member of a cluster with a leader, regardless of its clock', async () => {
     const sim = await settled();
     sim.add('n0', { clock: { jumpMs: -3_600_000 } });
     await sim.runUntil(() => knowsAll(sim) && follows(sim, 'n1'));
@@ -82,7 +82,7 @@ describe('claims', () => {
     expect(new Set(epochs).size).toBe(epochs.length);
   });
 
-  it('E5: between two leaders current is null, and nobody is self', async () => {
+  it('E5: between leaders, current is null and isSelf is false on every node', async () => {
     const sim = await settled();
     sim.crash('n1');
     await sim.runUntil(() => sim.node('n3').leadership.current === null);
@@ -122,7 +122,7 @@ describe('two leaders of one epoch', () => {
   });
 });
 
-describe('two claims of one epoch, and nobody who may lead', () => {
+describe('two claims of one epoch with no eligible member', () => {
   it('E6: traffic soon returns to its idle level', async () => {
     const sim = cluster({ nodes: 6 });
     const halves = [
@@ -138,13 +138,13 @@ describe('two claims of one epoch, and nobody who may lead', () => {
     const sent = () => sim.ids.reduce((sum, id) => sum + sim.stats(id).messagesSent, 0);
     const before = sent();
     await sim.run(20_000);
-    // Each of the 30 pairs asks once a second, and answers.
+    // Each of the 30 ordered pairs exchanges one ping and one pong per second.
     expect(sent() - before).toBeLessThan(1_210);
   });
 });
 
 describe('preemption and loss', () => {
-  it('E7: under oldestNode() a living leader stays, however old a newcomer says that it is', async () => {
+  it('E7: under oldestNode(), an older newcomer does not preempt a live leader', async () => {
     const sim = await settled();
     const { epoch } = sim.node('n1').leadership;
     sim.add('n0', { startedAt: 5 });
@@ -153,7 +153,7 @@ describe('preemption and loss', () => {
     expect([follows(sim, 'n1'), sim.node('n1').leadership.epoch]).toEqual([true, epoch]);
   });
 
-  it('E7: under highestId() a higher id takes over from a living leader at a higher epoch', async () => {
+  it('E7: under highestId(), a higher id preempts a live leader at a higher epoch', async () => {
     const sim = await settled({ nodes: ['b', 'c'], election: () => highestId() }, 'c');
     const { epoch } = sim.node('c').leadership;
     sim.add('d');
@@ -191,10 +191,10 @@ describe('preemption and loss', () => {
     expect(isSelfAtAbort).toBe(false);
   });
 
-  it('E15: after a short stall isSelf is false until one round, and the term goes on', async () => {
+  it('E15: after a short stall, isSelf is false for one round and the term continues', async () => {
     const sim = await settled();
     const { epoch } = sim.node('n1').leadership;
-    // Longer than two heartbeats, not longer than minLeaderSuspicionMs: give the latter room.
+    // The stall must exceed two heartbeats but not minLeaderSuspicionMs, so raise the latter.
     const patient = await settled({ detection: { minLeaderSuspicionMs: 4000 } });
     patient.pause('n1');
     await patient.run(2500);
@@ -206,7 +206,7 @@ describe('preemption and loss', () => {
     expect(eventsOf(patient, 'n1', 'change')).toHaveLength(1);
   });
 
-  it('E8: a frozen leader hands over at once, and follows when it thaws', async () => {
+  it('E8: a frozen leader hands over immediately and thaws as a follower', async () => {
     const sim = await settled();
     sim.freeze('n1');
     const elapsed = await sim.runUntil(() => follows(sim, 'n2', ['n2', 'n3']));
@@ -233,7 +233,7 @@ describe('preemption and loss', () => {
     },
   );
 
-  it('E9: a lone node leads at once when discovery names nobody', async () => {
+  it('E9: a lone node leads immediately when discovery finds no peers', async () => {
     const sim = cluster({ nodes: 1 });
     const elapsed = await sim.runUntil(() => sim.node('n1').leadership.isSelf);
     expect(elapsed).toBeLessThan(50);
@@ -284,7 +284,7 @@ describe('preemption and loss', () => {
     expect(['a', 'b'].filter((id) => sim.node(id).leadership.isSelf)).toHaveLength(1);
   });
 
-  it('E13: after a resignation another leads, and goes on leading', async () => {
+  it('E13: after a resignation, another node takes over and keeps leading', async () => {
     const sim = await settled();
     await sim.node('n1').leadership.resign();
     await sim.runUntil(() => follows(sim, 'n2'));
@@ -317,7 +317,7 @@ describe('preemption and loss', () => {
     expect(follows(sim, 'n3')).toBe(true);
   });
 
-  it('E13: an offer that a member finds after a pause has expired', async () => {
+  it('E13: a transfer offer expires while its target is paused', async () => {
     const sim = await settled();
     sim.pause('n3');
     const transfer = sim.node('n1').leadership.transfer('n3');
@@ -330,7 +330,7 @@ describe('preemption and loss', () => {
     expect(sim.node('n1').leadership.epoch).toBe(1);
   });
 
-  it('E13: a leader that withdraws its candidacy is succeeded at once, and does not come back', async () => {
+  it('E13: a leader that withdraws its candidacy is replaced immediately and does not reclaim leadership', async () => {
     const sim = await settled();
     sim.node('n1').leadership.setCandidacy(false);
     await sim.runUntil(() => follows(sim, 'n2'), { withinMs: 1000 });
@@ -340,7 +340,7 @@ describe('preemption and loss', () => {
   });
 });
 
-it('E7: no leader is preempted by itself', async () => {
+it('E7: a leader never preempts itself', async () => {
   const sim = await settled({ nodes: 2, election: () => highestId() }, 'n2');
   sim.net.partition([['n1'], ['n2']]);
   sim.add('n3');
@@ -362,7 +362,7 @@ it('E12: newcomers with a different election lead once existing members crash', 
   expect(sim.node('m1').leadership.isSelf).toBe(true);
 });
 
-it('M16: of two members, the follower waits for as long as minLeaderSuspicionMs says', async () => {
+it('M16: in a two-node cluster, the follower waits for minLeaderSuspicionMs', async () => {
   const sim = await settled({ nodes: 2, detection: { minLeaderSuspicionMs: 15_000 } });
   sim.crash('n1');
   await sim.run(15_000);
@@ -370,7 +370,7 @@ it('M16: of two members, the follower waits for as long as minLeaderSuspicionMs 
   await sim.runUntil(() => follows(sim, 'n2'), { withinMs: 3000 });
 });
 
-it('E8: a leader that has stalled leads again at once when all others have left', async () => {
+it('E8: a leader that stalled leads again as soon as all other members have left', async () => {
   const sim = await settled({ nodes: 2 });
   sim.pause('n1');
   await sim.run(5000);
@@ -381,7 +381,7 @@ it('E8: a leader that has stalled leads again at once when all others have left'
   expect(sim.node('n1').leadership.isSelf).toBe(true);
 });
 
-it('E12: a node of another election that has crashed decides no tie', async () => {
+it('E12: a crashed node with a different election does not break a tie', async () => {
   const sim = await settled({ nodes: 1 });
   sim.add('m1', { election: () => highestId() });
   await sim.run(5000);

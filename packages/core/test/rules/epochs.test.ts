@@ -12,14 +12,14 @@ const ELECTIONS: [string, SimulateOptions['election']][] = [
   ['highestId()', () => highestId()],
   ['quorum()', () => quorum({ voters: IDS })],
 ];
-/** The highest epoch that can be written, some below it, and one that is absurd only today. */
+/** The highest encodable epoch, some below it, and one that is implausible only at today's date. */
 const ABSURD = [2 ** 53 - 2 ** 32, 2 ** 53 - 2 ** 32 - 1, 2 ** 53 - 2 ** 33, 2 ** 52, 2 ** 51];
 /** The highest plausible epoch when a simulation starts: microseconds since 1970. */
 const MAX_BELIEVED = 1_800_000_000_000_000;
-/** A year in which any epoch that can be written is believed. */
+/** A clock offset at which every encodable epoch is plausible. */
 const FAR_FUTURE_MS = 1000 * 365 * 86_400_000;
 
-/** Three nodes that keep their epochs, or votes, over restarts. */
+/** Starts three nodes that persist their epochs or votes across restarts. */
 function kept(election: SimulateOptions['election'], stores = storesOf(IDS)): Simulation {
   const nodes = IDS.map((id) => ({ id, store: stores[id] as Store }));
   return simulate({ seed: 1, nodes, ...(election && { election }) });
@@ -44,7 +44,7 @@ async function led(sim: Simulation, ids = IDS): Promise<string> {
   return leaderOf() as string;
 }
 
-/** The work of a node meets a fence that has seen `highestEpoch`, and works where its epoch is above. */
+/** Starts work on every node that is fenced unless its epoch exceeds `highestEpoch`. */
 function workBehind(sim: Simulation, highestEpoch: number) {
   const tries: number[] = [];
   const done: number[] = [];
@@ -63,7 +63,7 @@ function workBehind(sim: Simulation, highestEpoch: number) {
   return { tries, done };
 }
 
-/** The cluster is led after a crash of its leader, and after all of it has started again. */
+/** Checks that a leader is elected after a leader crash and after a full restart. */
 async function goesOn(sim: Simulation): Promise<void> {
   const leader = await led(sim);
   sim.crash(leader);
@@ -80,7 +80,7 @@ const faultsOf = (sim: Simulation) =>
 
 describe.each(ELECTIONS)('under %s', (_, election) => {
   it.each(ABSURD)(
-    'E11, X2: a fence that names the epoch %d ends no leadership',
+    'E11, X2: a fence that reports the implausible epoch %d does not depose the leader',
     async (highestEpoch) => {
       const sim = kept(election);
       const leader = await led(sim);
@@ -96,7 +96,7 @@ describe.each(ELECTIONS)('under %s', (_, election) => {
   );
 
   it.each([2 ** 20 + 5, 1_800_000_000_000, 2 ** 50, MAX_BELIEVED])(
-    'E11, X2: a fence that was opened with the epoch %d is worked behind again',
+    "E11, X2: work resumes above a fence's high-water mark of %d",
     async (highestEpoch) => {
       const sim = kept(election);
       await led(sim);
@@ -105,17 +105,17 @@ describe.each(ELECTIONS)('under %s', (_, election) => {
       expect(done).toEqual([highestEpoch + 1]);
       await led(sim);
       await goesOn(sim);
-      // A newcomer that has met neither the fence nor the leaders before follows in the same epoch.
+      // A newcomer that has seen neither the fence nor earlier leaders adopts the same epoch.
       sim.add('n4', { voter: false });
       await led(sim, [...IDS, 'n4']);
       expect(sim.node('n4').leadership.epoch).toBeGreaterThan(highestEpoch);
     },
   );
 
-  it('E11: a member whose epochs are out of reach does not end the leadership of others', async () => {
+  it('E11: a member with implausible epochs does not leave the others leaderless', async () => {
     const sim = kept(election);
     await led(sim);
-    // Its clock is centuries ahead, so it believes its minEpoch, and says so to everybody.
+    // Its clock is centuries ahead, so it accepts this minimum epoch and announces it.
     const minEpoch = async () => 2 ** 53 - 2 ** 33;
     sim.add('n9', { startedAt: 1, clock: { jumpMs: FAR_FUTURE_MS }, minEpoch });
     await sim.run(30_000);

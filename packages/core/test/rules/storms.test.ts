@@ -23,7 +23,7 @@ describe('storms', () => {
     }
   });
 
-  it('M6: many accusations of one incarnation cost the accused one refutation', async () => {
+  it('M6: many suspicions of one incarnation need only one refutation', async () => {
     const sim = await settled({ nodes: 8 });
     const incarnation = () => sim.node('n1').members.find(({ id }) => id === 'n5')?.incarnation;
     const before = incarnation() ?? 0;
@@ -55,7 +55,7 @@ describe('flapping', () => {
     expect(follows(sim, 'n2')).toBe(true);
   });
 
-  it('E8: a leader that stalls again and again hands over once', async () => {
+  it('E8: a leader that stalls repeatedly hands over once', async () => {
     const sim = await settled({ nodes: 4 });
     const at = sim.now;
     for (let turn = 0; turn < 12; turn++) {

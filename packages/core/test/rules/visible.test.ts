@@ -7,7 +7,7 @@ const AFTER_MS = 2_000;
 describe.each([['oldestNode()', () => oldestNode()]])(
   'preferVisible with %s',
   (_name, election) => {
-    /** Tabs of one window: the last one is in front, `n1` leads. */
+    /** Starts three tabs led by `n1`. */
     async function tabs(preferVisible: { afterMs: number } | undefined = { afterMs: AFTER_MS }) {
       const exact = { latencyMs: [10, 10], jitter: false } as const;
       const sim = simulate({
@@ -41,7 +41,7 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       expect(sim.node('n1').leadership.epoch).toBe(epoch);
     });
 
-    it('B2: each switch moves the lead once, also far behind the time that it takes', async () => {
+    it('B2: each tab switch moves leadership exactly once', async () => {
       const sim = await tabs();
       for (const id of ['n2', 'n3']) sim.hide(id);
       const { epoch } = sim.node('n1').leadership;
@@ -92,7 +92,7 @@ describe.each([['oldestNode()', () => oldestNode()]])(
 );
 
 describe('preferVisible', () => {
-  it('B2: it must be a whole number of milliseconds, and is refused by name', async () => {
+  it("B2: an invalid afterMs or unknown key is rejected with the option's name", async () => {
     const joining = (preferVisible: object) => {
       return join({ cluster: 'c', transport: memory(), preferVisible } as unknown as JoinOptions);
     };

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { WebSocketServer } from 'ws';
 import { testLinks } from './links.ts';
 
-// Bun has an implementation of `ws` of its own, and uses it for this import.
+// Bun resolves the `ws` import to its built-in implementation.
 const results = await testLinks(async (accept) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');

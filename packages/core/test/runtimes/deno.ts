@@ -1,7 +1,7 @@
 import type { Socket } from '../../src/transport/websocket/index.ts';
 import { testLinks } from './links.ts';
 
-/** What is used of Deno here. */
+/** The subset of the Deno API used here. */
 declare const Deno: {
   serve(
     options: object,
@@ -12,7 +12,7 @@ declare const Deno: {
 };
 
 const results = await testLinks((accept) => {
-  // Its own way to close waits for sockets that are closing.
+  // Stop the server with a signal, because a graceful shutdown waits for closing sockets.
   const end = new AbortController();
   const { signal } = end;
   const options = { hostname: '127.0.0.1', port: 0, signal, onListen: () => undefined };
@@ -24,5 +24,5 @@ const results = await testLinks((accept) => {
   return { url: `ws://127.0.0.1:${server.addr.port}`, close: () => end.abort() };
 });
 console.log(JSON.stringify(results));
-// Otherwise it waits 15 s for sockets whose ends have been closed.
+// Otherwise Deno waits 15 s for closed sockets.
 Deno.exit();

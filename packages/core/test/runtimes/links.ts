@@ -6,14 +6,14 @@ import {
 } from '../../src/transport/websocket/index.ts';
 import { type Result, resultsOf } from './results.ts';
 
-/** What a runtime must have: a server whose sockets go to `accept`. */
+/** A runtime-specific server that passes its sockets to `accept`. */
 export interface Server {
   readonly url: string;
   readonly WebSocket?: WebSocketOptions['WebSocket'];
   close(): void;
 }
 
-/** Runs the transport contract with the sockets of a runtime. */
+/** Runs the transport contract over a runtime's sockets. */
 export function testLinks(
   listen: (accept: WebSocketTransport['accept']) => Promise<Server> | Server,
 ): Promise<Result[]> {

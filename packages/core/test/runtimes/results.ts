@@ -7,7 +7,7 @@ export interface Result {
 
 type Suite = NonNullable<StoreContractOptions<never>['suite']>;
 
-/** Runs the tests of a contract without any test runner. */
+/** Runs a contract's tests without a test runner. */
 export async function resultsOf(register: (suite: Suite) => void): Promise<Result[]> {
   const tests: { readonly title: string; readonly body: () => Promise<void> }[] = [];
   register({ describe: (_, body) => body(), it: (title, body) => tests.push({ title, body }) });

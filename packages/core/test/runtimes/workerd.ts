@@ -11,7 +11,7 @@ interface Context {
   readonly storage: DurableObjectStorage & { deleteAll(): Promise<void> };
 }
 
-/** A Durable Object, which says what the contracts find in it. */
+/** A Durable Object that runs the contracts and responds with the results. */
 export class Tester {
   readonly #storage: Context['storage'];
 
@@ -33,7 +33,7 @@ export class Tester {
   }
 }
 
-/** Both ends are in this object: whoever dials gets one, and the listener the other. */
+/** Connects the dialer and the listener through a `WebSocketPair` inside this object. */
 function testSockets(): Promise<Result[]> {
   return testLinks((accept) => ({
     url: 'ws://pair',

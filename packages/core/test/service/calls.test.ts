@@ -11,7 +11,7 @@ import {
 } from './simulated-service.ts';
 
 describe.each(ENGINES)('calls over the %s engine', (engine) => {
-  /** Notes what happens to it. */
+  /** Starts a service that logs its activity. */
   function bench(options: { retry?: readonly 'write'[] } & Partial<SimulateOptions> = {}) {
     const log: string[] = [];
     const open = ({ id, sim }: FactoryContext) => {
@@ -33,7 +33,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     return { log, ...simulateService(engine, open, options) };
   }
 
-  it('L1: every member calls the leader, the leader itself too, also before anybody leads', async () => {
+  it('L1: every member, including the leader, can make calls, even before an election', async () => {
     const { sim, db, log } = bench();
     const answers = sim.ids.map((id) => watch(db(id).add({ a: 1, b: 2 })));
     await sim.run(5000);
@@ -41,7 +41,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(log).toEqual(['open n1']);
   });
 
-  it('L1: a method gets the member that calls as it is now, the leader itself too', async () => {
+  it("L1: call.from is the caller's current member record, even for local calls", async () => {
     const members = new Map<string, unknown>();
     const { sim, db } = simulateService(engine, () => ({
       note: (id: string, { from }: CallContext) => void members.set(id, from),
@@ -71,7 +71,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(answer()).toBe('pong');
   });
 
-  it('L1: a member that never leads opens nothing, and calls those that do', async () => {
+  it('L1: a non-candidate can call a service without providing a factory', async () => {
     const sim = simulate({ engine, seed: 1, nodes: ['n1', { id: 'page', candidate: false }] });
     const methods = { who: () => 'n1' };
     service(sim.node('n1'), 'db', () => methods);
@@ -88,7 +88,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(await settle(sim, caller.who())).toBe('n1');
   });
 
-  it('L1: a member that joins later calls the leader, and so does one whose calls found nobody', async () => {
+  it('L1: a late joiner can call the leader', async () => {
     const { sim, db } = bench();
     await sim.run(5000);
     sim.add('n4');
@@ -97,7 +97,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(answer()).toBe(4);
   });
 
-  it('L2: the calls of one caller begin in the order in which they were made', async () => {
+  it('L2: calls from one caller start in order', async () => {
     const { sim, db, log } = bench();
     for (const text of ['a', 'b', 'c']) watch(db('n2').write(text));
     await sim.run(5000);
@@ -106,7 +106,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(log.slice(1)).toEqual(['n1 a', 'n1 b', 'n1 c', 'n1 d', 'n1 e']);
   });
 
-  it('L3: a call that the lost leader had accepted rejects, or is repeated if it may be', async () => {
+  it('L3: a call accepted by a lost leader rejects unless it is retryable', async () => {
     for (const retry of [[], ['write']] as const) {
       const { sim, db, log } = bench({ retry });
       await sim.run(5000);
@@ -122,7 +122,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     }
   });
 
-  it('L3: a repeated call has the same id, which no other service or caller has', async () => {
+  it('L3: a call id is stable across retries and unique across services and callers', async () => {
     const ids: string[] = [];
     const note = ({ id, sim }: FactoryContext) => ({
       note: async (_: undefined, call: CallContext) => {
@@ -146,7 +146,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(new Set(ids).size).toBe(3);
   });
 
-  it('L2: a leader that hangs accepts nothing once it wakes, and its answers do not count', async () => {
+  it('L2: a leader deposed while hung accepts no calls on waking, and its replies are ignored', async () => {
     const { sim, db, log } = bench();
     await sim.run(5000);
     const begun = watch(db('n3').write('begun'));
@@ -213,7 +213,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(log.some((line) => /never|wrong|after/.test(line))).toBe(false);
   });
 
-  it('L4: a call ends in time when nobody ever leads', async () => {
+  it('L4: a call times out if no leader is elected', async () => {
     const { sim, db } = bench({ nodes: [{ id: 'n1', candidate: false }] });
     const answers = [db('n1').echo(1), db('n1').echo(2, { timeoutMs: 100 })].map(watch);
     await sim.run(200);
@@ -222,7 +222,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(answers.map((answer) => answer())).toEqual(['timeout', 'timeout']);
   });
 
-  it('L5: a leader that hands over or resigns ends the calls that it has accepted', async () => {
+  it('L5: a leader finishes accepted calls before it transfers or resigns', async () => {
     for (const act of ['transfer', 'resign'] as const) {
       const { sim, db } = bench();
       await sim.run(5000);
@@ -237,7 +237,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     }
   });
 
-  it('L5: a method that never ends keeps nobody from leading, nor from serving again', async () => {
+  it("L5: a hung method blocks neither a handover nor a later term's service", async () => {
     const { sim, db } = simulateService(engine, ({ id }) => ({
       hang: () => new Promise<void>(() => undefined),
       who: () => id,
@@ -273,7 +273,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect(answer()).toBe(true);
   });
 
-  it('L5: what a fence refuses to a term does not end a later one', async () => {
+  it('L5: a fencing error from an old term does not end a later term', async () => {
     let refuse = (): void => undefined;
     const { sim, db } = simulateService(engine, ({ term }) => ({
       late: () =>
@@ -298,7 +298,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     expect([isSelf, answer()]).toEqual([true, epoch]);
   });
 
-  it('L1: a node has one service of a name, and several of different names', async () => {
+  it('L1: a node can define several services with unique, valid names', async () => {
     const { sim, db } = bench({ nodes: 1 });
     expect(() => service(sim.node('n1'), 'db', () => ({}))).toThrow(
       '"db" is already defined on this node',

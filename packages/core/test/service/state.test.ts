@@ -26,7 +26,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     return { sim, feed, set, values, terms };
   }
 
-  it('L9: every member has what the leader sets, also one that joins later', async () => {
+  it("L9: the leader's value replicates to every member, including late joiners", async () => {
     const { sim, feed, set, values } = bench();
     await sim.run(5000);
     let changes = 0;
@@ -44,7 +44,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     expect(changes).toBe(1);
   });
 
-  it('L9: the next leader has the newest value, and goes on from there', async () => {
+  it('L9: the next leader continues from the newest value', async () => {
     const { sim, feed, set, values } = bench();
     await sim.run(5000);
     set('n1', 'a');

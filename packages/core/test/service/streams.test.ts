@@ -21,7 +21,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
             yield count;
           }
           if (to < 0) throw Object.assign(new Error('below zero'), { code: 'low' });
-          // An event that does not come.
+          // Simulates waiting for an event that never fires.
           if (to === 7) await sim.sleep(1_000_000, { node: id });
         } finally {
           log.push(`${id} ends${call.signal.aborted ? ', told so' : ''}`);
@@ -32,7 +32,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     return { log, ...simulateService(engine, open, { retry }) };
   }
 
-  /** Reads items into a list, at most `most`, with a pause after each. */
+  /** Collects up to `most` items, pausing after each. */
   function read(items: AsyncIterable<unknown>, most = 1000, pause = () => Promise.resolve()) {
     const taken: unknown[] = [];
     const end = async () => {
@@ -46,7 +46,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     return { taken, end: watch(end()) };
   }
 
-  it('L7: every member reads what a generator yields, to its end or its error', async () => {
+  it('L7: every member can read a generator until it returns or throws', async () => {
     const { sim, db, log } = bench();
     const readers = sim.ids.map((id) => read(db(id).count(50)));
     const failing = read(db('n2').count(-1));
@@ -59,7 +59,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect(log.filter((line) => line.endsWith('ends'))).toHaveLength(4);
   });
 
-  it('L7: a slow reader has at most 16 items made in advance', async () => {
+  it('L7: a generator runs at most 16 items ahead of a slow reader', async () => {
     const { sim, db, log } = bench();
     await sim.run(5000);
     const { taken } = read(db('n2').count(1000), 1000, () => sim.sleep(100));
@@ -70,7 +70,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect(taken.length).toBeGreaterThan(20);
   });
 
-  it('L7: a reader that begins late misses nothing, also when the generator has ended', async () => {
+  it('L7: a late reader misses no items, even if the generator has finished', async () => {
     const { sim, db } = bench();
     await sim.run(5000);
     const streams = [db('n2').count(16), db('n2').count(40)];
@@ -83,7 +83,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     ]);
   });
 
-  it('L7: a reader that breaks, or is gone, ends the generator', async () => {
+  it('L7: the generator ends when its reader breaks or leaves', async () => {
     const { sim, db, log } = bench();
     await sim.run(5000);
     const { taken, end } = read(db('n2').count(1000), 3);
@@ -98,7 +98,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect(log.filter((line) => line.includes('ends'))).toHaveLength(2);
   });
 
-  it('L7: a stream may last longer than a call, also when its generator waits', async () => {
+  it('L7: an idle stream can outlast the call timeout', async () => {
     const { sim, db } = bench();
     const { taken, end } = read(db('n2').count(7));
     await sim.run(120_000);
@@ -146,7 +146,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect([next(), signal?.aborted]).toEqual([{ done: true, value: undefined }, true]);
   });
 
-  it('L7: a whole lost window is repaired', async () => {
+  it('L7: a stream recovers from the loss of an entire window', async () => {
     const { sim, db } = bench();
     const { taken, end } = read(db('n2').count(100));
     await sim.runUntil(() => taken.length >= 20);
@@ -199,7 +199,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     ]);
   });
 
-  it('L7: a stream that waits for a leader ends in time', async () => {
+  it('L7: a stream times out if no leader is elected', async () => {
     const { sim, db } = simulateService(
       engine,
       ({ id }) => ({

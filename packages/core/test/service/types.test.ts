@@ -13,7 +13,7 @@ interface Methods {
   later(): Promise<AsyncIterable<number>>;
 }
 
-it('L1: callers have the methods that open returns, typed by them', () => {
+it("L1: client method types are inferred from the factory's return type", () => {
   const db = {} as Service<Methods>;
   expectTypeOf(db.query).toEqualTypeOf<
     (input: { sql: string }, options?: CallOptions) => Promise<number[]>

@@ -46,7 +46,7 @@ describe('locks of a simulated browser', () => {
     expect(harness.takeLog()).toEqual(['a holds x', 'b does not get x', 'b is done with x']);
   });
 
-  it('B5: a crash frees the locks of a page, and its places in the queues', async () => {
+  it("B5: a crash releases a page's locks and cancels its queued requests", async () => {
     const harness = new BrowserHarness();
     const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
     for (const page of [a, b, c]) harness.hold(page, 'x');
@@ -60,7 +60,7 @@ describe('locks of a simulated browser', () => {
     expect([held?.map(({ name }) => name), pending]).toEqual([['x'], []]);
   });
 
-  it('B5: a page that hangs or is frozen keeps its locks, and its places in the queues', async () => {
+  it('B5: a hung or frozen page keeps its locks and queued requests', async () => {
     const harness = new BrowserHarness();
     const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
     const release = harness.hold(a, 'x');
@@ -110,7 +110,7 @@ describe('locks of a simulated browser', () => {
     }
   });
 
-  it('B5: a page that hung hears of a theft before a later grant, but in WebKit only once that has begun', async () => {
+  it('B5: a hung page sees a steal before a later grant, but WebKit starts the grant callback first', async () => {
     const order = async (isWebKit: boolean) => {
       const harness = new BrowserHarness({ isWebKit });
       const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
@@ -162,7 +162,7 @@ describe('locks of a simulated browser', () => {
     expect(held[0]?.clientId).not.toBe(pending[0]?.clientId);
   });
 
-  it('B5: options that exclude each other are refused, as the platform does', async () => {
+  it('B5: mutually exclusive options are rejected, as in real browsers', async () => {
     const { locks } = new BrowserHarness().page('a');
     const { signal } = new AbortController();
     const refused = [
@@ -181,7 +181,7 @@ describe('locks of a simulated browser', () => {
 });
 
 describe('channels of a simulated browser', () => {
-  it('B1: a message is copied when it is sent, and reaches all who opened the name but the channel itself', async () => {
+  it('B1: a message is cloned on send and reaches every other channel with the same name', async () => {
     const harness = new BrowserHarness();
     const [a, b, c] = [harness.page('a'), harness.page('b'), harness.page('c')];
     const heard: unknown[] = [];
@@ -203,7 +203,7 @@ describe('channels of a simulated browser', () => {
     expect(() => from?.postMessage(1)).toThrow(/closed/);
   });
 
-  it('B1: messages of one page arrive in order, over any channels, and after a hang', async () => {
+  it("B1: a page's messages arrive in order across channels and hangs", async () => {
     const harness = new BrowserHarness({ latencyMs: [1, 50] });
     const [a, b] = [harness.page('a'), harness.page('b')];
     const heard: unknown[] = [];
@@ -271,7 +271,7 @@ describe('the counter of a simulated browser', () => {
     expect(await answered(harness, b.count(0))).toBe(2);
   });
 
-  it('B5: a full disk and a blocked one give an error and no number', async () => {
+  it('B5: an increment rejects when storage is full or blocked', async () => {
     const harness = new BrowserHarness();
     const page = harness.page('a');
     for (const failure of ['full', 'refused'] as const) {

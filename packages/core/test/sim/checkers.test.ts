@@ -82,7 +82,7 @@ describe('checkers', () => {
     expect(verdicts(claimChecker(), [say(0, 2), say(10, 1), say(900, 1)])).toEqual([complaint]);
   });
 
-  it('B5: an epoch that could not be stored may come again', () => {
+  it('B5: allows reuse of an epoch that could not be stored', () => {
     const unstored: Observation = { type: 'unstored', epoch: 1 };
     const two = [change(a, a, 1), unstored, change(b, b, 1)];
     expect(verdicts(authorChecker(true), two)).toEqual([]);

@@ -2,14 +2,14 @@ import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-cou
 import { runSchedule } from '../../../../test-support/fault-schedules/schedule-run.ts';
 
 /**
- * The first lines of what goes wrong in clusters that each go through a minute of random faults, with
- * all checkers on. They name the command that repeats a seed; with `--shrink` it narrows it down.
+ * Runs a minute of random faults per seed with all checkers enabled, and summarizes each failure. A
+ * summary includes the replay command; add `--shrink` to minimize the schedule.
  */
 export async function failures(options: {
   readonly nodes: number;
   readonly from: number;
   readonly count: number;
-  /** Voters decide, and their disks fail too. */
+  /** Use quorum mode and also inject storage faults. */
   readonly voting?: boolean;
   /** The nodes are tabs of one browser. */
   readonly tabs?: boolean;
@@ -23,5 +23,5 @@ export async function failures(options: {
   return failed;
 }
 
-/** A guard against hanging: even ten times as many seeds take a minute or two of one core. */
+/** Only guards against hangs: even ten times as many seeds take a minute or two on one core. */
 export const TIMEOUT_MS = 600_000;

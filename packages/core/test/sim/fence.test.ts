@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { SimFence } from '../../src/testing/simulator/sim-fence.ts';
 
 describe('SimFence', () => {
-  it('X1: admits the newest holder, and says why it refuses others', () => {
+  it('X1: admits the newest holder and gives a reason for each rejection', () => {
     const fence = new SimFence('sim', (use) => ({ at: 0, ...use }));
     const token = (epoch: number, holder: string, cluster = 'sim') => ({ cluster, epoch, holder });
     expect(fence.admit(token(2, 'x'))).toBe('admitted');
@@ -18,7 +18,7 @@ describe('SimFence', () => {
     );
   });
 
-  it('X1: whatever comes, its mark never falls', () => {
+  it('X1: the high-water mark never decreases', () => {
     const uses = fc.array(fc.tuple(fc.nat(5), fc.constantFrom('x', 'y')));
     fc.assert(
       fc.property(uses, (tokens) => {

@@ -11,7 +11,7 @@ describe('SimHost', () => {
     expect(fired.log).toEqual(['soon@1', 'late@11']);
   });
 
-  it('does not fire a cancelled timer, nor any after it has stopped', () => {
+  it('does not fire canceled timers, or any timer after stopping', () => {
     const { harness, host, fired } = watched();
     host.timer(fired('cancelled'), 5)();
     host.timer(fired('stopped'), 20);
@@ -42,7 +42,7 @@ describe('SimHost', () => {
     ]);
   });
 
-  it('keeps what is queued when it is paused again at once', () => {
+  it('keeps queued tasks when paused again immediately', () => {
     const { harness, host, fired } = watched();
     host.pause();
     host.arrive(fired('message'));
@@ -57,7 +57,7 @@ describe('SimHost', () => {
     expect(fired.log).toEqual(['message@20', 'timer@20']);
   });
 
-  it('M9: fires timers of a throttled page on the grid only, while messages still come', () => {
+  it('M9: aligns throttled timers to the throttle interval without delaying messages', () => {
     const { harness, host, fired } = watched();
     host.timer(fired('before'), 1500);
     host.throttle(1000);
@@ -72,7 +72,7 @@ describe('SimHost', () => {
     expect(fired.log.at(-1)).toBe('free@3200');
   });
 
-  it('runs its timers and its monotonic clock at its own rate, also in the middle of a timer', () => {
+  it('applies a clock rate change to the monotonic clock and pending timers', () => {
     const { harness, host, fired } = watched();
     host.timer(fired('timer'), 100);
     harness.run(50);

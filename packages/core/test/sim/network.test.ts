@@ -13,14 +13,14 @@ describe('SimNetwork', () => {
     }
   });
 
-  it('tells a lone node that it is alone', () => {
+  it('completes discovery for a lone node', () => {
     const harness = new NetworkHarness();
     const { recorder } = harness.station('a');
     harness.run(50);
     expect(recorder.reports).toEqual([{ type: 'discovery', pending: 0 }]);
   });
 
-  it('keeps the order of a lane whatever the latency', () => {
+  it('preserves order within a lane regardless of latency', () => {
     const { harness, a, b } = pair();
     harness.network.latencyMs = [1, 200];
     for (let value = 0; value < 50; value += 1) a.send(value);
@@ -52,7 +52,7 @@ describe('SimNetwork', () => {
     expect(b.recorder.of('linkUp')).toHaveLength(2);
   });
 
-  it('breaks the order of a lane when reordering, and repeats messages when duplicating', () => {
+  it('reorders and duplicates messages when configured to', () => {
     const { harness, a, b } = pair();
     harness.network.reorderRate = 0.5;
     harness.network.duplicateRate = 0.5;
@@ -100,7 +100,7 @@ describe('SimNetwork', () => {
     expect([a.received(), b.received()]).toEqual([[2], []]);
   });
 
-  it('makes no link through a cut, and makes it when the cut has ended', () => {
+  it('defers a link across a cut until the cut heals', () => {
     const harness = new NetworkHarness();
     harness.network.cut('a', 'b', true);
     const [a, b] = [harness.station('a'), harness.station('b')];
@@ -115,7 +115,7 @@ describe('SimNetwork', () => {
     }
   });
 
-  it('makes no link to a node that is paused, and makes it when that resumes', () => {
+  it('defers a link to a paused node until it resumes', () => {
     const harness = new NetworkHarness();
     const a = harness.station('a');
     harness.run(50);
@@ -142,7 +142,7 @@ describe('SimNetwork', () => {
     expect([a.send(3), harness.closed]).toEqual(['dropped', ['a']]);
   });
 
-  it('M1: gives a restarted node new links, and ends the old one after the new one is up', () => {
+  it("M1: opens a restarted node's new link before closing the old one", () => {
     const { harness, a, b } = pair();
     a.host.stop();
     a.transport.crash();

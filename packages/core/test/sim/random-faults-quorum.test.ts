@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { failures, TIMEOUT_MS } from './failures.ts';
 
 describe('random faults among voters', { timeout: TIMEOUT_MS }, () => {
-  it('Q1, Q6, Q8: a voter alone, or two, lead again after any faults', async () => {
+  it('Q1, Q6, Q8: one or two voters regain a leader after any faults', async () => {
     expect(await failures({ nodes: 1, from: 1, count: 3, voting: true })).toEqual([]);
     expect(await failures({ nodes: 2, from: 1, count: 4, voting: true })).toEqual([]);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { failures, TIMEOUT_MS } from './failures.ts';
 
 describe('random faults among the tabs of a browser', { timeout: TIMEOUT_MS }, () => {
-  it('B5: a tab alone, or two, lead again after any faults', async () => {
+  it('B5: one or two tabs regain a leader after any faults', async () => {
     expect(await failures({ nodes: 1, from: 1, count: 15, tabs: true })).toEqual([]);
     expect(await failures({ nodes: 2, from: 1, count: 25, tabs: true })).toEqual([]);
   });

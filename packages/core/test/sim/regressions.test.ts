@@ -7,8 +7,8 @@ import { TIMEOUT_MS } from './failures.ts';
 // Minimized schedules from past random fault failures.
 
 describe('regressions', () => {
-  // A member that had missed a replacement brought back the old instance; those who had replaced it
-  // took it for a second living one, and the new instance was told that it is a duplicate.
+  // A member that missed a replacement reintroduced the old instance. The others treated it as live
+  // and rejected the new instance as a duplicate.
 
   it('M1: a node that slept through a replacement does not fail the new instance', async () => {
     await play(7, ['run 4708', 'pause n1', 'restart n2', 'run 2984', 'resume n1']);
@@ -18,11 +18,11 @@ describe('regressions', () => {
     await play(1, ['run 1493', 'crash n1', 'freeze n3', 'restart n2', 'run 3959', 'calm']);
   });
 
-  it('M1: a replacement during a partition survives the healing', async () => {
+  it('M1: a replacement during a partition survives the merge', async () => {
     await play(3, ['run 595', 'partition n2 n4 | n1 n3 n5', 'restart n2', 'run 8044', 'calm']);
   });
 
-  it('M1, M7: a node that left behind a partition and starts again is no duplicate', async () => {
+  it('M1, M7: a node that leaves during a partition and restarts is not a duplicate', async () => {
     const cut = ['run 1116', 'partition n2 n5 | n1 n3 n4', 'leave n3', 'run 4383'];
     await play(36, [...cut, 'restart n3', 'calm']);
   });
@@ -32,21 +32,25 @@ describe('regressions', () => {
 const without = ['tiebreaker', 'hint'] as const;
 
 it.each([
-  ['gives up a leader', { seed: 10_000_613, nodes: 16, forMs: 90_000 }],
+  ['abandons a leader', { seed: 10_000_613, nodes: 16, forMs: 90_000 }],
   ['evicts a member', { seed: 50_000_015, nodes: 10, forMs: 180_000 }],
-])('M5, M16: no node %s that it has just heard', { timeout: TIMEOUT_MS }, async (_, options) => {
-  expect((await runSchedule({ ...options, without })).error).toBeNull();
-});
+])(
+  'M5, M16: no node %s that it has just heard from',
+  { timeout: TIMEOUT_MS },
+  async (_, options) => {
+    expect((await runSchedule({ ...options, without })).error).toBeNull();
+  },
+);
 
-it('E6, M1: the last claim of a replaced instance counts where it is heard of only later', async () => {
+it("E6, M1: a replaced instance's last claim counts even if it arrives late", async () => {
   expect((await runSchedule({ seed: 1453, nodes: 3, forMs: 60_000, without })).error).toBeNull();
 });
 
-it('M18: a dead instance that a sleeper vouches for does not take the place of its restart', async () => {
+it('M18: stale gossip from a waking node does not let a dead instance replace its successor', async () => {
   expect((await runSchedule({ seed: 5326, nodes: 4, forMs: 60_000, without })).error).toBeNull();
 });
 
-/** Plays a script with five nodes, which must all agree in the end. */
+/** Runs a script on five nodes and checks that they converge. */
 async function play(seed: number, script: readonly string[]): Promise<void> {
   const sim = simulate({ seed, nodes: 5 });
   for (const line of [...script, 'expect within=30000']) await perform(sim, line);

@@ -45,7 +45,7 @@ describe('fault schedules', () => {
 });
 
 describe('final checks of a script', () => {
-  it('E7: finds a leader that is outranked, and has inherited no better rank', async () => {
+  it('E7: detects an outranked leader that has not inherited a higher rank', async () => {
     const { sim, execute } = startScript('start strategy=highest-id n1 n2');
     await execute('run 5000');
     await execute('add n3');
@@ -110,7 +110,7 @@ describe('final checks of a script', () => {
 
   it('E10: detects a cluster that does not converge', async () => {
     const { sim, execute } = startScript('start n1 n2');
-    // Later than everybody has come forward, and before the cluster has been calm for long enough.
+    // Disturb the cluster after candidacies are restored but before the quiet period ends.
     const late = sim.sleep(28_000).then(() => sim.node('n1').leadership.setCandidacy(false));
     await expect(execute('settle')).rejects.toThrow('not met within 0 ms');
     await late;

@@ -18,7 +18,7 @@ describe('Scheduler', () => {
     );
   });
 
-  it('moves its clock to the task that it takes, and never back', () => {
+  it('advances its clock to each task and never moves it backward', () => {
     const scheduler = new Scheduler();
     const seen: number[] = [];
     scheduler.schedule(7, () => {

@@ -11,7 +11,7 @@ describe('simulate', () => {
     expect(one.split('\n').length).toBeGreaterThan(500);
   });
 
-  it('counts nodes from n1, or takes ids and options as given', async () => {
+  it('numbers nodes from n1, or accepts explicit ids and options', async () => {
     expect(simulate({ seed: 1, nodes: 2 }).ids).toEqual(['n1', 'n2']);
     const sim = simulate({ seed: 1, nodes: ['a', { id: 'b', startedAt: 5, voter: false }] });
     expect(sim.ids).toEqual(['a', 'b']);
@@ -25,7 +25,7 @@ describe('simulate', () => {
     expect(sim.node('n1').leadership.current).toMatchObject({ id: 'n3', meta: { from: 'test' } });
   });
 
-  it('spreads starts, and a node that has not started yet can be used already', async () => {
+  it('staggers starts and allows using a node before it starts', async () => {
     const sim = simulate({ seed: 3, nodes: 4, startSpreadMs: 2_000 });
     const leader = sim.node('n4').leadership.waitForLeader();
     await sim.runUntil(() => agrees(sim));
@@ -103,7 +103,7 @@ describe('simulate', () => {
     );
   });
 
-  it('names the option or the id that is wrong', () => {
+  it('names the invalid option or id in errors', () => {
     expect(() => simulate({ seed: -1 })).toThrow(
       /^simulate\(\): seed must be an integer, 0 to \d+, got -1$/,
     );
@@ -156,7 +156,7 @@ describe('simulate', () => {
     );
   });
 
-  it('counts what the network has carried', async () => {
+  it('counts network traffic', async () => {
     const sim = simulate({ seed: 1, nodes: 2 });
     await sim.run(10_000);
     const [one, two] = [sim.stats('n1'), sim.stats('n2')];
@@ -167,7 +167,7 @@ describe('simulate', () => {
 });
 
 describe('simulated faults', () => {
-  it('M5: a crashed leader is replaced, and its own handle stays as it was', async () => {
+  it('M5: a crashed leader is replaced, and its handle keeps its last state', async () => {
     const sim = await settled(4);
     const crashed = sim.node('n1');
     sim.crash('n1');
@@ -177,7 +177,7 @@ describe('simulated faults', () => {
     expect(crashed.members).toHaveLength(4);
   });
 
-  it('M1: a restarted node is another instance of the same id', async () => {
+  it('M1: a restarted node is a new instance with the same id', async () => {
     const sim = await settled(3);
     const before = sim.node('n2').instance;
     const after = sim.restart('n2');
@@ -189,7 +189,7 @@ describe('simulated faults', () => {
     ]);
   });
 
-  it('M9, E8: a paused leader does not say that it leads when it resumes', async () => {
+  it('M9, E8: a paused leader does not report leadership when it resumes', async () => {
     const sim = await settled(3);
     sim.pause('n1');
     await sim.run(10_000);
@@ -199,7 +199,7 @@ describe('simulated faults', () => {
     await sim.runUntil(() => agrees(sim), { withinMs: 10_000 });
   });
 
-  it('E13: a frozen leader hands over at once', async () => {
+  it('E13: a frozen leader hands over immediately', async () => {
     const sim = await settled(3);
     sim.freeze('n1');
     expect(sim.node('n1').leadership.isSelf).toBe(false);
@@ -208,7 +208,7 @@ describe('simulated faults', () => {
     await sim.runUntil(() => agrees(sim), { withinMs: 10_000 });
   });
 
-  it('M5: proof of death evicts at once', async () => {
+  it('M5: proof of death evicts immediately', async () => {
     const sim = await settled(3);
     sim.proof('n1');
     expect(await sim.runUntil(() => agrees(sim))).toBeLessThan(1_000);
@@ -217,7 +217,7 @@ describe('simulated faults', () => {
     ]);
   });
 
-  it('M7: a node may also leave by itself', async () => {
+  it('M7: node.leave() can be called directly', async () => {
     const sim = await settled(3);
     const left = sim.node('n1').leave();
     await sim.runUntil(() => agrees(sim) && sim.running.length === 2);
@@ -228,7 +228,7 @@ describe('simulated faults', () => {
     ]);
   });
 
-  it('M8: a partition heals by itself', async () => {
+  it('M8: the cluster recovers automatically from a partition', async () => {
     const sim = await settled(5);
     sim.net.partition([
       ['n1', 'n2'],
@@ -241,7 +241,7 @@ describe('simulated faults', () => {
     await sim.runUntil(() => agrees(sim), { withinMs: 30_000 });
   });
 
-  it('partition makes one group of the nodes that it does not name', async () => {
+  it('partition() puts all unlisted nodes in one group', async () => {
     const sim = await settled(4);
     sim.net.partition([['n1']]);
     await sim.run(40_000);
@@ -249,7 +249,7 @@ describe('simulated faults', () => {
     expect(sim.node('n1').members.map(({ id }) => id)).toEqual(['n1']);
   });
 
-  it('M9: a throttled node keeps its place', async () => {
+  it('M9: a throttled leader keeps its term', async () => {
     const sim = await settled(3);
     sim.throttle('n1', 1_000);
     await sim.run(60_000);
@@ -257,7 +257,7 @@ describe('simulated faults', () => {
     expect(sim.node('n2').leadership.epoch).toBe(1);
   });
 
-  it('a clock that runs fast, or jumps on the wall, changes no leader', async () => {
+  it('clock drift and wall clock jumps do not change the leader', async () => {
     const sim = await settled(3);
     sim.clock('n1', { jumpMs: -86_400_000 });
     sim.clock('n2', { rate: 1.1 });
@@ -266,7 +266,7 @@ describe('simulated faults', () => {
     expect(sim.node('n3').leadership.epoch).toBe(1);
   });
 
-  it('X1: effects of a paused leader do not get past the fence after the takeover', async () => {
+  it("X1: the fence rejects a paused leader's writes after a takeover", async () => {
     const sim = simulate({ seed: 5, nodes: 3 });
     const fence = sim.fence('store');
     for (const id of sim.ids) {
@@ -289,7 +289,7 @@ describe('simulated faults', () => {
     expect(fence.highestEpoch()).toBeGreaterThan(1);
   });
 
-  it('keeps how a store fails, until its node loses it', () => {
+  it("a store's failure mode survives a restart unless storage is lost", () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     sim.store('n1').fail('torn');
     expect(sim.store('n1').failure).toBe('torn');
@@ -320,7 +320,7 @@ function eventsOf(node: SimNode, type: string) {
   return node.events.filter((event) => event.type === type);
 }
 
-/** A run with most kinds of faults, and user code in it. */
+/** Returns the trace of a run with user code and most kinds of faults. */
 async function eventful(seed: number): Promise<string> {
   const sim = simulate({ seed, nodes: 4, startSpreadMs: 500, trace: 'messages' });
   sim.node('n2').leadership.lead(async (term) => {

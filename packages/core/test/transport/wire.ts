@@ -13,16 +13,16 @@ type Side = 0 | 1;
 /** One connection of a wire. */
 interface Connection {
   readonly key: string;
-  /** By end: whether messages that it sends still arrive. */
+  /** For each end, whether its outgoing messages are delivered. */
   readonly isOpen: [boolean, boolean];
-  /** When the data that was sent from an end will have left it. */
+  /** For each end, when its queued data finishes transmitting. */
   readonly freeAt: [number, number];
 }
 
 /**
- * Two transports with one link between them, which a test takes down and up again. As over WebRTC and
- * WebSockets, each lane keeps its order while a link lives, control messages overtake data, and a link
- * that ends loses what is on its way.
+ * Two transports joined by a link that tests can drop and restore. As with WebRTC and WebSockets,
+ * each lane is ordered for the lifetime of a link, control messages overtake data, and in-flight
+ * messages are lost when the link closes.
  */
 export class Wire {
   readonly ends: readonly [WireEnd, WireEnd];
@@ -42,7 +42,7 @@ export class Wire {
     this.ends = [end(0), end(1)];
   }
 
-  /** Makes a new link. If the one before is still up, both ends are told first that it has failed. */
+  /** Opens a new link, first failing the previous one if it is still up. */
   up(): void {
     this.down('failed');
     this.#count += 1;
@@ -50,7 +50,7 @@ export class Wire {
     for (const { handler, cost } of this.ends) handler?.linkUp(this.#connection.key, { cost });
   }
 
-  /** Ends the link, and tells both ends. */
+  /** Closes the link and notifies both ends. */
   down(why: LinkDownReason): void {
     const connection = this.#connection;
     if (!connection) return;
@@ -60,7 +60,7 @@ export class Wire {
     for (const { handler } of this.ends) handler?.linkDown(connection.key, why);
   }
 
-  /** From now on nothing that this end sends arrives, and neither end is told. */
+  /** Silently drops all further messages from this end. */
   mute(side: Side): void {
     if (this.#connection) this.#connection.isOpen[side] = false;
   }
@@ -87,7 +87,7 @@ export class Wire {
 class WireEnd implements Transport {
   readonly cost: number;
   handler: TransportHandler | null = null;
-  /** How often `send` was called with data. */
+  /** The number of `send` calls on the data lane. */
   dataCount = 0;
   readonly #carry: (peer: string, bytes: Uint8Array, lane: Lane) => SendResult;
 

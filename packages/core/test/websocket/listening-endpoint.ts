@@ -7,7 +7,7 @@ import {
   websocket,
 } from '../../src/transport/websocket/index.ts';
 
-/** A WebSocket server whose sockets go to one listening transport. */
+/** A WebSocket server that passes its sockets to one listening transport. */
 export class ListeningEndpoint {
   readonly server: WebSocketServer;
   readonly listener: WebSocketTransport;
