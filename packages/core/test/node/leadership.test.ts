@@ -58,7 +58,7 @@ describe('lead()', () => {
   });
 
   it.each([
-    ['at once', () => Promise.reject(new Error('broken'))],
+    ['immediately', () => Promise.reject(new Error('broken'))],
     [
       'synchronously',
       () => {
@@ -300,7 +300,7 @@ describe('resign() and transfer()', () => {
     expect(script.inputs).toEqual([['resign']]);
   });
 
-  it('E13: resign() without work acts at once, and without a term does nothing', async () => {
+  it('E13: resign() is immediate without work and a no-op without a term', async () => {
     const { input, leadership, script } = scriptedEngine();
     await leadership.resign();
     input((s) => s.startTerm(1));
@@ -557,7 +557,7 @@ describe('a term', () => {
 });
 
 describe('waitForLeader()', () => {
-  it('resolves with the leader, at once or when there is one', async () => {
+  it('resolves with the current leader, or waits for one', async () => {
     const { input, leadership } = scriptedEngine();
     const waiting = leadership.waitForLeader();
     input((script) => script.startTerm(1));

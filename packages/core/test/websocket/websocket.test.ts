@@ -101,7 +101,7 @@ describe('WebSocket links', () => {
   });
 
   it.each([
-    ['is no greeting', 'hello'],
+    ['is not a greeting', 'hello'],
     ['is bytes', Uint8Array.of(1, 2)],
     ['has another version', JSON.stringify({ v: 2, cluster: 'orders', id: 'a', instance: 'a' })],
     [

@@ -163,7 +163,8 @@ describe('Chromium', () => {
         const options = { cluster: 'paused', id: `tab-${index}`, signaling: site.signaling };
         await tab.evaluate((given) => page.start({ ...given, rtc: page.rtc }), options);
       }
-      // A paused leader steps down (E8). Whoever leads, equal answers mean that a call has crossed the link.
+      // A paused leader steps down (E8). Whichever tab leads,
+      // equal answers mean that a call has crossed the link.
       const isAgreed = async () => {
         const [one, two] = await Promise.all(
           tabs.map((tab) => tab.evaluate(() => member.api.leaderId())),
