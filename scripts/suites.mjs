@@ -75,6 +75,7 @@ export const PROJECTS = [
     include: [
       'packages/core/test/fence/redis-fence.test.ts',
       'packages/signaling/test/hosts/redis.test.ts',
+      'packages/signaling/test/cluster/silent-redis.test.ts',
       'packages/signaling/test/process.test.ts',
     ],
   },
