@@ -66,6 +66,10 @@ export class Endpoint implements Extension {
     else this.#review();
   }
 
+  get clock(): Context['engine']['host'] {
+    return this.#context.engine.host;
+  }
+
   get recovery(): Promise<void> | undefined {
     return this.replication.recovery;
   }

@@ -5,7 +5,8 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from '../base/error.ts';
-export { service, withLeader } from './service.ts';
+export { withLeader } from './proxy.ts';
+export { service } from './service.ts';
 export { type SharedState, state } from './state.ts';
 export type {
   CallContext,

@@ -3,7 +3,6 @@ import {
   checkOptions,
   checkValue,
   DURATION,
-  FUNCTION,
   formatValue,
   NAME,
   type Rule,
@@ -11,9 +10,9 @@ import {
   SIGNAL,
 } from '../base/validation.ts';
 import type { DoyenNode } from '../node/node.ts';
-import type { Scope, Target } from './client/call.ts';
-import type { Client } from './client/client.ts';
+import type { Target } from './client/call.ts';
 import { endpointOf } from './endpoint.ts';
+import { createProxy } from './proxy.ts';
 import type { Methods, Service, ServiceFactory, ServiceOptions } from './types.ts';
 
 /**
@@ -49,95 +48,31 @@ export function service<M extends Methods>(
   checkOptions(RULES, options, 'service()');
   const { retry = [], signal, openTimeoutMs = OPEN_TIMEOUT_MS } = options;
   const target: Target = { service: name, retry: [...retry], closed: null };
-  const undefine =
+  const hosted =
     factory && !signal?.aborted ? server.define({ name, factory, openTimeoutMs }) : null;
   const close = (): void => {
     const message = `Service ${formatValue(name)} was closed by its signal. Call service() again to reopen it.`;
     const error = new DoyenError('service-closed', message, { cause: signal?.reason });
     client.closeTarget(target, error);
-    undefine?.(error);
+    if (hosted) server.undefine(hosted, error);
   };
   if (signal?.aborted) close();
   else signal?.addEventListener('abort', close, { once: true });
-  return createProxy({ client, target, scope: null });
-}
-
-/**
- * Sends several calls to the same leader, as a transaction requires.
- *
- * Once one call may have started, the others run on the same leader or reject with `leader-lost`, even
- * if `retry` names them. A planned handover waits up to 10 s for the callback. Methods see the scope as
- * `call.scope`, whose signal tells them when to roll back. Other callers are not locked out.
- *
- * @param api - A proxy from `service()`. A pinned proxy reuses its scope.
- * @param callback - Receives the pinned proxy. Calls that outlive it reject with `scope-closed`.
- * @returns The callback's result.
- * @throws The callback's error; TypeError for an invalid argument.
- * @example
- * await withLeader(db, async (pinned) => {
- *   await pinned.begin();
- *   await pinned.run('update account set balance = 0');
- *   await pinned.commit();
- * });
- */
-export async function withLeader<Api extends object, Result>(
-  api: Api,
-  callback: (pinned: Api) => Result | Promise<Result>,
-): Promise<Result> {
-  const route = ROUTES.get(api);
-  if (!route) {
-    throw new TypeError(
-      `withLeader(): api must be a proxy from service(), got ${formatValue(api)}`,
-    );
-  }
-  checkValue('callback', callback, FUNCTION, 'withLeader()');
-  if (route.scope) return callback(api);
-  const scope = route.client.openScope();
-  try {
-    return await callback(createProxy({ ...route, scope }));
-  } finally {
-    route.client.closeScope(scope);
-  }
-}
-
-/** Where a proxy sends its calls. */
-interface Route {
-  readonly client: Client;
-  readonly target: Target;
-  readonly scope: Scope | null;
-}
-
-const ROUTES = new WeakMap<object, Route>();
-
-function createProxy<Api extends object>(route: Route): Api {
-  const { client, target, scope } = route;
-  // Stable identities let methods appear in dependency arrays and `removeEventListener()`.
-  const methods = new Map<string, unknown>();
-  const proxy = new Proxy({} as Api, {
-    get: (_, key) => {
-      if (key === Symbol.toPrimitive) return () => `[service ${target.service}]`;
-      if (key === Symbol.toStringTag) return 'Service';
-      if (typeof key !== 'string' || INTROSPECTION.test(key)) return undefined;
-      if (!methods.has(key)) {
-        methods.set(key, (...args: unknown[]) => client.call(target, scope, key, args));
-      }
-      return methods.get(key);
-    },
+  return createProxy({
+    name,
+    call: (invocation) => client.call(target, invocation),
+    openScope: (scope) => () => client.closeScope(scope),
   });
-  ROUTES.set(proxy, route);
-  return proxy;
 }
-
-/** Properties that `await`, `JSON.stringify()`, React and Vue probe on any object. */
-const INTROSPECTION = /^(then|toJSON|\$\$typeof|__v_\w+)$/;
 
 const FACTORY: Rule = ['function', 'a function that returns the methods, or null'];
+export const METHOD_NAMES: Rule = [
+  '',
+  'an array of method names',
+  (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
+];
 const RULES: Rules<ServiceOptions<Methods>> = {
-  retry: [
-    '',
-    'an array of method names',
-    (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
-  ],
+  retry: METHOD_NAMES,
   signal: SIGNAL,
   openTimeoutMs: DURATION,
 };

@@ -9,6 +9,7 @@ import {
 } from '../protocol/messages.ts';
 import { unpackError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
+import type { Invocation } from '../proxy.ts';
 import { Wait } from '../wait.ts';
 import { AbortWatcher } from './abort-watcher.ts';
 import { readOptions } from './arguments.ts';
@@ -21,7 +22,6 @@ import {
   type Target,
 } from './call.ts';
 import { Directory } from './directory.ts';
-import { type CallResult, Outcome } from './outcome.ts';
 
 /** The activation that currently has a service's calls. */
 interface Binding extends Destination {
@@ -39,6 +39,8 @@ interface Binding extends Destination {
  * the fate of every call at the previous one is decided, which preserves their order (L2).
  */
 export class Client implements CallOwner {
+  /** Called when a leader has announced the status of a service. */
+  onStatusChange: (() => void) | undefined;
   readonly #context: Context;
   readonly #directory: Directory;
   readonly #aborts = new AbortWatcher();
@@ -57,40 +59,29 @@ export class Client implements CallOwner {
     this.#directory = new Directory(context);
   }
 
-  call(target: Target, scope: Scope | null, method: string, args: readonly unknown[]): CallResult {
-    const operation = `${target.service}.${method}()`;
-    const outcome = new Outcome(operation);
-    try {
-      const options = readOptions(operation, method, args);
-      options.signal?.throwIfAborted();
-      const closed = this.#closed ?? target.closed ?? scope?.closed;
-      if (closed) throw closedError(operation, closed);
-      if (this.#calls.size >= MAX_CALLS) {
-        const message = `${operation}: too many pending calls (limit: ${MAX_CALLS}). Await earlier calls first.`;
-        throw new DoyenError('busy', message);
-      }
-      const payload = this.#context.payloads.pack(args[0], operation, 'input');
-      const id = ++this.#lastId;
-      const init = { id, target, scope, method, operation, payload, options, outcome };
-      const call = new Call(this.#context, this, init);
-      this.#calls.set(id, call);
-      this.#waiting.add(call);
-      this.#aborts.add(call);
-      this.scheduleSend();
-    } catch (error) {
-      outcome.reject(error);
+  /** @throws if the call is invalid or cannot be accepted. */
+  call(target: Target, { method, args, scope, outcome }: Invocation): void {
+    const { operation } = outcome;
+    const options = readOptions(operation, method, args);
+    options.signal?.throwIfAborted();
+    const closed = this.#closed ?? target.closed ?? scope?.closed;
+    if (closed) throw closedError(operation, closed);
+    if (this.#calls.size >= MAX_CALLS) {
+      const message = `${operation}: too many pending calls (limit: ${MAX_CALLS}). Await earlier calls first.`;
+      throw new DoyenError('busy', message);
     }
-    return outcome.result;
-  }
-
-  openScope(): Scope {
-    return { id: ++this.#lastId, destination: null, startedCalls: 0, closed: null };
+    const payload = this.#context.payloads.pack(args[0], operation, 'input');
+    const id = ++this.#lastId;
+    const init = { id, target, scope, method, operation, payload, options, outcome };
+    const call = new Call(this.#context, this, init);
+    this.#calls.set(id, call);
+    this.#waiting.add(call);
+    this.#aborts.add(call);
+    this.scheduleSend();
   }
 
   closeScope(scope: Scope): void {
-    const message = 'The withLeader() callback has ended. Await pinned calls inside the callback.';
-    scope.closed = new DoyenError('scope-closed', message);
-    this.#failAll(scope.closed, (call) => call.init.scope === scope);
+    if (scope.closed) this.#failAll(scope.closed, (call) => call.init.scope === scope);
     scope.destination?.session.send({ type: 'release', scopeId: scope.id });
   }
 
@@ -132,6 +123,7 @@ export class Client implements CallOwner {
 
   onStatus(session: Session, status: StatusMessage): void {
     this.#directory.onStatus(session, status);
+    this.onStatusChange?.();
     this.scheduleSend();
     const binding = this.#bindings.get(status.service);
     if (status.type !== 'closed' || binding?.session !== session) return;
@@ -167,6 +159,12 @@ export class Client implements CallOwner {
     this.#calls.delete(call.init.id);
     this.#waiting.delete(call);
     this.#aborts.delete(call);
+  }
+
+  /** What the current leader has announced about a service. */
+  statusOf(service: string): StatusMessage | undefined {
+    const { leader } = this.#context.sessions;
+    return leader && this.#directory.statusOf(leader, service);
   }
 
   explainWait(call: Call): string {

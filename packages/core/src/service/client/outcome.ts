@@ -1,7 +1,7 @@
 import { type Deferred, withResolvers } from '../../base/promise.ts';
 
 /** What a call returns. The caller cannot know in advance whether a method streams, so this is both. */
-export type CallResult = Promise<unknown> & AsyncIterable<unknown>;
+type CallResult = Promise<unknown> & AsyncIterable<unknown>;
 
 export interface ReaderListener {
   /** The reader has asked for another item. */
@@ -16,7 +16,10 @@ export class Outcome {
   /** How many items the reader has asked for. */
   requested = 0;
   listener: ReaderListener | undefined;
-  readonly #operation: string;
+  /** Called once, when the call has settled or its reader has stopped. */
+  onEnd: (() => void) | undefined;
+  /** `service.method()`, for error messages. */
+  readonly operation: string;
   readonly #settled = withResolvers<unknown>();
   readonly #items: unknown[] = [];
   readonly #reads: Deferred<IteratorResult<unknown>>[] = [];
@@ -26,7 +29,7 @@ export class Outcome {
   #failure: (() => unknown) | null = null;
 
   constructor(operation: string) {
-    this.#operation = operation;
+    this.operation = operation;
     this.result = Object.assign(this.#settled.promise, {
       [Symbol.asyncIterator]: () => this.#iterate(),
     });
@@ -50,7 +53,7 @@ export class Outcome {
   resolve(value: unknown): void {
     this.#settled.resolve(value);
     const message = 'did not return an async iterable. Use await instead of for await.';
-    this.#end(this.#isStream ? null : () => new TypeError(`${this.#operation} ${message}`));
+    this.#end(this.#isStream ? null : () => new TypeError(`${this.operation} ${message}`));
   }
 
   reject(error: unknown): void {
@@ -63,6 +66,7 @@ export class Outcome {
   }
 
   #end(failure: (() => unknown) | null): void {
+    if (!this.#hasEnded) this.onEnd?.();
     this.#hasEnded = true;
     this.#failure = failure;
     this.#serveReads();

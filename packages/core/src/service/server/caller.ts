@@ -146,7 +146,7 @@ export class Caller implements ExecutionOwner {
   #scopeOf({ request: { scopeId, service }, activation }: Execution): CallScope | undefined {
     if (scopeId > 0 && !this.#scopes.has(scopeId)) {
       const controller = new AbortController();
-      const id = `${this.session.member.instance}/${service}/${scopeId}`;
+      const id = `${this.session.member.instance}/${service}/scope-${scopeId}`;
       this.#scopes.set(scopeId, {
         activation,
         controller,

@@ -41,7 +41,7 @@ export class Dispatcher {
     for (const caller of this.#turns) {
       for (let execution = caller.next; execution; execution = caller.next) {
         const { activation, request } = execution;
-        const pause = this.#policy.readiness() ?? this.#yieldIfDue();
+        const pause = this.#policy.readiness() ?? activation.readiness() ?? this.#yieldIfDue();
         if (pause) await pause;
         else if (hasUnsentReplies && !activation.isQuick(request.method)) {
           hasUnsentReplies = false;

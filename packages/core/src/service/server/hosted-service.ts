@@ -48,6 +48,7 @@ export class HostedService {
   #term: LeadTerm | null = null;
   /** What the factory threw, until the next attempt. */
   #error: Payload = null;
+  #lastOpened = { at: 0, failures: 0 };
   #cancelRetry: (() => void) | undefined;
 
   constructor(context: Context, owner: ServiceOwner, definition: ServiceDefinition) {
@@ -68,16 +69,39 @@ export class HostedService {
   }
 
   stop(reason: DoyenError): void {
-    const { activation, name: service } = this;
     const term = this.#term;
     if (!term) return;
     this.#cancelRetry?.();
     this.#term = null;
-    this.activation = null;
     this.status = null;
     this.failingSince = null;
+    this.#deactivate(term, reason);
+    term.end(reason);
+  }
+
+  /** Closes a service whose resource has broken, and proceeds as if its factory had thrown. */
+  fail(error: DoyenError): void {
+    const term = this.#term;
+    if (!term || term.signal.aborted) return;
+    const wasOpen = this.activation !== null;
+    this.#deactivate(term, error);
+    this.#setStatus({ type: 'opening', service: this.name, epoch: term.epoch });
+    // A resource that breaks right after opening keeps backing off.
+    const { at, failures } = this.#lastOpened;
+    if (wasOpen && this.#context.engine.host.now() - at < MAX_RETRY_MS) this.failures = failures;
+    this.#onFailed(term, error);
+  }
+
+  /** No other member can help, so callers get the factory's error instead of waiting. */
+  rejectCalls(): void {
+    if (this.status?.type !== 'opening' || !this.#error) return;
+    this.#setStatus({ ...this.status, type: 'failed', payload: this.#error });
+  }
+
+  #deactivate({ epoch }: LeadTerm, reason: DoyenError): void {
+    const { activation, name: service } = this;
+    this.activation = null;
     if (activation) this.#owner.interrupt(activation, reason);
-    const { epoch } = term;
     this.#owner.broadcast({
       type: 'closed',
       service,
@@ -85,13 +109,6 @@ export class HostedService {
       activation: activation?.id ?? 0,
       reason: reason.code,
     });
-    term.end(reason);
-  }
-
-  /** No other member can help, so callers get the factory's error instead of waiting. */
-  rejectCalls(): void {
-    if (this.status?.type !== 'opening' || !this.#error) return;
-    this.#setStatus({ ...this.status, type: 'failed', payload: this.#error });
   }
 
   async #open(): Promise<void> {
@@ -111,7 +128,8 @@ export class HostedService {
     } catch (error) {
       const fencedEpoch = fencedEpochOf(error);
       if (fencedEpoch && this.#term === term) this.#context.engine.fenced(fencedEpoch);
-      if (this.#term === term) this.#onFailed(term, error);
+      // `fail()` may have reported this attempt already.
+      if (this.#term === term && !this.#error) this.#onFailed(term, error);
     }
   }
 
@@ -141,6 +159,7 @@ export class HostedService {
 
   #onOpened(activation: Activation): void {
     this.activation = activation;
+    this.#lastOpened = { at: this.#context.engine.host.now(), failures: this.failures };
     this.#setStatus({
       type: 'opened',
       service: this.name,

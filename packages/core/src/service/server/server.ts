@@ -49,8 +49,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.placement = new Placement(context, this.#services);
   }
 
-  /** Adds a service, and returns a function that removes it. */
-  define(definition: ServiceDefinition): (reason: DoyenError) => void {
+  define(definition: ServiceDefinition): HostedService {
     const { name } = definition;
     if (this.#services.has(name)) {
       throw new RangeError(
@@ -66,11 +65,19 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.#services.set(name, service);
     this.onCatalogChange();
     if (this.#isServing) service.start();
-    return (reason) => {
-      this.#services.delete(name);
-      service.stop(reason);
-      this.onCatalogChange();
-    };
+    return service;
+  }
+
+  undefine(service: HostedService, reason: DoyenError): void {
+    this.#services.delete(service.name);
+    service.stop(reason);
+    this.onCatalogChange();
+  }
+
+  /** Interrupts a service and runs its factory again, without counting a failure. */
+  restart(service: HostedService, reason: DoyenError): void {
+    service.stop(reason);
+    if (this.#isServing) service.start();
   }
 
   start(): void {
