@@ -23,6 +23,12 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `canceled`: the caller stopped waiting or disappeared (`call.signal`). Stop the work.
  * - `busy`: too many calls or effects are pending, so this one did not run. Retry later.
  *
+ * Shared resources:
+ * - `resource-failed`: the factory threw or called `fail()`. Check the `cause`; it is retried.
+ * - `hung`: the factory or a worker exceeded `hangTimeoutMs`. Fix the loop or raise the timeout.
+ * - `worker-failed`: the worker did not load or never called `expose()`. Check its URL and the CSP.
+ * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
+ *
  * Stores and fences:
  * - `storage-corrupt`: the stored record is unreadable. Inspect it, then replace the store.
  * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
@@ -40,6 +46,10 @@ export type DoyenErrorCode =
   | 'service-closed'
   | 'scope-closed'
   | 'canceled'
+  | 'resource-failed'
+  | 'hung'
+  | 'worker-failed'
+  | 'invalid-key'
   | 'reentrant'
   | 'unsupported'
   | 'storage-corrupt'

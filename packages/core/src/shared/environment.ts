@@ -1,0 +1,9 @@
+import type { DoyenNode } from '../node/node.ts';
+import { type JoinTabsOptions, join } from '../tabs/join.ts';
+
+/** How resources reach other tabs. Component tests replace it. */
+export const environment = {
+  /** False during server rendering. */
+  isBrowser: (): boolean => 'indexedDB' in globalThis,
+  join: (options: JoinTabsOptions): Promise<DoyenNode> => join(options),
+};

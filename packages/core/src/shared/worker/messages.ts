@@ -1,0 +1,49 @@
+import type { Payload } from '../../service/protocol/payload.ts';
+import type { CallContext } from '../../service/types.ts';
+
+export interface OpenMessage {
+  type: 'open';
+  name: string;
+  cluster: string;
+  key: string;
+  epoch: number;
+  previous: unknown;
+}
+
+export interface CallMessage {
+  type: 'call';
+  id: number;
+  method: string;
+  input: unknown;
+  call: Pick<CallContext, 'id' | 'from' | 'epoch'>;
+  scopeId: string | undefined;
+}
+
+/** From the page to its worker. */
+export type PageMessage =
+  | OpenMessage
+  | CallMessage
+  /** `next` requests a stream item. `ping` requests a `pong`, unless the call `id` has been answered. */
+  | { type: 'next' | 'abort' | 'ping'; id: number }
+  | { type: 'release'; scopeId: string };
+
+/** Answers `call` or `next`. */
+export type ReplyMessage = { id: number } & (
+  | { type: 'result' | 'item'; value: unknown }
+  | { type: 'streaming' }
+  | { type: 'error'; error: Payload }
+);
+
+/** From the worker to its page. */
+export type WorkerMessage =
+  | ReplyMessage
+  /** `hello`: `expose()` has run. `superseded`: a newer leader's worker has made this one exit. */
+  | { type: 'hello' | 'opened' | 'superseded' }
+  | { type: 'pong'; id: number }
+  | { type: 'publish'; value: unknown }
+  | { type: 'fail'; error: Payload };
+
+/** Keeps these messages apart from others that the application or a library exchanges with the worker. */
+export interface Envelope<Message> {
+  doyen?: Message;
+}

@@ -1,0 +1,58 @@
+import { withResolvers } from '../../base/promise.ts';
+
+/**
+ * Resolves once the previous leader's worker has ended.
+ *
+ * A hung page cannot terminate its worker. So workers announce their epochs to each other, and one that
+ * hears a higher epoch calls `onSuperseded`, closes its files, releases a Web Lock and exits.
+ */
+export async function takeOver(
+  cluster: string,
+  epoch: number,
+  onSuperseded: () => void,
+): Promise<void> {
+  const name = `doyen-worker/${cluster}`;
+  const closeFiles = trackFiles();
+  const superseded = withResolvers<void>();
+  const acquired = withResolvers<void>();
+  let isSuperseded = false;
+  const channel = new BroadcastChannel(name);
+  channel.onmessage = ({ data }) => {
+    if (data < epoch) channel.postMessage(epoch);
+    if (!(data > epoch) || isSuperseded) return;
+    isSuperseded = true;
+    onSuperseded();
+    closeFiles();
+    superseded.resolve();
+  };
+  channel.postMessage(epoch);
+  const hold = (): Promise<void> => {
+    if (!isSuperseded) acquired.resolve();
+    return superseded.promise;
+  };
+  // Plain HTTP has no Web Locks, but no OPFS either.
+  (navigator.locks?.request(name, hold) ?? hold()).then(() => close(), acquired.reject);
+  await acquired.promise;
+}
+
+/** Firefox keeps an exited worker's files locked while its page hangs, so they are closed explicitly. */
+function trackFiles(): () => void {
+  type Handle = { close(): void };
+  const handles = new Set<WeakRef<Handle>>();
+  const collected = new FinalizationRegistry<WeakRef<Handle>>((ref) => handles.delete(ref));
+  const prototype = Object(globalThis.FileSystemFileHandle?.prototype);
+  const create = prototype.createSyncAccessHandle;
+  let isClosed = false;
+  prototype.createSyncAccessHandle &&= async function (this: unknown, ...args: unknown[]) {
+    const handle: Handle = await create.apply(this, args);
+    if (isClosed) handle.close();
+    const ref = new WeakRef(handle);
+    handles.add(ref);
+    collected.register(handle, ref);
+    return handle;
+  };
+  return () => {
+    isClosed = true;
+    for (const ref of handles) ref.deref()?.close();
+  };
+}
