@@ -63,6 +63,7 @@ const rules = [
     tabs: ['node/', 'platform/', 'mesh/', 'transport/'],
     mesh: ['node/', 'machine/', 'transport/', 'store/', 'platform/'],
     service: ['node/'],
+    shared: ['node/', 'tabs/', 'service/'],
     testing: ['.*'],
   }),
   {

@@ -1,5 +1,6 @@
 import type { DoyenNode } from '../node/node.ts';
-import { type JoinTabsOptions, join } from '../tabs/join.ts';
+import { join } from '../tabs/join.ts';
+import type { JoinTabsOptions } from '../tabs/options.ts';
 
 /** How resources reach other tabs. Component tests replace it. */
 export const environment = {

@@ -1,0 +1,49 @@
+import { expectTypeOf, it } from 'vitest';
+import { type Context, type DoyenError, expose, inWorker, shared } from '../../src/shared/index.ts';
+
+it('infers the value, the methods and the call context', () => {
+  const inbox = shared(
+    'inbox',
+    async ({ key, publish, previous }) => ({
+      send(text: string, call) {
+        publish([...previous, text]);
+        return key + call.id;
+      },
+      async *watch(after: number) {
+        yield after + 1;
+      },
+    }),
+    { keyed: true, initial: [] as string[], retry: ['watch'] },
+  );
+  const { api, getSnapshot } = inbox('ada');
+  const snapshot = getSnapshot();
+  expectTypeOf(snapshot.value).toEqualTypeOf<string[]>();
+  expectTypeOf(api.send).returns.toEqualTypeOf<Promise<string>>();
+  expectTypeOf(api.watch).returns.toEqualTypeOf<AsyncIterable<number>>();
+  if (snapshot.status === 'error') expectTypeOf(snapshot.error).toEqualTypeOf<DoyenError>();
+  expectTypeOf(inbox).not.toHaveProperty('api');
+  class Store {
+    size = 1;
+    get = (key: string) => key;
+  }
+  expectTypeOf(shared('class', () => new Store()).api.get).returns.toEqualTypeOf<Promise<string>>();
+});
+
+it("infers through a worker's factory", () => {
+  const factory = expose(({ previous }: Context<string[]>) => ({ count: () => previous.length }));
+  const worker = inWorker<typeof factory>(() => new Worker(''));
+  const notes = shared('notes', worker, { initial: [], retry: ['count'] });
+  expectTypeOf(notes.api.count).returns.toEqualTypeOf<Promise<number>>();
+  expectTypeOf(notes.getSnapshot().value).toEqualTypeOf<string[]>();
+  // @ts-expect-error `initial` is missing.
+  shared('notes', worker, { version: 1 });
+});
+
+it('rejects common mistakes at compile time', () => {
+  // @ts-expect-error There is no method `b`.
+  shared('typo', ({ key }) => ({ a: () => key }), { retry: ['b'] });
+  // @ts-expect-error Publishing needs `initial`.
+  shared('no-initial', ({ publish }) => publish(1));
+  // @ts-expect-error A method takes one input.
+  shared('two-inputs', () => ({ add: (a: number, b: number) => a + b }));
+});
