@@ -46,6 +46,14 @@ export type {
   TypedEventTarget,
   ViolationEvent,
 } from './node/event.ts';
+export type {
+  InspectedCall,
+  InspectedChange,
+  InspectedFault,
+  InspectedMember,
+  InspectedService,
+  Inspection,
+} from './node/inspection.ts';
 export type { LeadFence, LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';
 export type { DoyenNode, NodeEventMap } from './node/node.ts';

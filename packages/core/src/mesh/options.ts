@@ -83,6 +83,11 @@ export interface JoinOptions {
    * leave.
    */
   readonly signal?: AbortSignal;
+  /**
+   * Logs leadership changes, members, service statuses, calls and faults with `console.info`.
+   * @defaultValue false
+   */
+  readonly debug?: boolean;
 }
 
 /** The defaults of {@link JoinOptions}; all in milliseconds. Frozen. */
@@ -180,6 +185,7 @@ const RULES: Rules<JoinOptions> = {
   candidate: BOOLEAN,
   preferVisible: ANYTHING,
   signal: SIGNAL,
+  debug: BOOLEAN,
 };
 
 const DETECTION_RULES: Rules<Detection> = {

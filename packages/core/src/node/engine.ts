@@ -39,6 +39,8 @@ export interface Engine {
    * leader, or has just stalled long enough to have been replaced.
    */
   validUntil(): number;
+  /** The URL path of a member's page. Present only among tabs. */
+  pageOf?(memberId: string): string | undefined;
   /** Round-trip time to a member in milliseconds, if measured. */
   rtt(memberId: string): number | undefined;
   /**

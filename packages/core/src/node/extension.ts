@@ -2,6 +2,7 @@ import type { DoyenError } from '../base/error.ts';
 import type { FaultCode } from '../base/fault.ts';
 import type { Member } from '../base/member.ts';
 import type { Engine, EngineEvent } from './engine.ts';
+import type { ServiceInspection } from './inspection.ts';
 import type { LeadTerm } from './term.ts';
 
 /**
@@ -23,6 +24,7 @@ export interface Extension {
   stop(reason: DoyenError): void;
   /** Sends everything that is buffered. Returns a promise while acknowledgments are outstanding. */
   flush(): Promise<void> | undefined;
+  inspect(): ServiceInspection;
 }
 
 /** What an {@link Extension} may use of its node. */
@@ -34,6 +36,8 @@ export interface ExtensionHost {
   /** Starts a planned handover, like `leadership.transfer()`. */
   transfer(memberId: string): Promise<void>;
   fault(code: FaultCode, message: string, cause?: unknown): void;
+  /** Writes to the debug log, if it is enabled. */
+  readonly log: ((message: string) => void) | undefined;
 }
 
 /**

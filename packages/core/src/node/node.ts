@@ -20,6 +20,8 @@ import {
 } from './event.ts';
 import { type Extension, type ExtensionHost, isBounce } from './extension.ts';
 import { FaultWarnings } from './fault-warnings.ts';
+import type { Inspection } from './inspection.ts';
+import { Inspector } from './inspector.ts';
 import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';
 
@@ -51,6 +53,7 @@ export interface NodeInit {
   readonly id: string;
   readonly instance: string;
   readonly engine: Engine;
+  readonly debug?: boolean | undefined;
   /** The node leaves when it aborts. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -67,6 +70,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly leadership: Leadership;
   readonly #engine: Engine;
   readonly #channels: Channels;
+  readonly #inspector: Inspector;
   readonly #ready = withResolvers<void>();
   readonly #warnings = new FaultWarnings();
   #extension: Extension | undefined;
@@ -76,12 +80,13 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
    * Starts the engine.
    * @internal Use `join()`.
    */
-  constructor({ cluster, id, instance, engine, signal }: NodeInit) {
+  constructor({ cluster, id, instance, engine, signal, debug }: NodeInit) {
     super();
     this.cluster = cluster;
     this.id = id;
     this.instance = instance;
     this.#engine = engine;
+    this.#inspector = new Inspector(engine, `${cluster} ${id}`, debug);
     this.#channels = new Channels(engine);
     this.leadership = new Leadership(
       engine,
@@ -154,6 +159,24 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return this.#channels.channel(name);
   }
 
+  /**
+   * Takes a snapshot for debugging: the leader, members, services, pending calls, and recent
+   * leadership changes and faults. It sends no messages, and also works after the node has left.
+   *
+   * @returns Plain JSON, without call inputs, state values or member metadata.
+   * @example
+   * const { leader, pendingCalls } = node.inspect();
+   * console.log(leader?.page, pendingCalls.length);
+   */
+  inspect(): Inspection {
+    return {
+      cluster: this.cluster,
+      id: this.id,
+      ...this.#inspector.inspect(),
+      ...(this.#extension?.inspect() ?? { services: [], pendingCalls: [] }),
+    };
+  }
+
   /** @internal */
   get engine(): Engine {
     return this.#engine;
@@ -173,6 +196,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
         createTerm: (epoch) => this.leadership.createTerm(epoch),
         transfer: (memberId) => this.leadership.transfer(memberId),
         fault: this.#fault,
+        log: this.#inspector.log,
       });
       this.leadership.attach(this.#extension);
     }
@@ -209,6 +233,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   }
 
   override dispatchEvent(event: Event): boolean {
+    if (event.type === 'fault') this.#inspector.onFault(event as FaultEvent);
     const result = super.dispatchEvent(event);
     if (event.type === 'fault') {
       this.#warnings.warnIfUnhandled(event as FaultEvent, this.cluster, this.#engine.host.now());
@@ -226,6 +251,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   };
 
   #handle(event: EngineEvent): void {
+    this.#inspector.onEvent(event);
     // Term signals abort before anything else can observe the end of the term.
     if (event.type === 'termend') this.leadership.handle(event);
     this.#extension?.onEvent(event);

@@ -5,6 +5,7 @@ import { formatValue, hasMethods } from '../base/validation.ts';
 import { EXTENSION_CHANNEL } from '../node/channel.ts';
 import { type EngineEvent, hasEnded } from '../node/engine.ts';
 import type { Extension, ExtensionHost } from '../node/extension.ts';
+import type { ServiceInspection } from '../node/inspection.ts';
 import type { DoyenNode } from '../node/node.ts';
 import type { Term } from '../node/term.ts';
 import { Client } from './client/client.ts';
@@ -119,6 +120,10 @@ export class Endpoint implements Extension {
   start(): void {
     this.replication.review();
     this.server.start();
+  }
+
+  inspect(): ServiceInspection {
+    return this.client.inspect(this.server.names);
   }
 
   wouldFailOn(member: Member): boolean {

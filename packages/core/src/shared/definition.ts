@@ -10,6 +10,7 @@ export interface Definition {
   readonly version: number;
   readonly keepAliveMs: number;
   readonly hangTimeoutMs: number;
+  readonly debug: boolean;
 }
 
 /** The context, with what `inWorker()` needs in addition. */

@@ -1,4 +1,5 @@
 import { DoyenError } from '../base/error.ts';
+import { trackSharedNode } from '../node/shared-nodes.ts';
 import { readOptions } from '../service/client/arguments.ts';
 import type { Scope } from '../service/client/call.ts';
 import { Payloads } from '../service/protocol/payload.ts';
@@ -128,9 +129,11 @@ export class Resource implements Route {
       const node = await environment.join({
         cluster: clusterOf(this.name, this.#key),
         candidate: false,
+        debug: this.#definition.debug,
         meta,
       });
       if (lifetime.aborted) return await node.leave();
+      trackSharedNode(node);
       node.addEventListener('statechange', ({ error }) => error && onFailure(error));
       this.#participant = new Participant(node, this.#definition, this.#key, (next) =>
         this.#update(next),

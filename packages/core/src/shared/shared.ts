@@ -72,6 +72,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     version = 0,
     keepAliveMs = 1000,
     hangTimeoutMs = 20_000,
+    debug = false,
   }: AnyOptions = options;
   const definition = {
     name,
@@ -81,6 +82,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     version,
     keepAliveMs,
     hangTimeoutMs,
+    debug,
   } as Definition;
   const callSite = new Error().stack?.match(/.*:\d+:\d+/g)?.[1] ?? '';
   const family = define(definition, callSite);
@@ -113,4 +115,5 @@ const RULES: Rules<AnyOptions> = {
   version: /* @__PURE__ */ integer(0),
   keepAliveMs: DURATION,
   hangTimeoutMs: /* @__PURE__ */ integer(1),
+  debug: BOOLEAN,
 };

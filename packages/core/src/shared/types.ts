@@ -61,6 +61,11 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
    * @defaultValue 20000
    */
   readonly hangTimeoutMs?: number;
+  /**
+   * Logs leadership changes, members, service statuses, calls and faults with `console.info`.
+   * @defaultValue false
+   */
+  readonly debug?: boolean;
 }
 
 /** A resource as one tab sees it. `status` is `error` once it has failed in every tab that may lead. */

@@ -79,6 +79,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     return this.#lock.safeUntil;
   }
 
+  pageOf(memberId: string): string | undefined {
+    return this.#presence.pageOf(memberId);
+  }
+
   rtt(memberId: string): number | undefined {
     return this.#presence.peer(memberId)?.rttMs;
   }
@@ -306,6 +310,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
       this.#presence.open();
       this.#lock.queue();
     }
+    this.#presence.checkPage();
     const at = this.host.now();
     if (this.#lock.epoch) this.#markLeaderAlive();
     const leader = this.#leadingPeer;

@@ -68,7 +68,7 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
   const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
   const engine = new TabsEngine(browser, cluster, self, hangTimeoutMs);
   engine.hasMinEpoch = !minEpoch;
-  const node = new DoyenNode({ cluster, id, instance, engine, signal });
+  const node = new DoyenNode({ cluster, id, instance, engine, signal, debug: options.debug });
   if (minEpoch) void awaitMinEpoch(engine, readMinEpoch(minEpoch, { host: engine.host, signal }));
   if (options.preferVisible) preferVisible(node, options.preferVisible);
   return node;
@@ -98,6 +98,7 @@ const RULES: Rules<JoinTabsOptions> = {
   preferVisible: ANYTHING,
   minEpoch: FUNCTION,
   signal: SIGNAL,
+  debug: BOOLEAN,
 };
 
 /** 48 bits, which is enough to be unique within one browser. */

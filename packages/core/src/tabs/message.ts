@@ -13,6 +13,8 @@ export interface HereMessage {
   readonly leads: boolean;
   /** The sender's `hangTimeoutMs` option. */
   readonly hangTimeoutMs: number;
+  /** The sender's URL path. Only `inspect()` uses it, so it is checked there. */
+  readonly page?: unknown;
 }
 
 /** An application or service message. */

@@ -39,4 +39,9 @@ export interface JoinTabsOptions {
    * leave.
    */
   readonly signal?: AbortSignal;
+  /**
+   * Logs leadership changes, members, service statuses, calls and faults with `console.info`.
+   * @defaultValue false
+   */
+  readonly debug?: boolean;
 }

@@ -60,10 +60,12 @@ export class Presence {
   #release = (): void => undefined;
   #hasFound = false;
   #announcedEpoch = 0;
+  #page: string | undefined;
 
   constructor(browser: Browser, root: string, self: Member, listener: PresenceListener) {
     this.#browser = browser;
     this.#root = root;
+    this.#page = browser.page?.();
     this.self = Object.freeze(self);
     this.#listener = listener;
     this.#updateMembers();
@@ -92,6 +94,19 @@ export class Presence {
 
   peer(memberId: string): Peer | undefined {
     return [...this.peers].find(({ member }) => member?.id === memberId);
+  }
+
+  pageOf(memberId: string): string | undefined {
+    const page = memberId === this.self.id ? this.#page : this.peer(memberId)?.here?.page;
+    return typeof page === 'string' ? page : undefined;
+  }
+
+  /** Announces a client-side navigation. This is polled, because `pushState()` fires no event. */
+  checkPage(): void {
+    const page = this.#browser.page?.();
+    if (page === this.#page) return;
+    this.#page = page;
+    this.announce();
   }
 
   open(): void {
@@ -193,7 +208,7 @@ export class Presence {
   }
 
   #here(): HereMessage {
-    return { type: 'here', record: this.self, ...this.#listener.leaderStatus };
+    return { type: 'here', record: this.self, page: this.#page, ...this.#listener.leaderStatus };
   }
 
   #post(message: Message): void {

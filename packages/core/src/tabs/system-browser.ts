@@ -19,6 +19,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
       return () => clearTimeout(timer);
     },
     nextTask,
+    page: () => globalThis.location?.pathname,
     watchPage: (listener, signal) =>
       watchTab(listener, signal, (message) => browser.onfault?.('no-worker-timers', message)),
   };

@@ -50,7 +50,7 @@ it('join() names invalid options before checking for browser support', async () 
     joinTabs({ cluster: 'c', ...options } as JoinTabsOptions).catch(String);
   expect(await problem({ cluster: '' })).toMatch(/^RangeError: join\(\): cluster must be/);
   expect(await problem({ clusters: 'c' })).toBe(
-    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, hangTimeoutMs, preferVisible, minEpoch, signal.',
+    'TypeError: join(): unknown option "clusters". Valid options: cluster, id, meta, candidate, hangTimeoutMs, preferVisible, minEpoch, signal, debug.',
   );
   for (const preferVisible of [null, 0, false]) {
     expect(await problem({ preferVisible })).toMatch(

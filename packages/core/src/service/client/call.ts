@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import type { InspectedCall } from '../../node/inspection.ts';
 import { type Context, formatDuration } from '../context.ts';
 import { type Reply, STREAM_WINDOW } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
@@ -67,6 +68,7 @@ export class Call {
   missingSince: number | null = null;
   readonly #context: Context;
   readonly #owner: CallOwner;
+  readonly #createdAt: number;
   #payload: Payload;
   #attempt: Attempt | null = null;
   #itemCount = 0;
@@ -78,6 +80,7 @@ export class Call {
   constructor(context: Context, owner: CallOwner, init: CallInit) {
     this.#context = context;
     this.#owner = owner;
+    this.#createdAt = context.engine.host.now();
     this.init = init;
     this.#payload = init.payload;
     init.outcome.listener = { onRead: () => this.#pull(), onReturn: () => this.#end() };
@@ -87,6 +90,16 @@ export class Call {
   /** Where the call has been sent, or `undefined` while it is waiting. */
   get destination(): Destination | undefined {
     return this.#attempt?.destination;
+  }
+
+  inspect(): InspectedCall {
+    const progress = this.#attempt?.status === 'streaming' ? 'streaming' : 'sent';
+    return {
+      service: this.init.target.service,
+      method: this.init.method,
+      status: this.#attempt ? progress : 'waiting',
+      ageMs: Math.round(this.#context.engine.host.now() - this.#createdAt),
+    };
   }
 
   send(destination: Destination): void {

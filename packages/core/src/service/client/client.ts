@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import type { ServiceInspection } from '../../node/inspection.ts';
 import type { Context } from '../context.ts';
 import {
   type CatalogMessage,
@@ -74,6 +75,7 @@ export class Client implements CallOwner {
     const id = ++this.#lastId;
     const init = { id, target, scope, method, operation, payload, options, outcome };
     const call = new Call(this.#context, this, init);
+    this.#context.log?.(`call ${id} to ${operation} is pending`);
     this.#calls.set(id, call);
     this.#waiting.add(call);
     this.#aborts.add(call);
@@ -122,6 +124,7 @@ export class Client implements CallOwner {
   }
 
   onStatus(session: Session, status: StatusMessage): void {
+    this.#context.log?.(`service ${status.service} ${status.type} in epoch ${status.epoch}`);
     this.#directory.onStatus(session, status);
     this.onStatusChange?.();
     this.scheduleSend();
@@ -156,6 +159,9 @@ export class Client implements CallOwner {
   }
 
   onEnd(call: Call): void {
+    this.#context.log?.(
+      `call ${call.init.id} to ${call.init.operation} ended after ${call.inspect().ageMs} ms`,
+    );
     this.#calls.delete(call.init.id);
     this.#waiting.delete(call);
     this.#aborts.delete(call);
@@ -165,6 +171,13 @@ export class Client implements CallOwner {
   statusOf(service: string): StatusMessage | undefined {
     const { leader } = this.#context.sessions;
     return leader && this.#directory.statusOf(leader, service);
+  }
+
+  /** @param defined - The services that this node defines. */
+  inspect(defined: readonly string[]): ServiceInspection {
+    const pendingCalls = [...this.#calls.values()].map((call) => call.inspect());
+    const called = pendingCalls.map(({ service }) => service);
+    return { services: this.#directory.inspect([...defined, ...called]), pendingCalls };
   }
 
   explainWait(call: Call): string {

@@ -1,6 +1,8 @@
 import { formatValue } from '../../base/validation.ts';
+import type { InspectedService } from '../../node/inspection.ts';
 import type { Context } from '../context.ts';
 import { type CatalogMessage, MAX_NAMES, type StatusMessage } from '../protocol/messages.ts';
+import { unpackError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
 
 interface Listing {
@@ -40,6 +42,25 @@ export class Directory {
 
   isMissing(leader: Session, service: string): boolean {
     return leader.isAbsent || this.#listingOf(leader).names?.has(service) === false;
+  }
+
+  /** Describes the given services and those of the leader. */
+  inspect(names: readonly string[]): InspectedService[] {
+    const { sessions, payloads } = this.#context;
+    const { leader } = sessions;
+    const announced = (leader && this.#listingOf(leader).names) ?? [];
+    return [...new Set([...names, ...announced])].sort().map((name) => {
+      if (leader && this.isMissing(leader, name)) return { name, status: 'missing', error: null };
+      const status = leader && this.statusOf(leader, name);
+      if (status?.type !== 'failed')
+        return { name, status: status?.type ?? 'waiting', error: null };
+      const error = unpackError(payloads, status.payload, name);
+      return {
+        name,
+        status: 'failed',
+        error: error instanceof Error ? error.message : formatValue(error),
+      };
+    });
   }
 
   /** Says why calls to a service cannot be sent, and what to do about it. */

@@ -49,6 +49,10 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.placement = new Placement(context, this.#services);
   }
 
+  get names(): string[] {
+    return [...this.#services.keys()];
+  }
+
   define(definition: ServiceDefinition): HostedService {
     const { name } = definition;
     if (this.#services.has(name)) {

@@ -1,0 +1,74 @@
+import type { FaultCode } from '../base/fault.ts';
+import type { Member } from '../base/member.ts';
+import type { ChangeReason, NodeState } from '../base/reasons.ts';
+
+/** A node's view of its cluster, returned by `node.inspect()`. Plain JSON. */
+export interface Inspection {
+  readonly cluster: string;
+  /** The inspected node's id. */
+  readonly id: string;
+  readonly state: NodeState;
+  /** The latest known epoch. */
+  readonly epoch: number;
+  readonly leader: InspectedMember | null;
+  /** This node and every member it knows, sorted by id. */
+  readonly members: readonly InspectedMember[];
+  /** The services that this node or the leader defines, or that a call is waiting for. */
+  readonly services: readonly InspectedService[];
+  /** This node's unanswered calls and open streams, oldest first. */
+  readonly pendingCalls: readonly InspectedCall[];
+  /** The last 20 leadership changes, oldest first. */
+  readonly changes: readonly InspectedChange[];
+  /** The last 20 faults, oldest first. */
+  readonly faults: readonly InspectedFault[];
+}
+
+/** A member in an {@link Inspection}. */
+export interface InspectedMember
+  extends Pick<Member, 'id' | 'status' | 'link' | 'visibility' | 'candidate'> {
+  /**
+   * The path of the tab's URL, without its query or fragment. `null` on the mesh engine, which tabs
+   * also use over plain HTTP.
+   */
+  readonly page: string | null;
+}
+
+/** A service in an {@link Inspection}. */
+export interface InspectedService {
+  readonly name: string;
+  /** `waiting`: no leader has announced a status. `missing`: the leader does not define it. */
+  readonly status: 'waiting' | 'missing' | 'opening' | 'opened' | 'failed' | 'closed';
+  /** The message of the factory's error, if the status is `failed`. */
+  readonly error: string | null;
+}
+
+/** A pending call in an {@link Inspection}. Its input is left out. */
+export interface InspectedCall {
+  readonly service: string;
+  readonly method: string;
+  /** A call is `waiting` until there is a responsive leader that has opened the service. */
+  readonly status: 'waiting' | 'sent' | 'streaming';
+  /** Milliseconds since the call was made. */
+  readonly ageMs: number;
+}
+
+/** A leadership change in an {@link Inspection}. */
+export interface InspectedChange {
+  /** Wall-clock time in milliseconds. */
+  readonly at: number;
+  /** The new leader's id, or `null` if there was none. */
+  readonly leader: string | null;
+  readonly epoch: number;
+  readonly reason: ChangeReason;
+}
+
+/** A fault in an {@link Inspection}. */
+export interface InspectedFault {
+  /** Wall-clock time in milliseconds. */
+  readonly at: number;
+  readonly code: FaultCode;
+  readonly message: string;
+}
+
+/** The part of an inspection that the service layer provides. */
+export type ServiceInspection = Pick<Inspection, 'services' | 'pendingCalls'>;
