@@ -58,6 +58,7 @@ const rules = [
     node: [],
     machine: [],
     transport: ['platform/'],
+    devtools: ['node/'],
     store: [],
     fence: ['store/'],
     tabs: ['node/', 'platform/', 'mesh/', 'transport/'],

@@ -1,0 +1,98 @@
+import { checkOptions, FUNCTION, hasMethods, type Rules } from '../base/validation.ts';
+import type { DoyenNode } from '../node/node.ts';
+import { sharedNodes } from '../node/shared-nodes.ts';
+import { element } from './elements.ts';
+import { NodeView } from './node-view.ts';
+import { STYLE } from './style.ts';
+
+/** Options for `mountDevtools()`. */
+export interface DevtoolsOptions {
+  /**
+   * The nodes to show.
+   * @defaultValue the nodes that `shared()` has open at any moment
+   */
+  readonly nodes?: readonly DoyenNode[];
+  /**
+   * The element to append the panel to.
+   * @defaultValue none: the panel floats in a corner of the page
+   */
+  readonly target?: Element;
+  /**
+   * Returns a member's display name.
+   * @defaultValue its id
+   */
+  readonly nameOf?: (memberId: string) => string;
+}
+
+/**
+ * Mounts a collapsible panel that shows `node.inspect()`, with a button that hands leadership over.
+ * It keeps no resource open, and does nothing during server rendering.
+ *
+ * @param options - See {@link DevtoolsOptions}.
+ * @returns A function that removes the panel.
+ * @throws TypeError for an invalid option.
+ * @example
+ * if (import.meta.env.DEV) (await import('@doyen/core/devtools')).mountDevtools();
+ */
+export function mountDevtools(options: DevtoolsOptions = {}): () => void {
+  checkOptions(RULES, options, 'mountDevtools()');
+  if (!globalThis.document) return () => undefined;
+  const { nodes, target, nameOf = String } = options;
+  const empty = element('p', {}, 'Nothing is open. Use a shared() resource, or pass { nodes }.');
+  const panel = element('details', { open: '' }, element('summary', {}, TITLE), empty);
+  const views = new Map<DoyenNode, NodeView>();
+  const refresh = (): void => {
+    const current = nodes ?? sharedNodes();
+    for (const [node, view] of views) {
+      if (current.includes(node)) continue;
+      view.root.remove();
+      views.delete(node);
+    }
+    for (const node of current) {
+      const view = views.get(node) ?? new NodeView(node, nameOf);
+      if (!views.has(node)) panel.append(view.root);
+      views.set(node, view);
+      if (panel.open) view.refresh();
+    }
+    empty.hidden = current.length > 0;
+  };
+  refresh();
+  panel.addEventListener('toggle', refresh);
+  const host = isolate(
+    element('section', { 'aria-label': TITLE, class: target ? 'inline' : 'floating' }, panel),
+  );
+  (target ?? document.body ?? document.documentElement).append(host);
+  // Polling adds no cost to calls, and a `fault` listener would silence the node's warnings.
+  const timer = setInterval(refresh, REFRESH_MS);
+  return () => {
+    clearInterval(timer);
+    host.remove();
+  };
+}
+
+/** Wraps content in a shadow root. A constructed style sheet works under a strict `style-src`. */
+function isolate(content: Element): Element {
+  const host = document.createElement('doyen-devtools');
+  const shadow = host.attachShadow({ mode: 'open' });
+  shadow.append(content);
+  // jsdom does not support them.
+  if (shadow.adoptedStyleSheets) {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync(STYLE);
+    shadow.adoptedStyleSheets = [sheet];
+  }
+  return host;
+}
+
+const TITLE = 'Doyen devtools';
+const REFRESH_MS = 250;
+
+const RULES: Rules<DevtoolsOptions> = {
+  nodes: [
+    '',
+    'an array of nodes from `await join()`',
+    (value) => Array.isArray(value) && value.every((node) => hasMethods(node, 'inspect')),
+  ],
+  target: ['', 'an element', (value) => hasMethods(value, 'append')],
+  nameOf: FUNCTION,
+};
