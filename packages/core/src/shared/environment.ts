@@ -1,10 +1,10 @@
 import type { DoyenNode } from '../node/node.ts';
-import { join } from '../tabs/join.ts';
 import type { JoinTabsOptions } from '../tabs/options.ts';
+import { joinCurrentTabs } from './site-data.ts';
 
 /** How resources reach other tabs. Component tests replace it. */
 export const environment = {
   /** False during server rendering. */
   isBrowser: (): boolean => 'indexedDB' in globalThis,
-  join: (options: JoinTabsOptions): Promise<DoyenNode> => join(options),
+  join: (options: JoinTabsOptions): Promise<DoyenNode> => joinCurrentTabs(options),
 };

@@ -91,6 +91,13 @@ export class Participant {
     this.#review();
   }
 
+  /** Leaves without a handover, and rejects this tab's pending calls. */
+  abort(error: DoyenError): void {
+    this.#isClosing = true;
+    this.#endpoint.client.close(error);
+    void this.node.engine.leave();
+  }
+
   get #isLeader(): boolean {
     return this.node.leadership.current?.link === 'self';
   }

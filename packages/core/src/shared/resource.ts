@@ -7,6 +7,7 @@ import { createProxy, type Invocation, type Route } from '../service/proxy.ts';
 import { clusterOf, type Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { Participant, resourceError } from './participant.ts';
+import { onSiteDataCleared, reportSiteDataCleared } from './site-data.ts';
 import type { Shared, Snapshot } from './types.ts';
 
 /** One name and key in this tab. Counts its users, and takes part in the cluster while there are any. */
@@ -21,7 +22,7 @@ export class Resource implements Route {
   readonly #early = new Set<Invocation>();
   #snapshot: Snapshot<unknown>;
   #users = 0;
-  /** Aborts when the last user has gone. `null` while the resource is closed. */
+  /** Aborts when this tab stops taking part, or starts over. `null` while the resource is closed. */
   #lifetime: AbortController | null = null;
   #participant: Participant | null = null;
   #closeTimer: ReturnType<typeof setTimeout> | undefined;
@@ -101,16 +102,32 @@ export class Resource implements Route {
     if (!environment.isBrowser() || this.#initial.error) return () => undefined;
     this.#users += 1;
     clearTimeout(this.#closeTimer);
-    if (!this.#lifetime) {
-      this.#lifetime = new AbortController();
-      void this.#join(this.#lifetime.signal, 0);
-    }
+    if (!this.#lifetime) void this.#join(this.#renewLifetime(), 0);
     return () => {
       this.#users -= 1;
       const { keepAliveMs } = this.#definition;
       if (this.#users === 0 && keepAliveMs < 2 ** 31)
         this.#closeTimer = setTimeout(() => this.close(), keepAliveMs);
     };
+  }
+
+  #renewLifetime(): AbortSignal {
+    this.#lifetime?.abort();
+    this.#lifetime = new AbortController();
+    onSiteDataCleared(() => this.#startOver(), this.#lifetime.signal);
+    return this.#lifetime.signal;
+  }
+
+  /** Clearing site data usually means a logout, so neither the value nor a running call survives it. */
+  #startOver(): void {
+    const lifetime = this.#renewLifetime();
+    const participant = this.#participant;
+    this.#participant = null;
+    const message = 'Site data was cleared, so the resource is reopening. Call it again.';
+    participant?.abort(new DoyenError('storage-cleared', message));
+    this.#update(this.#initial);
+    // The delay lets the other tabs drop their copies of the value too.
+    setTimeout(() => lifetime.aborted || this.#join(lifetime, 0), REJOIN_MS);
   }
 
   async #join(lifetime: AbortSignal, failures: number): Promise<void> {
@@ -134,7 +151,10 @@ export class Resource implements Route {
       });
       if (lifetime.aborted) return await node.leave();
       trackSharedNode(node);
-      node.addEventListener('statechange', ({ error }) => error && onFailure(error));
+      node.addEventListener('statechange', ({ error }) => {
+        if (error?.code === 'storage-cleared' && !lifetime.aborted) reportSiteDataCleared();
+        else if (error) onFailure(error);
+      });
       this.#participant = new Participant(node, this.#definition, this.#key, (next) =>
         this.#update(next),
       );
