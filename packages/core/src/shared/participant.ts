@@ -178,6 +178,8 @@ export class Participant {
           if (!signal.aborted) this.#endpoint.server.restart(this.#service, reason);
         },
       });
+      // No tab may become ready before it has the value that the factory published.
+      this.#endpoint.replication.flush();
       return Object(methods);
     } catch (error) {
       throw resourceError(name, error);
