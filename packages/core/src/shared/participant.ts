@@ -32,7 +32,7 @@ export class Participant {
   readonly #state: SharedState<unknown>;
   #hasValue = false;
   #isCandidate = false;
-  #isOutdated = false;
+  #highestVersionSeen = 0;
   #isClosing = false;
   #overruns = 0;
   #failure: { status: StatusMessage; error: DoyenError } | undefined;
@@ -102,14 +102,17 @@ export class Participant {
     return this.node.leadership.current?.link === 'self';
   }
 
+  get #isBehind(): boolean {
+    const awake = this.node.members.filter(({ status }) => status === 'alive');
+    return this.#definition.version < highest(awake, 'version');
+  }
+
   #review(): void {
     const { node } = this;
     if (node.state === 'left' || node.state === 'failed') return;
-    const awake = node.members.filter(({ status }) => status === 'alive');
-    const isBehind = this.#definition.version < highest(awake, 'version');
-    this.#isOutdated ||= isBehind;
+    this.#highestVersionSeen = Math.max(this.#highestVersionSeen, highest(node.members, 'version'));
     // Until the other tabs have introduced themselves, one of them may have a higher version.
-    this.#setCandidacy(node.state !== 'joining' && !isBehind && !this.#isClosing);
+    this.#setCandidacy(node.state !== 'joining' && !this.#isBehind && !this.#isClosing);
     if (this.#isClosing && !this.#isLeader) void node.leave();
     this.#notify();
   }
@@ -130,7 +133,7 @@ export class Participant {
     const common = {
       value: this.#state.value,
       isLeader: this.#isLeader,
-      isOutdated: this.#isOutdated,
+      isOutdated: this.#definition.version < this.#highestVersionSeen,
     };
     const isReady = status?.type === 'opened' && this.#hasValue;
     this.#onChange(
