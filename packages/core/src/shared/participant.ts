@@ -111,6 +111,7 @@ export class Participant {
     const { node } = this;
     if (node.state === 'left' || node.state === 'failed') return;
     this.#highestVersionSeen = Math.max(this.#highestVersionSeen, highest(node.members, 'version'));
+    this.#overruns = Math.max(this.#overruns, highest(node.members, 'overruns'));
     // Until the other tabs have introduced themselves, one of them may have a higher version.
     this.#setCandidacy(node.state !== 'joining' && !this.#isBehind && !this.#isClosing);
     if (this.#isClosing && !this.#isLeader) void node.leave();
@@ -193,7 +194,7 @@ export class Participant {
 
   #startDeadline(fail: (error: DoyenError) => void): () => void {
     const { name, hangTimeoutMs } = this.#definition;
-    const overruns = highest(this.node.members, 'overruns');
+    const overruns = this.#overruns;
     const limitMs = hangTimeoutMs * 2 ** overruns;
     return this.#endpoint.clock.timer(() => {
       this.#overruns = overruns + 1;
