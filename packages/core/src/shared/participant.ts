@@ -68,7 +68,8 @@ export class Participant {
 
   call(invocation: Invocation): void {
     const { name: service, retry } = this.#definition;
-    this.#endpoint.client.call({ service, retry, closed: null }, invocation);
+    const mayRecover = () => this.#isAwaitingTurn;
+    this.#endpoint.client.call({ service, retry, mayRecover, closed: null }, invocation);
   }
 
   closeScope(scope: Scope): void {
@@ -107,6 +108,11 @@ export class Participant {
     return this.#definition.version < highest(awake, 'version');
   }
 
+  /** A leader whose factory fails hands over to an eligible tab that has not failed yet. */
+  get #isAwaitingTurn(): boolean {
+    return this.#service.failures === 0 && !this.#isBehind;
+  }
+
   #review(): void {
     const { node } = this;
     if (node.state === 'left' || node.state === 'failed') return;
@@ -125,7 +131,11 @@ export class Participant {
     const status = client.statusOf(name);
     // The error stays while the factory is retried, so that the status does not flicker.
     if (status?.type === 'opened') this.#failure = undefined;
-    else if (status?.type === 'failed' && status !== this.#failure?.status) {
+    else if (
+      status?.type === 'failed' &&
+      status !== this.#failure?.status &&
+      !this.#isAwaitingTurn
+    ) {
       this.#failure = {
         status,
         error: resourceError(name, unpackError(payloads, status.payload, name)),

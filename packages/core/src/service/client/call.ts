@@ -12,6 +12,8 @@ import type { Outcome } from './outcome.ts';
 export interface Target {
   readonly service: string;
   readonly retry: readonly string[];
+  /** While this returns `true`, calls wait although the leader's factory has failed. */
+  readonly mayRecover?: () => boolean;
   closed: DoyenError | null;
 }
 

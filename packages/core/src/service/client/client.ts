@@ -195,7 +195,8 @@ export class Client implements CallOwner {
       const status = this.#directory.statusOf(leader, target.service);
       if (this.#directory.isMissing(leader, target.service)) this.#failIfStillMissing(call);
       else call.missingSince = null;
-      if (status?.type === 'failed') call.fail(unpackError(payloads, status.payload, operation));
+      if (status?.type === 'failed' && !target.mayRecover?.())
+        call.fail(unpackError(payloads, status.payload, operation));
       const binding = status?.type === 'opened' && this.#bind(leader, status);
       if (!binding) continue;
       if (isQuiet || leader.isCongested) return leader.probe();
