@@ -14,11 +14,11 @@ export class Family {
   readonly #collected = new FinalizationRegistry((key) => {
     if (!this.#resources.get(key)?.deref()) this.#resources.delete(key);
   });
-  #callSite: string;
+  #stack: string;
 
-  constructor(definition: Definition, callSite: string) {
+  constructor(definition: Definition, stack: string) {
     this.definition = definition;
-    this.#callSite = callSite;
+    this.#stack = stack;
   }
 
   get resources(): Resource[] {
@@ -38,11 +38,11 @@ export class Family {
   }
 
   /** Replaces the definition, and returns whether that looks like a mistake rather than a hot reload. */
-  redefine(definition: Definition, callSite: string): boolean {
+  redefine(definition: Definition, stack: string): boolean {
     const { factory, version } = this.definition;
     const isSame = definition.factory === factory && definition.version === version;
-    const isConflict = !isSame && !isHotReload(this.#callSite, callSite);
-    this.#callSite = callSite;
+    const isConflict = !isSame && !isHotReload(this.#stack, stack);
+    this.#stack = stack;
     Object.assign(this.definition, definition);
     if (!isSame) for (const resource of this.resources) resource.reload();
     return isConflict;
@@ -59,10 +59,18 @@ export class Family {
   }
 }
 
-/** Vite loads an edited module under the same path with another query string. */
-function isHotReload(before: string, after: string): boolean {
-  const [old, current] = [before, after].map((frame) =>
-    /(\w+:\/\/[^?]*?)(\?.*)?:\d+:\d+/.exec(frame),
+/**
+ * Vite loads an edited module under the same path with another query string. The whole stack counts,
+ * because that module may call `shared()` through a helper.
+ */
+function isHotReload(oldStack: string, newStack: string): boolean {
+  const old = queriesByPath(oldStack);
+  return [...queriesByPath(newStack)].some(
+    ([path, query]) => old.has(path) && old.get(path) !== query,
   );
-  return old?.[1] === current?.[1] && old?.[2] !== current?.[2];
+}
+
+function queriesByPath(stack: string): Map<string, string> {
+  const frames = [...stack.matchAll(/(\w+:\/\/[^?\s]*)(\?\S*)?:\d+:\d+/g)];
+  return new Map(frames.map(([, path = '', query = '']) => [path, query]));
 }

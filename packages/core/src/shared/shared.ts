@@ -84,8 +84,8 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     hangTimeoutMs,
     debug,
   } as Definition;
-  const callSite = new Error().stack?.match(/.*:\d+:\d+/g)?.[1] ?? '';
-  const family = define(definition, callSite);
+  const stack = new Error().stack ?? '';
+  const family = define(definition, stack);
   if (!keyed) return family.resource('').handle;
   // Using the function itself as a handle reports the missing key.
   return Object.assign(
@@ -94,16 +94,16 @@ export function shared(name: string, factory: unknown, options: object = {}): un
   );
 }
 
-function define(definition: Definition, callSite: string): Family {
+function define(definition: Definition, stack: string): Family {
   const { name } = definition;
   // A server renders for many users, so its handles never share a definition.
   const known = environment.isBrowser() ? registry.get(name) : undefined;
-  if (known?.redefine(definition, callSite)) {
+  if (known?.redefine(definition, stack)) {
     console.warn(
       `[doyen] shared(${formatValue(name)}) was defined twice, and the second definition replaces the first. Unless this was a hot reload, use unique names and call shared() at module level.`,
     );
   }
-  const family = known ?? new Family(definition, callSite);
+  const family = known ?? new Family(definition, stack);
   registry.set(name, family);
   return family;
 }
