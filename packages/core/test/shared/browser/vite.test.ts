@@ -1,0 +1,131 @@
+import { once } from 'node:events';
+import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import type { Page } from 'playwright-core';
+import { createServer, type ViteDevServer } from 'vite';
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { WebSocketServer } from 'ws';
+import {
+  ChromiumFixture,
+  EVENTUALLY,
+} from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { readSnippet } from '../../../../../test-support/snippet.ts';
+
+/** What the page last passed to `render()`. */
+declare const rendered: unknown;
+
+let root: string;
+let vite: ViteDevServer;
+let browser: ChromiumFixture;
+const warnings: string[] = [];
+
+const IMPORT = `import { shared } from '@doyen/core/shared';`;
+const write = (file: string, text: string) => writeFile(join(root, file), text);
+const output = (tab: Page) => expect.poll(() => tab.evaluate(() => rendered), EVENTUALLY);
+
+beforeAll(async () => {
+  root = await realpath(await mkdtemp(join(tmpdir(), 'doyen-vite-')));
+  // One file, as Vite prebundles an installed package.
+  const outfile = join(root, 'doyen.js');
+  const entry = fileURLToPath(new URL('../../../src/shared/index.ts', import.meta.url));
+  await build({ entryPoints: [entry], bundle: true, format: 'esm', outfile });
+  await write(
+    'index.html',
+    '<!doctype html><script>var rendered, render = (value) => { rendered = value; };</script>',
+  );
+  vite = await createServer({
+    root,
+    configFile: false,
+    logLevel: 'silent',
+    resolve: { alias: { '@doyen/core/shared': outfile } },
+    optimizeDeps: { noDiscovery: true },
+    // The watcher would otherwise drop an edit that closely follows another.
+    server: {
+      host: '127.0.0.1',
+      port: 0,
+      watch: { awaitWriteFinish: { stabilityThreshold: 100 } },
+    },
+  });
+  await vite.listen();
+  browser = await ChromiumFixture.launch(vite.resolvedUrls?.local[0] ?? '', 'render');
+});
+
+afterEach(async () => {
+  await browser.closeTabs();
+  warnings.length = 0;
+  expect(browser.pageErrors.splice(0)).toEqual([]);
+});
+
+afterAll(async () => {
+  await browser?.close();
+  await vite?.close();
+  await rm(root, { recursive: true, force: true });
+});
+
+/** A full page reload would not import `file` again, so it cannot pass for a hot reload. */
+async function open(file: string): Promise<Page> {
+  const tab = await browser.open();
+  tab.on('console', (message) => {
+    if (message.text().includes('defined twice')) warnings.push(message.text());
+  });
+  await tab.evaluate(`import('/${file}').then(() => {})`);
+  return tab;
+}
+
+it('H2: after a hot reload the new code leads, keeps the value and does not warn', async () => {
+  const edit = (body: string, version = 0) =>
+    write(
+      'feed.js',
+      `${IMPORT}
+      import { define } from './helper.js';
+      define('indirect', () => {});
+      export const feed = shared('feed', ({ publish, previous }) => { ${body} }, { initial: '', version: ${version} });
+      import.meta.hot.accept();`,
+    );
+  await write('helper.js', `${IMPORT} export const define = (...args) => shared(...args);`);
+  await write('main.js', `import { feed } from './feed.js'; feed.subscribe(render);`);
+  await edit(`publish('a')`);
+  const tabs = [await open('main.js'), await open('main.js')];
+  const allShow = (snapshot: object) =>
+    Promise.all(tabs.map((tab) => output(tab).toMatchObject(snapshot)));
+  await allShow({ status: 'ready', value: 'a' });
+  await edit(`publish(previous[0] + 'b')`);
+  await allShow({ status: 'ready', value: 'ab' });
+  await edit('typo()');
+  await allShow({ status: 'error', value: 'ab' });
+  await edit(`publish('fixed')`);
+  await allShow({ status: 'ready', value: 'fixed' });
+  await edit(`publish('newer')`, 1);
+  await allShow({ status: 'ready', value: 'newer', isOutdated: false });
+  expect(warnings).toEqual([]);
+});
+
+it('H2: two definitions of one name warn, in one module or in two', async () => {
+  const define = (value: number) => `shared('twice', ({ publish }) => publish(${value}))`;
+  await write('first.js', `${IMPORT} ${define(1)}.subscribe(render);`);
+  await write('second.js', `${IMPORT} import './first.js'; ${define(2)}; ${define(3)};`);
+  await output(await open('second.js')).toMatchObject({ value: 3 });
+  expect(warnings).toEqual(Array(2).fill(expect.stringContaining('shared("twice")')));
+});
+
+it("the README's price feed keeps one socket for all tabs, across a failover", async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  await once(server, 'listening');
+  let connections = 0;
+  server.on('connection', (socket) => socket.send(String(100 + ++connections)));
+  const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await write('price.ts', `const url = '${url}';\n${readSnippet('README.md', "shared('price'")}`);
+  const leader = await open('price.ts');
+  await output(leader).toBe(101);
+  const followers = [await open('price.ts'), await open('price.ts')];
+  for (const tab of followers) await output(tab).toBe(101);
+  await leader.close();
+  for (const tab of followers) await output(tab).toBe(102);
+  await expect.poll(() => server.clients.size, EVENTUALLY).toBe(1);
+  expect(connections).toBe(2);
+});
