@@ -1,7 +1,8 @@
 import { withResolvers } from '../../base/promise.ts';
 
 /**
- * Resolves once the previous leader's worker has ended.
+ * Resolves once the previous leader's worker has ended, or after `GRACE_MS`. From then on, only opening
+ * an OPFS file waits for it.
  *
  * A hung page cannot terminate its worker. So workers announce their epochs to each other, and one that
  * hears a higher epoch calls `onSuperseded`, closes its files, releases a Web Lock and exits.
@@ -12,9 +13,10 @@ export async function takeOver(
   onSuperseded: () => void,
 ): Promise<void> {
   const name = `doyen-worker/${cluster}`;
-  const closeFiles = trackFiles();
   const superseded = withResolvers<void>();
   const acquired = withResolvers<void>();
+  const closeFiles = trackFiles(acquired.promise);
+  let isHolding = false;
   let isSuperseded = false;
   const channel = new BroadcastChannel(name);
   channel.onmessage = ({ data }) => {
@@ -24,19 +26,24 @@ export async function takeOver(
     onSuperseded();
     closeFiles();
     superseded.resolve();
+    if (!isHolding) close();
   };
   channel.postMessage(epoch);
   const hold = (): Promise<void> => {
+    isHolding = true;
     if (!isSuperseded) acquired.resolve();
     return superseded.promise;
   };
   // Plain HTTP has no Web Locks, but no OPFS either.
   (navigator.locks?.request(name, hold) ?? hold()).then(() => close(), acquired.reject);
-  await acquired.promise;
+  await Promise.race([acquired.promise, new Promise((resolve) => setTimeout(resolve, GRACE_MS))]);
 }
 
+/** A suspended worker cannot hear its successor. In WebKit, neither can one whose page hangs. */
+const GRACE_MS = 3000;
+
 /** Firefox keeps an exited worker's files locked while its page hangs, so they are closed explicitly. */
-function trackFiles(): () => void {
+function trackFiles(released: Promise<void>): () => void {
   type Handle = { close(): void };
   const handles = new Set<WeakRef<Handle>>();
   const collected = new FinalizationRegistry<WeakRef<Handle>>((ref) => handles.delete(ref));
@@ -44,6 +51,7 @@ function trackFiles(): () => void {
   const create = prototype.createSyncAccessHandle;
   let isClosed = false;
   prototype.createSyncAccessHandle &&= async function (this: unknown, ...args: unknown[]) {
+    await released;
     const handle: Handle = await create.apply(this, args);
     if (isClosed) handle.close();
     const ref = new WeakRef(handle);
