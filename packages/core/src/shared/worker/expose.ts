@@ -19,7 +19,7 @@ import { takeOver } from './takeover.ts';
  * Serves a factory to the page that started this worker with `inWorker()`. Outside a dedicated worker
  * it does nothing.
  *
- * The factory runs once the previous leader's worker has released its OPFS files, so it needs no retry
+ * Opening an OPFS file waits until the previous leader's worker has released it, so it needs no retry
  * loop. The page usually terminates the worker without aborting `signal`, so do not rely on cleanup.
  *
  * @param factory - The same kind of function that `shared()` takes.
@@ -47,6 +47,7 @@ export function expose<Api extends FactoryResult<Api>, Value = undefined>(
 }
 
 interface RunningCall {
+  readonly id: number;
   readonly operation: string;
   readonly controller: AbortController;
   iterator?: AsyncIterator<unknown>;
@@ -60,7 +61,8 @@ class WorkerServer {
   readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
   #name = '';
   #methods: object = {};
-  #lastAnsweredId = 0;
+  /** The latest request, until the page has been told that it does not block. */
+  #turn: { id: number; timer: ReturnType<typeof setTimeout> } | undefined;
 
   constructor(factory: Factory<unknown, unknown>) {
     this.#factory = factory;
@@ -68,12 +70,13 @@ class WorkerServer {
 
   onMessage(message: PageMessage): void {
     if (this.#lifetime.signal.aborted) return;
+    this.#acknowledge();
     if (message.type === 'open') void this.#open(message);
     else if (message.type === 'call') this.#call(message);
     else if (message.type === 'release') this.#release(message.scopeId);
-    else if (message.type === 'next') this.#next(message.id);
+    else if (message.type === 'next') this.#next(message.id, message.callId);
     else if (message.type === 'abort') this.#abort(message.id);
-    else if (message.id !== this.#lastAnsweredId) post({ type: 'pong', id: message.id });
+    else post({ type: 'pong', id: message.id });
   }
 
   async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
@@ -96,6 +99,7 @@ class WorkerServer {
 
   #call({ id, method, input, call, scopeId }: CallMessage): void {
     const running: RunningCall = {
+      id,
       operation: `${this.#name}.${method}()`,
       controller: new AbortController(),
     };
@@ -113,10 +117,10 @@ class WorkerServer {
     });
   }
 
-  #next(id: number): void {
-    const running = this.#calls.get(id);
+  #next(id: number, callId: number): void {
+    const running = this.#calls.get(callId);
     const iterator = running?.iterator;
-    if (!running || !iterator) return;
+    if (!running || !iterator) return post({ type: 'result', id, value: undefined });
     void this.#answer(id, running, async () => {
       const { done, value } = await iterator.next();
       return done ? { type: 'result', id, value: undefined } : { type: 'item', id, value };
@@ -124,16 +128,28 @@ class WorkerServer {
   }
 
   async #answer(id: number, running: RunningCall, run: () => Promise<ReplyMessage>): Promise<void> {
+    this.#turn = { id, timer: setTimeout(() => this.#acknowledge()) };
     try {
       const reply = await run();
       this.#postValue(reply, running.operation);
-      if (reply.type === 'result') this.#calls.delete(id);
+      if (reply.type === 'result') this.#calls.delete(running.id);
     } catch (error) {
       post({ type: 'error', id, error: packError(this.#payloads, error, running.operation) });
-      if (running.iterator) this.#abort(id);
-      this.#calls.delete(id);
+      if (running.iterator) this.#abort(running.id);
+      this.#calls.delete(running.id);
     }
-    this.#lastAnsweredId = id;
+    if (this.#turn?.id === id) this.#endTurn();
+  }
+
+  #acknowledge(): void {
+    if (!this.#turn) return;
+    post({ type: 'pong', id: this.#turn.id });
+    this.#endTurn();
+  }
+
+  #endTurn(): void {
+    clearTimeout(this.#turn?.timer);
+    this.#turn = undefined;
   }
 
   #abort(id: number): void {

@@ -23,8 +23,9 @@ export interface CallMessage {
 export type PageMessage =
   | OpenMessage
   | CallMessage
-  /** `next` requests a stream item. `ping` requests a `pong`, unless the call `id` has been answered. */
-  | { type: 'next' | 'abort' | 'ping'; id: number }
+  /** Requests an item of the stream that the call `callId` returned. */
+  | { type: 'next'; id: number; callId: number }
+  | { type: 'abort' | 'ping'; id: number }
   | { type: 'release'; scopeId: string };
 
 /** Answers `call` or `next`. */
@@ -39,6 +40,7 @@ export type WorkerMessage =
   | ReplyMessage
   /** `hello`: `expose()` has run. `superseded`: a newer leader's worker has made this one exit. */
   | { type: 'hello' | 'opened' | 'superseded' }
+  /** The event loop got past a `ping`, or past a `call` or `next` that has no reply yet. */
   | { type: 'pong'; id: number }
   | { type: 'publish'; value: unknown }
   | { type: 'fail'; error: Payload };

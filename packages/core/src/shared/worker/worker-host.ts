@@ -1,6 +1,7 @@
 import { DoyenError } from '../../base/error.ts';
 import { abortable, type Deferred, withResolvers } from '../../base/promise.ts';
 import { formatValue } from '../../base/validation.ts';
+import { Alarm } from '../../platform/worker-timer.ts';
 import { formatDuration } from '../../service/context.ts';
 import { Payloads } from '../../service/protocol/payload.ts';
 import { unpackError } from '../../service/protocol/remote-error.ts';
@@ -9,14 +10,14 @@ import type { CallContext, CallScope } from '../../service/types.ts';
 import type { HostContext } from '../definition.ts';
 import type { Envelope, PageMessage, ReplyMessage, WorkerMessage } from './messages.ts';
 
-/** A call or a ping that the worker's event loop has yet to get past. */
+/** A message that the worker's event loop has yet to get past. */
 interface Turn {
-  readonly id: number;
-  readonly isCall: boolean;
-  readonly startedAt: number;
-  readonly done: Deferred<void>;
+  readonly type: 'call' | 'next' | 'ping';
+  readonly sentAt: number;
   isOverdue: boolean;
 }
+
+type TurnMessage = PageMessage & { type: Turn['type']; id: number };
 
 interface Request {
   readonly operation: string;
@@ -35,10 +36,13 @@ export class WorkerHost extends Delegate {
   readonly #opened = withResolvers<void>();
   readonly #requests = new Map<number, Request>();
   readonly #scopes = new WeakSet<CallScope>();
-  #turn: Turn | null = null;
+  /** By id, in the order sent. Only the first can be blocking. */
+  readonly #turns = new Map<number, Turn>();
+  /** The turn that the next call waits for. */
+  #gate: { id: number; passed: Deferred<void> } | null = null;
   #lastId = 0;
   #heardAt = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #timer: Alarm | undefined;
 
   constructor(worker: Worker, context: HostContext) {
     super();
@@ -50,14 +54,14 @@ export class WorkerHost extends Delegate {
     // This must be synchronous, because no later task runs once the page is frozen.
     context.signal.addEventListener('abort', () => {
       worker.terminate();
-      clearTimeout(this.#timer);
-      this.#turn?.done.resolve();
+      this.#timer?.cancel();
+      this.#gate?.passed.resolve();
     });
   }
 
   /** Resolves when the worker's factory has. */
   async open(exposeTimeoutMs: number): Promise<void> {
-    this.#timer = setTimeout(() => {
+    this.#timer = new Alarm(() => {
       this.#failToOpen(
         `did not call expose() within ${formatDuration(exposeTimeoutMs)}. Call it at the top level of the script, and move slow setup into its factory.`,
       );
@@ -79,10 +83,13 @@ export class WorkerHost extends Delegate {
   }
 
   readiness(): Promise<void> | undefined {
-    // A worker that is already blocked must not be sent a call, which would then take the blame.
-    if (!this.#turn && performance.now() - this.#heardAt > QUIET_MS)
-      this.#startTurn(++this.#lastId, false);
-    return this.#turn?.done.promise;
+    // A call that is sent to a blocked worker cannot move to the next one.
+    if (!this.#gate && this.#isQuiet) this.#gate = { id: this.#ping(), passed: withResolvers() };
+    return this.#gate?.passed.promise;
+  }
+
+  get #isQuiet(): boolean {
+    return performance.now() - this.#heardAt > QUIET_MS;
   }
 
   async #call(
@@ -98,27 +105,31 @@ export class WorkerHost extends Delegate {
         this.#post({ type: 'release', scopeId: scope.id }),
       );
     }
+    let requestId = id;
     signal.addEventListener('abort', () => {
-      this.#requests.delete(id);
+      this.#requests.delete(requestId);
       this.#post({ type: 'abort', id });
     });
     const answer = this.#request(
       { type: 'call', id, method, input, call, scopeId: scope?.id },
       operation,
     );
-    this.#startTurn(id, true);
+    this.#gate = { id, passed: withResolvers() };
     const reply = await answer;
     if (reply.type === 'result') return reply.value;
     const next = async () => {
-      const item = await this.#request({ type: 'next', id }, operation);
+      requestId = ++this.#lastId;
+      const item = await this.#request({ type: 'next', id: requestId, callId: id }, operation);
       return item.type === 'item' ? { done: false, value: item.value } : { done: true };
     };
     return { [Symbol.asyncIterator]: () => ({ next }) };
   }
 
-  #request(message: PageMessage & { id: number }, operation: string): Promise<ReplyMessage> {
+  #request(message: TurnMessage, operation: string): Promise<ReplyMessage> {
     const reply = withResolvers<ReplyMessage>();
-    this.#post(message);
+    // If earlier work is already blocking, this ping takes the blame instead of the request.
+    if (this.#requests.size > 0 || this.#isQuiet) this.#ping();
+    this.#startTurn(message);
     this.#requests.set(message.id, { operation, reply, isCall: message.type === 'call' });
     return reply.promise;
   }
@@ -127,7 +138,7 @@ export class WorkerHost extends Delegate {
     const { name, cluster, key, epoch, previous, publish, fail } = this.#context;
     switch (message.type) {
       case 'hello':
-        clearTimeout(this.#timer);
+        this.#timer?.cancel();
         return this.#post({ type: 'open', name, cluster, key, epoch, previous });
       case 'opened':
         this.#heardAt = performance.now();
@@ -164,33 +175,39 @@ export class WorkerHost extends Delegate {
       );
   }
 
-  #startTurn(id: number, isCall: boolean): void {
-    this.#turn = {
-      id,
-      isCall,
-      startedAt: performance.now(),
-      done: withResolvers(),
+  #ping(): number {
+    const id = ++this.#lastId;
+    this.#startTurn({ type: 'ping', id });
+    return id;
+  }
+
+  #startTurn(message: TurnMessage): void {
+    this.#post(message);
+    this.#turns.set(message.id, {
+      type: message.type,
+      sentAt: performance.now(),
       isOverdue: false,
-    };
-    this.#post({ type: 'ping', id });
+    });
   }
 
   #endTurn(id: number): void {
-    if (this.#turn?.id !== id) return;
+    if (!this.#turns.delete(id)) return;
     this.#heardAt = performance.now();
-    this.#turn.done.resolve();
-    this.#turn = null;
+    if (this.#gate?.id !== id) return;
+    this.#gate.passed.resolve();
+    this.#gate = null;
   }
 
   /** A turn must be overdue twice: if this page was the one that paused, the answer arrives in between. */
   #watch(): void {
     const { hangTimeoutMs } = this.#context;
-    const turn = this.#turn;
+    const [turn] = this.#turns.values();
     if (turn?.isOverdue) return this.#onHung(turn);
-    if (turn) turn.isOverdue = performance.now() - turn.startedAt >= hangTimeoutMs;
-    else this.#startTurn(++this.#lastId, false);
+    if (turn)
+      turn.isOverdue = performance.now() - Math.max(turn.sentAt, this.#heardAt) >= hangTimeoutMs;
+    else this.#ping();
     const delayMs = turn?.isOverdue ? QUIET_MS : Math.min(WATCH_MS, hangTimeoutMs / 4);
-    this.#timer = setTimeout(() => this.#watch(), delayMs);
+    this.#timer = new Alarm(() => this.#watch(), delayMs);
   }
 
   /** The culprit gets an error as its answer, so `retry` does not pass it on to the next worker. */
@@ -199,13 +216,13 @@ export class WorkerHost extends Delegate {
     const problem = `the worker blocked for ${formatDuration(hangTimeoutMs)} and was replaced. Look for an endless loop, or raise hangTimeoutMs.`;
     for (const [id, { operation, isCall, reply }] of this.#requests) {
       // If the worker blocked after an `await`, any running call may be the cause.
-      if (turn.isCall ? id === turn.id : isCall)
+      if (turn.type === 'ping' ? isCall && !this.#turns.has(id) : this.#turns.get(id) === turn)
         reply.reject(new DoyenError('hung', `${operation}: ${problem}`));
     }
     this.#worker.terminate();
     const error = new DoyenError('hung', `shared(${formatValue(name)}): ${problem}`);
     console.warn(`[doyen] ${error.message}`);
-    this.#timer = setTimeout(() => restart(error));
+    this.#timer = new Alarm(() => restart(error), 0);
   }
 
   #failToOpen(problem: string): void {
