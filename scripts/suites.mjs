@@ -59,6 +59,7 @@ export const PROJECTS = [
     include: [
       'packages/core/test/tabs/browser/election/election.test.ts',
       'packages/webrtc/test/browser/firefox.test.ts',
+      'packages/core/test/shared/browser/worker/worker.test.ts',
     ],
   },
   {

@@ -1,0 +1,72 @@
+import { type CallContext, type Context, expose } from '../../../../src/shared/index.ts';
+
+interface SyncFile {
+  getSize(): number;
+  write(bytes: Uint8Array, options: { at: number }): number;
+}
+
+/** Reports to the test's server, which blocks this thread for `ms` without using a core. */
+function record(event: string, ms = 0): void {
+  const request = new XMLHttpRequest();
+  request.open('POST', `/record?event=${event}&ms=${ms}`, false);
+  request.send();
+}
+
+function loop(): void {
+  record('loop');
+  for (;;);
+}
+
+/** Throws if another worker has the file open. WebKitGTK has no OPFS. */
+async function openFile(name: string): Promise<SyncFile | undefined> {
+  const directory = await navigator.storage?.getDirectory?.();
+  return Object(await directory?.getFileHandle(name, { create: true })).createSyncAccessHandle?.();
+}
+
+export default expose(async ({ key, previous, publish, fail }: Context<number>) => {
+  record('open', key === 'migration' ? 8000 : 0);
+  const file = await openFile(key);
+  return {
+    echo: (input: unknown) => input,
+    previous: () => previous,
+    publish,
+    fail: () => fail(new Error('disk full')),
+    query: (ms: number) => record('query', ms),
+    append() {
+      file?.write(new Uint8Array(1), { at: file.getSize() });
+      return file?.getSize() ?? 'no OPFS';
+    },
+    loop,
+    /** Unlike `loop`, this is not listed in `retry`. */
+    spin: loop,
+    async loopLater() {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+      publish(1);
+      loop();
+    },
+    async *loopInStream() {
+      yield 1;
+      loop();
+    },
+    async *count(to: number) {
+      try {
+        for (let item = 1; item <= to; item += 1) yield item;
+        throw new RangeError('no more');
+      } finally {
+        record(`counted-${to}`);
+      }
+    },
+    wait(_: undefined, { signal }: CallContext) {
+      signal.onabort = () => record('aborted');
+      return new Promise<void>(() => undefined);
+    },
+    scopeId(_: undefined, { scope }: CallContext) {
+      if (scope) scope.signal.onabort = () => record('released');
+      return scope?.id ?? null;
+    },
+    throw() {
+      throw Object.assign(new RangeError('too large'), { code: 'SQLITE_TOOBIG' });
+    },
+    uncloneable: () => ({ callback: loop }),
+  };
+});
