@@ -20,6 +20,7 @@ const PARTS = [
   'tabs',
   'takeover',
   'calls',
+  'shared',
   'signaling',
   'hostile',
   'secret',

@@ -72,6 +72,10 @@ class Tab {
     return this.#page.evaluate(work, ...args);
   }
 
+  get workerCount() {
+    return this.#page.workers().length;
+  }
+
   /** The size of the JavaScript heap after a full garbage collection. */
   async heapBytes() {
     const session = await this.#page.createCDPSession();

@@ -6,8 +6,8 @@ import { build } from 'esbuild';
 import { WebSocketServer } from 'ws';
 import { root } from '../../scripts/workspace.mjs';
 
-const PAGES = ['election', 'document', 'calls', 'broker', 'shared'];
-const SCRIPTS = [...PAGES, 'shared-worker'];
+const PAGES = ['election', 'document', 'calls', 'broker', 'shared', 'resource'];
+const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker'];
 
 /** Serves the pages and a gated y-websocket server on one port. */
 export async function openSite() {

@@ -2,6 +2,7 @@ import { service, state } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 import { expose, wrap } from 'comlink';
 import { Tab } from 'tab-election';
+import { INPUT, measureMessageRate, measureRate } from './rates.mjs';
 
 const me = crypto.randomUUID();
 const methods = { echo: (value) => value, who: () => me };
@@ -61,7 +62,6 @@ const ways = {
 
 const { way, cluster, isFirst } = Object.fromEntries(new URLSearchParams(location.search));
 const call = await ways[way](cluster, isFirst === 'true');
-const input = { sql: 'select * from orders where id = ?', params: [7, 'seven'] };
 
 /** Returns the latencies of `count` sequential calls, in milliseconds. */
 globalThis.measureCalls = async (count, pauseMs = 0) => {
@@ -69,25 +69,13 @@ globalThis.measureCalls = async (count, pauseMs = 0) => {
   for (let done = 0; done < count; done += 1) {
     if (pauseMs > 0) await sleep(pauseMs);
     const begun = performance.now();
-    await call('echo', input);
+    await call('echo', INPUT);
     times.push(performance.now() - begun);
   }
   return times;
 };
 
-/** Returns calls per second with `parallel` calls in flight. */
-globalThis.measureRate = async (count, parallel) => {
-  const begun = performance.now();
-  let left = count;
-  const work = async () => {
-    while (left > 0) {
-      left -= 1;
-      await call('echo', input);
-    }
-  };
-  await Promise.all(Array.from({ length: parallel }, work));
-  return (1000 * count) / (performance.now() - begun);
-};
+globalThis.measureRate = (...args) => measureRate((value) => call('echo', value), ...args);
 
 /** Defines `count` states, which the leader sets once. */
 globalThis.defineStates = (count) => {
@@ -97,19 +85,7 @@ globalThis.defineStates = (count) => {
   }
 };
 
-/** Returns how many BroadcastChannel messages this tab posts per second. */
-globalThis.measureMessageRate = async (windowMs) => {
-  const { postMessage } = BroadcastChannel.prototype;
-  let posted = 0;
-  BroadcastChannel.prototype.postMessage = function (message) {
-    posted += 1;
-    postMessage.call(this, message);
-  };
-  const start = performance.now();
-  await sleep(windowMs);
-  BroadcastChannel.prototype.postMessage = postMessage;
-  return (1000 * posted) / (performance.now() - start);
-};
+globalThis.measureMessageRate = measureMessageRate;
 
 globalThis.askWho = () => call('who');
 

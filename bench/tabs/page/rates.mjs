@@ -1,0 +1,29 @@
+export const INPUT = { sql: 'select * from orders where id = ?', params: [7, 'seven'] };
+
+/** Returns calls per second with `parallel` calls in flight. */
+export async function measureRate(echo, count, parallel) {
+  const begun = performance.now();
+  let left = count;
+  const work = async () => {
+    while (left > 0) {
+      left -= 1;
+      await echo(INPUT);
+    }
+  };
+  await Promise.all(Array.from({ length: parallel }, work));
+  return (1000 * count) / (performance.now() - begun);
+}
+
+/** Returns how many BroadcastChannel messages this tab posts per second. */
+export async function measureMessageRate(windowMs) {
+  const { postMessage } = BroadcastChannel.prototype;
+  let posted = 0;
+  BroadcastChannel.prototype.postMessage = function (message) {
+    posted += 1;
+    postMessage.call(this, message);
+  };
+  const start = performance.now();
+  await new Promise((resolve) => setTimeout(resolve, windowMs));
+  BroadcastChannel.prototype.postMessage = postMessage;
+  return (1000 * posted) / (performance.now() - start);
+}
