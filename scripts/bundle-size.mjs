@@ -10,6 +10,8 @@ const SERVICE = { '@doyen/core/service': ['service', 'state'] };
 
 /** The imports of each measured application, by entry point. */
 export const APPS = {
+  shared: { '@doyen/core/shared': ['shared'] },
+  'shared + inWorker': { '@doyen/core/shared': ['shared', 'inWorker'] },
   tabs: TABS,
   'tabs + service + state': { ...TABS, ...SERVICE },
   mesh: { '@doyen/core': ['join', 'memory'] },
