@@ -68,7 +68,8 @@ function watchStorage(): void {
         sentinel = undefined;
       };
     };
-  } catch {
-    // Storage is blocked, so there is nothing to clear.
+  } catch (error) {
+    // Where storage is blocked, there is nothing to clear.
+    if (!(error instanceof DOMException)) throw error;
   }
 }
