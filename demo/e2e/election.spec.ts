@@ -39,6 +39,14 @@ test('M7: the Leave button removes a tab immediately, and it can rejoin', async 
   await agree(all);
 });
 
+test('the devtools panel hands leadership to another tab', async ({ tabs }) => {
+  const all = await tabs.openMany(2);
+  const { leader, others } = await split(all);
+  await leader.click('Hand over leadership');
+  await expect.poll(() => others[0]?.isLeader()).toBe(true);
+  await agree(all);
+});
+
 test('M1: a reloaded tab replaces its old member', async ({ tabs }) => {
   const all = await tabs.openMany(3);
   const { others } = await split(all);

@@ -81,7 +81,8 @@ test('the title, roster and history show the leader', async ({ tabs }) => {
   await expect(second.page.locator('#roster')).toHaveAttribute('aria-label', /leads/);
   await first.page.close();
   await expect(second.page.getByRole('status')).toContainText('This tab leads');
-  await expect(second.page.locator('#history li').first()).toContainText('leads epoch 2');
+  const changes = second.page.getByRole('table', { name: 'Leadership changes' });
+  await expect(changes.locator('tbody tr').first()).toContainText('leads epoch 2');
 });
 
 test('the picture page works on the dev server', async ({ tabs }) => {

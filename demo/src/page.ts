@@ -1,4 +1,5 @@
-import type { LeaderChangeEvent, Member } from '@doyen/core';
+import type { Member } from '@doyen/core';
+import { mountDevtools } from '@doyen/core/devtools';
 import type { CheckpointListener, Progress, TileRecord } from './coordinator/checkpoint.ts';
 import type { Picture } from './coordinator/picture.ts';
 import { colorOf, colorOfEpoch, nameOf, shortId } from './name.ts';
@@ -6,7 +7,7 @@ import type { Tab } from './tab.ts';
 import type { ClusterView, MemberView } from './view/cluster-view.ts';
 import { Drawing } from './view/drawing.ts';
 import { byId, html, keyed, setAttributes, setText } from './view/element.ts';
-import { History } from './view/history.ts';
+import { drawTimeline } from './view/history.ts';
 import { MandelbrotCanvas, type Tint } from './view/mandelbrot-canvas.ts';
 import { nameLinks } from './view/masthead.ts';
 import { MemberList } from './view/member-list.ts';
@@ -26,7 +27,7 @@ export class Page implements CheckpointListener {
   readonly #canvas = new MandelbrotCanvas(byId('canvas'), byId('outlines'));
   readonly #roster = new RosterPicture(byId('roster'));
   readonly #members = new MemberList(byId('members'), (id) => this.#toggleLink(id));
-  readonly #history = new History(byId('strip'), byId('history'));
+  #unmountDevtools: (() => void) | undefined;
   #tab: Tab | null = null;
   #problem: string | null = null;
   readonly #drawing = new Drawing(() => this.#draw());
@@ -47,7 +48,8 @@ export class Page implements CheckpointListener {
   show(tab: Tab): void {
     this.#tab = tab;
     tab.addEventListener('change', () => this.#drawing.soon());
-    tab.node.leadership.addEventListener('change', (event) => this.#record(event));
+    this.#unmountDevtools?.();
+    this.#unmountDevtools = mountDevtools({ nodes: [tab.node], target: byId('devtools'), nameOf });
     this.#drawing.now();
   }
 
@@ -74,12 +76,8 @@ export class Page implements CheckpointListener {
     this.#drawing.soon();
   }
 
-  #record({ leader, epoch, reason }: LeaderChangeEvent): void {
-    this.#history.add({ at: performance.now(), leader: leader?.id ?? null, epoch, reason });
-  }
-
   #refresh(): void {
-    this.#history.drawStrip(performance.now());
+    drawTimeline(byId('strip'), this.#tab?.node.inspect().changes ?? []);
     this.#drawing.now();
   }
 
