@@ -16,11 +16,6 @@ export class DatabaseTab extends Tab {
     return this.page.locator('#tally');
   }
 
-  /** Returns the ID of the tab whose worker is the leader, or `null`. */
-  leadingTab(): Promise<string | null> {
-    return this.page.evaluate(() => globalThis.doyenTable?.leader ?? null);
-  }
-
   /** Returns the table's input values, row by row. */
   items(): Promise<string[]> {
     const fields = this.page.locator('#items input');
@@ -66,17 +61,17 @@ export class DatabaseTabs {
   /** Resolves when the tab knows a leader. */
   async open(origin = this.#origin): Promise<DatabaseTab> {
     const { page } = await this.#tabs.open({ context: this.#context, origin, query: '' });
-    await page.waitForFunction(() => globalThis.doyenTable?.leader);
+    await page.waitForFunction(() => globalThis.doyen?.leadership.current);
     return new DatabaseTab(page);
   }
 }
 
-/** Separates the tab whose worker is the leader from the others. */
+/** Separates the leading tab from the others. */
 export async function splitTabs(
   tabs: readonly DatabaseTab[],
 ): Promise<{ leader: DatabaseTab; others: DatabaseTab[] }> {
   const ids = await Promise.all(tabs.map((tab) => tab.id()));
-  const leader = tabs[ids.indexOf((await tabs[0]?.leadingTab()) ?? '')];
+  const leader = tabs[ids.indexOf((await tabs[0]?.leadership())?.leader ?? '')];
   if (!leader) throw new Error('none of the tabs leads');
   return { leader, others: tabs.filter((tab) => tab !== leader) };
 }

@@ -7,13 +7,15 @@ const ENDS = 'close crash hang close crash close hang crash close crash'
   .split(' ')
   .slice(0, process.env['DOYEN_SCHEDULES'] ? 10 : 4);
 
-/** Ten failovers take about 40 s, or longer on a loaded machine. */
+/** Ten failovers take about a minute, or longer on a loaded machine. */
 const ENDS_MS = 180_000;
 
 test('each of 200 rows is inserted exactly once while leaders close, crash or hang', async ({
   databases,
+  tabs: browserTabs,
 }) => {
   test.setTimeout(ENDS_MS);
+  browserTabs.expectedErrors = /the worker blocked for 10 s and was replaced/;
   let tabs = [await databases.open(), await databases.open(), await databases.open()];
   for (const end of ENDS) {
     const { leader, others } = await splitTabs(tabs);
@@ -33,7 +35,7 @@ test('tabs edit one table, which persists after they all close', async ({ databa
   await first.page.getByRole('button', { name: 'Add a row' }).click();
   await second.page.getByRole('textbox', { name: 'Item' }).fill('apples');
   await second.page.getByRole('spinbutton', { name: 'Quantity' }).fill('7');
-  await second.page.getByRole('heading', { name: 'Faults' }).click();
+  await second.page.getByRole('heading', { name: 'Shared table' }).click();
   await expect.poll(() => first.items()).toEqual(['apples', '7']);
   await first.page.close();
   await second.page.close();

@@ -1,95 +1,60 @@
-import { FaultList } from '../editor/fault-list.ts';
-import { WriterList } from '../editor/writer-list.ts';
-import { nameOf, shortId } from '../name.ts';
+import type { Snapshot } from '@doyen/core/shared';
 import { Drawing } from '../view/drawing.ts';
 import { byId, setAttributes, setText } from '../view/element.ts';
-import { nameLinks } from '../view/masthead.ts';
 import { tabIcon } from '../view/tab-icon.ts';
 import { insertRows, tallyOf } from './insert-run.ts';
 import { ItemTable } from './item-table.ts';
 import { RowGrid } from './row-grid.ts';
-import { type TableTab, tabOf } from './table-tab.ts';
+import type { Table } from './table.ts';
 
 /** Renders the database page and turns button clicks into calls to the leader. */
-export class DatabasePage {
-  readonly #tabs = new WriterList(byId('tabs'));
-  readonly #faults = new FaultList(byId('complaints'));
-  readonly #grid = new RowGrid(byId('rows'), byId('legend'));
-  readonly #items = new ItemTable(byId('items'), {
-    change: (item) => this.#call(({ table }) => table.change(item)),
-    remove: ({ id }) => this.#call(({ table }) => table.remove({ id })),
+export function showTable({ api, subscribe, getSnapshot }: Table, killLeader: () => void): void {
+  const grid = new RowGrid(byId('rows'), byId('legend'));
+  const items = new ItemTable(byId('items'), {
+    change: (item) => report(api.change(item)),
+    remove: ({ id }) => report(api.remove(id)),
   });
-  readonly #drawing = new Drawing(() => this.#draw());
-  #tab: TableTab | null = null;
+  const drawing = new Drawing(() => {
+    const snapshot = getSnapshot();
+    drawState(snapshot);
+    items.show(snapshot.value.items);
+    grid.show(snapshot.value.rows);
+    setText(byId('tally'), tallyOf(snapshot.value.rows));
+  });
+  subscribe(() => drawing.soon());
 
-  constructor() {
-    nameLinks();
-    const insert = byId<HTMLButtonElement>('insert');
-    byId('add').addEventListener('click', () => this.#call(({ table }) => table.add()));
-    insert.addEventListener('click', async () => {
-      insert.disabled = true;
-      await this.#call(insertRows);
-      insert.disabled = false;
-    });
-  }
-
-  show(tab: TableTab): void {
-    this.#tab = tab;
-    tab.addEventListener('change', () => this.#drawing.soon());
-    for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
-    this.#drawing.now();
-  }
-
-  /** Shows why this tab could not join. */
-  showFailure(why: string): void {
-    setText(byId('verdict'), 'This tab could not join.');
-    setText(byId('hint'), why);
-  }
-
-  async #call(act: (tab: TableTab) => Promise<void>): Promise<void> {
-    const tab = this.#tab;
-    if (tab) await act(tab).catch((error: unknown) => tab.logFault(error));
-  }
-
-  #draw(): void {
-    const tab = this.#tab;
-    if (!tab) return;
-    drawState(tab);
-    const { members, id: self } = tab.node;
-    const pages = members.filter(({ id }) => id === tabOf(id));
-    this.#tabs.show(pages, tab.leader);
-    setText(byId('tab-count'), String(pages.length));
-    const { items, rows } = tab.content.value;
-    this.#items.show(items);
-    this.#grid.show(rows);
-    setText(byId('tally'), tallyOf(rows));
-    this.#faults.show(tab.faults.all);
-    setAttributes(byId('no-complaints'), { hidden: tab.faults.all.length > 0 });
-    setAttributes(byId('icon'), { href: tabIcon(self, tab.leader === self) });
-  }
+  const insert = byId<HTMLButtonElement>('insert');
+  byId('add').addEventListener('click', () => report(api.add()));
+  insert.addEventListener('click', async () => {
+    insert.disabled = true;
+    await report(insertRows(api, killLeader));
+    insert.disabled = false;
+  });
+  for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
 }
 
-function drawState({ node, leader }: TableTab): void {
-  const { id: self, leadership, members } = node;
-  const { epoch } = leadership;
-  const leads = leader === self;
-  setText(byId('verdict'), headlineOf(self, leader));
-  const isAlone = members.every(({ id }) => tabOf(id) === self);
+export function showFailure({ message }: Error): void {
+  setText(byId('verdict'), 'The database is unavailable.');
+  setText(byId('hint'), message);
+}
+
+/** Shows a call's error until the next call. */
+function report(call: Promise<void>): Promise<void> {
+  setText(byId('call-error'), '');
+  return call.catch(({ message }: Error) => setText(byId('call-error'), message));
+}
+
+function drawState({ status, error, isLeader }: Snapshot<unknown>): void {
+  document.body.classList.toggle('leads', isLeader);
+  document.title = `${isLeader ? '♛ ' : ''}Doyen database`;
+  setAttributes(byId('icon'), { href: tabIcon('database', isLeader) });
+  if (error) return showFailure(error);
+  const role = isLeader
+    ? 'This tab leads and holds the database.'
+    : 'Another tab leads. This tab calls it.';
+  setText(byId('verdict'), status === 'ready' ? role : 'Connecting. Calls are queued.');
   setText(
     byId('hint'),
-    isAlone
-      ? 'Open another tab to edit the same database.'
-      : 'Close the leader’s tab at any time, and another tab takes over.',
+    'Open more tabs to edit the same database. Close the leader, and another tab takes over.',
   );
-  setText(byId('self'), `${nameOf(self)} ${shortId(self)}`);
-  setText(byId('leader'), leader === null ? 'none' : `${nameOf(leader)} ${shortId(leader)}`);
-  setText(byId('epoch'), String(epoch));
-  setAttributes(document.body, { class: leads ? 'database leads' : 'database' });
-  document.title = `${leads ? '♛ ' : ''}${nameOf(self)} · epoch ${epoch} · Doyen database`;
-}
-
-function headlineOf(self: string, leader: string | null): string {
-  if (leader === null) return 'No leader. Calls are queued.';
-  if (leader === self) return 'This tab leads and holds the database.';
-  return `${nameOf(leader)} leads. This tab calls it.`;
 }

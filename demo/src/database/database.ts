@@ -1,6 +1,6 @@
-import type { CallContext } from '@doyen/core/service';
+import type { CallContext } from '@doyen/core/shared';
 import sqlite3InitModule, { type Database as Sqlite } from '@sqlite.org/sqlite-wasm';
-import type { Content, Item, NumberedRow } from './table-service.ts';
+import type { Content, Item, NumberedRow } from './content.ts';
 
 const SCHEMA = `
   create table if not exists item (id integer primary key, name text not null, amount integer not null);
@@ -17,15 +17,9 @@ const FILES = 6;
 const POOL = {
   name: 'doyen',
   initialCapacity: FILES,
-  // Otherwise SQLite deletes the database if the previous leader still has it locked.
+  // Otherwise SQLite deletes the database when it cannot open it.
   preserveOnInitFailure: true,
-  // Lock contention is expected, so allow retries and do not log it.
-  forceReinitIfPreviouslyFailed: true,
-  verbosity: 0,
 };
-
-/** The retry interval while another worker has the files locked. */
-const RETRY_MS = 50;
 
 /**
  * A SQLite database in the origin private file system. The worker that opens it holds an exclusive
@@ -34,24 +28,12 @@ const RETRY_MS = 50;
 export class Database {
   readonly #sqlite: Sqlite;
 
-  /**
-   * Opens the database, waiting for the previous leader's worker to release it.
-   * @throws `signal.reason` if the signal aborts.
-   */
-  static async open(directory: string, signal: AbortSignal): Promise<Database> {
+  static async open(directory: string): Promise<Database> {
     const sqlite3 = await sqlite3InitModule();
-    while (true) {
-      signal.throwIfAborted();
-      try {
-        const pool = await sqlite3.installOpfsSAHPoolVfs({ ...POOL, directory });
-        // The pool is incomplete if a leader died while creating it.
-        await pool.reserveMinimumCapacity(FILES);
-        return new Database(new pool.OpfsSAHPoolDb('/table.db'));
-      } catch (error) {
-        if (!isHeldByAnother(error)) throw error;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-      }
-    }
+    const pool = await sqlite3.installOpfsSAHPoolVfs({ ...POOL, directory });
+    // The pool is incomplete if a leader died while creating it.
+    await pool.reserveMinimumCapacity(FILES);
+    return new Database(new pool.OpfsSAHPoolDb('/table.db'));
   }
 
   constructor(sqlite: Sqlite) {
@@ -88,8 +70,4 @@ export class Database {
       rows: all('select number, epoch from numbered order by number') as NumberedRow[],
     };
   }
-}
-
-function isHeldByAnother(error: unknown): boolean {
-  return error instanceof DOMException && error.name === 'NoModificationAllowedError';
 }

@@ -1,5 +1,6 @@
-import type { NumberedRow } from './table-service.ts';
-import type { TableTab } from './table-tab.ts';
+import { DoyenError } from '@doyen/core/shared';
+import type { NumberedRow } from './content.ts';
+import type { Table } from './table.ts';
 
 export const ROW_COUNT = 200;
 /** The number of concurrent calls. */
@@ -8,15 +9,21 @@ const CALLERS = 10;
 const PAUSE_MS = 40;
 
 /** Inserts the numbered rows and kills the leader halfway through. */
-export async function insertRows(tab: TableTab): Promise<void> {
-  await tab.table.clear();
+export async function insertRows(api: Table['api'], killLeader: () => void): Promise<void> {
+  await api.clear();
   let next = 1;
   let answered = 0;
   const call = async (): Promise<void> => {
     while (next <= ROW_COUNT) {
-      await tab.table.insert({ number: next++ });
+      const number = next++;
+      await api.insert(number).catch((error: unknown) => {
+        // A call that was running when its worker hung is never retried, and may have committed.
+        if (error instanceof DoyenError && error.code === 'hung')
+          return api.insertIfMissing(number);
+        throw error;
+      });
       answered += 1;
-      if (answered === ROW_COUNT / 2) tab.killLeader();
+      if (answered === ROW_COUNT / 2) killLeader();
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   };

@@ -1,5 +1,5 @@
 import { html, keyed } from '../view/element.ts';
-import type { Item } from './table-service.ts';
+import type { Item } from './content.ts';
 
 /** Callbacks for when the user edits or removes a row. */
 export interface ItemActions {

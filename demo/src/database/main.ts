@@ -1,27 +1,29 @@
+import { mountDevtools, sharedNodes } from '@doyen/core/devtools';
 import { nameIn } from '../address.ts';
-import { DatabasePage } from './database-page.ts';
-import { TableTab } from './table-tab.ts';
+import { nameOf } from '../name.ts';
+import { byId } from '../view/element.ts';
+import { nameLinks } from '../view/masthead.ts';
+import { showFailure, showTable } from './database-page.ts';
+import { createKillSwitch } from './kill-switch.ts';
+import { type Table, tables } from './table.ts';
 
 declare global {
   /** Exposed for the console and for tests. */
-  var doyenTable: TableTab | undefined;
-}
-
-const page = new DatabasePage();
-
-async function open(): Promise<void> {
-  if (!isSecureContext) {
-    return page.showFailure('The database requires HTTPS or localhost.');
-  }
-  try {
-    const tab = await TableTab.open(`table of ${nameIn(new URL(location.href))}`);
-    globalThis.doyen = tab.node;
-    globalThis.doyenTable = tab;
-    page.show(tab);
-  } catch (error) {
-    page.showFailure(error instanceof Error ? error.message : String(error));
-  }
+  var doyenTable: { readonly table: Table['api']; killLeader(): void } | undefined;
 }
 
 addEventListener('hashchange', () => location.reload());
-void open();
+nameLinks();
+mountDevtools({ target: byId('devtools'), nameOf });
+Object.defineProperty(globalThis, 'doyen', { get: () => sharedNodes()[0] });
+
+try {
+  if (!isSecureContext) throw new Error('The database requires HTTPS or localhost.');
+  const name = nameIn(new URL(location.href));
+  const table = tables(name);
+  const controls = { table: table.api, killLeader: createKillSwitch(name) };
+  globalThis.doyenTable = controls;
+  showTable(table, () => controls.killLeader());
+} catch (error) {
+  showFailure(error as Error);
+}

@@ -1,7 +1,7 @@
 import { colorOfEpoch } from '../name.ts';
 import { html, keyed, setAttributes, setText } from '../view/element.ts';
+import type { NumberedRow } from './content.ts';
 import { ROW_COUNT, tallyOf } from './insert-run.ts';
-import type { NumberedRow } from './table-service.ts';
 
 /** Renders the numbered rows as squares, colored by the epoch that inserted them. */
 export class RowGrid {
