@@ -21,6 +21,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `service-closed`: the `signal` passed to `service()` aborted. Call `service()` again.
  * - `scope-closed`: the `withLeader()` callback ended before the call did. Await calls inside it.
  * - `canceled`: the caller stopped waiting or disappeared (`call.signal`). Stop the work.
+ * - `overflow`: the reader of an `eventStream()` fell behind. Restart from the last item.
  * - `busy`: too many calls or effects are pending, so this one did not run. Retry later.
  *
  * Shared resources:
@@ -46,6 +47,7 @@ export type DoyenErrorCode =
   | 'service-closed'
   | 'scope-closed'
   | 'canceled'
+  | 'overflow'
   | 'resource-failed'
   | 'hung'
   | 'worker-failed'

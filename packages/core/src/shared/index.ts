@@ -5,6 +5,7 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from '../base/error.ts';
+export { type EventStreamOptions, eventStream } from '../service/event-stream.ts';
 export { withLeader } from '../service/proxy.ts';
 export type { CallContext, CallOptions, CallScope, StreamOptions } from '../service/types.ts';
 export { shared } from './shared.ts';
