@@ -6,30 +6,34 @@ import { install, nodeProblem } from '../scripts/workspace.mjs';
 const root = path.dirname(fileURLToPath(import.meta.url));
 
 /**
+ * @typedef {object} Backend
+ * @property {import('node:http').RequestListener} [handle] Answers requests under `/api`.
+ * @property {(server: import('node:http').Server) => void} [attach] Receives the HTTP server.
+ */
+
+/**
  * Serves the example `name` on the first free port starting at `port`; 0 picks any port.
- * Requests under `/api` go to `handle`.
  *
  * @param {string} name
- * @param {{ port?: number, handle?: import('node:http').RequestListener }} [options]
+ * @param {Backend & { port?: number }} [options]
  */
-export async function serve(name, { port = 5180, handle } = {}) {
-  const problem = nodeProblem();
-  if (problem) throw new Error(problem);
-  if (!(await install())) throw new Error('The dependencies could not be installed.');
-  // Imported late because it may only just have been installed.
-  const { createServer } = await import('vite');
+export async function serve(name, { port = 5180, handle, attach } = {}) {
+  const { createServer } = await importVite();
   const server = await createServer({
     root,
     configFile: false,
     logLevel: 'warn',
     server: { host: true, port, hmr: false },
-    // Use the packages' sources, and skip dependency discovery because it reloads the page.
+    // Use the packages' sources.
     resolve: { conditions: ['doyen-source', 'module', 'browser', 'development|production'] },
-    optimizeDeps: { noDiscovery: true },
+    cacheDir: path.join(root, name, 'node_modules/.vite'),
+    // SQLite finds its .wasm file relative to its own URL, so it must not be prebundled.
+    optimizeDeps: { entries: `${name}/index.html`, exclude: ['@sqlite.org/sqlite-wasm'] },
     plugins: [
       { name: 'example', configureServer: ({ middlewares }) => answer(middlewares, handle) },
     ],
   });
+  attach?.(server.httpServer);
   await server.listen();
   const { local = [], network = [] } = server.resolvedUrls ?? {};
   const pageOf = (/** @type {string} */ url) => `${url}${name}/`;
@@ -40,11 +44,29 @@ export async function serve(name, { port = 5180, handle } = {}) {
  * Serves an example and prints its URLs.
  *
  * @param {string} name
- * @param {import('node:http').RequestListener} [handle]
+ * @param {Backend} [backend]
  */
-export async function serveForever(name, handle) {
-  const { local, network } = await serve(name, { handle });
+export async function serveForever(name, backend) {
+  const { local, network } = await serve(name, backend);
   console.log(`\nOpen this address in several tabs:\n\n  ${[...local, ...network].join('\n  ')}\n`);
+}
+
+/**
+ * Imports an example's `server.ts`, which Node 20 cannot load by itself.
+ *
+ * @param {string} name
+ */
+export async function importServer(name) {
+  const { runnerImport } = await importVite();
+  return (await runnerImport(path.join(root, name, 'server.ts'))).module;
+}
+
+async function importVite() {
+  const problem = nodeProblem();
+  if (problem) throw new Error(problem);
+  if (!(await install())) throw new Error('The dependencies could not be installed.');
+  // Imported late because it may only just have been installed.
+  return import('vite');
 }
 
 /**

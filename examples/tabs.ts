@@ -2,7 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
+import { expect, vi } from 'vitest';
 import { headlessOptions } from '../scripts/chromium-options.mjs';
+
+export const FAULTS = ['closes', 'crashes', 'hangs'] as const;
+/** Options for `expect.poll()` that allow for a failover on a busy machine. */
+export const PATIENTLY = { timeout: 30_000 };
 
 /** Opens tabs in one browser for the examples' tests. */
 export class Tabs {
@@ -23,15 +28,52 @@ export class Tabs {
   }
 
   /** Opens tabs sequentially, so the first is the oldest, and waits for each to see a leader. */
-  async open(count: number): Promise<Page[]> {
+  async open(count: number, search = ''): Promise<Page[]> {
     const pages: Page[] = [];
     for (let index = 0; index < count; index += 1) {
       const page = await this.#context.newPage();
-      await page.goto(this.#url);
-      await page.waitForFunction(() => Reflect.get(globalThis, 'node')?.leadership.current);
+      await page.goto(this.#url + search);
+      await page.waitForFunction(
+        () =>
+          Reflect.get(globalThis, 'node')?.leadership.current ||
+          document.querySelector('[data-status=ready]'),
+      );
       pages.push(page);
     }
     return pages;
+  }
+
+  /** Opens tabs until there are three, and returns the leader and then the followers. */
+  async trio(): Promise<[Page, Page, Page]> {
+    const running = () => this.#context.pages().filter((page) => page.url().startsWith(this.#url));
+    await this.open(3 - running().length);
+    return vi.waitFor(async () => {
+      const pages = running();
+      const leads = await Promise.all(pages.map((page) => page.isVisible('[data-leader=true]')));
+      expect(leads.filter(Boolean)).toHaveLength(1);
+      return [...pages.splice(leads.indexOf(true), 1), ...pages] as [Page, Page, Page];
+    }, PATIENTLY);
+  }
+
+  /** Breaks a tab. Returns a function that resumes it if it hangs, and otherwise disposes of it. */
+  async inject(fault: (typeof FAULTS)[number], page: Page): Promise<() => Promise<unknown>> {
+    const session = await this.#context.newCDPSession(page);
+    if (fault === 'hangs') {
+      // A breakpoint blocks the page as a loop would, for exactly as long as the test needs.
+      await session.send('Debugger.enable');
+      const paused = new Promise((resolve) => session.once('Debugger.paused', resolve));
+      await session.send('Runtime.evaluate', { expression: 'setTimeout(() => { debugger; })' });
+      await paused;
+      return () => session.send('Debugger.disable');
+    }
+    if (fault === 'closes') await page.close();
+    else {
+      const crashed = page.waitForEvent('crash');
+      // The page crashes before it can reply.
+      session.send('Page.crash').catch(() => undefined);
+      await crashed;
+    }
+    return () => page.close();
   }
 
   async close(): Promise<void> {

@@ -1,9 +1,11 @@
+import type { RequestListener, ServerResponse } from 'node:http';
+
 const SECOND_MS = 1000;
 
 /** Sends numbered events and counts connections. */
 export class EventServer {
   #last = 0;
-  #clients = new Set();
+  #clients = new Set<ServerResponse>();
   #timer;
   /** The peak number of concurrent connections. */
   peakConnections = 0;
@@ -12,8 +14,7 @@ export class EventServer {
     this.#timer = setInterval(() => this.#send(), everyMs);
   }
 
-  /** @type {import('node:http').RequestListener} */
-  handle = (request, response) => {
+  readonly handle: RequestListener = (request, response) => {
     const url = new URL(request.url ?? '', 'http://localhost');
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     response.flushHeaders();
@@ -40,6 +41,6 @@ export class EventServer {
   }
 }
 
-function write(response, id) {
+function write(response: ServerResponse, id: number) {
   response.write(`id: ${id}\ndata: event ${id}\n\n`);
 }

@@ -1,4 +1,4 @@
-import { serveForever } from '../serve.mjs';
-import { EventServer } from './server.mjs';
+import { importServer, serveForever } from '../serve.mjs';
 
-await serveForever('event-source', new EventServer().handle);
+const { EventServer } = await importServer('event-source');
+await serveForever('event-source', new EventServer());

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 
 const TEN_SECONDS_MS = 10_000;
 
@@ -21,15 +22,14 @@ export class LoginServer {
     this.#goodUntil = 0;
   }
 
-  /** @type {import('node:http').RequestListener} */
-  handle = (request, response) => {
+  readonly handle: RequestListener = (request, response) => {
     if (request.url === '/refresh') return this.#renew(request, response);
     const isGood = request.headers.authorization === `Bearer ${this.#access}`;
     if (!isGood || Date.now() > this.#goodUntil) return response.writeHead(401).end();
-    response.end(`Hello. The token was refreshed ${this.refreshes} times, for all tabs.`);
+    return response.end(`Hello. The token was refreshed ${this.refreshes} times, for all tabs.`);
   };
 
-  #renew(request, response) {
+  #renew(request: IncomingMessage, response: ServerResponse) {
     const used = /refresh=([\w-]+)/.exec(request.headers.cookie ?? '')?.[1];
     // This example has no login form, so a request without a token counts as a new login.
     if (used && this.#refresh && used !== this.#refresh) {
@@ -42,6 +42,6 @@ export class LoginServer {
     this.#goodUntil = Date.now() + this.#lifeMs;
     const cookie = `refresh=${this.#refresh}; HttpOnly; SameSite=Strict; Path=/`;
     response.writeHead(200, { 'content-type': 'application/json', 'set-cookie': cookie });
-    response.end(JSON.stringify({ access: this.#access }));
+    return response.end(JSON.stringify({ access: this.#access }));
   }
 }

@@ -1,4 +1,4 @@
-import { serveForever } from '../serve.mjs';
-import { LoginServer } from './server.mjs';
+import { importServer, serveForever } from '../serve.mjs';
 
-await serveForever('login', new LoginServer().handle);
+const { LoginServer } = await importServer('login');
+await serveForever('login', new LoginServer());

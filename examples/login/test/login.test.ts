@@ -1,9 +1,10 @@
+import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
 import { serve } from '../../serve.mjs';
-import { Tabs } from '../../tabs.ts';
-import { LoginServer } from '../server.mjs';
+import { FAULTS, Tabs } from '../../tabs.ts';
+import { LoginServer } from '../server.ts';
 
-const server = new LoginServer({ lifeMs: 60_000 });
+const server = new LoginServer({ lifeMs: Infinity });
 const site = await serve('login', { port: 0, handle: server.handle });
 const tabs = await Tabs.launch(String(site.local[0]));
 afterAll(async () => {
@@ -11,20 +12,27 @@ afterAll(async () => {
   await site.close();
 });
 
-it('tabs share one token refresh, before and after a failover', async () => {
-  const pages = await tabs.open(4);
-  const ask = (page: (typeof pages)[number]): Promise<string> =>
-    page.evaluate(() => Reflect.get(globalThis, 'ask')());
-  const greetings = (count: number): string[] =>
-    Array(pages.length).fill(`Hello. The token was refreshed ${count} times, for all tabs.`);
+let refreshes = 1;
 
-  expect(await Promise.all(pages.map(ask))).toEqual(greetings(1));
-  server.expire();
-  expect(await Promise.all(pages.map(ask))).toEqual(greetings(2));
+async function expectGreetings(pages: Page[]): Promise<void> {
+  const answers = pages.map((page) => page.evaluate(() => Reflect.get(globalThis, 'ask')()));
+  const greeting = `Hello. The token was refreshed ${refreshes} times, for all tabs.`;
+  expect(await Promise.all(answers)).toEqual(pages.map(() => greeting));
+}
 
-  await pages.shift()?.close();
-  expect(await Promise.all(pages.map(ask))).toEqual(greetings(2));
+async function expectOneRefresh(pages: Page[]): Promise<void> {
+  await expectGreetings(pages);
   server.expire();
-  expect(await Promise.all(pages.map(ask))).toEqual(greetings(3));
+  refreshes += 1;
+  await expectGreetings(pages);
+}
+
+it.each(FAULTS)('tabs share one token refresh, before and after the leader %s', async (fault) => {
+  const [leader, ...followers] = await tabs.trio();
+  await expectOneRefresh([leader, ...followers]);
+  const recover = await tabs.inject(fault, leader);
+  await expectOneRefresh(followers);
+  await recover();
+  await expectOneRefresh([leader, ...followers].filter((page) => !page.isClosed()));
   expect(server.thefts).toBe(0);
 });

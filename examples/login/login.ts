@@ -1,0 +1,43 @@
+import { type Context, shared } from '@doyen/core/shared';
+
+/** Runs in the leading tab only, because servers end the session if a refresh token is reused. */
+function manageToken({ previous: token, publish }: Context<string>) {
+  let refreshing: Promise<string> | undefined;
+  async function refresh() {
+    // With `keepalive`, the browser stores the new cookie even if this tab closes.
+    const response = await fetch('/api/refresh', { method: 'POST', keepalive: true });
+    if (!response.ok) throw new Error('The user has to log in again.');
+    token = (await response.json()).access;
+    publish(token);
+    return token;
+  }
+  return {
+    /** Returns a token to replace `refused`, refreshing only if necessary. */
+    renew(refused: string) {
+      if (token && token !== refused) return refreshing ?? token;
+      refreshing ??= refresh().finally(() => {
+        refreshing = undefined;
+      });
+      return refreshing;
+    },
+  };
+}
+
+export const login = shared('login', manageToken, {
+  initial: '',
+  retry: ['renew'],
+  // Remember the token between requests, even if nothing subscribes.
+  keepAliveMs: Infinity,
+});
+
+/** Fetches with the access token, and renews it if the server rejects it. */
+export async function fetchWithLogin(url: string, options?: RequestInit): Promise<Response> {
+  const send = (token: string) => {
+    const headers = new Headers(options?.headers);
+    headers.set('authorization', `Bearer ${token}`);
+    return fetch(url, { ...options, headers });
+  };
+  const token = login.getSnapshot().value || (await login.api.renew(''));
+  const response = await send(token);
+  return response.status === 401 ? send(await login.api.renew(token)) : response;
+}

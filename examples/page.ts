@@ -1,0 +1,32 @@
+// DOM code that the examples' pages have in common.
+
+interface Status {
+  readonly status: string;
+  readonly isLeader: boolean;
+  readonly error: Error | undefined;
+}
+
+export function element<Type extends HTMLElement>(selector: string): Type {
+  const found = document.querySelector<Type>(selector);
+  if (!found) throw new Error(`The page has no ${selector}.`);
+  return found;
+}
+
+export function showStatus({ status, isLeader, error }: Status): void {
+  const role = isLeader ? 'This tab is the leader.' : 'Another tab is the leader.';
+  const line = element('#status');
+  line.textContent = error?.message ?? (status === 'ready' ? role : 'Connecting…');
+  Object.assign(line.dataset, { status, leader: isLeader });
+}
+
+export function listItem(textContent: string): HTMLLIElement {
+  return Object.assign(document.createElement('li'), { textContent });
+}
+
+/** Runs an action and shows its error, if any. */
+export function attempt(action: () => Promise<unknown>): void {
+  element('#error').textContent = '';
+  action().catch((error: Error) => {
+    element('#error').textContent = error.message;
+  });
+}

@@ -1,0 +1,4 @@
+import { importServer, serveForever } from '../serve.mjs';
+
+const { ChatServer } = await importServer('socket');
+await serveForever('socket', new ChatServer());

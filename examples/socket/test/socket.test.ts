@@ -1,0 +1,71 @@
+import type { Page } from 'playwright-core';
+import { afterAll, expect, it } from 'vitest';
+import { serve } from '../../serve.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
+import { ChatServer } from '../server.ts';
+
+const server = new ChatServer();
+const site = await serve('socket', { port: 0, attach: server.attach });
+const tabs = await Tabs.launch(String(site.local[0]));
+afterAll(async () => {
+  await tabs.close();
+  await site.close();
+});
+
+const posted: string[] = [];
+
+function post(): void {
+  const text = `message ${posted.length}`;
+  posted.push(text);
+  server.post(text, { topic: 'general', text });
+}
+
+const expectMessages = (page: Page, texts = posted) =>
+  expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual(texts);
+const expectOneSocket = (topics: string[]) =>
+  expect.poll(() => server.subscriptions, PATIENTLY).toEqual([topics]);
+
+it('each tab receives only its topic, and unsubscribes when it closes', async () => {
+  const [general] = (await tabs.open(1)) as [Page];
+  const [random] = (await tabs.open(1, '?topic=random')) as [Page];
+  await expectOneSocket(['general', 'random']);
+  post();
+  server.post('aside', { topic: 'random', text: 'aside' });
+  post();
+  await expectMessages(general);
+  await expectMessages(random, ['aside']);
+  await random.close();
+  await expectOneSocket(['general']);
+});
+
+it.each(FAULTS)('no message is lost or repeated when the leader %s', async (fault) => {
+  const [leader, sender, reader] = await tabs.trio();
+  await expectOneSocket(['general', 'general', 'general']);
+  // Store the next message without acknowledging it, so that the next leader must send it again.
+  for (const socket of server.io.sockets.sockets.values()) {
+    socket.removeAllListeners('send').on('send', (id, draft) => server.post(id, draft));
+  }
+  await sender.fill('input', fault);
+  await sender.press('input', 'Enter');
+  posted.push(fault);
+  await expectMessages(reader);
+
+  const traffic = setInterval(post, 20);
+  const recover = await tabs.inject(fault, leader);
+  await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
+  clearInterval(traffic);
+  await expectMessages(reader);
+  await recover();
+
+  post();
+  const survivors = [leader, sender, reader].filter((page) => !page.isClosed());
+  for (const page of survivors) await expectMessages(page);
+  await expectOneSocket(survivors.map(() => 'general'));
+});
+
+it('subscriptions catch up after the connection drops', async () => {
+  const pages = await tabs.trio();
+  for (const socket of server.io.sockets.sockets.values()) socket.conn.close();
+  post();
+  for (const page of pages) await expectMessages(page);
+});
