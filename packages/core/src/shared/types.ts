@@ -22,7 +22,10 @@ export interface Context<Value = undefined> {
 }
 
 /** Opens a resource in the leading tab, and optionally returns methods that every tab can call. */
-export type Factory<Api, Value = undefined> = (context: Context<Value>) => Api | Promise<Api>;
+export type Factory<Api, Value = undefined> = (
+  // The mapped type makes an annotated context decide `Value`, rather than an `initial` of `[]` or `null`.
+  context: Readonly<Context<Value>>,
+) => Api | Promise<Api>;
 
 // biome-ignore lint/suspicious/noExplicitAny: `unknown` would reject every annotated input.
 type Method = (input: any, call: CallContext) => unknown;

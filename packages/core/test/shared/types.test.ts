@@ -47,3 +47,10 @@ it('rejects common mistakes at compile time', () => {
   // @ts-expect-error A method takes one input.
   shared('two-inputs', () => ({ add: (a: number, b: number) => a + b }));
 });
+
+it('prefers an annotated context to a narrower initial value', () => {
+  const list = shared('list', ({ publish }: Context<string[]>) => publish(['a']), { initial: [] });
+  expectTypeOf(list.getSnapshot().value).toEqualTypeOf<string[]>();
+  const user = shared('user', (_: Context<string | null>) => undefined, { initial: null });
+  expectTypeOf(user.getSnapshot().value).toEqualTypeOf<string | null>();
+});
