@@ -21,7 +21,8 @@ export class Resource implements Route {
   /** Calls that were made before the node had joined. */
   readonly #early = new Set<Invocation>();
   #snapshot: Snapshot<unknown>;
-  #users = 0;
+  #tab: Pick<typeof environment, 'join'> = environment;
+  readonly #users = new Set<symbol>();
   /** Aborts when this tab stops taking part, or starts over. `null` while the resource is closed. */
   #lifetime: AbortController | null = null;
   #participant: Participant | null = null;
@@ -87,6 +88,21 @@ export class Resource implements Route {
     this.#snapshot = this.#initial;
   }
 
+  /** For `fakeTabs()`: the same name and key in another tab. */
+  copy(tab: Pick<typeof environment, 'join'>): Resource {
+    const copy = new Resource(this.#definition, this.#key, this.#initial.error);
+    copy.#tab = tab;
+    return copy;
+  }
+
+  /** For `fakeTabs()`: closes and forgets all users, as unloading the page would. */
+  reset(): void {
+    this.#listeners.clear();
+    this.#early.clear();
+    this.#users.clear();
+    this.close();
+  }
+
   #subscribe(listener: (snapshot: Snapshot<unknown>) => void): () => void {
     const notify = (): void => listener(this.#snapshot);
     notify();
@@ -100,13 +116,14 @@ export class Resource implements Route {
 
   #retain(): () => void {
     if (!environment.isBrowser() || this.#initial.error) return () => undefined;
-    this.#users += 1;
+    const user = Symbol();
+    this.#users.add(user);
     clearTimeout(this.#closeTimer);
     if (!this.#lifetime) void this.#join(this.#renewLifetime(), 0);
     return () => {
-      this.#users -= 1;
+      if (!this.#users.delete(user)) return;
       const { keepAliveMs } = this.#definition;
-      if (this.#users === 0 && keepAliveMs < 2 ** 31)
+      if (this.#users.size === 0 && keepAliveMs < 2 ** 31)
         this.#closeTimer = setTimeout(() => this.close(), keepAliveMs);
     };
   }
@@ -143,7 +160,7 @@ export class Resource implements Route {
     };
     try {
       const meta = { version: this.#definition.version };
-      const node = await environment.join({
+      const node = await this.#tab.join({
         cluster: clusterOf(this.name, this.#key),
         candidate: false,
         debug: this.#definition.debug,

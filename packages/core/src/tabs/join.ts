@@ -19,6 +19,9 @@ import { DEFAULT_HANG_TIMEOUT_MS, TabsEngine } from './engine.ts';
 import type { JoinTabsOptions } from './options.ts';
 import { systemBrowser } from './system-browser.ts';
 
+/** Set by `fakeTabs()`. */
+export const testDouble: { join: typeof join | null } = { join: null };
+
 /**
  * Joins the same-origin tabs, frames and workers of this browser. One of them is elected, and leads
  * for as long as it is open and responsive.
@@ -37,10 +40,11 @@ import { systemBrowser } from './system-browser.ts';
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkRequired(RULES, options, ['cluster'], 'join()');
   checkPreferVisible(options.preferVisible);
+  if (testDouble.join) return testDouble.join(options);
   if (!globalThis.indexedDB)
     throw new DoyenError(
       'unsupported',
-      'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering.',
+      'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering. In tests, use fakeTabs().',
     );
   const locks = globalThis.navigator?.locks;
   // In a document with an opaque origin, the API exists but rejects every call.

@@ -18,6 +18,8 @@ export {
   type TransportHarness,
   transportContract,
 } from './contracts/transport-contract.ts';
+export { fakeTabs } from './fake-tabs/fake-tabs.ts';
+export type { FakeTab, FakeTabs } from './fake-tabs/types.ts';
 export { type FaultyTransport, faults } from './faults.ts';
 export type { SimClockFault } from './simulator/sim-clock.ts';
 export type { FenceEntry, FenceVerdict, SimFence } from './simulator/sim-fence.ts';

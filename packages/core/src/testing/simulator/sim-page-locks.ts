@@ -4,7 +4,7 @@ import type { SimPipe } from './sim-pipe.ts';
 export interface PageLocksParts {
   readonly manager: SimLockManager;
   readonly clientId: string;
-  readonly toPage: SimPipe;
+  readonly toPage: Pick<SimPipe, 'send'>;
   /** Runs a task in the browser process, in order. Does nothing once the page has closed. */
   toBrowser(callback: () => void): void;
   /** Runs a task in the page, immediately or when the page resumes. */
