@@ -1,4 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
+import { checkValue, FUNCTION } from '@doyen/core/internal';
 import {
   type Methods,
   type Service,
@@ -6,17 +7,21 @@ import {
   type ServiceOptions,
   service,
 } from '@doyen/core/service';
+import { useEffect, useMemo, useRef } from 'react';
+import { provideService } from './provide-service.ts';
 
 /**
- * Defines a `service()` that runs on the leader and can be called from every page. It lives as long
- * as its node, and keeps the first component's `open` and `options`.
+ * Defines a `service()` that runs on the leader and can be called from every page.
+ *
+ * It closes when the last component that passes a factory unmounts. A leader then hands over to a
+ * member that still defines it, provided that the member also defines the leader's other services.
  *
  * @param node - The result of {@link useNode}.
  * @param name - The service name.
- * @param open - Creates the methods for each term, or `null` to only call the service. It must not
- * capture values that change between renders.
+ * @param factory - Creates the methods, or `null` to only call the service. Each time the service
+ * opens, it uses the latest render's factory. Rendering does not reopen a running service.
  * @param options - Passed to `service()`.
- * @returns The service, or `null` if `node` is `null`.
+ * @returns A stable proxy, or `null` if `node` is `null`.
  * @throws TypeError or RangeError if an argument is invalid.
  * @example
  * const clock = useService(node, 'clock', () => ({ now: () => Date.now() }));
@@ -24,19 +29,29 @@ import {
 export function useService<M extends Methods>(
   node: DoyenNode | null,
   name: string,
-  open: ServiceFactory<M> | null,
+  factory: ServiceFactory<M> | null,
   options?: ServiceOptions<NoInfer<M>>,
 ): Service<M> | null {
-  if (!node) return null;
-  const services = SERVICES.get(node) ?? new Map<string, unknown>();
-  SERVICES.set(node, services);
-  // A component that only calls must not keep another one from defining the service.
-  const key = `${open ? 'define' : 'call'}/${name}`;
-  const known = services.get(key) ?? service(node, name, open, options);
-  if (!services.has(key)) options?.signal?.addEventListener('abort', () => services.delete(key));
-  if (!options?.signal?.aborted) services.set(key, known);
-  return known as Service<M>;
-}
+  if (factory !== null) checkValue('factory', factory, FUNCTION, 'useService()');
+  const latest = useRef({ factory, options });
+  useEffect(() => {
+    latest.current = { factory, options };
+  });
 
-/** Caches each node's services, because `service()` rejects a duplicate name. */
-const SERVICES = new WeakMap<DoyenNode, Map<string, unknown>>();
+  const isProvider = factory !== null;
+  const signal = options?.signal;
+  useEffect(() => {
+    if (!node || !isProvider || signal?.aborted) return;
+    const open: ServiceFactory<Methods> = (term) => latest.current.factory?.(term) ?? {};
+    const withdraw = provideService(node, name, open, latest.current.options);
+    signal?.addEventListener('abort', withdraw);
+    return () => {
+      signal?.removeEventListener('abort', withdraw);
+      withdraw();
+    };
+  }, [node, name, isProvider, signal]);
+
+  const retry = JSON.stringify(options?.retry);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `options` is usually a new object on every render.
+  return useMemo(() => node && service<M>(node, name, null, options), [node, name, retry, signal]);
+}

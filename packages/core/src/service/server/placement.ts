@@ -34,6 +34,15 @@ export class Placement {
     }
   }
 
+  /** Hands over to a member that can run `name` in addition to every service here, if there is one. */
+  handOverMissing(name: string): void {
+    const names = [name, ...this.#services.keys()];
+    const target = this.#candidates.find((session) =>
+      names.every((each) => this.#failuresOf(session)?.get(each) === 0),
+    );
+    if (target) this.#context.transfer(target.member.id).catch(() => undefined);
+  }
+
   /** Whether a member has reported a failure of a service that works here. */
   wouldFailOn(session: Session): boolean {
     const theirs = this.#catalogs.get(session)?.failures;

@@ -78,6 +78,10 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.onCatalogChange();
   }
 
+  handOverMissing(name: string): void {
+    if (this.#isServing && !this.#services.has(name)) this.placement.handOverMissing(name);
+  }
+
   /** Interrupts a service and runs its factory again, without counting a failure. */
   restart(service: HostedService, reason: DoyenError): void {
     service.stop(reason);
