@@ -22,6 +22,12 @@ class SharedNode {
     void this.#join(join);
   }
 
+  /** The node has ended and its components have unmounted, so the next one needs a new node. */
+  get isSpent(): boolean {
+    const { outcome } = this;
+    return this.#users.size === 0 && (outcome instanceof Error || outcome?.state === 'left');
+  }
+
   use(changed: () => void): () => void {
     // Wrap the callback, because React may pass the same one twice.
     const user = () => changed();
@@ -58,18 +64,23 @@ class SharedNode {
 
   #leaveIfUnused(): void {
     if (this.#users.size > 0 || this.#end.signal.aborted) return;
-    nodes.delete(this.#cluster);
+    if (nodes.get(this.#cluster) === this) nodes.delete(this.#cluster);
     this.#end.abort();
   }
 }
 
 /** Only called in browsers. A server renders for many users and must not share nodes among them. */
 export function subscribe(cluster: string, join: Join, changed: () => void): () => void {
-  const shared = nodes.get(cluster) ?? new SharedNode(cluster, join);
+  const shared = find(cluster) ?? new SharedNode(cluster, join);
   nodes.set(cluster, shared);
   return shared.use(changed);
 }
 
 export function outcomeOf(cluster: string): DoyenNode | Error | null {
-  return nodes.get(cluster)?.outcome ?? null;
+  return find(cluster)?.outcome ?? null;
+}
+
+function find(cluster: string): SharedNode | undefined {
+  const shared = nodes.get(cluster);
+  return shared?.isSpent ? undefined : shared;
 }
