@@ -1,10 +1,13 @@
 /**
- * React hooks for a node, its leader, shared state and services.
+ * React hooks for shared resources, and for the nodes, services and state beneath them.
  *
  * @packageDocumentation
  */
 
 export { useLeader } from './use-leader.ts';
+export { useMembers } from './use-members.ts';
 export { type Join, useNode } from './use-node.ts';
+export { useNodeStatus } from './use-node-status.ts';
 export { useService } from './use-service.ts';
+export { useShared } from './use-shared.ts';
 export { useSharedState } from './use-shared-state.ts';

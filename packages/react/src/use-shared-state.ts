@@ -14,7 +14,7 @@ const NONE: unique symbol = Symbol('no value yet');
  * If `node` is `null`, returns `[initial, null]`.
  * @throws TypeError or RangeError if `name` is invalid.
  * @example
- * const [count, shared] = useSharedState(node, 'count', 0);
+ * const [isOnline, online] = useSharedState(node, 'online', false);
  */
 export function useSharedState<T>(
   node: DoyenNode | null,

@@ -1,0 +1,217 @@
+// @vitest-environment jsdom
+import type { DoyenNode, Term } from '@doyen/core';
+import { service, state } from '@doyen/core/service';
+import { shared } from '@doyen/core/shared';
+import { join } from '@doyen/core/tabs';
+import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
+import {
+  useLeader,
+  useMembers,
+  useNode,
+  useNodeStatus,
+  useService,
+  useShared,
+  useSharedState,
+} from '@doyen/react';
+import { act, cleanup, configure, render, renderHook, waitFor } from '@testing-library/react';
+import { createElement, useEffect } from 'react';
+import { renderToString } from 'react-dom/server';
+import { afterEach, beforeEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
+import type { TabsEngine } from '../../core/src/tabs/engine.ts';
+
+configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
+
+const opened = vi.fn();
+const inbox = shared(
+  'inbox',
+  ({ key, publish, signal }) => {
+    opened(signal);
+    publish(`mail for ${key}`);
+    return { owner: () => key };
+  },
+  { keyed: true, initial: '', keepAliveMs: 10 },
+);
+
+let tabs: FakeTabs;
+beforeEach(() => {
+  opened.mockClear();
+  tabs = fakeTabs();
+  return tabs.close;
+});
+afterEach(cleanup);
+
+const cluster = 'hooks';
+const fail = (node: DoyenNode | null) =>
+  act(() => (node?.engine as TabsEngine | undefined)?.onFailure('storage-cleared', 'Cleared.'));
+
+async function lead(): Promise<DoyenNode> {
+  const node = await join({ cluster });
+  await node.leadership.waitForLeader();
+  return node;
+}
+
+describe('useShared()', () => {
+  test('H1: can be called from the first render, opens once and closes after unmounting', async () => {
+    const { result, unmount } = renderHook(() => useShared(inbox('ann')));
+    const { api, status, value } = result.current;
+    expectTypeOf(value).toEqualTypeOf<string>();
+    expect(status).toBe('connecting');
+    expect(await act(async () => api.owner())).toBe('ann');
+    await waitFor(() => expect(result.current.status).toBe('ready'));
+    expect(result.current.api === api).toBe(true);
+    expect(opened).toHaveBeenCalledOnce();
+    unmount();
+    await waitFor(() => expect(opened.mock.lastCall?.[0].aborted).toBe(true));
+  });
+
+  test('H1: server rendering shows the initial snapshot', () => {
+    expect(renderToString(createElement(() => useShared(inbox('ann')).status))).toBe('connecting');
+  });
+
+  test("no render shows a new user the previous user's value", async () => {
+    await tabs.open().use(inbox('ann'));
+    const seen = new Set<string>();
+    const { rerender } = renderHook(
+      (user) => seen.add(`${user}: ${useShared(inbox(user)).value}`),
+      { initialProps: 'ann' },
+    );
+    await waitFor(() => expect(seen).toContain('ann: mail for ann'));
+    rerender('bob');
+    await waitFor(() => expect(seen).toContain('bob: mail for bob'));
+    expect([...seen]).toEqual(['ann: ', 'ann: mail for ann', 'bob: ', 'bob: mail for bob']);
+  });
+
+  test('H5: a failing factory reaches the component', async () => {
+    tabs.stub(inbox, () => Promise.reject(new Error('offline')));
+    const { result } = renderHook(() => useShared(inbox('ann')));
+    await waitFor(() => expect(result.current.error?.code).toBe('resource-failed'));
+  });
+});
+
+describe('useNode()', () => {
+  test.each([1, 2])('starts with a new node and survives a failover (run %i)', async () => {
+    const other = tabs.open();
+    const { id } = await other.join({ cluster });
+    const { result } = renderHook(() => useLeader(useNode(cluster)));
+    expect(result.current).toBeNull();
+    await waitFor(() => expect(result.current?.id).toBe(id));
+    other.close();
+    await waitFor(() => expect(result.current?.link).toBe('self'));
+  });
+
+  test("a cluster per user hides the previous user's state", async () => {
+    const other = await tabs.open().join({ cluster: 'ann' });
+    const mail = state(other, 'mail', '');
+    void other.leadership.lead((term) => mail.set(term, 'secret'));
+    const seen = new Set<string>();
+    const { rerender } = renderHook(
+      (user) => seen.add(`${user}: ${useSharedState(useNode(user), 'mail', '')[0]}`),
+      { initialProps: 'ann' },
+    );
+    await waitFor(() => expect(seen).toContain('ann: secret'));
+    await act(async () => rerender('bob'));
+    expect([...seen]).toEqual(['ann: ', 'ann: secret', 'bob: ']);
+  });
+
+  test('throws when the node fails, and joins again on the next mount', async () => {
+    const { result } = renderHook(() => useNode(cluster));
+    await waitFor(() => expect(result.current?.state).toBe('joined'));
+    expect(() => fail(result.current)).toThrow('Cleared.');
+    const next = renderHook(() => useNodeStatus(useNode(cluster)));
+    await waitFor(() => expect(next.result.current).toBe('joined'));
+  });
+});
+
+test('useNodeStatus() follows a node until it fails', async () => {
+  const node = await join({ cluster });
+  const { result } = renderHook(() => useNodeStatus(node));
+  expect(result.current).toBe('joining');
+  await waitFor(() => expect(result.current).toBe('joined'));
+  fail(node);
+  expect(result.current).toBe('failed');
+});
+
+test('useMembers() follows joins, updates and departures', async () => {
+  const node = await lead();
+  const { result } = renderHook(() => useMembers(node));
+  const tab = tabs.open();
+  const other = await act(() => tab.join({ cluster }));
+  await waitFor(() => expect(result.current).toHaveLength(2));
+  other.setMeta('theirs');
+  await waitFor(() => expect(result.current.map(({ meta }) => meta)).toContain('theirs'));
+  tab.crash();
+  await waitFor(() => expect(result.current).toHaveLength(1));
+  act(() => node.setMeta('mine'));
+  await waitFor(() => expect(result.current[0]?.meta).toBe('mine'));
+});
+
+const answer =
+  (user: string) =>
+  ({ signal }: Term) => {
+    opened(signal);
+    return { who: () => user };
+  };
+
+function Account({ node, user, calls }: { node: DoyenNode; user: string; calls: unknown[] }) {
+  const api = useService(node, 'account', answer(user));
+  useEffect(() => void calls.push(api?.who()), [api, calls]);
+  return null;
+}
+
+describe('useService()', () => {
+  test('a new React key gets a new instance, even for calls from its first effect', async () => {
+    const node = await lead();
+    const calls: unknown[] = [];
+    const { rerender } = render(null);
+    for (const user of ['ann', 'bob']) {
+      rerender(createElement(Account, { key: user, node, user, calls }));
+      expect(await Promise.all(calls.splice(0))).toEqual([user, user]);
+    }
+    expect(opened.mock.calls.map(([signal]) => signal.aborted)).toEqual([true, false]);
+  });
+
+  test("a failover opens the latest render's factory", async () => {
+    const other = tabs.open();
+    await other.join({ cluster });
+    const node = await join({ cluster });
+    const { result, rerender } = renderHook((user) => useService(node, 'account', answer(user)), {
+      initialProps: 'old',
+    });
+    rerender('new');
+    other.close();
+    expect(await result.current?.who()).toBe('new');
+  });
+
+  test('serves a component that only calls, and closes with its last provider', async () => {
+    const node = await lead();
+    const caller = renderHook(() => useService<{ who(): string }>(node, 'account', null));
+    const provide = () => renderHook(() => useService(node, 'account', answer('ann')));
+    for (const provider of [provide(), provide()]) {
+      expect(await caller.result.current?.who()).toBe('ann');
+      provider.unmount();
+    }
+    expect(opened.mock.calls.map(([signal]) => signal.aborted)).toEqual([true]);
+  });
+
+  test('closes when its signal aborts', async () => {
+    const node = await lead();
+    const controller = new AbortController();
+    const { result } = renderHook(() =>
+      useService(node, 'account', answer('ann'), { signal: controller.signal }),
+    );
+    await result.current?.who();
+    controller.abort();
+    expect(opened.mock.lastCall?.[0].aborted).toBe(true);
+    await expect(result.current?.who()).rejects.toMatchObject({ code: 'service-closed' });
+  });
+
+  test('a leader that unmounts it hands over to a tab that still defines it', async () => {
+    const node = await lead();
+    const { unmount } = renderHook(() => useService(node, 'account', answer('here')));
+    service(await tabs.open().join({ cluster }), 'account', null);
+    const remote = service(await tabs.open().join({ cluster }), 'account', answer('there'));
+    expect(await remote.who()).toBe('here');
+    unmount();
+    expect(await remote.who()).toBe('there');
+  });
+});
