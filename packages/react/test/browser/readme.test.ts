@@ -1,8 +1,11 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import type { Page } from 'playwright-core';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { WebSocketServer } from 'ws';
 import {
   EVENTUALLY,
   hang,
@@ -13,33 +16,70 @@ import type { App } from './app/blank.ts';
 
 declare const app: App;
 
-const MOUNT = `
-import { StrictMode } from 'react';
-import { createRoot } from 'react-dom/client';
-createRoot(document.body).render(<StrictMode><Orders /></StrictMode>);
-`;
+async function bundle(source: string, component: string): Promise<string> {
+  const contents = `${source}
+    import { StrictMode } from 'react';
+    import { createRoot } from 'react-dom/client';
+    createRoot(document.body).render(<StrictMode><${component} /></StrictMode>);`;
+  const { outputFiles } = await build({
+    stdin: { contents, loader: 'tsx', resolveDir: fileURLToPath(new URL('.', import.meta.url)) },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    jsx: 'automatic',
+    conditions: ['doyen-source'],
+  });
+  return outputFiles[0]?.text ?? '';
+}
 
-const { outputFiles } = await build({
-  stdin: {
-    contents: readSnippet('packages/react/README.md', 'function Orders') + MOUNT,
-    loader: 'tsx',
-    resolveDir: fileURLToPath(new URL('.', import.meta.url)),
-  },
-  bundle: true,
-  write: false,
-  format: 'esm',
-  jsx: 'automatic',
-  conditions: ['doyen-source'],
-});
+/** A counter reveals a new leader that starts from a stale value. */
+const ORDERS = `
+import { useLeader, useNode, useService, useSharedState } from '@doyen/react';
+
+function Orders() {
+  const node = useNode('orders');
+  const place = useLeader(node)?.link === 'self' ? 'here' : 'elsewhere';
+  const [count, shared] = useSharedState(node, 'count', 0);
+  const orders = useService(node, 'orders', (term) => ({
+    add: () => shared?.set(term, shared.value + 1),
+  }));
+  return <button onClick={() => orders?.add()}>{count} orders, kept {place}</button>;
+}`;
+const orders = await bundle(ORDERS, 'Orders');
 
 const openTab = setUpChromium(new URL('app/blank.ts', import.meta.url));
 
-const mount = (tab: Page) => tab.evaluate((code) => app.run(code), outputFiles[0]?.text ?? '');
+const mount = (tab: Page, script = orders) => tab.evaluate((code) => app.run(code), script);
 const click = (tab: Page) => tab.locator('button').dispatchEvent('click');
 const shows = (tab: Page, text: RegExp) =>
   expect.poll(() => tab.locator('button').textContent(), EVENTUALLY).toMatch(text);
 
-test('L9: the README component shares its count and keeps it when the leader closes', async () => {
+test('the README component shares one socket and reconnects when the leader closes', async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  await once(server, 'listening');
+  let latest = 10;
+  server.on('connection', (socket) => {
+    socket.send(latest);
+    socket.on('message', () => socket.send(++latest));
+  });
+  const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const snippet = readSnippet('packages/react/README.md', 'function Price');
+  const script = await bundle(snippet.replace('wss://example.com', url), 'Price');
+  const [first, second] = [await openTab(), await openTab()];
+  for (const tab of [first, second]) {
+    await mount(tab, script);
+    await shows(tab, /^Buy at 10$/);
+  }
+  await click(second);
+  for (const tab of [first, second]) await shows(tab, /^Buy at 11$/);
+  expect(server.clients.size).toBe(1);
+  latest = 20;
+  await first.close();
+  await shows(second, /^Buy at 20$/);
+});
+
+test('L9: a component shares its count and keeps it when the leader closes', async () => {
   const [first, second] = [await openTab(), await openTab()];
   await mount(first);
   await shows(first, /^0 orders, kept here/);
@@ -54,7 +94,7 @@ test('L9: the README component shares its count and keeps it when the leader clo
   await shows(second, /^3 orders/);
 });
 
-test('L9: the README component counts from 50 to 51 when a new tab replaces a busy one', async () => {
+test('L9: a component counts from 50 to 51 when a new tab replaces a busy one', async () => {
   const [first, second] = [await openTab(), await openTab()];
   await mount(first);
   await shows(first, /kept here/);

@@ -1,0 +1,25 @@
+import { shared } from '@doyen/core/shared';
+import { useShared } from '@doyen/react';
+
+export const price = shared(
+  'price',
+  async ({ publish, fail, signal }) => {
+    const socket = new WebSocket('wss://example.com/price'); // runs in one tab
+    socket.onmessage = (event) => publish(Number(event.data));
+    socket.onclose = () => fail(new Error('Disconnected')); // reopens with backoff
+    signal.onabort = () => socket.close();
+    await new Promise((resolve) => socket.addEventListener('open', resolve));
+    return { buy: (amount: number) => socket.send(`buy ${amount}`) };
+  },
+  { initial: 0 },
+);
+
+export function Price() {
+  const { api, value, error } = useShared(price); // runs in every tab
+  if (error) return <p role="alert">{error.message}</p>;
+  return (
+    <button type="button" onClick={() => api.buy(1).catch(alert)}>
+      Buy at {value}
+    </button>
+  );
+}

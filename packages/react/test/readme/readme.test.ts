@@ -1,0 +1,14 @@
+// @vitest-environment jsdom
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { configure } from '@testing-library/react';
+import { expect, test } from 'vitest';
+import './price-test.tsx';
+
+configure({ asyncUtilTimeout: 10_000 });
+
+const read = (path: string) => readFileSync(join(import.meta.dirname, path), 'utf8');
+
+test.each(['price.tsx', 'price-test.tsx'])('the README shows %s verbatim', (file) => {
+  expect(read('../../README.md')).toContain(read(file));
+});
