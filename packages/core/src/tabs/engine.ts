@@ -41,6 +41,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   #stealBackoffMs: number;
   readonly #ownHangTimeoutMs: number;
   readonly #heartbeatMs: number;
+  #lastPingAt = 0;
   /** Gives the previous steal time to produce a leader. */
   #nextStealAt = 0;
   /** Whether the leader is handing over to this tab. */
@@ -102,7 +103,6 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   keepAlive(): void {
     this.detectStall();
-    if (this.#lock.epoch) this.#presence.pushHeartbeats(1.5 * this.#heartbeatMs);
   }
 
   start(listener: EngineListener): void {
@@ -314,7 +314,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     const at = this.host.now();
     if (this.#lock.epoch) this.#markLeaderAlive();
     const leader = this.#leadingPeer;
-    if (leader?.post({ type: 'ping', at })) leader.pingedAt = Math.min(leader.pingedAt, at);
+    if (leader) this.#pingIfDue(leader, at);
     this.#presence.watch(this.#isSilent(QUIET_MS) ? undefined : this.#leadingPeer);
     const rank = this.#rank;
     const isDue =
@@ -326,8 +326,18 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#lock.steal(() => this.#isSilent(this.#hangTimeoutMs));
   }
 
+  /** A ping wakes a leader whose timers are throttled, and measures the round trip. */
+  #pingIfDue(leader: Peer, at: number): void {
+    const isRttDue = leader.rttMs === undefined || at >= this.#lastPingAt + RTT_INTERVAL_MS;
+    if (!isRttDue && !this.#isSilent(1.5 * this.#heartbeatMs)) return;
+    this.#lastPingAt = at;
+    if (leader.post({ type: 'ping', at })) leader.pingedAt = Math.min(leader.pingedAt, at);
+  }
+
   detectStall(): void {
     this.#lock.detectStall();
+    // Whenever the leader counts itself as running, its followers must have heard from it recently.
+    if (this.#lock.epoch) this.#presence.pushHeartbeats(0.9 * this.#heartbeatMs);
   }
 
   /** Silence during this tab's own stall says nothing about the leader, so restart the timeout. */
@@ -416,3 +426,4 @@ const CONTENDED_EPOCH_GAP = 16;
 const HANDOVER_MS = 5000;
 /** Tabs answer in milliseconds, busy ones a little later, frozen ones not at all. */
 const ANSWER_MS = 1500;
+const RTT_INTERVAL_MS = 30_000;

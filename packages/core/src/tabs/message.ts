@@ -35,7 +35,7 @@ export type Message =
   | { readonly type: 'ack'; readonly bytes: number }
   /** Answered with `pong` and the same `at`. */
   | { readonly type: 'ping' | 'pong'; readonly at: number }
-  /** A busy leader sends this unasked, because pings may be queued behind its work. */
+  /** The leader sends this to every tab twice a second, even between calls. */
   | { readonly type: 'heartbeat' }
   /**
    * `bye`: the sender is leaving. `take` starts a handover to the receiver, and `keep` cancels it.

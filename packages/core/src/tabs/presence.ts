@@ -178,7 +178,8 @@ export class Presence {
   pushHeartbeats(intervalMs: number): void {
     const threshold = this.#browser.now() - intervalMs;
     for (const peer of this.peers) {
-      if (peer.heartbeatAt <= threshold) this.#sendHeartbeat(peer, { type: 'heartbeat' });
+      if (peer.here && peer.heartbeatAt <= threshold)
+        this.#sendHeartbeat(peer, { type: 'heartbeat' });
     }
   }
 
