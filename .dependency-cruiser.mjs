@@ -64,7 +64,7 @@ const rules = [
     tabs: ['node/', 'platform/', 'mesh/', 'transport/'],
     mesh: ['node/', 'machine/', 'transport/', 'store/', 'platform/'],
     service: ['node/'],
-    shared: ['node/', 'tabs/', 'service/'],
+    shared: ['node/', 'platform/', 'tabs/', 'service/'],
     testing: ['.*'],
   }),
   {
