@@ -80,8 +80,11 @@ describe('a blank project', () => {
       writeFileSync(path.join(folder, `example${at}.ts`), example);
       return `example${at}.ts`;
     });
+    // The opening example leaves these two to the application.
+    const app = 'declare const url: string; declare function render(price: number): void;';
+    writeFileSync(path.join(folder, 'app.d.ts'), app);
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext'];
-    await succeed(run(tool('typescript', 'tsc'), [...options, ...files], folder));
+    await succeed(run(tool('typescript', 'tsc'), [...options, 'app.d.ts', ...files], folder));
     const forNode = examples.findIndex((example) => example.includes('memory()'));
     const printed = await succeed(run(`example${forNode}.js`, [], folder));
     const [, left, next] = /^(\w+) left, (\w+) took over$/m.exec(printed) ?? [];
