@@ -5,6 +5,6 @@ import { joinCurrentTabs } from './site-data.ts';
 /** How resources reach other tabs. Component tests replace it. */
 export const environment = {
   /** False during server rendering. */
-  isBrowser: (): boolean => 'indexedDB' in globalThis,
+  isBrowser: (): boolean => Boolean(globalThis.indexedDB),
   join: (options: JoinTabsOptions): Promise<DoyenNode> => joinCurrentTabs(options),
 };
