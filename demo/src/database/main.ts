@@ -26,4 +26,5 @@ try {
   showTable(table, () => controls.killLeader());
 } catch (error) {
   showFailure(error as Error);
+  byId('verdict').textContent = 'This tab could not join.';
 }
