@@ -3,10 +3,9 @@ import type { DoyenNode } from '../node/node.ts';
 import { createTabsNode, join } from '../tabs/join.ts';
 import type { JoinTabsOptions } from '../tabs/options.ts';
 import { systemBrowser } from '../tabs/system-browser.ts';
+import { forgetSentinel, watchStorage } from './sentinel.ts';
 
 const listeners = new Set<() => void>();
-/** An idle connection, which the browser closes when it clears the origin's storage. */
-let sentinel: IDBOpenDBRequest | undefined;
 let wasCleared = false;
 let frame: HTMLIFrameElement | undefined;
 
@@ -19,7 +18,7 @@ export function onSiteDataCleared(listener: () => void, signal: AbortSignal): vo
 /** Tells every resource in this page, because they all share the stale locks. */
 export function reportSiteDataCleared(): void {
   wasCleared = true;
-  sentinel = undefined;
+  forgetSentinel();
   for (const listener of [...listeners]) listener();
   frame?.remove();
 }
@@ -29,7 +28,7 @@ export function reportSiteDataCleared(): void {
  * lock manager that new ones cannot see (B8c), so this borrows the lock manager of a new, empty frame.
  */
 export async function joinCurrentTabs(options: JoinTabsOptions): Promise<DoyenNode> {
-  watchStorage();
+  watchStorage(reportSiteDataCleared);
   if (!wasCleared || !navigator.locks) return join(options);
   const view = openFrame();
   // Of two tabs that cannot see each other's locks, the one whose clock started first is the stale one.
@@ -51,25 +50,4 @@ function openFrame(): Window {
     'storage-cleared',
     'shared(): site data was cleared, so newer tabs cannot see this worker. Restart the worker.',
   );
-}
-
-function watchStorage(): void {
-  if (sentinel) return;
-  try {
-    const request = indexedDB.open('doyen-sentinel');
-    sentinel = request;
-    request.onsuccess = () => {
-      request.result.onclose = () => {
-        if (sentinel === request) reportSiteDataCleared();
-      };
-      // An open connection would block an application that deletes all of its databases.
-      request.result.onversionchange = () => {
-        request.result.close();
-        sentinel = undefined;
-      };
-    };
-  } catch (error) {
-    // Where storage is blocked, there is nothing to clear.
-    if (!(error instanceof DOMException)) throw error;
-  }
 }

@@ -86,9 +86,13 @@ class WorkerServer {
     const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
     this.#name = name;
     try {
-      await takeOver(cluster, epoch, () => {
-        post({ type: 'superseded' });
-        this.#lifetime.abort(new DoyenError('higher-epoch', 'A newer leader has taken over.'));
+      await takeOver(cluster, epoch, (reason) => {
+        post({ type: reason });
+        this.#lifetime.abort(
+          reason === 'cleared'
+            ? new DoyenError('storage-cleared', 'Site data was cleared.')
+            : new DoyenError('higher-epoch', 'A newer leader has taken over.'),
+        );
       });
       this.#methods = Object(await this.#factory({ key, epoch, previous, signal, publish, fail }));
       post({ type: 'opened' });

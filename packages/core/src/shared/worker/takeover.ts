@@ -1,38 +1,45 @@
 import { withResolvers } from '../../base/promise.ts';
+import { watchStorage } from '../sentinel.ts';
 
 /**
  * Resolves once the previous leader's worker has ended, or after `GRACE_MS`. From then on, only opening
  * an OPFS file waits for it.
  *
  * A hung page cannot terminate its worker. So workers announce their epochs to each other, and one that
- * hears a higher epoch calls `onSuperseded`, closes its files, releases a Web Lock and exits.
+ * hears a higher epoch calls `onExit`, closes its files, releases a Web Lock and exits. It also exits when
+ * site data is cleared: epochs then start over, so it would outrank all of its successors.
  */
 export async function takeOver(
   cluster: string,
   epoch: number,
-  onSuperseded: () => void,
+  onExit: (reason: 'superseded' | 'cleared') => void,
 ): Promise<void> {
   const name = `doyen-worker/${cluster}`;
-  const superseded = withResolvers<void>();
+  const exited = withResolvers<void>();
   const acquired = withResolvers<void>();
   const closeFiles = trackFiles(acquired.promise);
   let isHolding = false;
-  let isSuperseded = false;
+  let isExiting = false;
   const channel = new BroadcastChannel(name);
+  const exit: typeof onExit = (reason) => {
+    if (isExiting) return;
+    isExiting = true;
+    channel.close();
+    onExit(reason);
+    closeFiles();
+    exited.resolve();
+    if (!isHolding) close();
+  };
+  watchStorage(() => exit('cleared'));
   channel.onmessage = ({ data }) => {
     if (data < epoch) channel.postMessage(epoch);
-    if (!(data > epoch) || isSuperseded) return;
-    isSuperseded = true;
-    onSuperseded();
-    closeFiles();
-    superseded.resolve();
-    if (!isHolding) close();
+    if (data > epoch) exit('superseded');
   };
   channel.postMessage(epoch);
   const hold = (): Promise<void> => {
     isHolding = true;
-    if (!isSuperseded) acquired.resolve();
-    return superseded.promise;
+    if (!isExiting) acquired.resolve();
+    return exited.promise;
   };
   // Plain HTTP has no Web Locks, but no OPFS either.
   (navigator.locks?.request(name, hold) ?? hold()).then(() => close(), acquired.reject);

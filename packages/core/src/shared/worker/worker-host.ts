@@ -8,6 +8,7 @@ import { unpackError } from '../../service/protocol/remote-error.ts';
 import { Delegate, type Method } from '../../service/server/activation.ts';
 import type { CallContext, CallScope } from '../../service/types.ts';
 import type { HostContext } from '../definition.ts';
+import { reportSiteDataCleared } from '../site-data.ts';
 import type { Envelope, PageMessage, ReplyMessage, WorkerMessage } from './messages.ts';
 
 /** A message that the worker's event loop has yet to get past. */
@@ -149,6 +150,8 @@ export class WorkerHost extends Delegate {
         return fail(unpackError(this.#payloads, message.error, name));
       case 'superseded':
         return this.#onSuperseded();
+      case 'cleared':
+        return reportSiteDataCleared();
       case 'pong':
         return this.#endTurn(message.id);
       default:
