@@ -71,17 +71,14 @@ it.each(FAULTS)('a transaction rolls back when the leader %s midway', async (fau
   await recover();
 });
 
-it.each(['closes', 'crashes'] as const)(
-  'only its own writes roll back when a caller %s',
-  async (fault) => {
-    await beginTransfer(caller);
-    const waiting = other.evaluate(() => credit(db, 'Bob', 1));
-    const recover = await tabs.inject(fault, caller);
-    await waiting;
-    await expectBalances(leader, 50, 51);
-    await recover();
-  },
-);
+it.each(FAULTS)('only its own writes roll back when a caller %s', async (fault) => {
+  await beginTransfer(caller);
+  const waiting = other.evaluate(() => credit(db, 'Bob', 1));
+  const recover = await tabs.inject(fault, caller);
+  await waiting;
+  await expectBalances(leader, 50, 51);
+  await recover();
+});
 
 it('each transfer applies exactly once when the leader closes during a burst', async () => {
   const burst = await caller.evaluateHandle(async () => {

@@ -112,7 +112,6 @@ export class Endpoint implements Extension {
       default:
         if (!('member' in event)) return;
         sessions.onMemberChange(event.member);
-        if (event.member.status === 'suspect') this.#expireScopes(event.member);
         this.#review();
     }
   }
@@ -176,18 +175,6 @@ export class Endpoint implements Extension {
     this.#context.sessions.flush();
   }
 
-  /** A frozen tab is never evicted, so it could hold a transaction open for hours. */
-  #expireScopes(member: Member): void {
-    const { engine, sessions } = this.#context;
-    const session = sessions.with(member);
-    if (!this.server.hasOpenScopes(session)) return;
-    engine.host.timer(() => {
-      if (session.member !== member || !this.server.hasOpenScopes(session)) return;
-      sessions.disconnect(member);
-      this.#review();
-    }, MAX_SUSPECT_SCOPE_MS);
-  }
-
   /** Reconciles every part with the current leader, members and sessions. */
   #review(): void {
     this.replication.review();
@@ -233,5 +220,4 @@ export class Endpoint implements Extension {
   }
 }
 
-const MAX_SUSPECT_SCOPE_MS = 20_000;
 const MAX_FLUSH_MS = 2000;

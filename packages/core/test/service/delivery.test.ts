@@ -59,20 +59,50 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     expect(await settle(sim, calls)).toBe('n1');
   });
 
-  it('L13: a frozen caller loses its scope, and cannot continue in it', async () => {
-    const { sim, db, log, scopes } = await start();
-    const transaction = withLeader(db('n3'), async (pinned) => {
+  async function beginTransaction(durationMs: number) {
+    const cluster = await start();
+    const transaction = withLeader(cluster.db('n3'), async (pinned) => {
       await pinned.put('begin');
-      await sim.sleep(2000, { node: 'n3' });
-      await pinned.put('commit');
+      await cluster.sim.sleep(durationMs, { node: 'n3' });
+      return pinned.put('commit');
     });
-    await sim.run(1000);
-    sim.freeze('n3');
+    await cluster.sim.run(1000);
+    return { ...cluster, transaction };
+  }
+
+  it.each([
+    ['frozen', 'freeze', 'thaw'],
+    ['blocked', 'pause', 'resume'],
+  ] as const)(
+    'L13: a %s caller loses its scope, and cannot continue in it',
+    async (_, stop, wake) => {
+      const { sim, db, log, scopes, transaction } = await beginTransaction(2000);
+      sim[stop]('n3');
+      await sim.run(10_000);
+      expect(scopes[0]?.signal.aborted).toBe(false);
+      await sim.run(12_000);
+      expect(scopes[0]?.signal.aborted).toBe(true);
+      sim[wake]('n3');
+      expect(await settle(sim, transaction)).toMatchObject({ code: 'leader-lost' });
+      expect(log).toEqual(['begin']);
+      expect(await settle(sim, db('n3').put('again'))).toBe('n1');
+    },
+  );
+
+  it('L13: a slow caller keeps its scope across short pauses, and probes end with it', async () => {
+    const { sim, transaction } = await beginTransaction(90_000);
+    for (let count = 0; count < 5; count++) {
+      sim.pause('n3');
+      await sim.run(8000);
+      sim.resume('n3');
+      await sim.run(3000);
+    }
     await sim.run(30_000);
-    expect(scopes[0]?.signal.aborted).toBe(true);
-    sim.thaw('n3');
-    expect(await settle(sim, transaction)).toMatchObject({ code: 'leader-lost' });
-    expect(log).toEqual(['begin']);
+    expect(await settle(sim, transaction)).toBe('n1');
+    await sim.run(2000);
+    const packets = intercept(sim, 'n1');
+    await sim.run(30_000);
+    expect(packets).toEqual([]);
   });
 
   it('L10: a reply from a replaced leader is rejected', async () => {

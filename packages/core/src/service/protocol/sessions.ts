@@ -86,6 +86,12 @@ export class Sessions {
     if (session) this.#close(session);
   }
 
+  /** Replaces the session with a member that stays in the roster. */
+  reset(member: Member): void {
+    const session = this.#remote.get(member.instance);
+    if (session) this.#restart(session, session.generation + 1).probe();
+  }
+
   /** Absent members may have started using services since, and would have told only their leader. */
   forgetAbsent(): void {
     for (const session of [...this.#remote.values()]) if (session.isAbsent) this.#close(session);

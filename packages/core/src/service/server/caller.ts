@@ -29,6 +29,7 @@ export class Caller implements ExecutionOwner {
   /** The executions that have not started, in order of arrival. */
   readonly #queue = new Set<Execution>();
   readonly #scopes = new Map<number, OpenScope>();
+  #cancelProbe: (() => void) | undefined;
 
   constructor(
     context: Context,
@@ -152,15 +153,34 @@ export class Caller implements ExecutionOwner {
         controller,
         handle: { id, signal: controller.signal },
       });
+      if (this.#scopes.size === 1 && this.session.member.link !== 'self') this.#watch(0);
     }
     return this.#scopes.get(scopeId)?.handle;
+  }
+
+  /**
+   * A blocked or frozen tab stays in the roster, so it could hold a transaction open for hours (L13).
+   * Silence is counted in probe intervals, so that a pause of the leader is not blamed on the caller.
+   */
+  #watch(silenceMs: number): void {
+    const { engine, sessions } = this.#context;
+    const { heardAt, member } = this.session;
+    if (silenceMs >= MAX_SCOPE_SILENCE_MS) return sessions.reset(member);
+    this.#cancelProbe = engine.host.timer(() => {
+      this.session.probe();
+      this.#watch(this.session.heardAt === heardAt ? silenceMs + SCOPE_PROBE_MS : 0);
+    }, SCOPE_PROBE_MS);
   }
 
   #closeScope(scopeId: number, reason: DoyenError): void {
     const scope = this.#scopes.get(scopeId);
     if (!scope) return;
     this.#scopes.delete(scopeId);
+    if (this.#scopes.size === 0) this.#cancelProbe?.();
     scope.controller.abort(reason);
     this.#onWorkDone(scope);
   }
 }
+
+const SCOPE_PROBE_MS = 1000;
+const MAX_SCOPE_SILENCE_MS = 20_000;

@@ -146,10 +146,6 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.#dispatcher.schedule(caller);
   }
 
-  hasOpenScopes(session: Session): boolean {
-    return Boolean(this.#callers.get(session)?.scopes.length);
-  }
-
   onClose(session: Session): void {
     this.#callers
       .get(session)
