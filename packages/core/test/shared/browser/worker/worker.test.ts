@@ -75,18 +75,21 @@ describe.runIf(process.platform === 'linux').each([
     site = await serve((event) => events.push(event));
   });
 
-  it('H7, H8: an 8 s migration and a 6 s query each run once with default options', async () => {
-    const url = `${site.origin}/?key=migration`;
-    await browser.open(url);
-    await browser.open(url);
-    const caller = await browser.open(url);
-    const answer = await caller.evaluate(async () => {
-      const [, behind] = await Promise.all([page.db.api.query(6000), page.db.api.echo('behind')]);
-      return behind;
+  // In Chromium, examples/database runs this with real SQLite.
+  if (name !== 'Chromium') {
+    it('H7, H8: an 8 s migration and a 6 s query each run once with default options', async () => {
+      const url = `${site.origin}/?key=migration`;
+      await browser.open(url);
+      await browser.open(url);
+      const caller = await browser.open(url);
+      const answer = await caller.evaluate(async () => {
+        const [, behind] = await Promise.all([page.db.api.query(6000), page.db.api.echo('behind')]);
+        return behind;
+      });
+      expect(answer).toBe('behind');
+      expect(events).toEqual(['open', 'query']);
     });
-    expect(answer).toBe('behind');
-    expect(events).toEqual(['open', 'query']);
-  });
+  }
 
   it('forwards errors, streams, cancellation, scopes, publish() and fail()', async () => {
     await open('calls');
