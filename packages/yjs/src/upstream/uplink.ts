@@ -7,7 +7,7 @@ import type * as Y from 'yjs';
 import { CLOSE } from '../common/gate-protocol.ts';
 import type { WebSocketConstructor } from '../common/options.ts';
 import type { ServerState } from '../common/status.ts';
-import { AckTracker } from './ack-tracker.ts';
+import { ConfirmationTracker } from './confirmation-tracker.ts';
 import type { Stage } from './retries.ts';
 
 export interface UplinkOptions {
@@ -46,7 +46,7 @@ export class Uplink<ChangeCounts> {
   readonly #awareness: Awareness;
   readonly #doc: Y.Doc;
   readonly #listener: UplinkListener<ChangeCounts>;
-  #acks: AckTracker<ChangeCounts> | null = null;
+  #confirmations: ConfirmationTracker<ChangeCounts> | null = null;
   /** Only a sync message shows that the server accepts the connection: a gate refuses a socket after it opens. */
   #stage: Stage = 'handshake';
   /** y-websocket closed a silent socket, for which it emits no `closed` event. */
@@ -104,8 +104,8 @@ export class Uplink<ChangeCounts> {
 
   /** Notes that the document, or only its change counts, may need the server's confirmation. */
   unconfirmed({ isInDocument }: { readonly isInDocument: boolean }): void {
-    if (isInDocument) this.#acks?.changed();
-    else this.#acks?.recount();
+    if (isInDocument) this.#confirmations?.changed();
+    else this.#confirmations?.recount();
   }
 
   /** Tells the server that these clients are gone. */
@@ -126,7 +126,7 @@ export class Uplink<ChangeCounts> {
     // On close, the server only removes clients that it first saw on this connection.
     if (isLeaving) this.forget([this.#awareness.clientID]);
     this.#isClosed = true;
-    this.#acks?.close();
+    this.#confirmations?.close();
     const { ws } = this.#provider;
     // Avoid `disconnect()`, which starts a reconnect timer and removes awareness states.
     this.#provider.ws = null;
@@ -165,8 +165,8 @@ export class Uplink<ChangeCounts> {
   #statusChanged(status: ServerState['status']): void {
     const provider = this.#provider;
     provider.awareness = this.#awareness;
-    this.#acks?.close();
-    this.#acks = null;
+    this.#confirmations?.close();
+    this.#confirmations = null;
     if (this.#isClosed) return;
     if (this.#isTimedOut) return this.#listener.closed({ code: ABNORMAL_CLOSURE, reason: '' });
     if (status === 'connecting') this.#guard();
@@ -174,7 +174,12 @@ export class Uplink<ChangeCounts> {
       this.#stage = 'open';
       const { changeCounts, confirmed } = this.#listener;
       const ask = (stateVector: Uint8Array): void => this.#ask(stateVector);
-      this.#acks = new AckTracker({ doc: this.#doc, ask, changeCounts, confirmed });
+      this.#confirmations = new ConfirmationTracker({
+        doc: this.#doc,
+        ask,
+        changeCounts,
+        confirmed,
+      });
     }
     this.#changed();
   }
@@ -206,8 +211,8 @@ export class Uplink<ChangeCounts> {
     const type = decoding.readVarUint(decoder);
     const payload = decoding.readVarUint8Array(decoder);
     this.#stage = 'syncing';
-    if (type === messageYjsSyncStep1) this.#acks?.onSyncStep1(payload);
-    if (type === messageYjsSyncStep2) this.#acks?.onSyncStep2(payload);
+    if (type === messageYjsSyncStep1) this.#confirmations?.onSyncStep1(payload);
+    if (type === messageYjsSyncStep2) this.#confirmations?.onSyncStep2(payload);
   }
 
   #ask(stateVector: Uint8Array): void {

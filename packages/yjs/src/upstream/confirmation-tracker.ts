@@ -1,7 +1,7 @@
 import * as Y from 'yjs';
 import { includes, type Ranges, readUpdate } from '../common/update.ts';
 
-export interface AckTrackerContext<ChangeCounts> {
+export interface ConfirmationTrackerContext<ChangeCounts> {
   readonly doc: Y.Doc;
   /** Asks the server for everything that it holds beyond this state vector. */
   ask(stateVector: Uint8Array): void;
@@ -17,8 +17,8 @@ export interface AckTrackerContext<ChangeCounts> {
  * state vector that the server is known to have, and the reply shows what has arrived since. A
  * server that drops updates therefore never confirms them.
  */
-export class AckTracker<ChangeCounts> {
-  readonly #context: AckTrackerContext<ChangeCounts>;
+export class ConfirmationTracker<ChangeCounts> {
+  readonly #context: ConfirmationTrackerContext<ChangeCounts>;
   /** The state vector that the server is known to have reached. */
   readonly #held = new Map<number, number>();
   #asked: { readonly content: Y.Snapshot; readonly changeCounts: ChangeCounts } | null = null;
@@ -30,7 +30,7 @@ export class AckTracker<ChangeCounts> {
   #answeredAt = 0;
   #pauseMs = 0;
 
-  constructor(context: AckTrackerContext<ChangeCounts>) {
+  constructor(context: ConfirmationTrackerContext<ChangeCounts>) {
     this.#context = context;
     this.#schedule(IDLE_MS);
   }
