@@ -33,8 +33,8 @@ export function showTable({ api, subscribe, getSnapshot }: Table, killLeader: ()
   for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
 }
 
-export function showFailure({ message }: Error): void {
-  setText(byId('verdict'), 'The database is unavailable.');
+export function showFailure(headline: string, { message }: Error): void {
+  setText(byId('verdict'), headline);
   setText(byId('hint'), message);
 }
 
@@ -48,7 +48,7 @@ function drawState({ status, error, isLeader }: Snapshot<unknown>): void {
   document.body.classList.toggle('leads', isLeader);
   document.title = `${isLeader ? '♛ ' : ''}Doyen database`;
   setAttributes(byId('icon'), { href: tabIcon('database', isLeader) });
-  if (error) return showFailure(error);
+  if (error) return showFailure('The database is unavailable.', error);
   const role = isLeader
     ? 'This tab leads and holds the database.'
     : 'Another tab leads. This tab calls it.';

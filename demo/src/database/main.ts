@@ -25,6 +25,5 @@ try {
   globalThis.doyenTable = controls;
   showTable(table, () => controls.killLeader());
 } catch (error) {
-  showFailure(error as Error);
-  byId('verdict').textContent = 'This tab could not join.';
+  showFailure('This tab could not join.', error as Error);
 }
