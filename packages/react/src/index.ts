@@ -9,5 +9,5 @@ export { useMembers } from './use-members.ts';
 export { type Join, useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';
 export { useService } from './use-service.ts';
-export { useShared } from './use-shared.ts';
+export { type IdleSnapshot, useShared } from './use-shared.ts';
 export { useSharedState } from './use-shared-state.ts';

@@ -1,6 +1,16 @@
 import type { Shared, Snapshot } from '@doyen/core/shared';
 import { useMemo, useSyncExternalStore } from 'react';
 
+/** What `useShared()` returns without a resource. */
+export interface IdleSnapshot {
+  readonly status: 'idle';
+  readonly api: null;
+  readonly value: undefined;
+  readonly error: undefined;
+  readonly isLeader: false;
+  readonly isOutdated: false;
+}
+
 /**
  * Subscribes to a `shared()` resource, and keeps it open while the component is mounted.
  *
@@ -15,8 +25,37 @@ import { useMemo, useSyncExternalStore } from 'react';
  */
 export function useShared<Api, Value>(
   resource: Shared<Api, Value>,
-): Snapshot<Value> & Pick<Shared<Api, Value>, 'api'> {
-  const { api, subscribe, getSnapshot, getServerSnapshot } = resource;
-  const snapshot = useSyncExternalStore(subscribe, getSnapshot, getServerSnapshot);
+): Snapshot<Value> & Pick<Shared<Api, Value>, 'api'>;
+/**
+ * Subscribes to a resource that may be absent, for example while the user is logged out.
+ *
+ * @param resource - A handle, or `null` or `undefined` to use none.
+ * @returns Without a resource, `status` is `idle`, `value` is `undefined` and `api` is `null`.
+ * @example
+ * const { api, value, status } = useShared(user ? notes(user.id) : null);
+ * if (status === 'idle') return <Login />;
+ */
+export function useShared<Api, Value>(
+  resource: Shared<Api, Value> | null | undefined,
+): (Snapshot<Value> & Pick<Shared<Api, Value>, 'api'>) | IdleSnapshot;
+export function useShared(resource: Shared<unknown, unknown> | null | undefined): object {
+  const { api, subscribe, getSnapshot, getServerSnapshot } = resource ?? NO_RESOURCE;
+  const snapshot = useSyncExternalStore<object>(subscribe, getSnapshot, getServerSnapshot);
   return useMemo(() => ({ ...snapshot, api }), [snapshot, api]);
 }
+
+const IDLE: IdleSnapshot = {
+  status: 'idle',
+  api: null,
+  value: undefined,
+  error: undefined,
+  isLeader: false,
+  isOutdated: false,
+};
+
+const NO_RESOURCE = {
+  api: null,
+  subscribe: () => () => undefined,
+  getSnapshot: () => IDLE,
+  getServerSnapshot: () => IDLE,
+};

@@ -81,6 +81,22 @@ describe('useShared()', () => {
     expect([...seen]).toEqual(['ann: ', 'ann: mail for ann', 'bob: ', 'bob: mail for bob']);
   });
 
+  test('is idle without a resource, and closes the resource at logout', async () => {
+    const { result, rerender } = renderHook((user) => useShared(user ? inbox(user) : null), {
+      initialProps: '',
+    });
+    const idle = { status: 'idle', api: null, value: undefined };
+    expect(result.current).toMatchObject(idle);
+    rerender('ann');
+    await waitFor(() => expect(result.current.value).toBe('mail for ann'));
+    const { status, api } = result.current;
+    expectTypeOf<null>().toExtend<typeof api>();
+    if (status !== 'idle') expectTypeOf(api.owner).returns.toEqualTypeOf<Promise<string>>();
+    rerender('');
+    expect(result.current).toMatchObject(idle);
+    await waitFor(() => expect(opened.mock.lastCall?.[0].aborted).toBe(true));
+  });
+
   test('H5: a failing factory reaches the component', async () => {
     tabs.stub(inbox, () => Promise.reject(new Error('offline')));
     const { result } = renderHook(() => useShared(inbox('ann')));
