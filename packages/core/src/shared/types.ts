@@ -17,7 +17,12 @@ export interface Context<Value = undefined> {
    * @throws TypeError if the value is not structured-cloneable.
    */
   readonly publish: (value: Value) => void;
-  /** Reports that the resource has broken. It closes, and reopens in another tab or after a backoff. */
+  /**
+   * Reports that the resource has broken. It closes, and reopens in this tab after 1 s.
+   *
+   * Counts as a factory failure if the factory has not resolved yet, and from the third time in a
+   * row. Staying open for 30 s resets that count. Ignored once `signal` has aborted.
+   */
   readonly fail: (error: unknown) => void;
 }
 

@@ -49,6 +49,8 @@ export class HostedService {
   /** What the factory threw, until the next attempt. */
   #error: Payload = null;
   #lastOpened = { at: 0, failures: 0 };
+  /** How often the open service has broken since it last stayed open for `STABLE_MS`. */
+  #breaks = 0;
   #cancelRetry: (() => void) | undefined;
 
   constructor(context: Context, owner: ServiceOwner, definition: ServiceDefinition) {
@@ -79,17 +81,22 @@ export class HostedService {
     term.end(reason);
   }
 
-  /** Closes a service whose resource has broken, and proceeds as if its factory had thrown. */
+  /**
+   * Closes a service whose resource has broken, and reopens it on this node (H6). If it was still
+   * opening or keeps breaking, proceeds as if its factory had thrown.
+   */
   fail(error: DoyenError): void {
     const term = this.#term;
     if (!term || term.signal.aborted) return;
     const wasOpen = this.activation !== null;
     this.#deactivate(term, error);
     this.#setStatus({ type: 'opening', service: this.name, epoch: term.epoch });
-    // A resource that breaks right after opening keeps backing off.
-    const { at, failures } = this.#lastOpened;
-    if (wasOpen && this.#context.engine.host.now() - at < MAX_RETRY_MS) this.failures = failures;
-    this.#onFailed(term, error);
+    if (!wasOpen) return this.#onFailed(term, error);
+    this.#breaks += 1;
+    if (this.#breaks <= MAX_BREAKS) return this.#retry(term, error, 'stopped', RETRY_MS);
+    // Opening reset the count, but the backoff has to keep growing.
+    this.failures = this.#lastOpened.failures;
+    this.#onFailed(term, error, 'keeps stopping');
   }
 
   /** No other member can help, so callers get the factory's error instead of waiting. */
@@ -101,6 +108,8 @@ export class HostedService {
   #deactivate({ epoch }: LeadTerm, reason: DoyenError): void {
     const { activation, name: service } = this;
     this.activation = null;
+    const openMs = this.#context.engine.host.now() - this.#lastOpened.at;
+    if (activation && openMs >= STABLE_MS) this.#breaks = 0;
     if (activation) this.#owner.interrupt(activation, reason);
     this.#owner.broadcast({
       type: 'closed',
@@ -173,8 +182,8 @@ export class HostedService {
     this.#owner.onCatalogChange();
   }
 
-  #onFailed(term: LeadTerm, error: unknown): void {
-    const { engine, payloads, fault } = this.#context;
+  #onFailed(term: LeadTerm, error: unknown, summary = 'failed to open'): void {
+    const { engine, payloads } = this.#context;
     const backoffMs = Math.min(RETRY_MS * 2 ** this.failures, MAX_RETRY_MS);
     this.hasTimedOut = term.signal.aborted;
     // After a timeout, calls keep waiting for the next attempt. They have timeouts of their own.
@@ -182,15 +191,20 @@ export class HostedService {
       this.#error = packError(payloads, error, `the factory of ${formatValue(this.name)}`);
     this.failures += 1;
     this.failingSince ??= engine.host.now();
-    this.#cancelRetry = engine.host.timer(() => void this.#open(), backoffMs);
+    this.#retry(term, error, summary, backoffMs);
+    this.#owner.onCatalogChange();
+  }
+
+  #retry(term: LeadTerm, error: unknown, summary: string, delayMs: number): void {
+    const { engine, fault } = this.#context;
+    this.#cancelRetry = engine.host.timer(() => void this.#open(), delayMs);
     term.end(error);
     const detail = error instanceof Error ? error.message : formatValue(error);
     fault(
       'service-failed',
-      `Service ${formatValue(this.name)} failed to open and will be retried: ${detail}`,
+      `Service ${formatValue(this.name)} ${summary} and will be retried: ${detail}`,
       error,
     );
-    this.#owner.onCatalogChange();
   }
 
   #setStatus(status: StatusMessage): void {
@@ -200,5 +214,7 @@ export class HostedService {
 }
 
 const SLOW_MS = 10_000;
+const STABLE_MS = 30_000;
+const MAX_BREAKS = 2;
 const RETRY_MS = 1000;
 const MAX_RETRY_MS = 30_000;

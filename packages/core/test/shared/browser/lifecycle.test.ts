@@ -174,18 +174,26 @@ describe('failures', () => {
     expect(await who(await open('b'))).toBe('b');
   });
 
-  it('H5: fail() moves the resource, and reopens it after a backoff if no tab is left', async () => {
+  it('H6: fail() reopens in place twice, then moves the resource or reports an error', async () => {
     const [a, b] = [await subscribe('a'), await subscribe('b')];
     const errors = () => counter.snapshots.flatMap(({ error }) => error?.message ?? []);
+    const drop = () => counter.faults.fail(new Error('socket closed'));
     await add(b, 4);
-    await a.evaluate(() => counter.faults.fail(new Error('socket closed')));
-    await shows(b, { status: 'ready', isLeader: true, value: 4 });
-    expect(await b.evaluate(errors)).toEqual([]);
+    for (const [leader, next] of [
+      [a, 'a'],
+      [a, 'a'],
+      [a, 'b'],
+      [b, 'b'],
+      [b, 'b'],
+    ] as const) {
+      await leader.evaluate(drop);
+      expect(await who(leader)).toBe(next);
+    }
+    for (const tab of [a, b]) expect(await tab.evaluate(errors)).toEqual([]);
     await a.close();
-    await b.evaluate(() => counter.faults.fail(new Error('socket closed')));
-    await poll(b, () => counter.log).toEqual(['open ann', 'close ann', 'open ann']);
+    await b.evaluate(drop);
+    await poll(b, errors).toEqual([expect.stringContaining('socket closed')]);
     await shows(b, { status: 'ready', value: 4 });
-    expect(await b.evaluate(errors)).toEqual([expect.stringContaining('socket closed')]);
   });
 
   it('H8: a factory that misses its deadline gets twice as long, also in the next tab', async () => {
