@@ -32,14 +32,15 @@ export class FaultWarnings {
 
   /** Call after dispatching `fault`. */
   warnIfUnhandled(fault: FaultEvent, cluster: string, now: number): void {
-    if (this.#handled.has(fault) || !this.#admit(fault, now)) return;
+    if (this.#handled.has(fault) || !this.admit(fault, now)) return;
     const { code, message, cause } = fault;
     const text = `[doyen] ${code} in cluster "${cluster}": ${message}\nListen for the node's "fault" event to handle this.`;
     // The text may come from another member, so it must not act as a format string.
     console.warn('%s', text, ...(cause === undefined ? [] : [cause]));
   }
 
-  #admit({ code, message }: FaultEvent, now: number): boolean {
+  /** Applies the rate limit, and returns whether `fault` may be logged. */
+  admit({ code, message }: FaultEvent, now: number): boolean {
     let window = this.#windows.get(code);
     if (!window || now >= window.endsAt) {
       window = { endsAt: now + WINDOW_MS, messages: new Set() };

@@ -1,6 +1,8 @@
 import { DoyenError } from '../base/error.ts';
 import type { Member } from '../base/member.ts';
 import { formatValue } from '../base/validation.ts';
+import type { FaultEvent } from '../node/event.ts';
+import { FaultWarnings } from '../node/fault-warnings.ts';
 import type { DoyenNode } from '../node/node.ts';
 import type { Term } from '../node/term.ts';
 import type { Scope } from '../service/client/call.ts';
@@ -30,6 +32,7 @@ export class Participant {
   readonly #endpoint: Endpoint;
   readonly #service: HostedService;
   readonly #state: SharedState<unknown>;
+  readonly #warnings = new FaultWarnings();
   #hasValue = false;
   #isCandidate = false;
   #highestVersionSeen = 0;
@@ -57,6 +60,7 @@ export class Participant {
     this.#endpoint.client.onStatusChange = review;
     this.#state.subscribe(() => this.#notify());
     for (const type of NODE_EVENTS) node.addEventListener(type, review);
+    node.addEventListener('fault', (fault) => this.#warn(fault));
     node.leadership.addEventListener('change', review);
     this.#state.ready().then(() => {
       this.#hasValue = true;
@@ -154,6 +158,19 @@ export class Participant {
     );
   }
 
+  /** The default warning refers to a cluster and a node, which users of `shared()` never see. */
+  #warn(fault: FaultEvent): void {
+    if (!this.#warnings.admit(fault, this.node.engine.host.now())) return;
+    const { code, message, cause } = fault;
+    const key = this.#key && ` for key ${formatValue(this.#key)}`;
+    const detail =
+      code === 'service-failed' ? 'will reopen after:' : `reported ${code}: ${message}`;
+    const text = `[doyen] shared(${formatValue(this.#definition.name)})${key} ${detail}`;
+    const isWrapped = cause instanceof DoyenError && cause.code === 'resource-failed';
+    const original = isWrapped ? cause.cause : cause;
+    console.warn('%s', text, ...(original === undefined ? [] : [original]));
+  }
+
   #setCandidacy(isCandidate: boolean): void {
     if (isCandidate === this.#isCandidate) return;
     this.#isCandidate = isCandidate;
@@ -219,7 +236,7 @@ export class Participant {
 export function resourceError(name: string, cause: unknown): DoyenError {
   if (cause instanceof DoyenError) return cause;
   const detail = cause instanceof Error ? cause.message : formatValue(cause);
-  const message = `shared(${formatValue(name)}) failed: ${detail}. It is retried with backoff; see error.cause for what to fix.`;
+  const message = `shared(${formatValue(name)}) failed: ${detail} (see error.cause)`;
   return new DoyenError('resource-failed', message, { cause });
 }
 
