@@ -47,7 +47,10 @@ type MethodName<Api> = Api extends object ? keyof Api & string : never;
 
 /** Options for `shared()`. */
 export interface SharedOptions<Api, Value, Keyed extends boolean> {
-  /** The `value` until a leader publishes one, and during server rendering. */
+  /**
+   * The `value` until a leader publishes one, and during server rendering. It determines the value's
+   * type, so write `[] as string[]` or `null as User | null` for an empty one.
+   */
   readonly initial?: Value;
   /** Makes `shared()` return a function of a key, such as a user id. Each key has its own leader and value. */
   readonly keyed?: Keyed;

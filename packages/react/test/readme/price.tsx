@@ -16,7 +16,7 @@ export const price = shared(
 
 export function Price() {
   const { api, value, error } = useShared(price); // runs in every tab
-  if (error) return <p role="alert">{error.message}</p>;
+  if (error) return <p role="alert">Prices are unavailable. Reconnecting…</p>;
   return (
     <button type="button" onClick={() => api.buy(1).catch(alert)}>
       Buy at {value}

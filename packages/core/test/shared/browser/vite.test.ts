@@ -129,3 +129,22 @@ it("the README's price feed keeps one socket for all tabs, across a failover", a
   await expect.poll(() => server.clients.size, EVENTUALLY).toBe(1);
   expect(connections).toBe(2);
 });
+
+it("the README's chat escapes its key and keeps its messages across a reconnect", async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  await once(server, 'listening');
+  server.on('connection', (socket, { url }) => {
+    socket.send(String(url));
+    socket.on('message', (text) => socket.send(String(text), () => socket.close()));
+  });
+  const snippet = readSnippet('packages/core/README.md', "shared('chat'")
+    .replace('wss://example.com', `ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
+    .replaceAll("'ada'", "'a&b'");
+  await write('chat.ts', `const button = document.body;\n${snippet}`);
+  const tab = await open('chat.ts');
+  const greeting = '/chat?user=a%26b';
+  await output(tab).toEqual([greeting]);
+  await tab.dispatchEvent('body', 'click');
+  await output(tab).toEqual([greeting, 'Hello', greeting]);
+});
