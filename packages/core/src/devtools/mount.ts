@@ -39,22 +39,26 @@ export function mountDevtools(options: DevtoolsOptions = {}): () => void {
   if (!globalThis.document) return () => undefined;
   const { nodes, target, nameOf = String } = options;
   const empty = element('p', {}, 'Nothing is open. Use a shared() resource, or pass { nodes }.');
-  const panel = element('details', { open: '' }, element('summary', {}, TITLE), empty);
+  const legend = element('p', { class: 'quiet' }, LEGEND);
+  const panel = element('details', { open: '' }, element('summary', {}, TITLE), legend, empty);
   const views = new Map<DoyenNode, NodeView>();
   const refresh = (): void => {
-    const current = nodes ?? sharedNodes();
+    const current = nodes ?? [...sharedNodes()].sort((a, b) => a.cluster.localeCompare(b.cluster));
     for (const [node, view] of views) {
       if (current.includes(node)) continue;
-      view.root.remove();
+      view.remove();
       views.delete(node);
     }
+    let previous: Element = empty;
     for (const node of current) {
       const view = views.get(node) ?? new NodeView(node, nameOf);
-      if (!views.has(node)) panel.append(view.root);
+      if (!views.has(node)) previous.after(view.root);
+      previous = view.root;
       views.set(node, view);
       if (panel.open) view.refresh();
     }
     empty.hidden = current.length > 0;
+    legend.hidden = current.length === 0;
   };
   refresh();
   panel.addEventListener('toggle', refresh);
@@ -66,6 +70,8 @@ export function mountDevtools(options: DevtoolsOptions = {}): () => void {
   const timer = setInterval(refresh, REFRESH_MS);
   return () => {
     clearInterval(timer);
+    panel.removeEventListener('toggle', refresh);
+    for (const view of views.values()) view.remove();
     host.remove();
   };
 }
@@ -85,6 +91,8 @@ function isolate(content: Element): Element {
 }
 
 const TITLE = 'Doyen devtools';
+const LEGEND =
+  'Each resource elects its own leader, and a tab has a different member id in each. Epochs increase with every new leader and can skip numbers.';
 const REFRESH_MS = 250;
 
 const RULES: Rules<DevtoolsOptions> = {

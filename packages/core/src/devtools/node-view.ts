@@ -16,6 +16,9 @@ export class NodeView {
   readonly #calls = new Table('Pending calls', ['Call', 'Status', 'Age']);
   readonly #changes = new Table('Leadership changes', ['Time', 'Change', 'Reason']);
   readonly #faults = new Table('Faults', ['Time', 'Fault']);
+  readonly #channel: BroadcastChannel;
+  /** The term whose leader this panel has asked to hand over. */
+  #requestedEpoch: number | undefined;
 
   constructor(node: DoyenNode, nameOf: (memberId: string) => string) {
     this.#node = node;
@@ -31,7 +34,17 @@ export class NodeView {
       this.#error,
       ...tables.map(({ root }) => root),
     );
-    this.#button.addEventListener('click', () => void this.#handOver());
+    this.#button.addEventListener('click', () => this.#onClick());
+    // Only a leader can transfer, so panels ask each other. Other devices cannot use this channel.
+    this.#channel = new BroadcastChannel(`doyen-devtools/${node.cluster}`);
+    this.#channel.onmessage = ({ data: leaderId }) => {
+      if (leaderId === node.id) void this.#handOver();
+    };
+  }
+
+  remove(): void {
+    this.#channel.close();
+    this.root.remove();
   }
 
   refresh(): void {
@@ -39,7 +52,8 @@ export class NodeView {
     const { leader, members, services, pendingCalls, changes, faults } = inspection;
     const obstacle = this.#obstacle(inspection);
     setText(this.#headline, this.#headlineOf(inspection));
-    setText(this.#hint, obstacle ?? '');
+    const isRequested = inspection.epoch === this.#requestedEpoch;
+    setText(this.#hint, obstacle ?? (isRequested ? REQUESTED : ''));
     // Unlike `disabled`, this keeps the keyboard focus on the button after a handover.
     this.#button.setAttribute('aria-disabled', String(obstacle !== undefined));
     this.#members.show(members.map((member) => this.#memberRow(member, member.id === leader?.id)));
@@ -62,11 +76,12 @@ export class NodeView {
     this.#faults.show(faultRows.reverse(), MAX_ROWS);
   }
 
-  #headlineOf({ state, leader, epoch }: Inspection): string {
+  #headlineOf({ state, leader }: Inspection): string {
     if (this.#node.hasEnded) return `This node has ${state}.`;
     if (!leader) return `No leader (${state}).`;
-    const name = leader.link === 'self' ? 'This tab' : this.#nameOf(leader.id);
-    return `${name}${leader.page ? ` at ${leader.page}` : ''} leads epoch ${epoch}.`;
+    if (leader.link === 'self') return 'This tab is the leader.';
+    if (leader.page) return `Another tab is the leader (page: ${leader.page}).`;
+    return `${this.#nameOf(leader.id)} is the leader.`;
   }
 
   #memberRow(member: InspectedMember, isLeader: boolean): string[] {
@@ -86,15 +101,24 @@ export class NodeView {
 
   /** Says why leadership cannot be handed over right now. */
   #obstacle(inspection: Inspection): string | undefined {
-    if (inspection.leader?.link !== 'self') return 'Available in the leading tab.';
-    if (!this.#node.leadership.isSelf) return 'Stepping down…';
+    if (!inspection.leader) return 'Waiting for a leader.';
+    if (inspection.leader.link === 'self' && !this.#node.leadership.isSelf) return 'Stepping down…';
     return successorOf(inspection) ? undefined : 'No other member can lead.';
+  }
+
+  #onClick(): void {
+    const inspection = this.#node.inspect();
+    const { leader, epoch } = inspection;
+    if (!leader || this.#obstacle(inspection)) return;
+    if (leader.link === 'self') return void this.#handOver();
+    this.#requestedEpoch = epoch;
+    this.#channel.postMessage(leader.id);
   }
 
   async #handOver(): Promise<void> {
     const inspection = this.#node.inspect();
     const successor = successorOf(inspection);
-    if (!successor || this.#obstacle(inspection)) return;
+    if (!successor || !this.#node.leadership.isSelf) return;
     setText(this.#error, '');
     await this.#node.leadership
       .transfer(successor.id)
@@ -104,11 +128,12 @@ export class NodeView {
 }
 
 /** The next candidate by id, so that repeated handovers visit every member. */
-function successorOf({ id: self, members }: Inspection): InspectedMember | undefined {
+function successorOf({ leader, members }: Inspection): InspectedMember | undefined {
+  if (!leader) return undefined;
   const eligible = members.filter(
-    ({ id, candidate, status }) => id !== self && candidate && status === 'alive',
+    ({ id, candidate, status }) => id !== leader.id && candidate && status === 'alive',
   );
-  return eligible.find(({ id }) => id > self) ?? eligible[0];
+  return eligible.find(({ id }) => id > leader.id) ?? eligible[0];
 }
 
 /** `shared()` names its clusters `["name","key"]`. */
@@ -120,4 +145,5 @@ function timeOf(at: number): string {
   return new Date(at).toTimeString().slice(0, 8);
 }
 
+const REQUESTED = 'Requested. The leader must be in this browser and have this panel mounted.';
 const MAX_ROWS = 8;

@@ -26,10 +26,10 @@ button {
   background: var(--accent); color: var(--back); font: inherit; cursor: pointer;
 }
 button[aria-disabled=true] { border-color: var(--line); background: none; color: var(--quiet); cursor: not-allowed; }
-table { width: 100%; margin-top: 12px; border-collapse: collapse; table-layout: fixed; font: inherit; font-variant-numeric: tabular-nums; }
+table { width: 100%; margin-top: 12px; border-collapse: collapse; table-layout: fixed; color: inherit; font: inherit; font-variant-numeric: tabular-nums; }
 caption { font-weight: 600; text-align: left; }
 th, td { padding: 3px 8px 3px 0; font-weight: 400; text-align: left; vertical-align: top; }
-th:first-child { width: 36%; }
+th:first-child { width: 40%; }
 th:nth-child(3) { width: 22%; }
 td { border-top: 1px solid var(--line); }
 th, .quiet { color: var(--quiet); }

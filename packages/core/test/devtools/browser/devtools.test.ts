@@ -19,19 +19,42 @@ it('the panel names the leading page without its query or fragment, and hands ov
   const second = await open();
   const log: string[] = [];
   second.on('console', (message) => log.push(message.text()));
-  await shows(second, 'at / leads epoch');
+  await shows(second, 'Another tab is the leader (page: /).');
   await first.evaluate(() => history.pushState(null, '', '/inbox?token=secret#secret'));
-  await shows(second, 'at /inbox leads epoch');
-  expect(await second.getByRole('button').isDisabled()).toBe(true);
+  await shows(second, '(page: /inbox)');
 
   await first.getByRole('button', { name: 'Hand over leadership', disabled: false }).press('Enter');
-  await shows(second, 'This tab at / leads epoch');
+  await shows(second, 'This tab is the leader.');
   await shows(first, 'transferred');
   expect(await first.locator('button:focus').count()).toBe(1);
   expect(log.join('\n')).toContain('at / leads epoch');
   const inspection = await second.evaluate(() => JSON.stringify(app.sharedNodes()[0]?.inspect()));
   expect(inspection).toContain('"page":"/inbox"');
   expect(inspection + log).not.toContain('secret');
+});
+
+it('a follower requests a handover, which needs a panel in the leading tab', async () => {
+  const first = await open();
+  await shows(first, 'This tab is the leader.');
+  const second = await open();
+  await first.getByRole('button', { disabled: false }).waitFor();
+  await second.getByRole('button', { disabled: false }).press('Enter');
+  await shows(second, 'This tab is the leader.');
+  await shows(first, 'Another tab is the leader');
+  await second.evaluate(() => app.unmount());
+  await first.getByRole('button', { disabled: false }).press('Enter');
+  await shows(first, 'have this panel mounted');
+});
+
+it('the panel sorts resources by name and key', async () => {
+  const tab = await open();
+  await tab.evaluate(() => app.unsubscribe());
+  for (const key of ['cy', 'al', 'bo']) {
+    await tab.evaluate((user) => void app.notes(user).subscribe(() => undefined), key);
+    await shows(tab, `notes · ${key}`);
+  }
+  const titles = () => tab.getByRole('heading').allTextContents();
+  await expect.poll(titles, EVENTUALLY).toEqual(['notes · al', 'notes · bo', 'notes · cy']);
 });
 
 it('the panel follows resources as they open and close, until it is unmounted', async () => {
