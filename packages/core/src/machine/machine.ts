@@ -202,6 +202,15 @@ export class Machine {
     wake(this.#view);
   }
 
+  get isDiscovered(): boolean {
+    return this.#isDiscovered;
+  }
+
+  /** Whether the signaling server has lost a member (M17). */
+  isAway(instance: string): boolean {
+    return entryOf(this.#view, instance)?.hint === 'away';
+  }
+
   lifecycle(kind: Lifecycle): void {
     if (kind === 'online') pingNow(this.#view);
     else if (kind === 'hidden' || kind === 'visible') {

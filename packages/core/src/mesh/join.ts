@@ -2,6 +2,7 @@ import { byRank } from '../machine/election/by-rank/by-rank.ts';
 import { Machine } from '../machine/machine.ts';
 import type { Redeliver } from '../machine/members/redelivery.ts';
 import { preferVisible } from '../node/prefer-visible.ts';
+import type { Topology } from '../node/topology.ts';
 import type { Host } from '../platform/host.ts';
 import { systemHost } from '../platform/system-host.ts';
 import { ID_LENGTH, uid } from '../platform/uid.ts';
@@ -29,12 +30,12 @@ export async function join(options: JoinOptions): Promise<MeshNode> {
   return createNode(resolved, systemHost());
 }
 
-/** Like `join()`, with an injected host for the simulator. */
-export function createNode(options: ResolvedOptions, host: Host): MeshNode {
+/** Like `join()`, with an injected host. `topology` overrides the one that the election implies. */
+export function createNode(options: ResolvedOptions, host: Host, topology?: Topology): MeshNode {
   options.signal?.throwIfAborted();
   const instance = uid(host);
   const named = { id: instance.slice(-ID_LENGTH), ...options, instance };
-  const engine = new MeshEngine(named, host, createMachine(named, host));
+  const engine = new MeshEngine(named, host, createMachine(named, host), topology);
   const node = new MeshNode({ ...named, engine });
   if (options.preferVisible) preferVisible(node, options.preferVisible);
   recover(options, node, engine);

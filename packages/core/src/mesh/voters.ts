@@ -15,6 +15,9 @@ export interface VotersEventMap {
  * single-server changes (Ongaro's dissertation, section 4.1). Other elections have no voters.
  */
 export class Voters extends TypedEventTarget<VotersEventMap> {
+  /** @internal Resolves once replicated states no longer depend on a removed voter. */
+  afterRemoval: ((id: string) => Promise<void>) | undefined;
+
   /**
    * The latest voter configuration known here. `null` until one is known, and without `quorum()`.
    */
@@ -53,11 +56,14 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
    * s the change is refused with the rule `voters-behind`.
    *
    * @param id - The voter's `id`.
-   * @returns A promise that resolves once a majority of voters has stored the change.
-   * @throws The same errors as `add()`.
+   * @returns A promise that resolves once a majority of voters has stored the change, and no
+   * `replicated()` state on this node depends on the removed voter.
+   * @throws The same errors as `add()`, or `DoyenError` with code `timeout` if the voter was removed
+   * but a replicated state still depends on it after 10 s.
    */
-  remove(id: string): Promise<void> {
-    return this.change({ kind: 'remove', id });
+  async remove(id: string): Promise<void> {
+    await this.change({ kind: 'remove', id });
+    await this.afterRemoval?.(id);
   }
 
   /**
@@ -70,8 +76,9 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
    */
   async replace(old: string, id: string): Promise<void> {
     checkValue('id', id, NAME, 'voters.replace()');
-    await this.remove(old);
+    await this.change({ kind: 'remove', id: old });
     await this.add(id);
+    if (old !== id) await this.afterRemoval?.(old);
   }
 
   /** @internal */

@@ -12,6 +12,8 @@ import {
 
 /** The channel that carries all traffic between extensions. */
 export const EXTENSION_CHANNEL = 'doyen/rpc';
+/** The channel that carries all replicated states. */
+export const REPLICATION_CHANNEL = 'doyen/replicated';
 
 /** Events of a {@link Channel}. */
 export interface ChannelEventMap {
@@ -116,7 +118,7 @@ export class Channels {
   /** Creates a sender that stamps its messages with `epoch`. 0 means unstamped. */
   sender(name: string, epoch: number): ChannelSender {
     checkValue('name', name, NAME, 'channel()');
-    if (name === EXTENSION_CHANNEL) {
+    if (name === EXTENSION_CHANNEL || name === REPLICATION_CHANNEL) {
       throw new RangeError(
         `channel(): the name ${formatValue(name)} is reserved. Choose another one.`,
       );

@@ -3,6 +3,7 @@ import type { ClusterEvent } from '../base/cluster-event.ts';
 import type { SendResult } from '../base/link.ts';
 import type { Member, Tiebreak } from '../base/member.ts';
 import type { NodeState } from '../base/reasons.ts';
+import type { Topology } from './topology.ts';
 
 /** Whether `state` is final. */
 export function hasEnded(state: NodeState): boolean {
@@ -33,7 +34,8 @@ export interface Engine {
   /** The newest `evidence()` among the voters that elected this node (Q11). */
   readonly evidence?: unknown;
 
-  readonly host: Clock;
+  readonly topology: Topology;
+  readonly host: Clock & { wallNow(): number };
   /**
    * The time until which this node expects to lead without further messages. 0 if it is not the
    * leader, or has just stalled long enough to have been replaced.

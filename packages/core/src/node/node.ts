@@ -5,8 +5,8 @@ import type { Member } from '../base/member.ts';
 import { abortable, withResolvers } from '../base/promise.ts';
 import type { NodeState } from '../base/reasons.ts';
 import { checkOptions, SIGNAL } from '../base/validation.ts';
-import { type Channel, Channels, EXTENSION_CHANNEL } from './channel.ts';
-import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
+import { type Channel, Channels, EXTENSION_CHANNEL, REPLICATION_CHANNEL } from './channel.ts';
+import { type Engine, type EngineEvent, type EngineListener, hasEnded } from './engine.ts';
 import {
   type DroppedEvent,
   type FaultEvent,
@@ -68,6 +68,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly cluster: string;
   /** Observes the leader election, and runs work while this node is the leader. */
   readonly leadership: Leadership;
+  /** @internal Set by the first `replicated()` call. Receives every engine event. */
+  replication: EngineListener | undefined;
   readonly #engine: Engine;
   readonly #channels: Channels;
   readonly #inspector: Inspector;
@@ -255,6 +257,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     // Term signals abort before anything else can observe the end of the term.
     if (event.type === 'termend') this.leadership.handle(event);
     this.#extension?.onEvent(event);
+    this.replication?.(event);
     switch (event.type) {
       case 'termend':
       case 'unreadable':
@@ -279,9 +282,12 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
 
   #onMessage(message: EngineEvent & { readonly type: 'message' }): void {
     const { channel, from, data } = message;
-    if (channel !== EXTENSION_CHANNEL) {
+    if (channel !== EXTENSION_CHANNEL && channel !== REPLICATION_CHANNEL) {
       if (!this.#channels.deliver(message)) this.#dropped(message);
-    } else if (!this.#extension && !isBounce(data)) {
+      return;
+    }
+    const receiver = channel === EXTENSION_CHANNEL ? this.#extension : this.replication;
+    if (!receiver && !isBounce(data)) {
       this.#engine.send({ channel, to: from.id, data: new Uint8Array(), epoch: 0 });
     }
   }

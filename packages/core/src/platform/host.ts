@@ -10,6 +10,8 @@ export interface Host extends Clock {
   now(): number;
   /** Wall-clock milliseconds, for `startedAt` and for checking that epochs are plausible. */
   wallNow(): number;
+  /** The simulated device that the node runs on. */
+  readonly device?: string;
   /** Uniform in [0, 1). */
   random(): number;
   /** Reports page lifecycle events until `signal` aborts. Each host serves one node. */

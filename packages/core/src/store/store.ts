@@ -1,3 +1,5 @@
+import type { Journal } from '../base/journal.ts';
+
 /**
  * Persists one small record per key. A voter waits for `write()` to resolve before replying to
  * other nodes, as Raft requires for its persistent state (Raft paper, Figure 2).
@@ -23,4 +25,7 @@ export interface Store {
    * @throws DoyenError `storage-failed` if the write fails. Either record may then be stored.
    */
   write(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<void>;
+
+  /** Opens the journal named `key`. Only `replicated()` needs it, and every built-in store has it. */
+  journal?(key: string): Journal;
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import type { FaultCode } from '../base/fault.ts';
+import type { Journal } from '../base/journal.ts';
 
 /** The browser APIs that the tabs engine depends on. The simulator provides its own. */
 export interface Browser extends Clock {
@@ -11,6 +12,8 @@ export interface Browser extends Clock {
    * Rejects if it cannot be stored.
    */
   count(above: number): Promise<number>;
+  /** Replaces the IndexedDB journal of `replicated()`. */
+  journal?(key: string): Journal;
   /** Wall-clock milliseconds, for `startedAt` and for checking that epochs are plausible. */
   wallNow(): number;
   /** Returns a random unique id. */

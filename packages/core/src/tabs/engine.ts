@@ -4,6 +4,7 @@ import type { Member } from '../base/member.ts';
 import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../base/reasons.ts';
 import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../node/engine.ts';
 import { EventQueue } from '../node/event-queue.ts';
+import type { Topology } from '../node/topology.ts';
 import type { Browser, PageEvent } from './browser.ts';
 import { LeaderLock, type LeaderLockListener } from './leader-lock.ts';
 import type { HereMessage } from './message.ts';
@@ -63,6 +64,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   }
 
   // Engine
+
+  get topology(): Topology {
+    return { kind: 'tabs', journal: this.host.journal?.bind(this.host) };
+  }
 
   get members(): readonly Member[] {
     return this.#presence.members;

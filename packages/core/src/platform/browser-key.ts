@@ -1,5 +1,5 @@
 import { DoyenError } from '../base/error.ts';
-import { randomKey } from '../platform/random-key.ts';
+import { randomKey } from './random-key.ts';
 
 /**
  * Returns a random key shared by all tabs, frames and workers of this origin and browser profile.

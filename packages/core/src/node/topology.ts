@@ -1,0 +1,34 @@
+import type { Journal } from '../base/journal.ts';
+
+/** How a cluster is deployed, which determines where `replicated()` keeps its data. */
+export type Topology = TabsTopology | QuorumTopology | DevicesTopology;
+
+/** All members run in one browser and share its storage. */
+export interface TabsTopology {
+  readonly kind: 'tabs';
+  /** Replaces IndexedDB in simulations and test doubles. */
+  readonly journal?: ((key: string) => Journal) | undefined;
+}
+
+/** Named voters elect the leader, and each has its own store. */
+export interface QuorumTopology {
+  readonly kind: 'quorum';
+  readonly store: { journal?(key: string): Journal } | undefined;
+  /** The ids of the current voters. Empty while they are unknown. */
+  voterIds(): readonly string[];
+  /** Makes `voters.remove()` wait until the removed voter is no longer needed. */
+  afterRemoval(wait: (id: string) => Promise<void>): void;
+}
+
+/** Members come and go, and each side of a partition elects its own leader. */
+export interface DevicesTopology {
+  readonly kind: 'devices';
+  /** Replaces the browser's key in simulations. */
+  readonly device: string | undefined;
+  /** Whether the signaling server has also lost a member (M17). */
+  isAway(instance: string): boolean;
+  /** Whether the transport is still looking for peers or connecting to them. */
+  isDiscovering(): boolean;
+  /** Makes the election weigh each side of a partition by its devices instead of its members (E16). */
+  countDevices(deviceOf: (instance: string) => string): void;
+}
