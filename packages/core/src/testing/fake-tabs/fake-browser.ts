@@ -2,6 +2,7 @@ import type { DoyenNode } from '../../node/node.ts';
 import { MAX_TIMER_MS } from '../../platform/host.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { randomKey } from '../../platform/random-key.ts';
+import { MemoryJournals } from '../../store/memory-journal.ts';
 import type { Browser, TabChannel } from '../../tabs/browser.ts';
 import { createTabsNode } from '../../tabs/join.ts';
 import type { JoinTabsOptions } from '../../tabs/options.ts';
@@ -12,6 +13,7 @@ import { SimPageLocks } from '../simulator/sim-page-locks.ts';
 export class FakeBrowser {
   readonly locks = new SimLockManager(() => undefined);
   readonly channels = new Map<TabChannel, { name: string; page: FakePage }>();
+  readonly journals = new MemoryJournals();
   readonly #tasks: (() => void)[] = [];
   #epoch = 0;
 
@@ -54,6 +56,7 @@ export class FakePage {
       locks: this.#createLocks(),
       openChannel: (name) => this.#openChannel(name),
       count: async (above) => this.#browser.nextEpoch(above),
+      journal: (key) => this.#browser.journals.open(key),
       now: () => performance.now(),
       wallNow: () => Date.now(),
       uid: randomKey,

@@ -1,3 +1,4 @@
+import type { Journal } from '../../base/journal.ts';
 import type { Lifecycle } from '../../base/link.ts';
 import { uid } from '../../platform/uid.ts';
 import type { Browser, PageEvent, TabChannel } from '../../tabs/browser.ts';
@@ -9,6 +10,7 @@ import { type LockClaim, SimLockManager } from './sim-lock-manager.ts';
 import { SimPageLocks } from './sim-page-locks.ts';
 import { SimPipe, type SimPipeTiming } from './sim-pipe.ts';
 import { between, type Random } from './sim-random.ts';
+import { DISK_MS, SimStore } from './sim-store.ts';
 
 /** Options of a {@link SimBrowser}. */
 export interface SimBrowserParts {
@@ -31,6 +33,8 @@ export interface SimBrowserWatcher {
 
 /** A simulated browser: the locks, channels and counter that its pages share. */
 export class SimBrowser {
+  /** Stands in for the IndexedDB in which `replicated()` stores its data. */
+  readonly store: SimStore;
   /** @internal */
   readonly counter: SimCounter;
   /** @internal */
@@ -50,6 +54,11 @@ export class SimBrowser {
     this.isWebKit = isWebKit;
     this.#watcher = watcher;
     this.counter = new SimCounter(scheduler, random);
+    this.store = new SimStore({
+      act: (what) => watcher.trace('sim', `store ${what}`),
+      later: (callback) =>
+        void scheduler.schedule(scheduler.now + between(random, DISK_MS), callback),
+    });
     this.manager = new SimLockManager((clientId, what) => watcher.trace(idOf(clientId), what));
     this.channels = new SimChannels(this.timing, (to, from, data) => {
       watcher.delivered(to, from, data);
@@ -142,6 +151,10 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
 
   openChannel(name: string): TabChannel {
     return this.#browser.channels.open(name, this);
+  }
+
+  journal(key: string): Journal {
+    return this.#browser.store.for((callback) => this.arrive(callback)).journal(key);
   }
 
   count(above: number): Promise<number> {

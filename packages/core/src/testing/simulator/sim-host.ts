@@ -19,6 +19,7 @@ export interface SimHostParts {
  * while it is paused.
  */
 export class SimHost implements Host {
+  device = '';
   readonly clock: SimClock;
   readonly random: () => number;
   readonly startAt: number;

@@ -7,7 +7,7 @@ import { SimNet } from './sim-net.ts';
 import { SimNetwork } from './sim-network.ts';
 import { electionMode } from './sim-node.ts';
 import { between, type Random, seededRandom } from './sim-random.ts';
-import { SimStore } from './sim-store.ts';
+import { DISK_MS, SimStore } from './sim-store.ts';
 import { describeBytes } from './trace.ts';
 
 /** Networked computers, each with a durable store. */
@@ -53,7 +53,8 @@ export class SimMesh implements SimEnvironment {
     const transport = this.network.transport(id, host);
     return {
       host,
-      start: ({ election: elect, voter = true, clock: _clock, ...options }) => {
+      start: ({ election: elect, voter = true, clock: _clock, device = id, ...options }) => {
+        host.device = device;
         const election = elect?.();
         const isVoter = voter && electionMode(election) === 'quorum';
         const store = isVoter && this.store(id).for((callback) => host.arrive(callback));
@@ -93,7 +94,5 @@ export class SimMesh implements SimEnvironment {
   }
 }
 
-/** A durable write of a small record, on flash. */
-const DISK_MS = [1, 8] as const;
 /** A separate random stream, so that disk activity does not affect the network. */
 const DISK_STREAM = 2 ** 31;

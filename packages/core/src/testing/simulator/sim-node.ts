@@ -41,6 +41,8 @@ export interface SimNodeOptions
   readonly hangTimeoutMs?: number;
   /** If `false`, the node has no store and only observes quorum elections. */
   readonly voter?: boolean;
+  /** For `replicated()`, nodes with the same device are tabs of one browser. @defaultValue the id */
+  readonly device?: string;
   /** Initial clock skew and drift, as in `sim.clock()`. */
   readonly clock?: SimClockFault;
 }

@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import { type JournalDisk, MemoryJournals } from '../../store/memory-journal.ts';
 import { isSameRecord } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 
@@ -12,10 +13,11 @@ export interface SimDisk {
   later(callback: () => void): void;
 }
 
-/** A node's durable store. It survives crashes, and writes in progress still complete. */
+/** A node's or a browser's durable store. It survives crashes, and writes in progress still complete. */
 export class SimStore {
   readonly #disk: SimDisk;
   readonly #records = new Map<string, Uint8Array>();
+  readonly #journals = new MemoryJournals();
   #failure: StoreFailure = null;
   #writeCount = 0;
 
@@ -41,7 +43,7 @@ export class SimStore {
   }
 
   /** @internal Returns a view for one node instance. Results are deferred while it is paused. */
-  for(arrive: (callback: () => void) => void): Store {
+  for(arrive: (callback: () => void) => void): Required<Store> {
     const answer = <T>(work: () => T) =>
       new Promise<T>((resolve, reject) => {
         this.#disk.later(() => {
@@ -49,10 +51,22 @@ export class SimStore {
           arrive(() => ('value' in outcome ? resolve(outcome.value) : reject(outcome.error)));
         });
       });
+    const disk: JournalDisk = (kind, operation) => answer(() => this.#useJournal(kind, operation));
     return {
+      journal: (key) => this.#journals.open(key, disk),
       read: (key) => answer(() => this.#read(key)),
       write: (key, next, previous) => answer(() => this.#write(key, next.slice(), previous)),
     };
+  }
+
+  /** A torn journal write takes effect, but is reported as a failure. */
+  #useJournal<T>(kind: 'read' | 'write', operation: () => T): T {
+    if (this.#failure === kind) throw new DoyenError('storage-failed', `simulated ${kind} failure`);
+    const result = operation();
+    if (kind === 'read') return result;
+    this.#writeCount += 1;
+    if (this.#failure === 'torn') throw new DoyenError('storage-failed', 'simulated torn write');
+    return result;
   }
 
   #read(key: string): Uint8Array | null {
@@ -80,3 +94,6 @@ function attempt<T>(work: () => T): { readonly value: T } | { readonly error: un
     return { error };
   }
 }
+
+/** The latency of a small durable write on flash storage. */
+export const DISK_MS = [1, 8] as const;

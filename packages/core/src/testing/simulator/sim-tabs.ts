@@ -65,7 +65,7 @@ export class SimTabs implements SimEnvironment {
   }
 
   #start(id: string, page: SimPage, options: SimNodeOptions): MeshNode {
-    const { election: _election, voter: _voter, clock: _clock, ...own } = options;
+    const { election: _election, voter: _voter, clock: _clock, device: _device, ...own } = options;
     const node = createTabsNode({ ...own, cluster: this.#cluster, id }, page);
     return Object.defineProperty(node, 'voters', {
       get: () => {
