@@ -30,6 +30,13 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `worker-failed`: the worker did not load or never called `expose()`. Check its URL and the CSP.
  * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
  *
+ * Replicated states:
+ * - `async-action`: an action returned a promise. Await first, and pass the result as its input.
+ * - `invalid-value`: a state, input or result is not JSON. Convert the part that the message names.
+ * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
+ * - `migration-failed`: `migrate()` threw or returned an invalid state. Fix the `cause`.
+ * - `outdated-version`: the state is newer than the code of every candidate. Reload or upgrade.
+ *
  * Stores and fences:
  * - `storage-corrupt`: the stored record is unreadable. Inspect it, then replace the store.
  * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
@@ -52,6 +59,11 @@ export type DoyenErrorCode =
   | 'hung'
   | 'worker-failed'
   | 'invalid-key'
+  | 'async-action'
+  | 'invalid-value'
+  | 'too-large'
+  | 'migration-failed'
+  | 'outdated-version'
   | 'reentrant'
   | 'unsupported'
   | 'storage-corrupt'

@@ -32,6 +32,11 @@
  * - `state-overwritten`: this leader set a state before it had received the cluster's value. Await the
  *   state's `ready()` first.
  *
+ * Replicated states:
+ * - `timer-failed`: an action that `call.after()` scheduled threw, and changed nothing. Check the `cause`.
+ * - `migration-failed`: `migrate()` failed, so this member cannot use the state. Fix the `cause`.
+ * - `outdated-version`: a newer member has migrated the state. Reload or upgrade this one.
+ *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.
  * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow `worker-src blob:`.
@@ -74,6 +79,9 @@ export type FaultCode =
   | 'service-slow'
   | 'state-dropped'
   | 'state-overwritten'
+  | 'timer-failed'
+  | 'migration-failed'
+  | 'outdated-version'
   | 'no-web-locks'
   | 'no-worker-timers'
   | 'lock-stolen'
