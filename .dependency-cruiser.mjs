@@ -64,6 +64,7 @@ const rules = [
     tabs: ['node/', 'platform/', 'mesh/', 'transport/'],
     mesh: ['node/', 'machine/', 'transport/', 'store/', 'platform/'],
     service: ['node/'],
+    replicated: ['node/', 'store/', 'platform/'],
     shared: ['node/', 'platform/', 'tabs/', 'service/'],
     testing: ['.*'],
   }),
@@ -85,6 +86,12 @@ const rules = [
   ...['by-rank', 'by-vote'].map((strategy) =>
     only('machine-strategies', MACHINE, `election/${strategy}/`, MACHINE_LAYERS),
   ),
+
+  {
+    name: 'replication-protocol-is-free-of-io',
+    from: { path: `${CORE}replicated/(protocol|value)/` },
+    to: { path: CORE, pathNot: `${CORE}(base/|replicated/(protocol/|value/|types))` },
+  },
 
   ...folders('signaling', '^packages/signaling/src/', ['protocol/'], {
     protocol: [],

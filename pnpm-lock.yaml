@@ -264,9 +264,15 @@ importers:
       '@noble/hashes':
         specifier: ^2.5.0
         version: 2.5.0
+      immer:
+        specifier: ^11.2.26
+        version: 11.2.26
       lib0:
         specifier: ^0.2.120
         version: 0.2.120
+      valibot:
+        specifier: ^1.5.0
+        version: 1.5.0(typescript@7.1.2)
     devDependencies:
       ioredis:
         specifier: 6.0.0
@@ -2455,6 +2461,9 @@ packages:
 
   immediate@3.3.0:
     resolution: {integrity: sha512-HR7EVodfFUdQCTIeySw+WDRFJlPcLOJbXfwwZ7Oom6tjsvZ3bOkCDJHehQC3nxJrv7+f9XecwazynjU8e4Vw3Q==}
+
+  immer@11.2.26:
+    resolution: {integrity: sha512-NHZ1azJ8XTJY0eShnZuSFlvWY+jwtmpx1J69sXHssT9Fl9teTT1en/Majtd/2Ya6JlQwdlwBgKXECybMjgPdqw==}
 
   import-lazy@4.0.0:
     resolution: {integrity: sha512-rKtvo6a868b5Hu3heneU+L4yEQ4jYKLtjpnPeUdK7h0yzXGmyBTypknlkCvHFBqfX9YlorEiMM6Dnq/5atfHkw==}
@@ -5514,6 +5523,8 @@ snapshots:
 
   immediate@3.3.0:
     optional: true
+
+  immer@11.2.26: {}
 
   import-lazy@4.0.0: {}
 

@@ -1,0 +1,99 @@
+import { compareBallots, compareStamps } from '../ballot.ts';
+import { SHARED_STORAGE } from '../environment.ts';
+import type { History } from '../history.ts';
+import type { Message } from '../messages.ts';
+import { isContender } from '../modes/forks.ts';
+import type { Report } from '../modes/mode.ts';
+import { Retry } from '../retry.ts';
+import { isQuorum } from '../voters.ts';
+import type { BallotContext } from './context.ts';
+import { Proposer } from './proposer.ts';
+import { Recovery } from './recovery.ts';
+
+export type Reply = Message<'promise' | 'fetched' | 'accepted' | 'nack' | 'calls'>;
+
+/** Leads one ballot, first recovering the state and then extending it. A term can have many (R1). */
+export class Coordinator {
+  /** Why a new ballot is needed, or `null` while this one can continue. */
+  end: 'preempted' | 'merging' | 'quorum-lost' | null = null;
+  readonly #context: BallotContext;
+  readonly #prepareRetries = new Map<string, Retry>();
+  #phase: Recovery | Proposer;
+
+  constructor(context: BallotContext, history: History | null, isMerging: boolean) {
+    this.#context = context;
+    this.#phase = new Recovery(context, history, isMerging);
+  }
+
+  get hasCommitted(): boolean {
+    return this.#phase instanceof Proposer && this.#phase.committed > 0;
+  }
+
+  receive(from: string, message: Reply): void {
+    const order = compareBallots(message.ballot, this.#context.ballot);
+    if (order > 0) this.end ??= 'preempted';
+    // The sender may have ignored `prepare` because it had not heard of this coordinator yet.
+    if (message.type === 'nack') this.#prepareRetries.delete(from);
+    if (order !== 0 || this.end) return;
+    const phase = this.#phase;
+    if (message.type === 'promise') this.#onReport({ ...message, instance: from });
+    else if (phase instanceof Recovery) {
+      if (message.type === 'fetched') phase.onFetched(from, message.update);
+    } else if (message.type === 'accepted') {
+      // The follower has a step that was never proposed, and only a new ballot can replace it.
+      if (compareStamps(message.stamp, phase.head) > 0) this.end = 'preempted';
+      else phase.followers.get(from)?.onAccepted(message);
+    } else if (message.type === 'calls') {
+      const caller = this.#context.env.members.find(({ instance }) => instance === from);
+      if (caller) phase.onCalls(caller, message);
+    }
+  }
+
+  /**
+   * @param replicas - The unsuspected members that have the state.
+   * @throws DoyenError if this member's code cannot run the recovered state.
+   */
+  poll(replicas: readonly string[], leader: string): void {
+    const { env, mode } = this.#context;
+    this.#prepare(new Set(mode.isSingleMachine ? [SHARED_STORAGE, ...replicas] : replicas), leader);
+    if (this.#phase instanceof Recovery) {
+      const history = this.#phase.poll();
+      if (!history) return;
+      const proposer = new Proposer(this.#context, history);
+      for (const report of this.#phase.reports.values()) proposer.addFollower(report);
+      this.#phase = proposer;
+    }
+    this.#phase.poll();
+    const { head, proposedAt } = this.#phase;
+    if (mode.canFork && (!isQuorum(head.voters, replicas) || env.isDue(proposedAt + STALLED_MS)))
+      this.end = 'quorum-lost';
+  }
+
+  /** Asks new acceptors for their promise, and forgets those that are no longer reachable. */
+  #prepare(acceptors: ReadonlySet<string>, leader: string): void {
+    const { env, ballot } = this.#context;
+    const phase = this.#phase;
+    const promised = phase instanceof Recovery ? phase.reports : phase.followers;
+    for (const table of [promised, this.#prepareRetries])
+      for (const instance of table.keys()) if (!acceptors.has(instance)) table.delete(instance);
+    for (const instance of acceptors) {
+      const known = promised.get(instance);
+      // Recovery may need the vote of an acceptor whose storage is failing for the moment.
+      if (known && (known.voter !== null || phase instanceof Proposer)) continue;
+      const retry = this.#prepareRetries.get(instance) ?? new Retry(env);
+      this.#prepareRetries.set(instance, retry);
+      if (retry.attempt()) env.send(instance, { type: 'prepare', ballot, leader });
+    }
+  }
+
+  #onReport(report: Report): void {
+    const phase = this.#phase;
+    if (phase instanceof Recovery) return phase.onReport(report);
+    if (phase.followers.has(report.instance)) return;
+    if (this.#context.mode.canFork && isContender(report, phase.head)) this.end = 'merging';
+    else phase.addFollower(report);
+  }
+}
+
+/** Voters can pass health checks and still not answer, for example over a one-way link. */
+const STALLED_MS = 10_000;

@@ -1,0 +1,76 @@
+import { sizeOf } from '../../value/json.ts';
+import { isSameStamp, type Stamp, stampOf } from '../ballot.ts';
+import type { Environment } from '../environment.ts';
+import { type History, updateSince } from '../history.ts';
+import type { Message, Update } from '../messages.ts';
+import { Retry } from '../retry.ts';
+
+/**
+ * The coordinator's view of one replica, like `Progress` in etcd's Raft.
+ *
+ * Each follower has its own window of unacknowledged messages. A slow one receives fewer, larger
+ * updates, and nothing piles up for it (R19).
+ */
+export class Follower {
+  readonly instance: string;
+  /** The follower's identity and snapshot, as of its last reply. */
+  voter: string | null;
+  stamp: Stamp;
+  settledId = 0;
+  /** What the follower will know once the messages in flight have arrived. */
+  #expected: { readonly stamp: Stamp; readonly committed: number };
+  #inFlight: { readonly sequence: number; readonly stamp: Stamp; readonly bytes: number }[] = [];
+  #sequence = 0;
+  readonly #probe: Retry;
+
+  constructor(env: Environment, instance: string, { voter, header }: Message<'promise'>) {
+    this.instance = instance;
+    this.voter = voter;
+    this.stamp = stampOf(header);
+    this.#expected = { stamp: this.stamp, committed: 0 };
+    this.#probe = new Retry(env);
+  }
+
+  onAccepted({ sequence, voter, stamp, settledId }: Message<'accepted'>): void {
+    const sent = this.#inFlight.find((message) => message.sequence === sequence);
+    if (!sent) return;
+    this.voter = voter;
+    this.stamp = stamp;
+    this.settledId = settledId;
+    this.#probe.restart();
+    if (isSameStamp(stamp, sent.stamp)) {
+      this.#inFlight = this.#inFlight.filter((message) => message.sequence > sequence);
+      return;
+    }
+    // Channels are ordered, so an update was lost, and the ones after it will not apply.
+    this.#inFlight = [];
+    this.#expected = { stamp, committed: 0 };
+  }
+
+  /** Returns the contents of the next `accept` message, if one is due. */
+  next(history: History, committed: number): { sequence: number; update?: Update } | null {
+    const stamp = stampOf(history.head);
+    const isBehind = !isSameStamp(this.#expected.stamp, stamp);
+    const hasNews = isBehind || this.#expected.committed < committed;
+    const isIdle = this.#inFlight.length === 0;
+    if (!isIdle && (!hasNews || this.#isWindowFull))
+      return this.#probe.attempt() ? { sequence: this.#sequence } : null;
+    // A replica whose storage has failed may be able to vote again by now.
+    const isVoteWanted = this.voter === null && committed < stamp.step;
+    if (!hasNews && !(isVoteWanted && this.#probe.attempt())) return null;
+    const update = isBehind ? updateSince(history, this.#expected.stamp) : undefined;
+    const sequence = ++this.#sequence;
+    this.#expected = { stamp, committed };
+    this.#inFlight.push({ sequence, stamp, bytes: update ? sizeOf(update) : 0 });
+    if (isIdle) this.#probe.restart();
+    return { sequence, ...(update && { update }) };
+  }
+
+  get #isWindowFull(): boolean {
+    const bytes = this.#inFlight.reduce((sum, message) => sum + message.bytes, 0);
+    return this.#inFlight.length >= MAX_UPDATES_IN_FLIGHT || bytes >= MAX_UPDATE_BYTES_IN_FLIGHT;
+  }
+}
+
+const MAX_UPDATES_IN_FLIGHT = 8;
+const MAX_UPDATE_BYTES_IN_FLIGHT = 256 * 1024;

@@ -1,0 +1,105 @@
+import { isSameStamp, stampOf } from '../ballot.ts';
+import { outdatedError } from '../definition.ts';
+import { applyUpdate, extendHistory, type History, startHistory } from '../history.ts';
+import type { Update } from '../messages.ts';
+import type { Choice, Report } from '../modes/mode.ts';
+import { Retry } from '../retry.ts';
+import type { Header, Snapshot } from '../snapshot.ts';
+import { migrate } from './actions.ts';
+import type { BallotContext } from './context.ts';
+
+/** Paxos phase 1: collects promises, chooses a snapshot, and fetches it from one replica (R3). */
+export class Recovery {
+  readonly reports = new Map<string, Report & { readonly receivedAt: number }>();
+  readonly #context: BallotContext;
+  readonly #startedAt: number;
+  readonly #isMerging: boolean;
+  readonly #fetchRetry: Retry;
+  #lastReportAt: number;
+  #fetchCount = 0;
+  #history: History | null;
+
+  constructor(context: BallotContext, history: History | null, isMerging: boolean) {
+    this.#context = context;
+    this.#history = history;
+    this.#isMerging = isMerging;
+    this.#startedAt = this.#lastReportAt = context.env.now();
+    this.#fetchRetry = new Retry(context.env);
+  }
+
+  onReport(report: Report): void {
+    const receivedAt = this.#context.env.now();
+    if (!this.reports.has(report.instance)) this.#lastReportAt = receivedAt;
+    this.reports.set(report.instance, { ...report, receivedAt });
+  }
+
+  onFetched(from: string, update: Update): void {
+    this.#history = applyUpdate(this.#history, update);
+    // If the replica no longer has what it reported, ask it for a new promise.
+    if (!this.#has(this.reports.get(from)?.header ?? null)) this.reports.delete(from);
+  }
+
+  /**
+   * Returns the history that ends in the ballot's first proposal, or `null` if it is too early.
+   *
+   * @throws DoyenError `outdated-version` or `migration-failed`.
+   */
+  poll(): History | null {
+    const choice = this.#context.mode.choose({
+      reports: [...this.reports.values()],
+      startedAt: this.#startedAt,
+      lastReportAt: this.#lastReportAt,
+      isMerging: this.#isMerging,
+    });
+    if (!choice) return null;
+    const { header } = choice;
+    const definition = this.#context.definition();
+    if (!header) return startHistory(this.#adopt(this.#initialSnapshot(), choice));
+    if (header.version > definition.version) throw outdatedError(definition, header.version);
+    if (this.#history && this.#has(header))
+      return extendHistory(this.#history, this.#adopt(this.#history.head, choice));
+    this.#fetch(header);
+    return null;
+  }
+
+  #has(header: Header | null): boolean {
+    return isSameStamp(stampOf(this.#history?.head), stampOf(header));
+  }
+
+  /** Tries the holders in turn. */
+  #fetch(wanted: Header): void {
+    const { env, ballot } = this.#context;
+    const holders = [...this.reports.values()].filter(({ header }) =>
+      isSameStamp(stampOf(header), wanted),
+    );
+    const holder = holders[this.#fetchCount % holders.length];
+    if (!holder || !this.#fetchRetry.attempt(holder.bytes)) return;
+    this.#fetchCount += 1;
+    env.send(holder.instance, { type: 'fetch', ballot, base: stampOf(this.#history?.head) });
+  }
+
+  /** A recovered snapshot may never have been committed, so it is proposed again in this ballot. */
+  #adopt(found: Snapshot, { forkVoters }: Choice): Snapshot {
+    const { ballot, definition } = this.#context;
+    const fork = forkVoters && { fork: ballot, voters: [forkVoters] };
+    const time = this.#timeSince(found);
+    return migrate({ ...found, ...fork, ballot, step: found.step + 1, time }, definition());
+  }
+
+  /** Resumes the clock from its holders' readings, each of which is a lower bound (R10). */
+  #timeSince(found: Snapshot): number {
+    const { env, mode } = this.#context;
+    const readings = [...this.reports.values()]
+      .filter(({ header, time }) => header?.ballot === found.ballot && time > 0)
+      .map(({ time, receivedAt }) => time + env.now() - receivedAt);
+    return Math.floor(Math.max(found.time, ...(mode.isSingleMachine ? [env.wallNow()] : readings)));
+  }
+
+  #initialSnapshot(): Snapshot {
+    const { env, ballot, definition } = this.#context;
+    const { initialValue: value, version } = definition();
+    const header = { ballot, step: 0, fork: ballot, voters: [], lineage: [], version };
+    const time = Math.max(0, env.wallNow());
+    return { ...header, value, time, timers: [], callers: [], horizon: 0 };
+  }
+}

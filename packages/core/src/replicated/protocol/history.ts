@@ -1,0 +1,59 @@
+import { diff } from '../value/diff.ts';
+import { sizeOf } from '../value/json.ts';
+import { applyPatch } from '../value/patch.ts';
+import { isSameStamp, type Stamp, stampOf } from './ballot.ts';
+import type { Delta, Update } from './messages.ts';
+import { checkSnapshot } from './schema.ts';
+import type { Snapshot } from './snapshot.ts';
+
+/** A snapshot and the most recent deltas that led to it. Immutable. */
+export interface History {
+  readonly head: Snapshot;
+  /** The snapshot before `head`, which is the committed one while `head` is in flight. */
+  readonly previous: Snapshot | null;
+  readonly deltas: readonly Delta[];
+  readonly deltaBytes: number;
+}
+
+export function startHistory(head: Snapshot): History {
+  return { head, previous: null, deltas: [], deltaBytes: 0 };
+}
+
+/** Appends a snapshot that was derived from the head. */
+export function extendHistory(history: History, next: Snapshot): History {
+  return append(history, next, { base: stampOf(history.head), patch: diff(history.head, next) });
+}
+
+/**
+ * Applies as much of an update as fits. A delta applies only to the exact stamp that it names (R5).
+ *
+ * @throws if a delta is malformed.
+ */
+export function applyUpdate(history: History | null, update: Update): History | null {
+  let result = update.snapshot ? startHistory(update.snapshot) : history;
+  for (const delta of update.deltas) {
+    if (result && isSameStamp(delta.base, result.head))
+      result = append(result, checkSnapshot(applyPatch(result.head, delta.patch)), delta);
+  }
+  return result;
+}
+
+/** The update that takes a replica from `base` to the head. */
+export function updateSince({ head, previous, deltas }: History, base: Stamp): Update {
+  const start = deltas.findLastIndex((delta) => isSameStamp(delta.base, base));
+  if (start >= 0) return { deltas: deltas.slice(start) };
+  // Under constant load the head is never committed yet, so a slow replica also needs its predecessor.
+  if (previous && deltas.length > 0) return { snapshot: previous, deltas: deltas.slice(-1) };
+  return { snapshot: head, deltas: [] };
+}
+
+function append(history: History, head: Snapshot, delta: Delta): History {
+  const deltas = [...history.deltas, delta];
+  let deltaBytes = history.deltaBytes + sizeOf(delta);
+  while (deltas.length > MAX_DELTAS || deltaBytes > MAX_DELTA_BYTES)
+    deltaBytes -= sizeOf(deltas.shift());
+  return { head, previous: history.head, deltas, deltaBytes };
+}
+
+const MAX_DELTAS = 256;
+const MAX_DELTA_BYTES = 4 * 1024 * 1024;

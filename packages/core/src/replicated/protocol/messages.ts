@@ -1,0 +1,87 @@
+import type { Patch } from '../value/patch.ts';
+import type { Ballot, Stamp } from './ballot.ts';
+import type { Header, Invocation, Snapshot } from './snapshot.ts';
+
+/** Turns the snapshot stamped `base` into its successor. */
+export type Delta = { readonly base: Stamp; readonly patch: Patch };
+
+/** Brings a replica up to date. It includes a snapshot only if deltas cannot do that (R5). */
+export type Update = { readonly snapshot?: Snapshot; readonly deltas: readonly Delta[] };
+
+/** What a member tells the others about its replica. */
+export interface Profile {
+  /** Increases whenever the profile changes. */
+  readonly revision: number;
+  /** The version of the member's code, or `null` if it cannot run this state. */
+  readonly version: number | null;
+  readonly device: string;
+}
+
+export type Call = Invocation & { readonly id: number };
+
+interface Messages {
+  /** The sender has opened the state. Answered by `welcome` or `absent`. */
+  hello: { profile: Profile };
+  welcome: { profile: Profile; acknowledgedRevision: number };
+  absent: unknown;
+
+  /** Paxos phase 1a. `leader` is the elected leader that the coordinator follows, usually itself. */
+  prepare: { ballot: Ballot; leader: string };
+  /** Phase 1b. */
+  promise: {
+    ballot: Ballot;
+    /** The sender's identity as a voting replica, or `null` if its vote must not count. */
+    voter: string | null;
+    header: Header | null;
+    /** The size of the sender's snapshot. */
+    bytes: number;
+    /** The sender's reading of the state's clock in its snapshot's ballot, or 0. */
+    time: number;
+    /** The last action that the sender knows to be committed. */
+    committedIndex: number;
+    /** Whether the sender's side has lost a merge since it received its snapshot (R12). */
+    isDefeated: boolean;
+  };
+  /** Asks one replica for the snapshot that it promised. */
+  fetch: { ballot: Ballot; base: Stamp };
+  fetched: { ballot: Ballot; update: Update };
+  /** Phase 2a. Without an update, it announces a commit or probes for lost messages. */
+  accept: {
+    ballot: Ballot;
+    sequence: number;
+    update?: Update;
+    /** The ballot's last committed step, or 0. */
+    committed: number;
+    time: number;
+  };
+  /** Phase 2b. The sender no longer waits for its calls up to `settledId`. */
+  accepted: {
+    ballot: Ballot;
+    sequence: number;
+    voter: string | null;
+    stamp: Stamp;
+    settledId: number;
+  };
+  /** The sender has promised `ballot`, rather than the recipient's. */
+  nack: { ballot: Ballot };
+
+  calls: {
+    ballot: Ballot;
+    /** The last action that the caller has seen committed. */
+    seenIndex: number;
+    /** The pending call that must run before these, or 0. */
+    previousId: number;
+    calls: readonly Call[];
+  };
+}
+
+export type Message<Type extends keyof Messages = keyof Messages> = {
+  [T in Type]: Readonly<{ type: T } & Messages[T]>;
+}[Type];
+
+/** The messages that an acceptor answers. */
+export type Request = Message<'prepare' | 'accept' | 'fetch'>;
+
+/** A caller stops sending once this many calls or bytes are unanswered. */
+export const MAX_WINDOW_CALLS = 256;
+export const MAX_WINDOW_BYTES = 1024 * 1024;

@@ -1,0 +1,59 @@
+// The two linearizable modes. They never proceed without a quorum.
+import { type Environment, SHARED_STORAGE } from '../environment.ts';
+import { isQuorum, type VoterSet } from '../voters.ts';
+import {
+  type Choice,
+  type Mode,
+  newestHeader,
+  type Participant,
+  type Report,
+  votesOf,
+} from './mode.ts';
+
+/** The browser's journal is the only voter, so any one tab can carry on (R15). */
+export function tabsMode(): Mode {
+  const voters = { [SHARED_STORAGE]: 'browser' };
+  return {
+    canFork: false,
+    isSingleMachine: true,
+    stallHint: 'Check whether IndexedDB is full or blocked',
+    choose: ({ reports }) => chooseWithQuorum(reports, voters),
+    desiredVoters: () => voters,
+  };
+}
+
+/**
+ * The state follows the election's voters, but keeps its own voter set, because the election changes
+ * voters without waiting for data (R6).
+ */
+export function quorumMode(env: Environment, voterIds: () => readonly string[]): Mode {
+  /** Returns `null` until the journal of every voter is known. */
+  const identify = (participants: readonly Participant[], current: VoterSet): VoterSet | null => {
+    const entries: [string, string][] = [];
+    for (const id of voterIds()) {
+      const member = env.members.find((each) => each.id === id);
+      const voter =
+        participants.find(({ instance }) => instance === member?.instance)?.voter ??
+        Object.keys(current).find((each) => current[each] === id);
+      if (voter === undefined) return null;
+      entries.push([voter, id]);
+    }
+    return entries.length > 0 ? Object.fromEntries(entries) : null;
+  };
+  return {
+    canFork: false,
+    isSingleMachine: false,
+    stallHint:
+      'A majority of voters, or all of them for a new state, must be online with a working store and have called replicated()',
+    choose: ({ reports }) => chooseWithQuorum(reports, identify(reports, {})),
+    desiredVoters: (caughtUp, current) => identify(caughtUp, current) ?? current,
+  };
+}
+
+/** Takes the newest snapshot once a quorum of that snapshot's own voters has promised (R3). */
+function chooseWithQuorum(reports: readonly Report[], founders: VoterSet | null): Choice | null {
+  const header = newestHeader(reports);
+  const votes = votesOf(reports);
+  if (header) return isQuorum(header.voters, votes) ? { header } : null;
+  return founders && isQuorum([founders], votes) ? { header, forkVoters: founders } : null;
+}

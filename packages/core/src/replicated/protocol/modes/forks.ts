@@ -1,0 +1,77 @@
+// Decides which history survives when the sides of a partition meet (R12).
+import { ownerOf } from '../ballot.ts';
+import { commonIndexOf, type Header, lastIndexOf } from '../snapshot.ts';
+import { isQuorum } from '../voters.ts';
+import { newestHeader, type Report, votesOf } from './mode.ts';
+
+export interface Fork {
+  /** The newest snapshot among the holders. */
+  readonly header: Header;
+  readonly hasQuorum: boolean;
+  /** Whether the coordinator holds this fork and has not lost a merge with it. */
+  readonly isOwn: boolean;
+  /** Whether the election has decided against this fork's side. */
+  readonly isDefeated: boolean;
+  readonly deviceCount: number;
+  /** No action after this index can have been acknowledged. */
+  readonly acknowledgedIndex: number;
+}
+
+/** Groups reports by fork, strongest first: by the election's verdict, then devices, then actions. */
+export function rankForks(
+  reports: readonly Report[],
+  self: string,
+  deviceOf: (instance: string) => string,
+): Fork[] {
+  const ids = new Set(reports.flatMap(({ header }) => header?.fork ?? []));
+  const forks = [...ids].map((id): Fork => {
+    const holders = reports.filter(({ header }) => header?.fork === id);
+    const header = newestHeader(holders) as Header;
+    const hasQuorum = isQuorum(header.voters, votesOf(holders));
+    const isOwn = holders.some(({ instance, isDefeated }) => instance === self && !isDefeated);
+    const devices = hasQuorum
+      ? Object.values(header.voters.at(-1) ?? {})
+      : holders.map(({ instance }) => deviceOf(instance));
+    return {
+      header,
+      hasQuorum,
+      isOwn,
+      isDefeated: !isOwn && holders.some(({ isDefeated }) => isDefeated),
+      deviceCount: new Set(devices).size,
+      acknowledgedIndex: acknowledgedIndexOf(header, holders),
+    };
+  });
+  return forks.sort(
+    (a, b) =>
+      Number(a.isDefeated) - Number(b.isDefeated) ||
+      b.deviceCount - a.deviceCount ||
+      b.acknowledgedIndex - a.acknowledgedIndex,
+  );
+}
+
+/** The strongest fork or, since that loses nothing, one that has all of its actions and more. */
+export function winnerOf(ranked: readonly Fork[]): Fork | undefined {
+  const isAhead = (fork: Fork, other: Fork) =>
+    fork.acknowledgedIndex > other.acknowledgedIndex &&
+    commonIndexOf(fork.header, other.header) >= other.acknowledgedIndex;
+  let [winner] = ranked;
+  for (const fork of ranked) if (winner && isAhead(fork, winner)) winner = fork;
+  return winner;
+}
+
+/** Whether a late report could have changed the choice of `head`, so that it must not be overwritten. */
+export function isContender({ header, isDefeated }: Report, head: Header): boolean {
+  if (!header || header.fork === head.fork) return false;
+  const commonIndex = commonIndexOf(header, head);
+  if (commonIndex === lastIndexOf(header)) return false;
+  return !isDefeated || commonIndex === lastIndexOf(head);
+}
+
+/** Only the member that proposed the last actions can know that they were never committed. */
+function acknowledgedIndexOf(header: Header, holders: readonly Report[]): number {
+  const { ballot, lineage } = header;
+  const proposer = holders.find(({ instance }) => instance === ownerOf(ballot));
+  if (!proposer || lineage.at(-1)?.ballot !== ballot) return lastIndexOf(header);
+  const inheritedIndex = lineage.at(-2)?.index ?? 0;
+  return Math.min(lastIndexOf(header), Math.max(inheritedIndex, proposer.committedIndex));
+}

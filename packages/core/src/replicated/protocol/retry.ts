@@ -1,0 +1,40 @@
+import type { Environment } from './environment.ts';
+
+/** Paces retransmissions with exponential backoff. The first attempt is due immediately. */
+export class Retry {
+  readonly #env: Environment;
+  #dueAt = -Infinity;
+  #delayMs = FIRST_DELAY_MS;
+
+  constructor(env: Environment) {
+    this.#env = env;
+  }
+
+  /**
+   * Returns whether to transmit now, and if so schedules the next attempt.
+   *
+   * @param bytes - How much has to travel before an answer can be expected.
+   */
+  attempt(bytes = 0): boolean {
+    if (!this.#env.isDue(this.#dueAt)) return false;
+    this.#schedule(bytes);
+    return true;
+  }
+
+  /** Starts the backoff over, counting from a transmission or an answer that has just happened. */
+  restart(bytes = 0): void {
+    this.#delayMs = FIRST_DELAY_MS;
+    this.#schedule(bytes);
+  }
+
+  #schedule(bytes: number): void {
+    this.#dueAt = this.#env.now() + this.#delayMs + bytes / SLOW_LINK_BYTES_PER_MS;
+    this.#delayMs = Math.min(1.5 * this.#delayMs, LAST_DELAY_MS);
+    this.#env.wakeAt(this.#dueAt);
+  }
+}
+
+const FIRST_DELAY_MS = 300;
+const LAST_DELAY_MS = 2000;
+/** 2 Mbit/s. Repeating a large message sooner would only congest the link further. */
+const SLOW_LINK_BYTES_PER_MS = 250;
