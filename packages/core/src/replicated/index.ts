@@ -1,0 +1,17 @@
+/**
+ * A state with typed actions that survives the loss of its leader.
+ *
+ * @packageDocumentation
+ */
+export { type Replicated, replicated } from './replicated.ts';
+export type {
+  ActionCaller,
+  ActionContext,
+  ActionOptions,
+  Actions,
+  BoundActions,
+  ReplicatedEventMap,
+  ReplicatedOptions,
+  RollbackEvent,
+  RolledBackCall,
+} from './types.ts';
