@@ -22,7 +22,8 @@ export interface Journal {
 
   /**
    * Atomically replaces every entry up to the cursor with `snapshot`. A handle that had not read all
-   * of those entries receives the snapshot instead.
+   * of those entries receives the snapshot instead. Has no effect if there are no such entries,
+   * as when another handle has already compacted past the cursor.
    */
   compact(snapshot: string): Promise<void>;
 

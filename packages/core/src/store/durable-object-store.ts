@@ -1,18 +1,10 @@
 import { checkValue, withMethods } from '../base/validation.ts';
+import { withJournals } from './checked-journal.ts';
+import { DurableObjectJournal } from './durable-object-journal.ts';
+import type { DurableObjectStorage } from './durable-object-storage.ts';
 import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';
-
-/** The part of a Cloudflare Durable Object's `ctx.storage` that the store uses. */
-export interface DurableObjectStorage extends Entries {
-  transaction<T>(work: (entries: Entries) => Promise<T>): Promise<T>;
-  sync(): Promise<void>;
-}
-
-interface Entries {
-  get(key: string): Promise<unknown>;
-  put(key: string, value: unknown): Promise<void>;
-}
 
 /**
  * Creates a store for a voter that runs in a Cloudflare Durable Object. Records survive when the
@@ -20,19 +12,22 @@ interface Entries {
  * offline.
  *
  * @param storage - The object's `ctx.storage`.
- * @returns A store whose keys are prefixed with `doyen:`.
+ * @returns A store whose keys are prefixed with `doyen:`, or `doyen-journal:` for journals.
  * @throws TypeError if `storage` lacks a required method.
  * @example
  * const store = durableObjectStore(ctx.storage);
  */
-export function durableObjectStore(storage: DurableObjectStorage): Store {
+export function durableObjectStore(storage: DurableObjectStorage): Required<Store> {
   checkValue(
     'storage',
     storage,
-    withMethods('get', 'put', 'transaction', 'sync'),
+    withMethods('get', 'put', 'delete', 'transaction', 'sync'),
     'durableObjectStore()',
   );
-  return storeOn(new DurableObjectMedium(storage));
+  return withJournals(
+    storeOn(new DurableObjectMedium(storage)),
+    (key) => new DurableObjectJournal(storage, key),
+  );
 }
 
 class DurableObjectMedium implements Medium {

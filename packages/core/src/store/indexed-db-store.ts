@@ -1,12 +1,20 @@
 import { DoyenError } from '../base/error.ts';
 import { checkOptions, type Rules, TEXT, withMethods } from '../base/validation.ts';
+import { withJournals } from './checked-journal.ts';
+import { openDatabase, untilCommitted } from './indexed-db.ts';
+import { indexedDbJournal } from './indexed-db-journal.ts';
 import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';
 
 /** Options for {@link indexedDbStore}. */
 export interface IndexedDbStoreOptions {
-  /** The database name. Do not use the database for anything else. @defaultValue `'doyen-store'` */
+  /**
+   * The database name. Do not use the database for anything else. Each journal has its own
+   * database, whose name starts with this name and a slash.
+   *
+   * @defaultValue `'doyen-store'`
+   */
   readonly name?: string;
   /** The IndexedDB implementation. @defaultValue `globalThis.indexedDB`, looked up lazily */
   readonly indexedDB?: IDBFactory;
@@ -31,10 +39,17 @@ export interface IndexedDbStoreOptions {
  * @example
  * const store = indexedDbStore({ name: 'orders-voter' });
  */
-export function indexedDbStore(options: IndexedDbStoreOptions = {}): Store {
+export function indexedDbStore(options: IndexedDbStoreOptions = {}): Required<Store> {
   checkOptions(RULES, options, 'indexedDbStore()');
   const { name = 'doyen-store', indexedDB } = options;
-  return storeOn(new IndexedDbMedium(name, indexedDB));
+  const getFactory = (): IDBFactory => {
+    const factory = indexedDB ?? globalThis.indexedDB;
+    if (!factory) throw unsupported('IndexedDB');
+    return factory;
+  };
+  return withJournals(storeOn(new IndexedDbMedium(name, getFactory)), (key) =>
+    indexedDbJournal(key, name, getFactory),
+  );
 }
 
 /**
@@ -44,11 +59,11 @@ export function indexedDbStore(options: IndexedDbStoreOptions = {}): Store {
  */
 class IndexedDbMedium implements Medium {
   readonly #name: string;
-  readonly #given: IDBFactory | undefined;
+  readonly #getFactory: () => IDBFactory;
 
-  constructor(name: string, factory: IDBFactory | undefined) {
+  constructor(name: string, getFactory: () => IDBFactory) {
     this.#name = name;
-    this.#given = factory;
+    this.#getFactory = getFactory;
   }
 
   read(key: string): Promise<unknown> {
@@ -72,34 +87,14 @@ class IndexedDbMedium implements Medium {
   }
 
   async #transact<T>(mode: IDBTransactionMode, work: Work<T>): Promise<T> {
-    const database = await this.#open();
+    const database = await openDatabase(this.#getFactory(), this.#name, (created) =>
+      created.createObjectStore(RECORDS),
+    );
     try {
       return await transact(database, mode, work);
     } finally {
       database.close();
     }
-  }
-
-  async #open(): Promise<IDBDatabase> {
-    const factory = this.#given ?? globalThis.indexedDB;
-    if (!factory) throw unsupported('IndexedDB');
-    return new Promise((resolve, reject) => {
-      const request = factory.open(this.#name, 1);
-      // A deletion blocked by another page can stall `open()` indefinitely.
-      const timer = setTimeout(() => {
-        reject(timeoutError());
-        request.onsuccess = () => request.result.close();
-      }, USE_TIMEOUT_MS);
-      request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
-      request.onsuccess = () => {
-        clearTimeout(timer);
-        resolve(request.result);
-      };
-      request.onerror = () => {
-        clearTimeout(timer);
-        reject(request.error);
-      };
-    });
   }
 }
 
@@ -107,24 +102,19 @@ class IndexedDbMedium implements Medium {
 type Work<T> = (records: IDBObjectStore, answer: (value: T) => void) => void;
 
 /** Resolves with the result of `work` after the commit. */
-function transact<T>(database: IDBDatabase, mode: IDBTransactionMode, work: Work<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const transaction = database.transaction(RECORDS, mode, { durability: 'strict' });
-    if (transaction.durability !== 'strict') throw unsupported('strict durability');
-    const timer = setTimeout(() => reject(timeoutError()), USE_TIMEOUT_MS);
-    let answer: T;
-    transaction.oncomplete = () => {
-      clearTimeout(timer);
-      resolve(answer);
-    };
-    transaction.onabort = () => {
-      clearTimeout(timer);
-      reject(transaction.error ?? new Error('the transaction was aborted'));
-    };
-    work(transaction.objectStore(RECORDS), (value) => {
-      answer = value;
-    });
+async function transact<T>(
+  database: IDBDatabase,
+  mode: IDBTransactionMode,
+  work: Work<T>,
+): Promise<T> {
+  const transaction = database.transaction(RECORDS, mode, { durability: 'strict' });
+  if (transaction.durability !== 'strict') throw unsupported('strict durability');
+  let answer: T | undefined;
+  work(transaction.objectStore(RECORDS), (value) => {
+    answer = value;
   });
+  await untilCommitted(transaction);
+  return answer as T;
 }
 
 function unsupported(what: string): DoyenError {
@@ -134,14 +124,8 @@ function unsupported(what: string): DoyenError {
   );
 }
 
-function timeoutError(): Error {
-  return new Error(`IndexedDB did not answer within ${USE_TIMEOUT_MS} ms`);
-}
-
 const RULES: Rules<IndexedDbStoreOptions> = {
   name: TEXT,
   indexedDB: /* @__PURE__ */ withMethods('open'),
 };
 const RECORDS = 'records';
-/** Even a busy disk responds in about a second, so treat anything this slow as hung. */
-const USE_TIMEOUT_MS = 10_000;

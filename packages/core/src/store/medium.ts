@@ -76,7 +76,7 @@ function copyOf(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
 }
 
-function checkKey(key: string): void {
+export function checkKey(key: string): void {
   if (typeof key !== 'string') throw new TypeError(`key must be a string, got ${typeof key}`);
   if (key.length > 0 && key.length <= MAX_KEY_LENGTH) return;
   throw new RangeError(`key must be 1 to ${MAX_KEY_LENGTH} characters long, got ${key.length}`);

@@ -30,6 +30,7 @@ export class MemoryJournals {
         }),
       compact: (text) =>
         disk('write', () => {
+          if (cursor < (log.entries[0]?.position ?? 1)) return;
           log.entries = [{ position: cursor, text }, ...unread()];
         }),
       close: () => undefined,

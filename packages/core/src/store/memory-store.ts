@@ -1,4 +1,6 @@
+import { withJournals } from './checked-journal.ts';
 import { type Medium, storeOn } from './medium.ts';
+import { MemoryJournals } from './memory-journal.ts';
 import { isSameRecord } from './record.ts';
 import type { Store } from './store.ts';
 
@@ -10,8 +12,9 @@ import type { Store } from './store.ts';
  * @example
  * const store = memoryStore();
  */
-export function memoryStore(): Store {
-  return storeOn(new MemoryMedium());
+export function memoryStore(): Required<Store> {
+  const journals = new MemoryJournals();
+  return withJournals(storeOn(new MemoryMedium()), (key) => journals.open(key));
 }
 
 class MemoryMedium implements Medium {
