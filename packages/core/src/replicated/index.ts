@@ -10,6 +10,8 @@ export type {
   ActionOptions,
   Actions,
   BoundActions,
+  Draft,
+  Immutable,
   ReplicatedEventMap,
   ReplicatedOptions,
   RollbackEvent,

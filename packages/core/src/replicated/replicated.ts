@@ -1,4 +1,3 @@
-import type { Immutable } from 'immer';
 import { abortable, type Deferred, withResolvers } from '../base/promise.ts';
 import {
   checkOptions,
@@ -24,6 +23,7 @@ import type {
   ActionOptions,
   Actions,
   BoundActions,
+  Immutable,
   ReplicatedEventMap,
   ReplicatedOptions,
 } from './types.ts';

@@ -1,4 +1,27 @@
-import type { Draft, Immutable } from 'immer';
+// immer has types with these names. Its `Immutable` fails on recursive unions, and its `Draft` cannot
+// be named in the declarations of an application that does not depend on immer itself.
+
+/** The deeply writable form of a JSON value, which an action modifies. */
+export type Draft<T> = T extends string | number | boolean
+  ? T
+  : T extends readonly (infer Item)[]
+    ? Item[] extends T
+      ? Draft<Item>[]
+      : { -readonly [Index in keyof T]: Draft<T[Index]> }
+    : T extends object
+      ? { -readonly [Key in keyof T]: Draft<T[Key]> }
+      : T;
+
+/** A deeply read-only JSON value. */
+export type Immutable<T> = T extends string | number | boolean
+  ? T
+  : T extends readonly (infer Item)[]
+    ? Item[] extends T
+      ? readonly Immutable<Item>[]
+      : { readonly [Index in keyof T]: Immutable<T[Index]> }
+    : T extends object
+      ? { readonly [Key in keyof T]: Immutable<T[Key]> }
+      : T;
 
 /** The member that called an action. */
 export interface ActionCaller {
