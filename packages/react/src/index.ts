@@ -8,6 +8,7 @@ export { useLeader } from './use-leader.ts';
 export { useMembers } from './use-members.ts';
 export { type Join, useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';
+export { useReplicated, useReplicatedReady } from './use-replicated.ts';
 export { useService } from './use-service.ts';
 export { type IdleSnapshot, useShared } from './use-shared.ts';
 export { useSharedState } from './use-shared-state.ts';

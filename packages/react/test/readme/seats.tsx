@@ -1,0 +1,38 @@
+import type { DoyenNode } from '@doyen/core';
+import { replicated } from '@doyen/core/replicated';
+import { useNode, useReplicated, useReplicatedReady } from '@doyen/react';
+import { useMemo } from 'react';
+
+const initial: { sold: Record<string, string> } = { sold: {} };
+
+export function openSeats(node: DoyenNode) {
+  return replicated(node, 'seats', initial, {
+    actions: {
+      buy(draft, seat: string, call) {
+        if (draft.sold[seat]) throw new Error('Seat taken');
+        draft.sold[seat] = call.from.id;
+      },
+    },
+  });
+}
+
+function useSeats() {
+  const node = useNode('theater'); // null while joining, and on the server
+  return useMemo(() => node && openSeats(node), [node]); // every component gets the same state
+}
+
+function Seat({ id }: { id: string }) {
+  const seats = useSeats();
+  const isSold = useReplicated(seats, ({ sold }) => id in sold); // rerenders only for this seat
+  return (
+    <button type="button" disabled={isSold} onClick={() => seats?.actions.buy(id).catch(alert)}>
+      {id} is {isSold ? 'sold' : 'free'}
+    </button>
+  );
+}
+
+export function Theater() {
+  const isReady = useReplicatedReady(useSeats());
+  if (!isReady) return <p>Loading…</p>;
+  return ['A1', 'A2', 'A3'].map((id) => <Seat key={id} id={id} />);
+}
