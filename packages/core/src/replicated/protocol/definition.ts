@@ -20,13 +20,13 @@ export function createInvocation(state: string, name: string, input: unknown): I
   return { name, input: toJson(input, limits) };
 }
 
-export function toStateValue(value: unknown, operation: string): Json {
+export function toStateValue(value: unknown, operation: string, base?: Json): Json {
   if (typeof value !== 'object' || value === null) {
     throw new TypeError(
       `${operation}: the state must be an object or an array, such as { count: 0 }, got ${formatValue(value)}`,
     );
   }
-  return toJson(value, { operation, label: 'state', maxBytes: MAX_STATE_BYTES });
+  return toJson(value, { operation, label: 'state', maxBytes: MAX_STATE_BYTES }, base);
 }
 
 export function outdatedError({ name, version }: Definition, stateVersion: number): DoyenError {

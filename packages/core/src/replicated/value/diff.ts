@@ -1,4 +1,4 @@
-import { isArray, isObject, type Json, type JsonObject, sizeOf } from './json.ts';
+import { findChangedRange, isArray, isObject, type Json, type JsonObject, sizeOf } from './json.ts';
 import type { Operation, Patch, Path } from './patch.ts';
 
 /**
@@ -56,12 +56,8 @@ function diffArrays(
   path: Path,
   patch: Operation[],
 ): void {
-  let [from, oldEnd, newEnd] = [0, before.length, after.length];
-  while (from < oldEnd && from < newEnd && before[from] === after[from]) from += 1;
-  while (from < oldEnd && from < newEnd && before[oldEnd - 1] === after[newEnd - 1]) {
-    oldEnd -= 1;
-    newEnd -= 1;
-  }
+  const { start, oldEnd, newEnd } = findChangedRange(before, after);
+  let from = start;
   const distanceInOld = indexUniqueItems(before, from, oldEnd);
   const distanceInNew = indexUniqueItems(after, from, newEnd);
   let to = from;

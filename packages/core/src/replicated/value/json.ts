@@ -39,10 +39,11 @@ export interface JsonLimits {
  * Validates a value and returns a deeply frozen copy without its `undefined` properties. Parts that
  * came from this function or have been passed to {@link sizeOf} are reused without being visited.
  *
+ * @param base - A valid value that `value` was derived from. It only makes long arrays faster.
  * @throws DoyenError `invalid-value` for anything else that JSON would alter, or `too-large`.
  */
-export function toJson(value: unknown, limits: JsonLimits): Json {
-  return new Converter(limits).convert(value);
+export function toJson(value: unknown, limits: JsonLimits, base?: Json): Json {
+  return new Converter(limits).convert(value, base);
 }
 
 class Converter {
@@ -55,15 +56,15 @@ class Converter {
     this.#limits = limits;
   }
 
-  convert(value: unknown): Json {
-    if (typeof value === 'object' && value !== null) return this.#convertContainer(value);
+  convert(value: unknown, base: Json | undefined): Json {
+    if (typeof value === 'object' && value !== null) return this.#convertContainer(value, base);
     if (!isPrimitive(value)) throw this.#invalid(`is ${describe(value)}`);
     this.#count(sizeOf(value));
     // JSON has no negative zero.
     return value === 0 ? 0 : value;
   }
 
-  #convertContainer(value: object): Json {
+  #convertContainer(value: object, base: Json | undefined): Json {
     const known = MEASUREMENTS.get(value);
     const { maxDepth = MAX_VALUE_DEPTH } = this.#limits;
     if (this.#path.length + (known?.depth ?? 1) > maxDepth)
@@ -75,15 +76,21 @@ class Converter {
     const start = this.#bytes;
     const measurement = { bytes: 0, depth: 1 };
     const convertChild = (child: unknown, key: string | number): Json => {
+      // Most children are unchanged, and no deeper than a sibling that has passed the depth check.
+      const reused = MEASUREMENTS.get(child as object);
+      if (reused && reused.depth < measurement.depth) {
+        this.#count(reused.bytes + overheadOf(key));
+        return child as Json;
+      }
       this.#path.push(key);
-      const json = this.convert(child);
+      const json = this.convert(child, (base as JsonObject | undefined)?.[key]);
       this.#path.pop();
       this.#count(overheadOf(key));
       measurement.depth = Math.max(measurement.depth, 1 + depthOf(json));
       return json;
     };
     const copy = Array.isArray(value)
-      ? Array.from(value, convertChild)
+      ? this.#convertArray(value, isArray(base) ? base : NO_ITEMS, convertChild, measurement)
       : this.#convertObject(value, convertChild);
     this.#count(bracketBytes(this.#bytes - start));
     measurement.bytes = this.#bytes - start;
@@ -91,17 +98,38 @@ class Converter {
     return Object.freeze(copy);
   }
 
+  /** The items that `value` shares with `base` at either end are measured by subtraction. */
+  #convertArray(
+    value: unknown[],
+    base: readonly Json[],
+    convertChild: (child: unknown, index: number) => Json,
+    measurement: { depth: number },
+  ): Json[] {
+    const { start, oldEnd, newEnd } = findChangedRange(base, value);
+    const old = measure(base);
+    let keptBytes = base.length > 0 ? old.bytes - 1 : 0;
+    for (let at = start; at < oldEnd; at += 1) keptBytes -= sizeOf(base[at]) + overheadOf(at);
+    this.#count(keptBytes);
+    const copy: Json[] = [];
+    const keep = (item: Json): void => {
+      copy.push(item);
+      if (measurement.depth < old.depth)
+        measurement.depth = Math.max(measurement.depth, 1 + depthOf(item));
+    };
+    for (let at = 0; at < start; at += 1) keep(base[at] as Json);
+    for (let at = start; at < newEnd; at += 1) copy.push(convertChild(value[at], at));
+    for (let at = oldEnd; at < base.length; at += 1) keep(base[at] as Json);
+    return copy;
+  }
+
   #convertObject(value: object, convertChild: (child: unknown, key: string) => Json): JsonObject {
     // Comparing with `Object.prototype` would reject plain objects from another realm.
     const prototype = Object.getPrototypeOf(value);
     if (prototype && Object.getPrototypeOf(prototype)) throw this.#invalid(`is ${describe(value)}`);
-    const copy: Record<string, Json> = {};
-    for (const key of Object.keys(value)) {
+    return mapProperties(value as Record<string, unknown>, (child, key) => {
       if (key === '__proto__') throw this.#invalid('has a property named "__proto__"');
-      const child = (value as Record<string, unknown>)[key];
-      if (child !== undefined) copy[key] = convertChild(child, key);
-    }
-    return copy;
+      return child === undefined ? undefined : convertChild(child, key);
+    });
   }
 
   #count(bytes: number): void {
@@ -122,6 +150,33 @@ class Converter {
       `${operation}: ${label}${keys.join('').slice(0, 120)} ${problem}. Use plain objects, arrays, strings, finite numbers, booleans and null.`,
     );
   }
+}
+
+/** Copies an object, leaving out the properties that `convert` maps to `undefined`. */
+export function mapProperties<T>(
+  source: Readonly<Record<string, T>>,
+  convert: (child: T, key: string) => Json | undefined,
+): JsonObject {
+  const keys = Object.keys(source);
+  // Without a prototype, V8 starts with a hash table and fills a wide object over twice as fast.
+  const isWide = keys.length > WIDE_OBJECT_KEYS;
+  const copy = isWide ? Object.create(null) : {};
+  for (const key of keys) {
+    const child = convert(source[key] as T, key);
+    if (child !== undefined) copy[key] = child;
+  }
+  return isWide ? Object.setPrototypeOf(copy, Object.prototype) : copy;
+}
+
+/** Finds what remains of two arrays without their common prefix and suffix. */
+export function findChangedRange(before: readonly unknown[], after: readonly unknown[]) {
+  let [start, oldEnd, newEnd] = [0, before.length, after.length];
+  while (start < oldEnd && start < newEnd && before[start] === after[start]) start += 1;
+  while (start < oldEnd && start < newEnd && before[oldEnd - 1] === after[newEnd - 1]) {
+    oldEnd -= 1;
+    newEnd -= 1;
+  }
+  return { start, oldEnd, newEnd };
 }
 
 interface Measurement {
@@ -165,6 +220,8 @@ function describe(value: unknown): string {
 }
 
 const MEASUREMENTS = new WeakMap<object, Measurement>();
+const NO_ITEMS: readonly Json[] = [];
+const WIDE_OBJECT_KEYS = 128;
 const UNESCAPED_ASCII = /^[ !#-[\]-~]*$/;
 /** Keeps recursion far from the stack limit, and catches cycles. */
 export const MAX_VALUE_DEPTH = 100;

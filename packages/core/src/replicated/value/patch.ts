@@ -1,4 +1,4 @@
-import { isArray, isObject, type Json } from './json.ts';
+import { isArray, isObject, type Json, mapProperties } from './json.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -24,7 +24,7 @@ export function applyPatch(value: Json, patch: Patch): Json {
     const child = Object.hasOwn(parent, checkKey(parent, key)) ? parent[key] : null;
     if (!isArray(child) && !isObject(child)) throw invalidPath(key);
     if (copies.has(child)) return child as Container;
-    const copy = isArray(child) ? [...child] : { ...child };
+    const copy = isArray(child) ? [...child] : mapProperties(child, (item) => item);
     copies.add(copy);
     parent[key] = copy;
     return copy as Container;

@@ -55,7 +55,7 @@ export function runAction(
       const limits = { operation, label: 'result', maxBytes: MAX_ACTION_BYTES };
       if (result !== undefined) outcome = { result: toJson(result, limits) };
     });
-    const value = toStateValue(produced, operation);
+    const value = toStateValue(produced, operation, snapshot.value);
     checkTotalSize(value, timers, operation);
     return { snapshot: { ...snapshot, value, timers }, outcome };
   } catch (thrown) {
