@@ -1,4 +1,4 @@
-import type { Progress } from '../src/coordinator/checkpoint.ts';
+import type { Progress } from '../src/computation/progress.ts';
 import type { Tab } from './tab.ts';
 import { agree, expect, split, type Tabs, test } from './tabs.ts';
 

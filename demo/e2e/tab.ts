@@ -1,5 +1,5 @@
 import { expect, type Page } from '@playwright/test';
-import type { Progress } from '../src/coordinator/checkpoint.ts';
+import type { Progress } from '../src/computation/progress.ts';
 
 export interface Leadership {
   readonly leader: string | null;

@@ -1,4 +1,4 @@
-import { LARGE_PICTURE, type Picture, parsePicture } from './coordinator/picture.ts';
+import { LARGE_PICTURE, type Picture, parsePicture } from './rendering/picture.ts';
 
 /** Settings read from the page URL. */
 export interface Address {

@@ -1,6 +1,6 @@
 import type { DoyenNode } from '@doyen/core';
 import { readAddress } from './address.ts';
-import type { Progress } from './coordinator/checkpoint.ts';
+import { type Progress, progressOf } from './computation/progress.ts';
 import { networkProblem } from './network-probe.ts';
 import { Page } from './page.ts';
 import { Tab } from './tab.ts';
@@ -12,13 +12,11 @@ declare global {
   var doyenDemo: { progress(): Progress };
 }
 
-const NOTHING_YET: Progress = { revision: 0, total: 0, done: 0, tiles: [], refusedStale: 0 };
-
 let tab: Tab | null = null;
 const page = new Page({ joinAgain: () => void join() });
 offerPrivateRoom();
 
-globalThis.doyenDemo = { progress: () => tab?.computation.checkpoint.progress() ?? NOTHING_YET };
+globalThis.doyenDemo = { progress: () => progressOf(tab?.computation.job) };
 
 async function join(): Promise<void> {
   const old = tab;
@@ -26,7 +24,7 @@ async function join(): Promise<void> {
   await old?.node.leave();
   try {
     const address = readAddress(new URL(location.href));
-    tab = await Tab.join(address, page);
+    tab = await Tab.join(address);
     globalThis.doyen = tab.node;
     page.show(tab);
     if (address.secret !== null) void showRoomLink();

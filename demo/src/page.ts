@@ -1,7 +1,6 @@
 import type { Member } from '@doyen/core';
 import { mountDevtools } from '@doyen/core/devtools';
-import type { CheckpointListener, Progress, TileRecord } from './coordinator/checkpoint.ts';
-import type { Picture } from './coordinator/picture.ts';
+import { type Progress, progressOf, type TileRecord } from './computation/progress.ts';
 import { colorOf, colorOfEpoch, nameOf, shortId } from './name.ts';
 import type { Tab } from './tab.ts';
 import type { ClusterView, MemberView } from './view/cluster-view.ts';
@@ -23,7 +22,7 @@ export interface PageActions {
 const REFRESH_MS = 1_000;
 
 /** Renders the picture page and handles its buttons. */
-export class Page implements CheckpointListener {
+export class Page {
   readonly #canvas = new MandelbrotCanvas(byId('canvas'), byId('outlines'));
   readonly #roster = new RosterPicture(byId('roster'));
   readonly #members = new MemberList(byId('members'), (id) => this.#toggleLink(id));
@@ -38,7 +37,7 @@ export class Page implements CheckpointListener {
     byId('leave').addEventListener('click', () => void this.#tab?.leave());
     byId('crash').addEventListener('click', () => this.#tab?.crash());
     byId('freeze').addEventListener('click', () => this.#toggleFreeze());
-    byId('restart').addEventListener('click', () => this.#tab?.computation.restart());
+    byId('restart').addEventListener('click', () => void this.#tab?.computation.restart());
     for (const radio of document.getElementsByName('tint')) {
       radio.addEventListener('change', () => this.#drawing.now());
     }
@@ -48,6 +47,11 @@ export class Page implements CheckpointListener {
   show(tab: Tab): void {
     this.#tab = tab;
     tab.addEventListener('change', () => this.#drawing.soon());
+    const { job } = tab.computation;
+    job.subscribe(() => {
+      this.#canvas.show(job.value);
+      this.#drawing.soon();
+    });
     this.#unmountDevtools?.();
     this.#unmountDevtools = mountDevtools({ nodes: [tab.node], target: byId('devtools'), nameOf });
     this.#drawing.now();
@@ -66,16 +70,6 @@ export class Page implements CheckpointListener {
     setAttributes(byId('join-again'), { hidden: false });
   }
 
-  pictureChanged(picture: Picture): void {
-    this.#canvas.begin(picture);
-    this.#drawing.soon();
-  }
-
-  tileAccepted(record: TileRecord, pixels: Uint8Array): void {
-    this.#canvas.paint(record, pixels);
-    this.#drawing.soon();
-  }
-
   #refresh(): void {
     drawTimeline(byId('strip'), this.#tab?.node.inspect().changes ?? []);
     this.#drawing.now();
@@ -84,7 +78,7 @@ export class Page implements CheckpointListener {
   #draw(): void {
     const tab = this.#tab;
     if (!tab) return;
-    const progress = tab.computation.checkpoint.progress();
+    const progress = progressOf(tab.computation.job);
     const cluster = clusterOf(tab, progress);
     const isActive = tab.condition === 'running';
     const problem = this.#problem ?? (cluster.members.length === 1 ? tab.problem : null);

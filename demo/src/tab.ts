@@ -2,9 +2,8 @@ import { type DoyenNode, join, type Transport } from '@doyen/core';
 import { type FaultyTransport, faults } from '@doyen/core/testing';
 import { webrtc } from '@doyen/webrtc';
 import type { Address } from './address.ts';
-import { Computation } from './computation.ts';
-import type { CheckpointListener } from './coordinator/checkpoint.ts';
-import { WorkerRenderer } from './worker-renderer.ts';
+import { Computation } from './computation/computation.ts';
+import { WorkerRenderer } from './rendering/worker-renderer.ts';
 
 /** Every condition except `running` and `frozen` is final. */
 export type Condition = 'running' | 'frozen' | 'crashed' | 'left' | 'failed';
@@ -18,31 +17,26 @@ export class Tab extends EventTarget {
   readonly computation: Computation;
   readonly #faults: FaultyTransport;
   readonly #renderer = new WorkerRenderer();
+  readonly #work = new AbortController();
   readonly #cuts = new Set<string>();
   /** The node's latest fault or error. Cleared when a member joins. */
   problem: string | null = null;
 
-  static async join(address: Address, listener: CheckpointListener): Promise<Tab> {
+  static async join(address: Address): Promise<Tab> {
     const transport = faults(transportTo(address));
     const node = await join({ cluster: address.cluster, transport });
-    return new Tab(node, transport, address, listener);
+    return new Tab(node, transport, address);
   }
 
-  private constructor(
-    node: DoyenNode,
-    transport: FaultyTransport,
-    address: Address,
-    listener: CheckpointListener,
-  ) {
+  private constructor(node: DoyenNode, transport: FaultyTransport, address: Address) {
     super();
     this.node = node;
     this.#faults = transport;
-    this.computation = new Computation({
-      node,
-      firstPicture: address.picture,
-      render: (picture, tile) => this.#renderer.render(picture, tile),
-      listener,
-    });
+    this.computation = new Computation(node, address.picture);
+    void this.computation.contribute(
+      (picture, tile) => this.#renderer.render(picture, tile),
+      this.#work.signal,
+    );
     this.#listen();
   }
 
@@ -98,7 +92,7 @@ export class Tab extends EventTarget {
   }
 
   #stop(): void {
-    this.computation.end();
+    this.#work.abort();
     this.#renderer.close();
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nameIn, readAddress } from '../src/address.ts';
-import { LARGE_PICTURE } from '../src/coordinator/picture.ts';
+import { LARGE_PICTURE } from '../src/rendering/picture.ts';
 
 const read = (url: string) => readAddress(new URL(url));
 
@@ -47,9 +47,14 @@ test('query parameters override individual picture settings', () => {
   });
 });
 
-test.each(['width=1', 'width=1e9', 'tile=0', 'iterations=-1', 'iterations=x', 'height='])(
-  'out-of-range settings fall back to the default picture: %s',
-  (query) => {
-    expect(read(`http://a/?${query}`).picture).toEqual(LARGE_PICTURE);
-  },
-);
+test.each([
+  'width=1',
+  'width=1e9',
+  'width=4096',
+  'tile=0',
+  'iterations=-1',
+  'iterations=x',
+  'height=',
+])('out-of-range settings fall back to the default picture: %s', (query) => {
+  expect(read(`http://a/?${query}`).picture).toEqual(LARGE_PICTURE);
+});

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { renderTile } from '../src/coordinator/mandelbrot.ts';
-import { LARGE_PICTURE, tileArea, tileCount } from '../src/coordinator/picture.ts';
+import { renderTile } from '../src/rendering/mandelbrot.ts';
+import { LARGE_PICTURE, tileArea, tileCount } from '../src/rendering/picture.ts';
 
 const PICTURE = { ...LARGE_PICTURE, width: 100, height: 70, tileSize: 32, iterations: 300 };
 

@@ -1,7 +1,8 @@
-import type { TileRecord } from '../coordinator/checkpoint.ts';
-import { type Picture, tileArea } from '../coordinator/picture.ts';
+import type { Job } from '../computation/job.ts';
+import type { TileRecord } from '../computation/progress.ts';
 import { colorOf, colorOfEpoch } from '../name.ts';
 import { colorize } from '../palette.ts';
+import { decodePixels, type Picture, pictureKey, tileArea } from '../rendering/picture.ts';
 
 export type Tint = 'member' | 'epoch' | 'none';
 
@@ -10,13 +11,26 @@ export class MandelbrotCanvas {
   readonly #canvas: HTMLCanvasElement;
   readonly #outlines: HTMLCanvasElement;
   #picture: Picture | null = null;
+  #painted: Job['value']['tiles'] = {};
 
   constructor(canvas: HTMLCanvasElement, outlines: HTMLCanvasElement) {
     this.#canvas = canvas;
     this.#outlines = outlines;
   }
 
-  begin(picture: Picture): void {
+  /** Paints the tiles that are new since the last call. */
+  show({ picture, tiles }: Job['value']): void {
+    const isSame = this.#picture && pictureKey(this.#picture) === pictureKey(picture);
+    // Tiles disappear if this tab was on the losing side of a partition.
+    if (!isSame || Object.keys(this.#painted).some((id) => !(id in tiles))) this.#clear(picture);
+    for (const [id, { pixels }] of Object.entries(tiles)) {
+      if (!(id in this.#painted)) this.#paint(picture, Number(id), decodePixels(pixels));
+    }
+    this.#painted = tiles;
+  }
+
+  #clear(picture: Picture): void {
+    this.#painted = {};
     this.#picture = picture;
     for (const canvas of [this.#canvas, this.#outlines]) {
       canvas.width = picture.width;
@@ -24,9 +38,8 @@ export class MandelbrotCanvas {
     }
   }
 
-  paint(record: TileRecord, pixels: Uint8Array): void {
-    if (!this.#picture) return;
-    const area = tileArea(this.#picture, record.id);
+  #paint(picture: Picture, tile: number, pixels: Uint8Array): void {
+    const area = tileArea(picture, tile);
     const image = new ImageData(colorize(pixels), area.width, area.height);
     this.#canvas.getContext('2d')?.putImageData(image, area.x, area.y);
   }

@@ -32,8 +32,9 @@ export const LARGE_PICTURE: Picture = {
 const SIDE = { min: 16, max: 4096 };
 const TILE_SIZE = { min: 8, max: 256 };
 const ITERATIONS = { min: 1, max: 1_000_000 };
-/** Bounds memory use and the size of messages that list tiles. */
+/** Together, these keep a finished picture within the 4 MiB that a replicated state can hold. */
 const MAX_TILES = 4096;
+const MAX_PIXELS = 2048 * 1200;
 
 export function tileCount(picture: Picture): number {
   return columns(picture) * Math.ceil(picture.height / picture.tileSize);
@@ -77,11 +78,19 @@ export function parsePicture(value: unknown): Picture | null {
   if (!isWithin(width, SIDE) || !isWithin(height, SIDE)) return null;
   if (!isWithin(tileSize, TILE_SIZE) || !isWithin(iterations, ITERATIONS)) return null;
   const picture = { revision, width, height, tileSize, iterations };
-  return tileCount(picture) <= MAX_TILES ? picture : null;
+  return tileCount(picture) <= MAX_TILES && width * height <= MAX_PIXELS ? picture : null;
 }
 
 export function isTile(picture: Picture, tile: unknown): tile is number {
   return isWithin(tile, { min: 0, max: tileCount(picture) - 1 });
+}
+
+export function encodePixels(pixels: Uint8Array): string {
+  return btoa(Array.from(pixels, (shade) => String.fromCharCode(shade)).join(''));
+}
+
+export function decodePixels(base64: string): Uint8Array {
+  return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
 
 function isWithin(value: unknown, range: { min: number; max: number }): value is number {

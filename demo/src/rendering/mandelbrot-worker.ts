@@ -1,5 +1,6 @@
 import { renderTile } from './mandelbrot.ts';
 import type { Picture } from './picture.ts';
+import { runInSlices } from './time-slicing.ts';
 
 /** A message from the page to its worker. */
 export type WorkerRequest =
@@ -13,10 +14,6 @@ export interface WorkerAnswer {
   readonly pixels: Uint8Array;
 }
 
-/** Well below the 50 ms long-task threshold, so `pause` is handled promptly. */
-const SLICE_MS = 25;
-
-const turn = new MessageChannel();
 let endPause: (() => void) | null = null;
 let paused: Promise<void> | null = null;
 
@@ -27,28 +24,8 @@ addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
 });
 
 async function answer(picture: Picture, tile: number): Promise<void> {
-  const work = renderTile(picture, tile);
-  let sliceEnd = performance.now() + SLICE_MS;
-  for (let step = work.next(); ; step = work.next()) {
-    if (step.done) {
-      if (paused) await paused;
-      const result: WorkerAnswer = { tile, pixels: step.value };
-      postMessage(result, { transfer: [step.value.buffer] });
-      return;
-    }
-    if (performance.now() < sliceEnd) continue;
-    await nextTurn();
-    if (paused) await paused;
-    sliceEnd = performance.now() + SLICE_MS;
-  }
-}
-
-/** Yields to the event loop. A timer would be throttled in a hidden tab. */
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => {
-    turn.port1.onmessage = () => resolve();
-    turn.port2.postMessage(null);
-  });
+  const pixels = await runInSlices(renderTile(picture, tile), () => paused);
+  postMessage({ tile, pixels } satisfies WorkerAnswer, { transfer: [pixels.buffer] });
 }
 
 function pause(): void {

@@ -1,9 +1,9 @@
-import type { WorkerAnswer, WorkerRequest } from './coordinator/mandelbrot-worker.ts';
-import type { Picture } from './coordinator/picture.ts';
+import type { WorkerAnswer, WorkerRequest } from './mandelbrot-worker.ts';
+import type { Picture } from './picture.ts';
 
 /** Computes tiles in a worker, one at a time. */
 export class WorkerRenderer {
-  readonly #worker = new Worker(new URL('./coordinator/mandelbrot-worker.ts', import.meta.url), {
+  readonly #worker = new Worker(new URL('./mandelbrot-worker.ts', import.meta.url), {
     type: 'module',
   });
   #waiting: { resolve: (pixels: Uint8Array) => void; reject: (why: Error) => void } | null = null;

@@ -1,0 +1,69 @@
+import type { DoyenNode } from '@doyen/core';
+import { replicated } from '@doyen/core/replicated';
+import { decodePixels, isTile, type Picture, pictureKey, tileArea } from '../rendering/picture.ts';
+
+/** Everything that must survive a failover. */
+export interface JobState {
+  picture: Picture;
+  /** The newest leader's epoch. It fences off work that earlier leaders assigned. */
+  epoch: number;
+  /** The accepted result for each finished tile. */
+  tiles: Record<number, { epoch: number; by: string; pixels: string }>;
+  /** How many results were submitted for each tile, including rejected ones. */
+  attempts: Record<number, number>;
+  refusedStale: number;
+}
+
+export interface Assignment {
+  readonly picture: Picture;
+  readonly tile: number;
+  readonly epoch: number;
+}
+
+interface Result extends Assignment {
+  /** In base64, because a replicated state holds JSON. */
+  readonly pixels: string;
+}
+
+export type Job = ReturnType<typeof openJob>;
+
+/** Opens this node's replica of the job. `firstPicture` applies only if the cluster has no job yet. */
+export function openJob(node: DoyenNode, firstPicture: Picture) {
+  const initial: JobState = {
+    picture: firstPicture,
+    epoch: 0,
+    tiles: {},
+    attempts: {},
+    refusedStale: 0,
+  };
+  return replicated(node, 'job', initial, {
+    actions: {
+      beginTerm(job: JobState, epoch: number) {
+        job.epoch = Math.max(job.epoch, epoch);
+      },
+
+      submit(job: JobState, { picture, tile, epoch, pixels }: Result, call) {
+        const isStale = epoch < job.epoch;
+        if (isStale) job.refusedStale += 1;
+        if (pictureKey(picture) !== pictureKey(job.picture)) return;
+        checkPixels(job.picture, tile, pixels);
+        job.attempts[tile] = (job.attempts[tile] ?? 0) + 1;
+        if (!isStale) job.tiles[tile] ??= { epoch, by: call.from.id, pixels };
+      },
+
+      restart(job: JobState) {
+        job.picture = { ...job.picture, revision: job.picture.revision + 1 };
+        job.tiles = {};
+        job.attempts = {};
+      },
+    },
+  });
+}
+
+/** An action's input comes from another member, so its type is not a guarantee. */
+function checkPixels(picture: Picture, tile: number, pixels: string): void {
+  const { width, height } = tileArea(picture, tile);
+  if (!isTile(picture, tile) || decodePixels(pixels).length !== width * height) {
+    throw new RangeError(`Cannot accept tile ${tile}: it does not fit the picture.`);
+  }
+}
