@@ -56,6 +56,14 @@ export class Tab {
     return this.page.getByRole('button', { name, exact: true }).click();
   }
 
+  /** Adds a peer, waits until it is a member, and returns its ID. */
+  async addPeer(): Promise<string> {
+    await this.click('Add a peer');
+    const id = (await this.page.locator('#peers li').last().getAttribute('data-peer')) ?? '';
+    await expect.poll(() => this.members()).toContain(id);
+    return id;
+  }
+
   /** Returns the canvas as a data URL. */
   picture(): Promise<string> {
     return this.page.evaluate(() =>

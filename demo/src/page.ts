@@ -10,6 +10,7 @@ import { drawTimeline } from './view/history.ts';
 import { MandelbrotCanvas, type Tint } from './view/mandelbrot-canvas.ts';
 import { nameLinks } from './view/masthead.ts';
 import { MemberList } from './view/member-list.ts';
+import { PeerList } from './view/peer-list.ts';
 import { RosterPicture } from './view/roster-picture.ts';
 import { tabIcon } from './view/tab-icon.ts';
 import { headlineOf, hintOf, type Situation } from './view/verdict.ts';
@@ -26,6 +27,7 @@ export class Page {
   readonly #canvas = new MandelbrotCanvas(byId('canvas'), byId('outlines'));
   readonly #roster = new RosterPicture(byId('roster'));
   readonly #members = new MemberList(byId('members'), (id) => this.#toggleLink(id));
+  readonly #peers = new PeerList(byId('peers'), byId('add-peer'));
   #unmountDevtools: (() => void) | undefined;
   #tab: Tab | null = null;
   #problem: string | null = null;
@@ -85,6 +87,7 @@ export class Page {
     drawState({ condition: tab.condition, state: tab.node.state, cluster, problem });
     this.#roster.show(cluster);
     this.#members.show(cluster, isActive);
+    this.#peers.show(isActive ? tab.address : null, cluster.leader);
     this.#drawPicture(tab, progress);
     drawControls(tab);
   }

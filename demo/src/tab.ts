@@ -1,8 +1,10 @@
-import { type DoyenNode, join, type Transport } from '@doyen/core';
+import { combine, type DoyenNode, join, type Transport } from '@doyen/core';
+import { tabs } from '@doyen/core/tabs';
 import { type FaultyTransport, faults } from '@doyen/core/testing';
 import { webrtc } from '@doyen/webrtc';
 import type { Address } from './address.ts';
 import { Computation } from './computation/computation.ts';
+import { PEER_NETWORK } from './peers/peer.ts';
 import { WorkerRenderer } from './rendering/worker-renderer.ts';
 
 /** Every condition except `running` and `frozen` is final. */
@@ -14,6 +16,7 @@ export type Condition = 'running' | 'frozen' | 'crashed' | 'left' | 'failed';
  */
 export class Tab extends EventTarget {
   readonly node: DoyenNode;
+  readonly address: Address;
   readonly computation: Computation;
   readonly #faults: FaultyTransport;
   readonly #renderer = new WorkerRenderer();
@@ -23,7 +26,7 @@ export class Tab extends EventTarget {
   problem: string | null = null;
 
   static async join(address: Address): Promise<Tab> {
-    const transport = faults(transportTo(address));
+    const transport = faults(combine(transportTo(address), tabs({ name: PEER_NETWORK })));
     const node = await join({ cluster: address.cluster, transport });
     return new Tab(node, transport, address);
   }
@@ -31,6 +34,7 @@ export class Tab extends EventTarget {
   private constructor(node: DoyenNode, transport: FaultyTransport, address: Address) {
     super();
     this.node = node;
+    this.address = address;
     this.#faults = transport;
     this.computation = new Computation(node, address.picture);
     void this.computation.contribute(
@@ -116,7 +120,9 @@ export class Tab extends EventTarget {
     this.node.addEventListener('memberjoin', () => {
       this.problem = null;
     });
-    this.node.addEventListener('fault', ({ message }) => {
+    this.node.addEventListener('fault', ({ code, message }) => {
+      // Expected on a LAN address, where it only delays the detection of a crashed peer.
+      if (code === 'no-web-locks') return;
       this.problem = `${new Date().toLocaleTimeString([], { hour12: false })}: ${message}`;
       changed();
     });

@@ -33,9 +33,10 @@ export function hintOf(situation: Situation): string {
   if (problem) return problem;
   if (condition === 'failed') return 'Click “Join again” to retry.';
   const count = cluster.members.length;
-  if (count === 1) return 'Open two more tabs, here or on another device on your network.';
-  if (count === 2) return 'Open one more tab, then try closing the leader.';
+  if (count === 1)
+    return 'Add two peers, or open more tabs here or on another device on your network.';
+  if (count === 2) return 'Add one more peer or tab, then try closing the leader.';
   return cluster.leader === cluster.self
-    ? 'Close or crash this tab, and watch another one finish the picture.'
-    : 'Close the leader’s tab, and watch another one finish the picture.';
+    ? 'Crash or freeze this tab, and another member finishes the picture.'
+    : 'Close the leader, and watch another member finish the picture.';
 }

@@ -1,0 +1,67 @@
+import { createSecret } from '@doyen/webrtc';
+import { expectAccessible } from './accessibility.ts';
+import type { Tab } from './tab.ts';
+import { agree, expect, test } from './tabs.ts';
+
+/** Thousands of small tiles, so that the picture outlasts each test. */
+const ENDLESS_WORK = '?tile=16&iterations=100000';
+
+for (const fault of ['Close', 'Crash', 'Hang']) {
+  test(`${fault} on a leading peer causes a failover that loses no tile`, async ({ tabs }) => {
+    const tab = await tabs.open({ query: ENDLESS_WORK });
+    const [victim, survivor] = [await tab.addPeer(), await tab.addPeer()];
+    await tab.page.evaluate((id) => globalThis.doyen?.leadership.transfer(id), victim);
+    await expect.poll(async () => (await tab.leadership()).leader).toBe(victim);
+    const { epoch } = await tab.leadership();
+    await contributes(tab, victim, epoch);
+    const before = await acceptedTiles(tab);
+
+    const row = tab.page.locator(`[data-peer="${victim}"]`);
+    await row.getByRole('button', { name: fault }).click();
+    await contributes(tab, survivor, epoch + 1);
+    if (fault === 'Hang') await contributes(tab, victim, epoch + 1);
+    else {
+      await expect(row).toHaveCount(0);
+      await expect.poll(() => tab.members()).not.toContain(victim);
+    }
+    expect(await acceptedTiles(tab)).toEqual(expect.arrayContaining(before));
+  });
+}
+
+test('a peer works for another browser’s leader in a private room', async ({ tabs }) => {
+  const room = { cluster: `private=${createSecret()}`, query: ENDLESS_WORK };
+  const [leader, host] = [await tabs.open(room), await tabs.open(room)];
+  const { epoch } = await agree([leader, host]);
+  const peer = await host.addPeer();
+  await contributes(leader, peer, epoch);
+  expect(await leader.linkTo(peer)).toBe('relayed');
+});
+
+test('a peer keeps the picture while its tab leaves and joins again', async ({ tabs }) => {
+  const tab = await tabs.open({ query: ENDLESS_WORK });
+  await contributes(tab, await tab.addPeer(), 1);
+  const [before, former] = [await acceptedTiles(tab), await tab.id()];
+  await tab.click('Leave');
+  await tab.click('Join again');
+  await expect.poll(() => tab.id()).not.toBe(former);
+  await expect.poll(() => acceptedTiles(tab)).toEqual(expect.arrayContaining(before));
+});
+
+test('the peer list is accessible and fits a phone', async ({ tabs }) => {
+  const tab = await tabs.open();
+  await tab.addPeer();
+  await expectAccessible(tab.page);
+  await tab.page.setViewportSize({ width: 390, height: 844 });
+  expect(await tab.page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+});
+
+/** Waits until `tab` has a tile that `member` computed in `minEpoch` or later. */
+async function contributes(tab: Tab, member: string, minEpoch: number): Promise<void> {
+  const hasTile = async () =>
+    (await tab.progress()).tiles.some(({ by, epoch }) => by === member && epoch >= minEpoch);
+  await expect.poll(hasTile).toBe(true);
+}
+
+async function acceptedTiles(tab: Tab): Promise<string[]> {
+  return (await tab.progress()).tiles.map(({ id, epoch, by }) => `${id} in ${epoch} by ${by}`);
+}

@@ -1,0 +1,56 @@
+// A full member of the cluster. Workers have no WebRTC, so its page relays to other tabs.
+
+import { combine, join, type Transport } from '@doyen/core';
+import { declareSecret } from '@doyen/core/internal';
+import { tabs } from '@doyen/core/tabs';
+import { Computation } from '../computation/computation.ts';
+import { renderTile } from '../rendering/mandelbrot.ts';
+import { runInSlices } from '../rendering/time-slicing.ts';
+import type { PeerCommand, PeerStatus } from './peer.ts';
+
+const work = new AbortController();
+
+addEventListener('message', ({ data }: MessageEvent<PeerCommand>) => {
+  if (data.type === 'join') run(data).catch(reportError);
+  else if (data.type === 'hang') hang(data.ms);
+  else work.abort();
+});
+
+async function run({ id, address, network }: PeerCommand & { type: 'join' }): Promise<void> {
+  const { cluster, secret, picture } = address;
+  const transport = combine(
+    ...(secret === null ? [] : [privateRoom(secret)]),
+    tabs({ name: network }),
+  );
+  const node = await join({ id, cluster, transport });
+  const computation = new Computation(node, picture);
+  report('running');
+  await computation.contribute((...tile) => runInSlices(renderTile(...tile)), work.signal);
+  await node.leave();
+  report('gone');
+}
+
+function hang(ms: number): void {
+  const end = performance.now() + ms;
+  while (performance.now() < end);
+  report('running');
+}
+
+function report(status: PeerStatus): void {
+  postMessage(status);
+}
+
+/**
+ * `tabs()` links only nodes whose other transports have the same secret. This transport stands in
+ * for the page's `webrtc()`: it has the secret, but no links.
+ */
+function privateRoom(secret: string): Transport {
+  return {
+    start(handler, { instance, signal }) {
+      declareSecret(secret, instance, signal);
+      handler.discovery(0);
+    },
+    send: () => 'dropped',
+    close: () => Promise.resolve(),
+  };
+}
