@@ -213,6 +213,12 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@doyen/signaling':
+        specifier: workspace:*
+        version: link:../../packages/signaling
+      '@doyen/webrtc':
+        specifier: workspace:*
+        version: link:../../packages/webrtc
 
   examples/event-source:
     dependencies:
@@ -246,6 +252,18 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../../packages/core
+
+  examples/seats:
+    dependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@doyen/signaling':
+        specifier: workspace:*
+        version: link:../../packages/signaling
+      '@doyen/webrtc':
+        specifier: workspace:*
+        version: link:../../packages/webrtc
 
   examples/socket:
     dependencies:
