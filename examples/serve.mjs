@@ -28,7 +28,7 @@ export async function serve(name, { port = 5180, handle, attach } = {}) {
     resolve: { conditions: ['doyen-source', 'module', 'browser', 'development|production'] },
     cacheDir: path.join(root, name, 'node_modules/.vite'),
     // SQLite finds its .wasm file relative to its own URL, so it must not be prebundled.
-    optimizeDeps: { entries: `${name}/index.html`, exclude: ['@sqlite.org/sqlite-wasm'] },
+    optimizeDeps: { entries: `${name}/*.html`, exclude: ['@sqlite.org/sqlite-wasm'] },
     plugins: [
       { name: 'example', configureServer: ({ middlewares }) => answer(middlewares, handle) },
     ],
@@ -58,7 +58,10 @@ export async function serveForever(name, backend) {
  */
 export async function importServer(name) {
   const { runnerImport } = await importVite();
-  return (await runnerImport(path.join(root, name, 'server.ts'))).module;
+  // Use the packages' sources, because a fresh clone has no build.
+  const resolve = { conditions: ['doyen-source'], noExternal: ['@doyen/core', '@doyen/signaling'] };
+  const file = path.join(root, name, 'server.ts');
+  return (await runnerImport(file, { environments: { inline: { resolve } } })).module;
 }
 
 async function importVite() {

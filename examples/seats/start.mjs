@@ -1,0 +1,3 @@
+import { importServer, serveForever } from '../serve.mjs';
+
+await serveForever('seats', await importServer('seats'));

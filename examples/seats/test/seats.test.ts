@@ -1,0 +1,51 @@
+import type { Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { importServer, serve } from '../../serve.mjs';
+import { PATIENTLY, Tabs } from '../../tabs.ts';
+
+describe('seat booking in the tabs of one browser', () => {
+  let site: Awaited<ReturnType<typeof serve>>;
+  let tabs: Tabs;
+
+  beforeAll(async () => {
+    site = await serve('seats', { port: 0, ...(await importServer('seats')) });
+    tabs = await Tabs.launch(String(site.local[0]));
+  });
+
+  afterAll(async () => {
+    await tabs.close();
+    await site.close();
+  });
+
+  async function buy(page: Page, seat: string): Promise<void> {
+    await page.click(`#${seat}.free`);
+    await page.click(`#${seat}.holding`);
+    await page.waitForSelector(`#${seat}.yours`);
+  }
+
+  it('keeps purchases and holds when the host is killed, and reports a rollback', async () => {
+    const [killed, first, second] = await tabs.trio();
+    await buy(killed, 'A1');
+    await first.click('#B2');
+    await second.waitForSelector('#B2.held');
+    await second.click('#kill');
+    await killed.waitForURL(/killed/);
+    await buy(first, 'A2');
+    await second.waitForSelector('#A1.sold');
+
+    const [host, guest] = (await first.isVisible('[data-leader=true]'))
+      ? [first, second]
+      : [second, first];
+    await guest.click('#offline');
+    await Promise.all([buy(guest, 'C3'), buy(host, 'C3')]);
+    await host.waitForSelector('#B2.free');
+    await killed.click('a');
+    await killed.waitForSelector('#A1.yours');
+
+    await guest.click('#offline');
+    await expect.poll(() => guest.textContent('#notice'), PATIENTLY).toContain('C3 was undone');
+    await guest.waitForSelector('#C3.sold');
+    expect(await host.getAttribute('#C3', 'class')).toBe('yours');
+    expect(await host.textContent('#notice')).toBe('');
+  });
+});

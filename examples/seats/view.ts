@@ -1,0 +1,74 @@
+import type { DoyenNode } from '@doyen/core';
+import type { Replicated } from '@doyen/core/replicated';
+import { attempt, element } from '../page.ts';
+import type { Booking } from './seats.ts';
+
+const SEATS = [...'ABCD'].flatMap((row) => [...'123456'].map((column) => row + column));
+
+export function showRoom(node: DoyenNode): void {
+  const render = () => {
+    const { current, isSelf } = node.leadership;
+    const count = node.members.filter(({ status }) => status === 'alive').length;
+    const role = isSelf ? 'This tab is the host.' : 'This tab is a guest.';
+    const line = element('#status');
+    line.textContent = `${current ? role : 'Choosing a host…'} ${count} in the room.`;
+    line.dataset['leader'] = String(isSelf);
+    document.title = `${isSelf ? 'Host' : 'Guest'} · Seat booking`;
+  };
+  for (const type of ['memberjoin', 'memberleave', 'membersuspect', 'memberalive'] as const)
+    node.addEventListener(type, render);
+  node.leadership.addEventListener('change', render);
+  render();
+}
+
+export function showSeats(
+  seats: Replicated<Record<string, Booking>>,
+  self: string,
+  onPick: (seat: string) => Promise<void>,
+): void {
+  const pending = new Set<string>();
+  const buttons = new Map(SEATS.map((seat) => [seat, document.createElement('button')]));
+  const describe = (seat: string): [state: string, label: string] => {
+    const booking = seats.value[seat];
+    if (pending.has(seat)) return ['pending', 'Wait…'];
+    if (!booking) return ['free', 'Free'];
+    const { owner, heldUntil } = booking;
+    if (!heldUntil) return owner === self ? ['yours', 'Yours'] : ['sold', 'Sold'];
+    const left = `${Math.max(0, Math.ceil((heldUntil - seats.now) / 1000))}s`;
+    return owner === self ? ['holding', `Buy ${left}`] : ['held', `Held ${left}`];
+  };
+  const render = () => {
+    for (const [seat, button] of buttons) {
+      const [state, label] = describe(seat);
+      const text = `${seat}\n${label}`;
+      if (button.textContent !== text) button.textContent = text;
+      button.className = state;
+      // Unlike `disabled`, this keeps the keyboard focus between holding and buying.
+      button.ariaDisabled = String(state !== 'free' && state !== 'holding');
+    }
+  };
+  for (const [seat, button] of buttons) {
+    button.id = seat;
+    button.onclick = () => {
+      if (button.ariaDisabled === 'true') return;
+      pending.add(seat);
+      attempt(() => onPick(seat).finally(() => pending.delete(seat) && render()));
+      render();
+    };
+  }
+  element('#seats').replaceChildren(...buttons.values());
+  element('#status').dataset['status'] = 'ready';
+  seats.subscribe(render);
+  // Keeps the countdowns running.
+  setInterval(render, 250);
+  render();
+}
+
+export function showNotice(lostSeats: readonly string[]): void {
+  const outcome =
+    lostSeats.length > 0
+      ? `Your purchase of ${lostSeats.join(', ')} was undone.`
+      : 'Your purchases are unaffected.';
+  const textContent = `The room carried on while this tab was disconnected. ${outcome}`;
+  element('#notice').append(Object.assign(document.createElement('p'), { textContent }));
+}
