@@ -1,0 +1,65 @@
+// The example's page, plus a customer that reports to the test.
+import { identifyDevice } from '../../../packages/core/src/replicated/runtime/device.ts';
+import { node, seats } from '../main.ts';
+
+export type Report =
+  | { type: 'bought'; owner: string; seat: string }
+  | { type: 'rollback'; owner: string; undone: string[]; rerun: string[] }
+  | { type: 'error'; owner: string; message: string };
+
+declare const report: (entry: Report) => void;
+
+const owner = node.id;
+let shopping: Promise<void> | null = null;
+
+async function buy(seat: string): Promise<void> {
+  await seats.actions.hold(seat, { timeoutMs: 60_000 });
+  await seats.actions.buy(seat, { timeoutMs: 60_000 });
+  report({ type: 'bought', owner, seat });
+}
+
+/** Everyone wants one of the first free seats, so customers collide. */
+async function shop(): Promise<void> {
+  do {
+    let seat = 0;
+    while (seats.value[seat]) seat += 1;
+    await buy(String(seat + Math.floor(Math.random() * 3))).catch(({ message }: Error) => {
+      if (!/is taken|do not hold/.test(message)) report({ type: 'error', owner, message });
+    });
+    await new Promise((resolve) => setTimeout(resolve, Math.random() * 300));
+  } while (shopping);
+}
+
+seats.addEventListener('rollback', ({ calls }) => {
+  const bought = (wanted: string) =>
+    calls
+      .filter(({ name, fate }) => name === 'buy' && fate === wanted)
+      .map(({ input }) => String(input));
+  report({ type: 'rollback', owner, undone: bought('undone'), rerun: bought('rerun') });
+});
+node.addEventListener('violation', (event) =>
+  report({ type: 'error', owner, message: JSON.stringify(event) }),
+);
+
+const customer = {
+  node,
+  buy,
+  device: () => identifyDevice(node),
+  startShopping() {
+    shopping ??= shop();
+  },
+  async stopShopping() {
+    const last = shopping;
+    shopping = null;
+    await last;
+  },
+  /** Returns the owner of each sold seat. An action that changes nothing makes the read fresh. */
+  async sold() {
+    await seats.actions.expire('');
+    const sold = Object.entries(seats.value).filter(([, { heldUntil }]) => heldUntil === null);
+    return Object.fromEntries(sold.map(([seat, booking]) => [seat, booking.owner]));
+  },
+};
+
+export type Customer = typeof customer;
+Object.assign(globalThis, { customer });
