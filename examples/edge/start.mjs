@@ -1,11 +1,12 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { serveForever } from '../serve.mjs';
+import { mkdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { importServer, serveForever } from '../serve.mjs';
 import { startPlatform } from './platform.mjs';
 
-await serveForever('edge');
-const folder = mkdtempSync(path.join(tmpdir(), 'doyen-edge-'));
+await serveForever('edge', await importServer('edge'));
+// The same folder on every run, because a voter that loses its storage loses its vote.
+const folder = fileURLToPath(new URL('node_modules/.workerd', import.meta.url));
+mkdirSync(folder, { recursive: true });
 const { kill } = await startPlatform({ folder, port: 8790 });
 process.once('exit', kill);
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit());

@@ -1,21 +1,21 @@
 import { DurableObject } from 'cloudflare:workers';
-import { join, quorum } from '@doyen/core';
+import { join } from '@doyen/core';
 import { durableObjectStore } from '@doyen/core/store';
 import { websocket } from '@doyen/core/websocket';
+import { openTickets, VOTERS } from './tickets.js';
 
 /** A cloud-hosted member that relays between devices that cannot reach each other. */
 export class Member extends DurableObject {
   transport = websocket();
   joining = null;
 
-  /** The options for `join()`. */
-  get options() {
-    return { cluster: 'devices', id: 'edge', transport: this.transport };
+  start() {
+    return join({ cluster: 'devices', id: 'edge', transport: this.transport });
   }
 
   async fetch(request) {
     // Join on the first request: Workers have no clock or randomness outside a request.
-    this.joining ??= join(this.options);
+    this.joining ??= this.start();
     const { leadership, members } = await this.joining;
     if (request.headers.get('upgrade') !== 'websocket') {
       const leader = leadership.current?.id ?? null;
@@ -31,14 +31,13 @@ export class Member extends DurableObject {
 
 /** A third voter, so that either of two devices has a quorum while the other is offline. */
 export class Voter extends Member {
-  get options() {
-    return {
-      ...super.options,
-      cluster: 'voters',
-      candidate: false,
-      election: quorum({ voters: ['ada', 'bob', 'edge'] }),
-      store: durableObjectStore(this.ctx.storage),
-    };
+  async start() {
+    const { transport } = this;
+    const store = durableObjectStore(this.ctx.storage);
+    const node = await join({ ...VOTERS, id: 'edge', candidate: false, transport, store });
+    // A voter stores only the states that it has opened.
+    openTickets(node);
+    return node;
   }
 }
 
