@@ -359,7 +359,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     if (!isDone)
       throw new DoyenError(
         'transfer-failed',
-        `transfer(): ${formatValue(memberId)} did not take done. Check that it is a responsive candidate.`,
+        `transfer(): ${formatValue(memberId)} did not take over. Check that it is a responsive candidate.`,
       );
   }
 
