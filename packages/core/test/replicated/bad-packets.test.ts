@@ -1,0 +1,115 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { drive, MODES, type Mode, room } from './room.ts';
+import { codesOf } from './story.ts';
+import { Wiretap } from './wiretap.ts';
+
+const GARBAGE = [
+  new Uint8Array([0xff, 0xfe]),
+  '["list",{"type":"na',
+  'null',
+  '["list"]',
+  '["list",{"type":"absent","__proto__":{"polluted":1}}]',
+  `${'['.repeat(100_000)}${']'.repeat(100_000)}`,
+  { type: 'constructor' },
+  ...[5, '', '-1/a', '1e9/a', `${2 ** 52}/a`, '9999999999999999/a'].map((ballot) => ({
+    type: 'nack',
+    ballot,
+  })),
+  { type: 'prepare', ballot: '7/someone else', leader: 'a' },
+];
+
+const HOSTILE_OPERATIONS = [
+  ['set', ['__proto__', 'polluted'], 1],
+  ['set', ['constructor', 'prototype', 'polluted'], 1],
+  ['set', ['value', 'length'], 2 ** 31],
+  ['set', ['value', 2 ** 31], 1],
+  ['set', ['value'], null],
+  ['set', ['voters'], []],
+  ['set', [], 1],
+  ['delete', ['timers']],
+  ['splice', ['value'], 0, 99, []],
+  ['move', ['value']],
+];
+
+describe.each(MODES)('%s', (mode) => {
+  test('R18: malformed messages and absurd ballots are reported and ignored', async () => {
+    const { sim, add, leader, followers } = await room(mode);
+    const wire = new Wiretap(sim);
+    for (const content of GARBAGE) wire.inject(followers[0], leader, content);
+    await sim.run(1000);
+    expect(codesOf(sim, leader, 'violation')).toEqual(GARBAGE.map(() => 'R18'));
+    expect(wire.packets).toEqual([]);
+    expect(await add(leader, 'a')).toBe(1);
+  });
+
+  test('R18: an invalid patch is reported, and no part of it is applied or stored', async () => {
+    const { sim, list, add, leader, followers } = await room(mode);
+    const [victim] = followers;
+    const wire = new Wiretap(sim);
+    await add(victim, 'a');
+    await sim.run(500);
+    const accept = wire.ofType('accept', victim).at(-1)?.message;
+    const base = { ballot: accept?.ballot, step: Number(accept?.committed) };
+    const committed = base.step + 1;
+    for (const operation of HOSTILE_OPERATIONS) {
+      const patch = [['set', ['step'], committed], ['set', ['value', 0], 'forged'], operation];
+      wire.inject(leader, victim, { ...accept, committed, update: { deltas: [{ base, patch }] } });
+    }
+    await sim.run(500);
+    expect(codesOf(sim, victim, 'violation')).toEqual(HOSTILE_OPERATIONS.map(() => 'R18'));
+    expect([list(victim).value, 'polluted' in {}]).toEqual([['a'], false]);
+    sim.restart(victim);
+    await add(victim, 'b');
+    expect([list(victim).value, codesOf(sim, victim, 'fault')]).toEqual([['a', 'b'], []]);
+  });
+
+  test.each([1, 2, 3, 4])('R18: the cluster outlives mutated packets (seed %i)', (seed) =>
+    fuzz(mode, seed),
+  );
+});
+
+const JUNK = [undefined, null, -1, 0.5, 2 ** 53, '', '__proto__', [], {}, [[]], true];
+
+/** Replaces or removes one part of a message, at any depth. */
+function mutate(message: object, position: number, junk: unknown): object {
+  const copy = structuredClone(message);
+  const slotsOf = (parent: unknown): [object, string][] =>
+    typeof parent === 'object' && parent !== null
+      ? Object.entries(parent).flatMap(
+          ([key, child]) => [[parent, key], ...slotsOf(child)] as [object, string][],
+        )
+      : [];
+  const slots = slotsOf(copy);
+  Reflect.set(...(slots[position % slots.length] as [object, string]), junk);
+  return copy;
+}
+
+/**
+ * Follows every packet with mutated copies. The original goes first because members are trusted:
+ * a mutation that is still well formed is a lie, which no rule promises to detect.
+ */
+async function fuzz(mode: Mode, seed: number): Promise<void> {
+  const { sim, list, add, leader, followers } = await room(mode, { seed });
+  sim.add('n4');
+  const wire = new Wiretap(sim);
+  const mutation = fc.tuple(fc.noBias(fc.nat()), fc.constantFrom<unknown>(...JUNK));
+  const mutations = fc.sample(mutation, { seed, numRuns: 2000 });
+  wire.drop = ({ from, to, message }) => {
+    wire.inject(from, to, message);
+    for (const [position, junk] of mutations.splice(0, 6))
+      wire.inject(from, to, mutate(message, position, junk));
+    return true;
+  };
+  await add('n4', 'a');
+  await drive(sim, list(leader).actions.addLater({ item: 'timer', ms: 60_000 }));
+  await drive(sim, sim.node(leader).leadership.transfer(followers[0]));
+  await add(leader, 'b');
+  wire.drop = null;
+  await sim.run(61_000);
+  for (const id of sim.ids) {
+    expect(list(id).value).toEqual(['a', 'b', 'timer']);
+    expect(codesOf(sim, id, 'violation')).toContain('R18');
+    expect(codesOf(sim, id, 'fault')).toEqual([]);
+  }
+}

@@ -1,0 +1,286 @@
+import { describe, expect, test } from 'vitest';
+import { highestId } from '../../src/index.ts';
+import type { Simulation } from '../../src/testing/index.ts';
+import { drive, listOn, room, simulateMode } from './room.ts';
+import { leaderOf, MiB, outcomeOf, range, watchRollbacks } from './story.ts';
+import { Wiretap } from './wiretap.ts';
+
+/** Partitions the network until each side has evicted the others. */
+async function split(sim: Simulation, ...groups: string[][]): Promise<void> {
+  sim.net.partition(groups);
+  await sim.run(35_000);
+}
+
+async function healTo(sim: Simulation, value: string[]): Promise<void> {
+  sim.net.heal();
+  await sim.run(15_000);
+  for (const id of sim.running) expect(listOn(sim, id).value, id).toEqual(value);
+}
+
+describe('a shrinking room', () => {
+  describe.each(['leave', 'crash', 'restart'] as const)('%s', (fault) => {
+    test.each(['leader', 'follower'])('R11: loses nothing, one %s at a time', async (role) => {
+      const { sim, list, add } = await room('devices', { nodes: 5 });
+      const rollbacks = watchRollbacks(sim);
+      const items: string[] = [];
+      for (const round of range(4)) {
+        const leads = (id: string) => leaderOf(sim, id) === id;
+        const victim = sim.running.find((id) => leads(id) === (role === 'leader')) as string;
+        await add(victim, `before ${round}`);
+        sim[fault](victim);
+        await sim.runUntil(() => fault === 'restart' || !sim.running.includes(victim));
+        await drive(sim, Promise.all(sim.running.map((id) => list(id).ready())));
+        await add(sim.running.at(-1) as string, `after ${round}`);
+        items.push(`before ${round}`, `after ${round}`);
+      }
+      await healTo(sim, items);
+      expect(rollbacks).toEqual({});
+    });
+  });
+
+  test('R11: forks immediately when the missing voters have left', async () => {
+    const { sim, list } = await room('devices');
+    sim.leave('n2');
+    sim.leave('n3');
+    expect(await drive(sim, list('n1').actions.add('a'), 500)).toBe(1);
+  });
+
+  test('R11: forks 3 s after the last answer when half of it is silent', async () => {
+    const { sim, list } = await room('devices', { nodes: 2 });
+    sim.crash('n1');
+    void list('n2').actions.add('a');
+    const survivor = list('n2');
+    await sim.runUntil(() => sim.node('n2').leadership.isSelf);
+    expect(await sim.runUntil(() => survivor.value.length > 0)).toBeCloseTo(3000, -2);
+  });
+
+  test.each(['n1', 'n3'])('R11: a minority (%s) waits out a short partition', async (id) => {
+    const { sim, list, add } = await room('devices');
+    const rollbacks = watchRollbacks(sim);
+    sim.net.partition([[id]]);
+    const call = list(id).actions.add('minority');
+    await sim.run(15_000);
+    await add('n2', 'majority');
+    await healTo(sim, ['majority', 'minority']);
+    expect([await call, rollbacks]).toEqual([2, {}]);
+  });
+
+  test('R11: a newcomer waits for a suspect instead of creating the state', async () => {
+    const { sim, list, add } = await room('devices', { nodes: 1 });
+    await add('n1', 'kept');
+    sim.add('n2');
+    await sim.run(3000);
+    sim.pause('n1');
+    const newcomer = list('n2');
+    await sim.run(12_000);
+    expect([leaderOf(sim, 'n2'), newcomer.isReady]).toEqual(['n2', false]);
+    sim.resume('n1');
+    await healTo(sim, ['kept']);
+  });
+
+  test('R11: creating the state waits up to 10 s for discovery', async () => {
+    const sim = simulateMode('devices', { nodes: 1 });
+    Object.assign(sim.node('n1').engine.topology, { isDiscovering: () => true });
+    const list = listOn(sim, 'n1');
+    await sim.runUntil(() => sim.node('n1').leadership.isSelf);
+    expect(await sim.runUntil(() => list.isReady)).toBeCloseTo(10_000, -2);
+  });
+});
+
+describe.each([
+  ['the default election', {}],
+  ['highestId()', { election: highestId }],
+])('a merge under %s', (_, options) => {
+  describe.each(['n1', 'n4'])('with %s cut off', (loner) => {
+    test.each([
+      ['no tiebreaker', null, 'room'],
+      ['a tiebreaker for the room', 1, 'room'],
+      ['a tiebreaker for the loner', 9, 'loner'],
+    ])('R12, R13: follows the election, given %s', async (_, weight, winner) => {
+      for (const seed of [1, 2]) {
+        const { sim, add } = await room('devices', { ...options, nodes: 4, seed });
+        const rollbacks = watchRollbacks(sim);
+        await add('n2', 'shared');
+        await split(sim, [loner]);
+        for (const id of sim.ids) {
+          const reading = weight ? { nodeCount: id === loner ? weight : 5, createdAt: 1 } : null;
+          sim.node(id).leadership.setTiebreaker(() => reading);
+        }
+        await add(loner, 'loner');
+        await add('n2', 'room');
+        await sim.run(2000);
+        await healTo(sim, ['shared', winner]);
+        const input = winner === 'room' ? 'loner' : 'room';
+        const losers = sim.ids.filter((id) => (id === loner) === (winner === 'room'));
+        expect(Object.keys(rollbacks).sort()).toEqual(losers);
+        for (const id of losers) {
+          const calls = [loner, 'n2'].includes(id) ? [{ name: 'add', input, fate: 'undone' }] : [];
+          const previous = ['shared', input];
+          expect(rollbacks[id]).toEqual([{ previous, calls, isTruncated: false }]);
+        }
+      }
+    });
+
+    test("R12: keeps the loser's actions if the winner did nothing", async () => {
+      const { sim, add } = await room('devices', { ...options, nodes: 4 });
+      const rollbacks = watchRollbacks(sim);
+      await add('n2', 'shared');
+      await split(sim, [loner]);
+      await add(loner, 'loner');
+      await healTo(sim, ['shared', 'loner']);
+      expect(rollbacks).toEqual({});
+    });
+  });
+
+  test('R16: three tabs of a laptop neither outvote nor outweigh two phones', async () => {
+    const tabs = ['n1', 'n2', 'n5'];
+    const nodes = [...tabs.map((id) => ({ id, device: 'laptop' })), 'n3', 'n4'];
+    const { sim, list, add } = await room('devices', { ...options, nodes });
+    const rollbacks = watchRollbacks(sim);
+    sim.net.partition([tabs]);
+    const call = list('n1').actions.add('laptop', { timeoutMs: 60_000 });
+    await sim.run(15_000);
+    expect(list('n1').value).toEqual([]);
+    await add('n3', 'phones');
+    await drive(sim, call);
+    await sim.run(10_000);
+    await healTo(sim, ['phones']);
+    expect(Object.keys(rollbacks).sort()).toEqual(tabs);
+  });
+});
+
+test('R16: two phones commit without the three tabs of a laptop', async () => {
+  const tabs = ['n3', 'n4', 'n5'];
+  const nodes = ['n1', 'n2', ...tabs.map((id) => ({ id, device: 'laptop' }))];
+  const { sim, list } = await room('devices', { nodes });
+  for (const id of tabs) sim.pause(id);
+  expect(await drive(sim, list('n2').actions.add('a'), 200)).toBe(1);
+});
+
+test.each([
+  ['more devices', 4, ['n2']],
+  ['more actions', 3, ['n3', 'n3']],
+])('R12: without a verdict, the fork with %s wins', async (_, nodes, expected) => {
+  // Only replication is partitioned, so the election never sees two sides. n1 lacks the state.
+  const sim = simulateMode('devices', { nodes });
+  const lists = sim.ids.slice(1).map((id) => listOn(sim, id));
+  await sim.run(6000);
+  const wire = new Wiretap(sim);
+  wire.drop = ({ from, to }) => from === 'n3' || to === 'n3';
+  const calls = ['n2', 'n3', 'n3'].map((id) =>
+    listOn(sim, id).actions.add(id, { timeoutMs: 60_000 }),
+  );
+  await drive(sim, Promise.all(calls));
+  wire.drop = null;
+  await sim.run(15_000);
+  for (const list of lists) expect(list.value).toEqual(expected);
+});
+
+describe('a rollback', () => {
+  test('R13: marks a call that both sides ran, and fires before change', async () => {
+    const { sim, list, add } = await room('devices');
+    const rollbacks = watchRollbacks(sim);
+    const wire = new Wiretap(sim);
+    wire.drop = ({ to }) => to === 'n3';
+    const guest = list('n3');
+    void guest.actions.add('both', { timeoutMs: 60_000 });
+    await sim.run(200);
+    await split(sim, ['n3']);
+    wire.drop = null;
+    await add('n3', 'guest');
+    const events: string[] = [];
+    for (const type of ['change', 'rollback'] as const)
+      guest.addEventListener(type, () => events.push(`${type} ${guest.value}`));
+    await healTo(sim, ['both']);
+    expect(events).toEqual(['rollback both', 'change both']);
+    expect(rollbacks).toMatchObject({ n3: [{ calls: [{ fate: 'rerun' }, { fate: 'undone' }] }] });
+  });
+
+  test.each([
+    [1000, false],
+    [1001, true],
+  ])('R13: lists the last 1,000 of %i calls', async (count, isTruncated) => {
+    const { sim, list, add } = await room('devices');
+    const rollbacks = watchRollbacks(sim);
+    await split(sim, ['n3']);
+    await add('n1', 'room');
+    const items = range(count).map(String);
+    await drive(sim, Promise.all(items.map((item) => list('n3').actions.add(item))));
+    await healTo(sim, ['room']);
+    const calls = items.slice(-1000).map((input) => ({ input }));
+    expect(rollbacks).toMatchObject({ n3: [{ calls, isTruncated }] });
+  });
+
+  test('R13: lists at most 4 MiB of calls', async () => {
+    const { sim, list, add } = await room('devices');
+    const rollbacks = watchRollbacks(sim);
+    await split(sim, ['n3']);
+    await add('n1', 'room');
+    const input = { item: 'a', ms: 0, padding: 'x'.repeat(MiB - 100) };
+    await drive(sim, Promise.all(range(5).map(() => list('n3').actions.addLater(input))));
+    await healTo(sim, ['room']);
+    expect(rollbacks).toMatchObject({ n3: [{ calls: { length: 4 }, isTruncated: true }] });
+  });
+
+  test.each([
+    [63, {}],
+    [64, { n3: [{ calls: [{ input: 'shared', fate: 'unknown' }] }] }],
+  ])('R13: searches 64 ballots for a common ancestor (%i behind)', async (count, expected) => {
+    const { sim, add } = await room('devices');
+    const rollbacks = watchRollbacks(sim);
+    await add('n3', 'shared');
+    await split(sim, ['n3']);
+    for (const at of range(count)) {
+      const [from, to] = at % 2 === 0 ? (['n1', 'n2'] as const) : (['n2', 'n1'] as const);
+      await drive(sim, sim.node(from).leadership.transfer(to));
+      await add(to, String(at));
+    }
+    await healTo(sim, ['shared', ...range(count).map(String)]);
+    expect(Object.keys(rollbacks)).toEqual(Object.keys(expected));
+    expect(rollbacks).toMatchObject(expected);
+  });
+});
+
+describe('what devices do not promise', () => {
+  test('two newcomers with one action beat one member with many', async () => {
+    const { sim, list, add } = await room('devices', { nodes: 1 });
+    const rollbacks = watchRollbacks(sim);
+    for (const at of range(50)) await add('n1', String(at));
+    for (const id of ['n2', 'n3']) list(sim.add(id).id);
+    await split(sim, ['n1']);
+    await add('n2', 'newcomers');
+    await healTo(sim, ['newcomers']);
+    expect(rollbacks).toMatchObject({ n1: [{ calls: { length: 50 } }] });
+  });
+
+  test('an action is lost if a majority crashes at once, and the survivor has to wait', async () => {
+    const { sim, list, add } = await room('devices');
+    new Wiretap(sim).drop = ({ to }) => to === 'n3';
+    await add('n1', 'lost');
+    sim.crash('n1');
+    sim.crash('n2');
+    const early = list('n3').actions.add('early', { timeoutMs: 15_000 });
+    expect(await drive(sim, outcomeOf(early))).toBe('timeout');
+    expect(await add('n3', 'late')).toBe(1);
+  });
+
+  test('the state ends with its last member', async () => {
+    const { sim, add } = await room('devices', { nodes: 1 });
+    await add('n1', 'lost');
+    sim.restart('n1');
+    expect(await add('n1', 'first')).toBe(1);
+  });
+
+  test('an undone action returns if a side that still has it grows and wins', async () => {
+    const { sim, list, add } = await room('devices', { nodes: 4 });
+    await split(sim, ['n1', 'n2']);
+    await add('n1', 'left');
+    await add('n3', 'right');
+    await split(sim, ['n1'], ['n2']);
+    await split(sim, ['n2']);
+    expect(list('n1').value).toEqual(['right']);
+    for (const id of ['n5', 'n6', 'n7']) list(sim.add(id).id);
+    await split(sim, ['n1', 'n3', 'n4']);
+    await healTo(sim, ['left']);
+  });
+});

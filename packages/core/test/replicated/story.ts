@@ -1,0 +1,41 @@
+import { type Actions, type RollbackEvent, replicated } from '../../src/replicated/index.ts';
+import type { Simulation } from '../../src/testing/index.ts';
+import { drive, listOn } from './room.ts';
+
+export const MiB = 1024 * 1024;
+
+export const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
+
+/** Opens a state named `app` on every running node, and returns a lookup of its replicas. */
+export async function openApp<State extends object, A extends Actions<State>>(
+  sim: Simulation,
+  initialValue: State,
+  actions: A,
+) {
+  const app = (id: string) => replicated(sim.node(id), 'app', initialValue, { actions });
+  await drive(sim, Promise.all(sim.running.map((id) => app(id).ready())));
+  await sim.run(1000);
+  return app;
+}
+
+/** Resolves to the promise's value, or to its error's code. */
+export const outcomeOf = (promise: Promise<unknown>): Promise<unknown> =>
+  promise.catch((error) => error.code ?? error);
+
+export function codesOf(sim: Simulation, id: string, type: 'fault' | 'violation') {
+  return sim.node(id).events.flatMap((event) => (event.type === type ? [event.code] : []));
+}
+
+export const leaderOf = (sim: Simulation, id: string) =>
+  sim.node(id).leadership.current?.id as string;
+
+/** Collects the list's `rollback` events by node. Nodes that had none are absent. */
+export function watchRollbacks(sim: Simulation) {
+  const rollbacks: Record<string, Omit<RollbackEvent<string[]>, keyof Event>[]> = {};
+  for (const id of sim.running) {
+    listOn(sim, id).addEventListener('rollback', ({ previous, calls, isTruncated }) => {
+      rollbacks[id] = [...(rollbacks[id] ?? []), { previous, calls, isTruncated }];
+    });
+  }
+  return rollbacks;
+}

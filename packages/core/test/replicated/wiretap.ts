@@ -1,0 +1,51 @@
+import { REPLICATION_CHANNEL } from '../../src/node/channel.ts';
+import type { Message } from '../../src/replicated/protocol/messages.ts';
+import type { Simulation } from '../../src/testing/index.ts';
+
+interface Packet<Type extends Message['type'] = Message['type']> {
+  readonly from: string;
+  readonly to: string;
+  readonly bytes: number;
+  readonly message: Message<Type>;
+}
+
+/** Records the replication packets that the running nodes send, and optionally drops some. */
+export class Wiretap {
+  packets: Packet[] = [];
+  drop: ((packet: Packet) => boolean) | null = null;
+  readonly #senders = new Map<string, (to: string, data: Uint8Array) => void>();
+
+  constructor(sim: Simulation) {
+    for (const from of sim.running) {
+      const { engine } = sim.node(from);
+      const send = engine.send.bind(engine);
+      const channel = REPLICATION_CHANNEL;
+      this.#senders.set(from, (to, data) => send({ channel, to, data, epoch: 0 }));
+      engine.send = (outgoing) => {
+        const data = outgoing.data as Uint8Array;
+        if (outgoing.channel !== channel || data.length === 0) return send(outgoing);
+        const [, message] = JSON.parse(new TextDecoder().decode(data));
+        const packet = { from, to: outgoing.to as string, bytes: data.length, message };
+        this.packets.push(packet);
+        return this.drop?.(packet) ? 'sent' : send(outgoing);
+      };
+    }
+  }
+
+  ofType<Type extends Message['type']>(type: Type, to?: string): Packet<Type>[] {
+    return this.packets.filter(
+      (packet) => packet.message.type === type && packet.to === (to ?? packet.to),
+    ) as unknown as Packet<Type>[];
+  }
+
+  updatesTo(id: string) {
+    return this.ofType('accept', id).flatMap(({ message }) => message.update ?? []);
+  }
+
+  /** Sends bytes or text as they are, and any other object as a message about the list. */
+  inject(from: string, to: string, content: object | string): void {
+    const text = typeof content === 'string' ? content : JSON.stringify(['list', content]);
+    const data = content instanceof Uint8Array ? content : new TextEncoder().encode(text);
+    this.#senders.get(from)?.(to, data);
+  }
+}
