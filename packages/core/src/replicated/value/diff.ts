@@ -17,6 +17,11 @@ function diffValues(before: Json, after: Json, path: Path, patch: Operation[]): 
   if (isArray(before) && isArray(after)) diffArrays(before, after, path, patch);
   else if (isObject(before) && isObject(after)) diffObjects(before, after, path, patch);
   else patch.push(['set', path, after]);
+  if (patch.length - start > MANY_OPERATIONS && isArray(before) && isArray(after)) {
+    const slide = diffSlidingWindow(before, after, path);
+    if (slide && sizeOf(slide) < sizeOf(patch.slice(start)))
+      patch.splice(start, Infinity, ...slide);
+  }
   // Replacing a container costs its unchanged children their identity, so do it only if it pays.
   if (patch.length - start > MANY_OPERATIONS && sizeOf(patch.slice(start)) > sizeOf(after))
     patch.splice(start, Infinity, ['set', path, after]);
@@ -82,6 +87,27 @@ function diffArrays(
     patch.push(['splice', path, to, oldEnd - from, after.slice(to, newEnd)]);
 }
 
+/** Recognizes a queue of repeating values, such as samples, which has no unique items to align on. */
+function diffSlidingWindow(
+  before: readonly Json[],
+  after: readonly Json[],
+  path: Path,
+): Patch | null {
+  for (let shift = -LONGEST_SLIDE; shift <= LONGEST_SLIDE; shift += 1) {
+    const [from, to] = [Math.max(0, shift), Math.max(0, -shift)];
+    const overlap = Math.min(before.length - from, after.length - to);
+    if (overlap < after.length / 2) continue;
+    let matched = 0;
+    while (matched < overlap && before[from + matched] === after[to + matched]) matched += 1;
+    if (matched < overlap) continue;
+    return [
+      ['splice', path, from + overlap, before.length - from - overlap, after.slice(to + overlap)],
+      ['splice', path, 0, from, after.slice(0, to)],
+    ];
+  }
+  return null;
+}
+
 /** Returns a lookup of how far ahead of a position an item is: `Infinity` unless it occurs once. */
 function indexUniqueItems(items: readonly Json[], start: number, end: number) {
   const indexes = new Map<Json | undefined, number>();
@@ -93,3 +119,4 @@ function indexUniqueItems(items: readonly Json[], start: number, end: number) {
 }
 
 const MANY_OPERATIONS = 16;
+const LONGEST_SLIDE = 64;
