@@ -109,7 +109,8 @@ class Registry {
     const deadline = host.now() + REMOVAL_MS;
     for (const driver of this.#drivers.values()) {
       const { client } = driver.replica;
-      while (client.published?.voters.some((set) => Object.values(set).includes(id))) {
+      // A state that has not been recovered yet may depend on any voter.
+      while (client.published?.voters.some((set) => Object.values(set).includes(id)) ?? true) {
         if (driver.closed) throw driver.closed;
         if (host.now() >= deadline) {
           throw new DoyenError(
