@@ -15,7 +15,7 @@ import {
 } from '../base/validation.ts';
 import { ReportEvent, TypedEventTarget } from '../node/event.ts';
 import type { DoyenNode } from '../node/node.ts';
-import { createInvocation, toStateValue } from './protocol/definition.ts';
+import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
 import type { Rollback } from './protocol/environment.ts';
 import type { Driver } from './runtime/driver.ts';
 import { openState } from './runtime/registry.ts';
@@ -46,7 +46,8 @@ import type {
  * @param initialValue - A JSON object or array, used if the state does not exist yet. A state can
  * grow to 4 MiB.
  * @param options - See {@link ReplicatedOptions}.
- * @returns The same object for the same node and name. The latest options apply, so hot reloading works.
+ * @returns The same object for the same node and name. The latest options apply, so hot reloading
+ * works. If that raises `version`, the state is not ready until it has been migrated.
  * @throws TypeError or RangeError for an invalid argument.
  * @throws {@link DoyenError} `invalid-value` or `too-large` for the initial value, or `unsupported`
  * if a voter's store has no journal.
@@ -78,10 +79,11 @@ export function replicated<State extends object, A extends Actions<State>>(
     checkValue(`actions.${key}`, action, FUNCTION, 'replicated()');
   }
   const value = toStateValue(initialValue, 'replicated()');
-  const driver = openState(node, { name, initialValue: value, actions, version, migrate });
-  const handle = (HANDLES.get(driver) ?? new Replicated(driver, value)) as Replicated<State, A>;
+  const definition = { name, initialValue: value, actions, version, migrate };
+  const driver = openState(node, definition);
+  const handle = (HANDLES.get(driver) ?? new Replicated(driver)) as Replicated<State, A>;
   HANDLES.set(driver, handle);
-  handle.bind(Object.keys(actions));
+  handle.define(definition);
   return handle;
 }
 
@@ -97,15 +99,15 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    */
   readonly actions = Object.create(null) as BoundActions<A>;
   readonly #driver: Driver;
-  #value: unknown;
-  #isReady = false;
+  /** The initial value and the version of the current code. */
+  #initial: VersionedValue = NO_VALUE;
+  #published: VersionedValue = NO_VALUE;
   #readiness: Deferred<void> | null = null;
 
   /** @internal Use `replicated()`. */
-  constructor(driver: Driver, initialValue: unknown) {
+  constructor(driver: Driver) {
     super();
     this.#driver = driver;
-    this.#value = initialValue;
     driver.listener = {
       onPublish: (value, rollback) => this.#onPublish(value, rollback),
       onFailure: (error) => {
@@ -121,12 +123,12 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    * changes nothing.
    */
   get value(): Immutable<State> {
-    return this.#value as Immutable<State>;
+    return (this.isReady ? this.#published : this.#initial).value as Immutable<State>;
   }
 
   /** Whether `value` is the cluster's value rather than the local placeholder. */
   get isReady(): boolean {
-    return this.#isReady;
+    return this.#published.version >= this.#initial.version;
   }
 
   /** An estimate of the clock that actions see as `call.now`, in milliseconds. Use it for countdowns. */
@@ -145,7 +147,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   async ready(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
     checkOptions({ signal: SIGNAL }, options, `${this.#driver.name}.ready()`);
     options.signal?.throwIfAborted();
-    if (this.#isReady) return;
+    if (this.isReady) return;
     if (this.#driver.closed) throw this.#driver.closed;
     this.#readiness ??= withResolvers();
     this.#driver.loop.schedule();
@@ -165,10 +167,13 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return () => this.removeEventListener('change', listener);
   };
 
-  /** @internal Adds functions to `actions`. Existing ones keep their identity. */
-  bind(names: readonly string[]): void {
+  /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */
+  define(definition: Definition): void {
+    const { initialValue: value, version } = definition;
+    if (version !== this.#initial.version) this.#initial = { value, version };
+    this.#resolveIfReady();
     const actions = this.actions as Record<string, unknown>;
-    for (const name of names)
+    for (const name of Object.keys(definition.actions))
       actions[name] ??= (input: unknown, options?: ActionOptions) =>
         this.#call(name, input, options);
   }
@@ -196,15 +201,23 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   #onPublish(value: unknown, rollback: Rollback | null): void {
-    const hasChanged = value !== this.#value || !this.#isReady;
-    this.#value = value;
-    this.#isReady = true;
-    this.#readiness?.resolve();
+    const hasChanged = value !== this.value || !this.isReady;
+    this.#published = { value, version: this.#driver.replica.client.published?.version ?? 0 };
+    this.#resolveIfReady();
     if (rollback) this.dispatchEvent(new ReportEvent({ type: 'rollback', ...rollback }));
-    if (hasChanged) this.dispatchEvent(new Event('change'));
+    if (hasChanged && this.isReady) this.dispatchEvent(new Event('change'));
+  }
+
+  #resolveIfReady(): void {
+    if (!this.isReady) return;
+    this.#readiness?.resolve();
+    this.#readiness = null;
   }
 }
 
+type VersionedValue = { readonly value: unknown; readonly version: number };
+
+const NO_VALUE: VersionedValue = { value: null, version: -1 };
 const HANDLES = new WeakMap<Driver, object>();
 const DEFAULT_TIMEOUT_MS = 30_000;
 const NODE: Rule = ['', 'the result of await join()', (value) => hasMethods(value, 'extend')];

@@ -27,6 +27,8 @@ export class Replica {
   #definition: Definition;
   /** The acceptor's last stored state. */
   #acceptor = emptyAcceptor(null);
+  /** The last snapshot that was learned to be committed, even if it could not be published. */
+  #committed: Snapshot | null = null;
   #leader: string | null = null;
   #isDefeated = false;
   /** The state's clock minus the local one, as last learned from `ballot`. */
@@ -75,6 +77,7 @@ export class Replica {
     if (definition.version === version && !isRepaired) return;
     this.#coordinator = null;
     if (this.#disqualification?.code !== 'storage-corrupt') this.#requalify();
+    this.#publishCommitted();
   }
 
   /** Leaves coordination to other members. */
@@ -131,7 +134,8 @@ export class Replica {
     const { failure } = this;
     if (failure) this.client.rejectUnsent(failure);
     this.client.expire(() => this.#explainDelay());
-    this.client.send(chosen);
+    // After a hot reload, new calls wait for the migration (R14).
+    if ((this.client.published?.version ?? 0) >= this.#definition.version) this.client.send(chosen);
   }
 
   get #chosenCoordinator(): string | null {
@@ -200,6 +204,12 @@ export class Replica {
     const snapshot = [history.head, history.previous].find(
       (each) => each?.ballot === ballot && each.step <= committed,
     );
+    this.#committed = snapshot ?? this.#committed;
+    this.#publishCommitted();
+  }
+
+  #publishCommitted(): void {
+    const snapshot = this.#committed;
     if (!snapshot || !this.#canPublish(snapshot)) return;
     const code = this.#disqualification?.code;
     if (snapshot.version > this.#definition.version) {
