@@ -86,13 +86,14 @@ export class Recovery {
     return migrate({ ...found, ...fork, ballot, step: found.step + 1, time }, definition());
   }
 
-  /** Resumes the clock from its holders' readings, each of which is a lower bound (R10). */
+  /** Takes the lowest reading, so that one replica's clock cannot make timers fire early (R10). */
   #timeSince(found: Snapshot): number {
     const { env, mode } = this.#context;
     const readings = [...this.reports.values()]
       .filter(({ header, time }) => header?.ballot === found.ballot && time > 0)
       .map(({ time, receivedAt }) => time + env.now() - receivedAt);
-    return Math.floor(Math.max(found.time, ...(mode.isSingleMachine ? [env.wallNow()] : readings)));
+    const lowest = readings.length > 0 ? Math.min(...readings) : 0;
+    return Math.floor(Math.max(found.time, mode.isSingleMachine ? env.wallNow() : lowest));
   }
 
   #initialSnapshot(): Snapshot {
