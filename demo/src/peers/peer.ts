@@ -20,7 +20,7 @@ export type PeerStatus = 'starting' | 'running' | 'hung' | 'closing' | 'failed' 
 export const PEER_NETWORK = `peers-${randomId()}`;
 
 /** Long enough for the other members to notice and carry on. */
-const HANG_MS = 10_000;
+const HANG_MS = 15_000;
 
 /** Controls a member of the cluster that runs in a Web Worker. */
 export class Peer {
