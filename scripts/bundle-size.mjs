@@ -14,6 +14,7 @@ export const APPS = {
   'shared + inWorker': { '@doyen/core/shared': ['shared', 'inWorker'] },
   tabs: TABS,
   'tabs + service + state': { ...TABS, ...SERVICE },
+  'tabs + replicated': { ...TABS, '@doyen/core/replicated': ['replicated'] },
   mesh: { '@doyen/core': ['join', 'memory'] },
   'mesh + quorum': { '@doyen/core': ['join', 'memory', 'quorum'] },
   'mesh + service + state': { '@doyen/core': ['join', 'memory'], ...SERVICE },

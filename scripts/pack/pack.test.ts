@@ -9,6 +9,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { command } from '../command.mjs';
 import { pnpm, root, tool } from '../workspace.mjs';
@@ -110,6 +111,29 @@ describe('a blank project', () => {
     await succeed(run('imports.mjs', [], folder));
   });
 
+  test('compiles and runs a replicated state with inferred types', async () => {
+    writeFileSync(path.join(folder, 'counter.ts'), REPLICATED_COUNTER);
+    const options = ['--strict', '--target', 'es2022', '--module', 'nodenext'];
+    await succeed(run(tool('typescript', 'tsc'), [...options, 'counter.ts'], folder));
+    expect(await succeed(run('counter.js', [], folder))).toContain('result 3, value 3');
+  });
+
+  test('bundles immer only for @doyen/core/replicated', async () => {
+    const usesImmer = async (entry: string) => {
+      const { metafile } = await build({
+        stdin: { contents: `export * from '${entry}';`, resolveDir: folder },
+        bundle: true,
+        write: false,
+        metafile: true,
+        format: 'esm',
+      });
+      return Object.keys(metafile.inputs).some((file) => file.includes('node_modules/immer/'));
+    };
+    expect(await usesImmer('@doyen/core/replicated')).toBe(true);
+    for (const entry of ['@doyen/core', '@doyen/core/shared', '@doyen/react'])
+      expect(await usesImmer(entry), entry).toBe(false);
+  });
+
   test('starts the signaling server from its CLI', async () => {
     const bin = path.join(folder, 'node_modules/.bin/doyen-signaling');
     expect(existsSync(bin)).toBe(true);
@@ -131,6 +155,17 @@ describe('a blank project', () => {
     expect(chunks.join('')).toContain('RTCPeerConnection');
   });
 });
+
+const REPLICATED_COUNTER = `import { join, memory } from '@doyen/core';
+import { replicated } from '@doyen/core/replicated';
+const node = await join({ cluster: 'blank', transport: memory() });
+const counter = replicated(node, 'counter', { count: 1 }, {
+  actions: { add: (draft, amount: number) => (draft.count += amount) },
+});
+const result: number = await counter.actions.add(2);
+console.log('result ' + result + ', value ' + counter.value.count);
+await node.leave();
+`;
 
 const VITE_MAIN = `import { join } from '@doyen/core';
 import { webrtc } from '@doyen/webrtc';
