@@ -116,7 +116,7 @@ describe('a room of two', () => {
     const crashedAt = performance.now();
     await room.remove(victim, 'crash');
     await buy(survivor, 'A2');
-    // Allows for a busy machine. Without the signaling server's hint, this takes over 5 s.
+    // Allows for a busy machine. If R11 ignored the signaling hint, this would take over 4 s.
     expect(performance.now() - crashedAt).toBeLessThan(4000);
     expect(await soldOn(survivor)).toEqual(owners);
     expect(room.reports('rollback')).toEqual([]);
