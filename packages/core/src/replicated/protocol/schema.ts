@@ -53,7 +53,8 @@ const update = v.object({
   deltas: v.array(v.object({ base: stamp, patch: v.array(operation) })),
 });
 const profile = v.object({ revision: count, version: v.nullable(count), device: text });
-const voter = v.nullable(text);
+/** A voter becomes a key in the snapshot, which replicas and journals must be able to parse. */
+const voter = v.nullable(v.pipe(text, v.notValue('__proto__')));
 
 /** The compiler checks that every field of the message has a schema. */
 function message<Type extends Message['type']>(
