@@ -1,0 +1,153 @@
+import { simulate } from '@doyen/core/testing';
+import { askAll, withCluster } from './replicated/cluster.mjs';
+import { CONTENDERS, SHAPES } from './replicated/contenders.mjs';
+import { median, quantile, row, spread, table } from './statistics.mjs';
+import { until } from './until.mjs';
+
+const ONE_WAY_MS = 25;
+const PARALLEL = 32;
+const FULL = {
+  sizes: [2, 5, 16, 32],
+  changes: 5,
+  shapes: Object.keys(SHAPES),
+  durationMs: 1500,
+  actions: 100_000,
+};
+const SMOKE = { sizes: [2], changes: 1, shapes: ['1 kB'], durationMs: 50, actions: 160 };
+
+/** Measures `replicated()` beside `state()` and a Y.Map: latency, bytes, throughput and growth. */
+export async function run({ isSmoke }) {
+  for (const print of [printCosts, printThroughput, printGrowth])
+    await print(isSmoke ? SMOKE : FULL);
+}
+
+async function printCosts({ sizes, changes }) {
+  console.log(
+    `A follower changes one number in 200 kB, with simulated round trips of ${2 * ONE_WAY_MS} ms.`,
+  );
+  console.log('Targets: two round trips, and 1,000 bytes per follower.\n');
+  table(
+    [
+      'members',
+      '',
+      'caller sees it, ms',
+      'all see it, ms',
+      'bytes to a follower',
+      'in both directions',
+    ],
+    [],
+  );
+  for (const nodes of sizes) {
+    for (const [name, open] of Object.entries(CONTENDERS)) {
+      const sim = simulate({ seed: 1, nodes, latencyMs: [ONE_WAY_MS, ONE_WAY_MS] });
+      await sim.run(5000);
+      const initial = SHAPES['200 kB record']();
+      const replicas = sim.ids.map((id) => open(sim.node(id), initial, { isAcknowledged: false }));
+      await sim.run(2000);
+      const samples = [];
+      for (let votes = 1; votes <= changes; votes += 1)
+        samples.push(await measureChange(sim, replicas, votes));
+      const middle = (key) => format(median(samples.map((sample) => sample[key])));
+      row([nodes, name, ...['callerMs', 'allMs', 'down', 'both'].map(middle)]);
+    }
+  }
+}
+
+/** Byte counts exclude the traffic of an idle period of the same length. */
+async function measureChange(sim, replicas, votes) {
+  const [key, windowMs] = ['row-1000', 1000];
+  const received = () => sim.ids.map((id) => sim.stats(id).bytesReceived);
+  const isFollower = (_, at) => sim.node(sim.ids[at]).leadership.current.link !== 'self';
+  const caller = replicas.find(isFollower);
+  const [startedAt, before] = [sim.now, received()];
+  const timeUntilSeen = async (readers) => {
+    await sim.runUntil(() => readers.every(({ read }) => read(key) === votes));
+    return sim.now - startedAt;
+  };
+  void caller.write({ key, votes });
+  const callerMs = await timeUntilSeen([caller]);
+  const allMs = await timeUntilSeen(replicas);
+  await sim.run(windowMs - allMs);
+  const after = received();
+  await sim.run(windowMs);
+  const bytes = received().map((last, at) => after[at] - before[at] - (last - after[at]));
+  const followers = bytes.filter(isFollower);
+  return {
+    callerMs,
+    allMs,
+    down: sum(followers) / followers.length,
+    both: sum(bytes) / followers.length,
+  };
+}
+
+async function printThroughput({ shapes, durationMs }) {
+  console.log(
+    `\nFive Node processes on loopback, ${PARALLEL} actions in flight. Target: 1,000 per second.\n`,
+  );
+  table(
+    [
+      'state',
+      '',
+      'actions/s',
+      'p50, ms',
+      'p99, ms',
+      'leader CPU per action, µs',
+      'follower CPU, µs',
+    ],
+    [],
+  );
+  for (const shape of shapes) {
+    for (const contender of Object.keys(CONTENDERS)) {
+      const { rate, times, cpu } = await withCluster({ contender, shape }, async (members) => {
+        // The first round is the warm-up.
+        await measureLoad(members, { durationMs });
+        return measureLoad(members, { durationMs });
+      });
+      const cells = [rate, median(times), quantile(times, 0.99), cpu[0], median(cpu.slice(1))];
+      row([shape, contender, ...cells.map(format)]);
+    }
+  }
+}
+
+/** The followers write, and the clock stops when every member has the same value. */
+async function measureLoad(members, { durationMs, actions }) {
+  const followers = members.slice(1);
+  const load = {
+    durationMs,
+    count: actions && actions / followers.length,
+    parallel: PARALLEL / followers.length,
+  };
+  const before = await askAll(members, 'cpuMicroseconds');
+  const startedAt = performance.now();
+  const times = (await askAll(followers, 'write', load)).flat();
+  await until(async () => new Set(await askAll(members, 'votes')).size === 1, 'the members agree');
+  const rate = (1000 * times.length) / (performance.now() - startedAt);
+  const after = await askAll(members, 'cpuMicroseconds');
+  return { rate, times, cpu: after.map((used, at) => (used - before[at]) / times.length) };
+}
+
+async function printGrowth({ actions }) {
+  console.log(
+    '\nFive `quorum()` voters with `memoryStore()` and a state of 1 kB. Target: no growth.\n',
+  );
+  table(
+    ['actions', 'actions/s', 'leader heap, kB', 'largest follower heap, kB', 'largest journal, kB'],
+    [],
+  );
+  const step = actions / 5;
+  await withCluster(
+    { contender: '`replicated()`', shape: '1 kB', hasQuorum: true },
+    async (members) => {
+      for (let done = step; done <= actions; done += step) {
+        const { rate } = await measureLoad(members, { actions: step });
+        const [leader, ...followers] = await askAll(members, 'heapBytes');
+        const journals = await askAll(members, 'journalBytes');
+        const sizes = [leader, Math.max(...followers), Math.max(...journals)];
+        row([done, rate, ...sizes.map((bytes) => bytes / 1000)].map(format));
+      }
+    },
+  );
+}
+
+const format = (value) => spread([value]);
+const sum = (values) => values.reduce((total, value) => total + value);
