@@ -7,6 +7,12 @@ export {
   fenceContract,
 } from './contracts/fence-contract.ts';
 export {
+  type JournalCapabilities,
+  type JournalContractOptions,
+  type JournalHarness,
+  journalContract,
+} from './contracts/journal-contract.ts';
+export {
   type StoreCapabilities,
   type StoreContractOptions,
   type StoreHarness,

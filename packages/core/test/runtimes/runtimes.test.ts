@@ -58,6 +58,7 @@ it.each([
   ['W8: WebSocket links hold the transport contract in Bun', () => runScript('bun', ['run'])],
   ['W8: WebSocket links hold the transport contract in a Durable Object', () => runWorker('links')],
   ['Q1: durableObjectStore() holds the store contract', () => runWorker('store')],
+  ['R2: durableObjectStore() holds the journal contract', () => runWorker('journal')],
 ])('%s', async (_, run) => {
   const results = await run();
   expect(results.length).toBeGreaterThan(10);

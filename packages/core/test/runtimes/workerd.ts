@@ -1,5 +1,5 @@
 import { type DurableObjectStorage, durableObjectStore } from '../../src/store/index.ts';
-import { storeContract } from '../../src/testing/index.ts';
+import { journalContract, storeContract } from '../../src/testing/index.ts';
 import type { Socket } from '../../src/transport/websocket/index.ts';
 import { testLinks } from './links.ts';
 import { type Result, resultsOf } from './results.ts';
@@ -20,7 +20,14 @@ export class Tester {
   }
 
   async fetch({ url }: Request): Promise<Response> {
+    if (url.endsWith('/journal')) return Response.json(await this.#testJournal());
     return Response.json(url.endsWith('/store') ? await this.#testStore() : await testSockets());
+  }
+
+  #testJournal(): Promise<Result[]> {
+    const erase = () => this.#storage.deleteAll();
+    const setup = () => ({ open: durableObjectStore(this.#storage).journal, erase });
+    return resultsOf((suite) => journalContract({ suite, setup, teardown: erase }));
   }
 
   #testStore(): Promise<Result[]> {
