@@ -1,5 +1,15 @@
 import { DoyenError } from '../base/error.ts';
-import { type FilePlace, isMissing, type OpenFile, placeOf } from './file-system.ts';
+import type { Journal } from '../base/journal.ts';
+import { withJournals } from './checked-journal.ts';
+import { FileJournal } from './file-journal.ts';
+import {
+  type FilePlace,
+  isMissing,
+  type OpenFile,
+  placeOf,
+  readBytes,
+  syncFolder,
+} from './file-system.ts';
 import { type Medium, storeOn } from './medium.ts';
 import { isSameRecord, MAX_RECORD_BYTES } from './record.ts';
 import type { Store } from './store.ts';
@@ -11,6 +21,10 @@ import type { Store } from './store.ts';
  * Writes go through temporary files named `<file>.<random>.tmp`, and the next write removes any
  * leftovers. A symbolic link at `path` is replaced by a regular file.
  *
+ * Each `replicated()` state has a checksummed journal named `<file>.<hash>.journal`, which only one
+ * process may use at a time. A last entry that a crash left incomplete is dropped. Any other damage
+ * is reported as `storage-corrupt`, and the file is left untouched.
+ *
  * @param path - A file in an existing directory on a local disk. A relative path is resolved
  * immediately.
  * @returns The store. Without a file system, its methods reject with DoyenError `unsupported`.
@@ -18,11 +32,12 @@ import type { Store } from './store.ts';
  * @example
  * const store = fileStore('/var/lib/app/voter');
  */
-export function fileStore(path: string): Store {
+export function fileStore(path: string): Required<Store> {
   if (typeof path !== 'string') throw new TypeError(`path must be a string, got ${typeof path}`);
   if (path === '') throw new RangeError('path must name a file, got an empty string');
   const place = placeOf(path);
-  return storeOn(place ? new FileMedium(place) : NO_FILES);
+  if (!place) return withJournals(storeOn(NO_FILES), () => NO_JOURNAL);
+  return withJournals(storeOn(new FileMedium(place)), (key) => new FileJournal(place, key));
 }
 
 /**
@@ -57,7 +72,7 @@ export class FileMedium implements Medium {
    */
   async read(): Promise<Uint8Array | null> {
     const bytes = await this.#bytes();
-    await this.#syncFolder();
+    await syncFolder(this.#place);
     return bytes;
   }
 
@@ -110,7 +125,7 @@ export class FileMedium implements Medium {
       if (isMissing(error)) return 'contended';
       throw error;
     }
-    await this.#syncFolder();
+    await syncFolder(this.#place);
     return 'replaced';
   }
 
@@ -132,15 +147,6 @@ export class FileMedium implements Medium {
     }
   }
 
-  async #syncFolder(): Promise<void> {
-    const folder = await this.#place.files.open(this.#place.folder, 'r');
-    try {
-      if (this.#place.hasFolderSync) await folder.sync();
-    } finally {
-      await folder.close();
-    }
-  }
-
   #path(name: string): string {
     return `${this.#place.folder}/${name}`;
   }
@@ -150,15 +156,8 @@ export class FileMedium implements Medium {
 type Outcome = 'replaced' | 'refused' | 'contended';
 
 /** Reads at most one byte beyond the record limit, which is enough to detect an oversized file. */
-async function contentOf(file: OpenFile): Promise<Uint8Array> {
-  const bytes = new Uint8Array(MAX_RECORD_BYTES + 1);
-  let length = 0;
-  let bytesRead = 0;
-  do {
-    ({ bytesRead } = await file.read(bytes, length, bytes.length - length));
-    length += bytesRead;
-  } while (bytesRead > 0);
-  return bytes.subarray(0, length);
+function contentOf(file: OpenFile): Promise<Uint8Array> {
+  return readBytes(file, { offset: 0, length: MAX_RECORD_BYTES + 1 });
 }
 
 function isTempFile(entry: string, name: string): boolean {
@@ -185,6 +184,12 @@ async function noFiles(): Promise<never> {
 }
 
 const NO_FILES: Medium = { read: noFiles, replace: noFiles };
+const NO_JOURNAL: Journal = {
+  read: noFiles,
+  append: noFiles,
+  compact: noFiles,
+  close: () => undefined,
+};
 const TEMP_SUFFIX = '.tmp';
 /** Ample for a handful of concurrent writers. All attempts together take about a second. */
 const MAX_ATTEMPTS = 16;

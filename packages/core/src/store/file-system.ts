@@ -1,6 +1,6 @@
 /** The part of `node:fs/promises` that a file store uses. */
 export interface FileSystem {
-  open(path: string, flags: 'r' | 'wx'): Promise<OpenFile>;
+  open(path: string, flags: 'r' | 'r+' | 'a' | 'w' | 'wx'): Promise<OpenFile>;
   readdir(path: string): Promise<string[]>;
   rename(from: string, to: string): Promise<void>;
   unlink(path: string): Promise<void>;
@@ -8,8 +8,15 @@ export interface FileSystem {
 
 /** The part of a `FileHandle` that a file store uses. */
 export interface OpenFile {
-  read(into: Uint8Array, offset: number, length: number): Promise<{ readonly bytesRead: number }>;
+  read(
+    into: Uint8Array,
+    offset: number,
+    length: number,
+    position: number,
+  ): Promise<{ readonly bytesRead: number }>;
   writeFile(bytes: Uint8Array): Promise<void>;
+  stat(): Promise<{ readonly size: number }>;
+  truncate(length: number): Promise<void>;
   sync(): Promise<void>;
   close(): Promise<void>;
 }
@@ -39,6 +46,36 @@ export function placeOf(path: string): FilePlace | null {
     name: paths.basename(absolute),
     hasFolderSync: process.platform !== 'win32',
   };
+}
+
+export async function withFile<T>(
+  opening: Promise<OpenFile>,
+  use: (file: OpenFile) => Promise<T>,
+): Promise<T> {
+  const file = await opening;
+  return use(file).finally(() => file.close());
+}
+
+/** Reads `length` bytes, or fewer if the file ends first. */
+export async function readBytes(
+  file: OpenFile,
+  { offset, length }: { offset: number; length: number },
+): Promise<Uint8Array<ArrayBuffer>> {
+  const bytes = new Uint8Array(length);
+  let filled = 0;
+  while (filled < length) {
+    const { bytesRead } = await file.read(bytes, filled, length - filled, offset + filled);
+    if (bytesRead === 0) break;
+    filled += bytesRead;
+  }
+  return bytes.subarray(0, filled);
+}
+
+/** Makes renames durable. Rejects if the directory is missing. */
+export function syncFolder({ files, folder, hasFolderSync }: FilePlace): Promise<void> {
+  return withFile(files.open(folder, 'r'), async (directory) => {
+    if (hasFolderSync) await directory.sync();
+  });
 }
 
 export function isMissing(error: unknown): boolean {

@@ -8,7 +8,8 @@ export type Gate = (act: string) => Promise<void> | void;
 
 interface Inode {
   bytes: Uint8Array;
-  isSynced: boolean;
+  /** The length of the prefix that is durable. */
+  syncedLength: number;
 }
 
 /** The directory entries that one operation set or removed. */
@@ -26,7 +27,7 @@ export class ModelDisk {
   constructor(entries: Iterable<readonly [string, Uint8Array]> = [], lie: Lie = null) {
     this.#lie = lie;
     this.#durable = new Map(
-      Array.from(entries, ([name, bytes]) => [name, { bytes, isSynced: true }]),
+      Array.from(entries, ([name, bytes]) => [name, { bytes, syncedLength: bytes.length }]),
     );
   }
 
@@ -44,8 +45,8 @@ export class ModelDisk {
       const changes = this.#unsynced.filter((_, index) => (kept >> index) & 1);
       for (const part of [0, 0.5, 1]) {
         const found = [...applied(this.#durable, changes)].map(
-          ([name, { bytes, isSynced }]) =>
-            [name, isSynced ? bytes : bytes.slice(0, bytes.length * part)] as const,
+          ([name, { bytes, syncedLength }]) =>
+            [name, bytes.slice(0, syncedLength + (bytes.length - syncedLength) * part)] as const,
         );
         yield new ModelDisk(found, this.#lie);
       }
@@ -87,27 +88,32 @@ export class ModelDisk {
     };
   }
 
-  #file(name: string, flags: 'r' | 'wx', gate: Gate): OpenFile {
-    if (flags === 'wx') {
-      if (this.#entries.has(name)) throw Object.assign(new Error('exists'), { code: 'EEXIST' });
-      this.#unsynced.push([[name, { bytes: new Uint8Array(0), isSynced: false }]]);
+  #file(name: string, flags: string, gate: Gate): OpenFile {
+    if (flags.startsWith('w')) {
+      if (flags === 'wx' && this.#entries.has(name))
+        throw Object.assign(new Error('exists'), { code: 'EEXIST' });
+      this.#unsynced.push([[name, { bytes: new Uint8Array(0), syncedLength: 0 }]]);
     }
     const inode = this.#existing(name);
-    let position = 0;
     return {
-      read: async (into, offset, length) => {
+      read: async (into, offset, length, position) => {
         const part = inode.bytes.subarray(position, position + length);
         into.set(part, offset);
-        position += part.length;
         return { bytesRead: part.length };
       },
       writeFile: async (bytes) => {
         await gate('write');
-        inode.bytes = bytes.slice();
+        inode.bytes = new Uint8Array(Buffer.concat([inode.bytes, bytes]));
+      },
+      stat: async () => ({ size: inode.bytes.length }),
+      truncate: async (length) => {
+        await gate('truncate');
+        inode.bytes = inode.bytes.slice(0, length);
+        inode.syncedLength = Math.min(inode.syncedLength, length);
       },
       sync: async () => {
         await gate('sync file');
-        if (this.#lie !== 'file') inode.isSynced = true;
+        if (this.#lie !== 'file') inode.syncedLength = inode.bytes.length;
       },
       close: async () => undefined,
     };
@@ -120,6 +126,8 @@ export class ModelDisk {
     return {
       read: isNoFile,
       writeFile: isNoFile,
+      stat: isNoFile,
+      truncate: isNoFile,
       sync: async () => {
         await gate('sync folder');
         if (this.#lie === 'folder') return;
