@@ -58,6 +58,7 @@ export const PROJECTS = [
     programs: [chromium, firefox, webkit, xvfb],
     include: [
       'packages/core/test/tabs/browser/election/election.test.ts',
+      'packages/core/test/replicated/browser/tabs/durability.test.ts',
       'packages/webrtc/test/browser/firefox.test.ts',
       'packages/core/test/shared/browser/worker/worker.test.ts',
     ],
