@@ -33,6 +33,9 @@ export function createFenceStore(database: IDBDatabase): void {
  * may only await requests on that transaction. `admit()` resolves after the commit. If the effect
  * throws, the transaction is rolled back.
  *
+ * A tab that hangs during `admit()` keeps its transaction open. Until it resumes or closes, other
+ * tabs wait for every fence in that database and for `stores`, even after a failover.
+ *
  * @param options - The database and the object stores that effects use.
  * @returns A fence whose effects are functions of a transaction.
  * @throws TypeError or RangeError if an option is invalid or {@link createFenceStore} was never

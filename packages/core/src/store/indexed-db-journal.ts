@@ -24,7 +24,8 @@ export function indexedDbJournal(
 
 /**
  * Every transaction issues its requests and commits in one task. One that waited for a result first
- * would block the other tabs for as long as this tab hangs (R15).
+ * would block the other tabs for as long as this tab hangs (R15). That can still happen while the
+ * database is first created, and in WebKit, which needs the page's thread to finish a commit.
  */
 class IndexedDbJournal implements Journal {
   readonly #open: () => Promise<IDBDatabase>;

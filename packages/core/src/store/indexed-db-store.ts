@@ -29,6 +29,9 @@ export interface IndexedDbStoreOptions {
  * makes the node a new voter. `navigator.storage.persist()` reduces that risk. Doyen does not call
  * it, because some browsers prompt the user.
  *
+ * A tab that hangs during `write()` blocks the database until it resumes or closes, and other tabs'
+ * operations time out after 10 s. Give voters in the same browser different names.
+ *
  * Reads and writes reject with DoyenError `unsupported` without IndexedDB or strict durability
  * (Firefox before 126). They reject with `storage-failed` if storage is blocked or full, with the
  * browser's error as `cause`. The next call tries again.

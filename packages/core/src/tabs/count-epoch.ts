@@ -15,6 +15,7 @@ export function countEpoch(above: number): Promise<number> {
       const transaction = opening.result.transaction(STORE, 'readwrite', { durability: 'strict' });
       const store = transaction.objectStore(STORE);
       // Use the key generator. With read-then-write, a hung page would block all others.
+      // In WebKit it does regardless, and they time out.
       store.clear();
       if (above > 0) store.put(0, above);
       const counting = store.add(0);
