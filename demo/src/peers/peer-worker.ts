@@ -1,7 +1,6 @@
 // A full member of the cluster. Workers have no WebRTC, so its page relays to other tabs.
 
-import { combine, join, type Transport } from '@doyen/core';
-import { declareSecret } from '@doyen/core/internal';
+import { join } from '@doyen/core';
 import { tabs } from '@doyen/core/tabs';
 import { Computation } from '../computation/computation.ts';
 import { renderTile } from '../rendering/mandelbrot.ts';
@@ -18,10 +17,7 @@ addEventListener('message', ({ data }: MessageEvent<PeerCommand>) => {
 
 async function run({ id, address, network }: PeerCommand & { type: 'join' }): Promise<void> {
   const { cluster, secret, picture } = address;
-  const transport = combine(
-    ...(secret === null ? [] : [privateRoom(secret)]),
-    tabs({ name: network }),
-  );
+  const transport = tabs({ name: network, ...(secret !== null && { secret }) });
   const node = await join({ id, cluster, transport });
   const computation = new Computation(node, picture);
   report('running');
@@ -38,19 +34,4 @@ function hang(ms: number): void {
 
 function report(status: PeerStatus): void {
   postMessage(status);
-}
-
-/**
- * `tabs()` links only nodes whose other transports have the same secret. This transport stands in
- * for the page's `webrtc()`: it has the secret, but no links.
- */
-function privateRoom(secret: string): Transport {
-  return {
-    start(handler, { instance, signal }) {
-      declareSecret(secret, instance, signal);
-      handler.discovery(0);
-    },
-    send: () => 'dropped',
-    close: () => Promise.resolve(),
-  };
 }

@@ -1,6 +1,14 @@
-import { checkOptions, FUNCTION, hasMethods, integer, type Rules } from '../../base/validation.ts';
+import {
+  ANYTHING,
+  checkOptions,
+  FUNCTION,
+  hasMethods,
+  integer,
+  type Rules,
+} from '../../base/validation.ts';
 import type { Locks } from '../../platform/locks.ts';
 import type { TimerWorker } from '../../platform/worker-timer.ts';
+import { checkSecret } from '../secret.ts';
 
 /** Options for `tabs()`. */
 export interface TabsOptions {
@@ -10,6 +18,12 @@ export interface TabsOptions {
    * @defaultValue `'doyen'`
    */
   readonly name?: string;
+  /**
+   * Links only to nodes in the private room with this secret. A node needs it only if none of its
+   * other transports has the secret, as in a worker that joins its page's WebRTC room. It is no
+   * defense against other scripts of the origin.
+   */
+  readonly secret?: string;
   /**
    * The maximum number of links. At the limit, the node reports one `links-exhausted` fault and
    * reaches further members through relays. @defaultValue 64
@@ -33,6 +47,7 @@ export type ResolvedOptions = TabsOptions & Required<Pick<TabsOptions, 'name' | 
 /** Applies defaults. @throws TypeError or RangeError if an option is unknown or invalid. */
 export function resolveOptions(options: TabsOptions): ResolvedOptions {
   checkOptions(RULES, options, 'tabs()');
+  if ('secret' in options) checkSecret(options.secret, 'tabs()');
   return { ...options, name: options.name ?? 'doyen', maxLinks: options.maxLinks ?? MAX_LINKS };
 }
 
@@ -42,6 +57,7 @@ const RULES: Rules<TabsOptions> = {
     '1 to 64 letters, digits, "_", "." or "-", not starting with "-"',
     (value) => typeof value === 'string' && /^[\w.][\w.-]{0,63}$/.test(value),
   ],
+  secret: ANYTHING,
   maxLinks: /* @__PURE__ */ integer(1),
   worker: [
     'function',

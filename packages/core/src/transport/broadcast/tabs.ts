@@ -2,6 +2,7 @@ import { DoyenError } from '../../base/error.ts';
 import type { FaultCode } from '../../base/fault.ts';
 import { watchPage } from '../../platform/page-lifecycle.ts';
 import { blobWorker, WorkerTimer } from '../../platform/worker-timer.ts';
+import { declareSecret, loadSecret } from '../declare-secret.ts';
 import { RoomScope } from '../room-scope.ts';
 import type {
   Lane,
@@ -73,6 +74,13 @@ class ChannelTransport implements TabsTransport {
     if (signal.aborted || this.#end.signal.aborted) return;
     signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     this.#scope = RoomScope.of(options.instance, this.#end.signal);
+    const { secret } = this.#options;
+    if (secret !== undefined) {
+      declareSecret(secret, options.instance, this.#end.signal);
+      loadSecret(secret).catch((error) =>
+        this.#fault('secret-unavailable', `tabs(): failed to load the hash functions (${error}).`),
+      );
+    }
     this.#scope.addEventListener('change', () => this.#reopen(), { signal: this.#end.signal });
     this.#open();
     watchPage({ hide: () => this.#suspend(), show: () => this.#reopen() }, this.#end.signal);
