@@ -51,6 +51,7 @@ export type {
   InspectedChange,
   InspectedFault,
   InspectedMember,
+  InspectedReplica,
   InspectedService,
   Inspection,
 } from './node/inspection.ts';

@@ -13,6 +13,7 @@ export class NodeView {
   readonly #error = element('p', { class: 'error', 'aria-live': 'polite' });
   readonly #members = new Table('Members', ['Member', 'Location', 'Status']);
   readonly #services = new Table('Services', ['Service', 'Status']);
+  readonly #replicas = new Table('Replicated states', ['State', 'Runs on', 'Actions']);
   readonly #calls = new Table('Pending calls', ['Call', 'Status', 'Age']);
   readonly #changes = new Table('Leadership changes', ['Time', 'Change', 'Reason']);
   readonly #faults = new Table('Faults', ['Time', 'Fault']);
@@ -24,7 +25,14 @@ export class NodeView {
     this.#node = node;
     this.#nameOf = nameOf;
     const title = titleOf(node.cluster);
-    const tables = [this.#members, this.#services, this.#calls, this.#changes, this.#faults];
+    const tables = [
+      this.#members,
+      this.#services,
+      this.#replicas,
+      this.#calls,
+      this.#changes,
+      this.#faults,
+    ];
     this.root = element(
       'div',
       { class: 'node', role: 'group', 'aria-label': title },
@@ -59,6 +67,13 @@ export class NodeView {
     this.#members.show(members.map((member) => this.#memberRow(member, member.id === leader?.id)));
     this.#services.show(
       services.map(({ name, status, error }) => [name, error ? `${status}: ${error}` : status]),
+    );
+    this.#replicas.show(
+      inspection.replicas.map(({ name, coordinator, committedActions, pendingActions }) => [
+        name,
+        coordinator === null ? 'no member' : this.#nameOf(coordinator),
+        `${committedActions} committed, ${pendingActions} pending`,
+      ]),
     );
     const callRows = pendingCalls.map(({ service, method, status, ageMs }) => [
       `${service}.${method}()`,

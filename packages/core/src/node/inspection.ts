@@ -17,6 +17,8 @@ export interface Inspection {
   readonly services: readonly InspectedService[];
   /** This node's unanswered calls and open streams, oldest first. */
   readonly pendingCalls: readonly InspectedCall[];
+  /** The `replicated()` states that this node has opened. */
+  readonly replicas: readonly InspectedReplica[];
   /** The last 20 leadership changes, oldest first. */
   readonly changes: readonly InspectedChange[];
   /** The last 20 faults, oldest first. */
@@ -50,6 +52,19 @@ export interface InspectedCall {
   readonly status: 'waiting' | 'sent' | 'streaming';
   /** Milliseconds since the call was made. */
   readonly ageMs: number;
+}
+
+/** A replicated state in an {@link Inspection}. Its value is left out. */
+export interface InspectedReplica {
+  readonly name: string;
+  /** The id of the member that runs the actions, or `null` if there is none. */
+  readonly coordinator: string | null;
+  /** The version of the committed value, or `null` until this node has received one. */
+  readonly version: number | null;
+  /** How many actions this node has seen committed, from all members. */
+  readonly committedActions: number;
+  /** How many of this node's calls have not settled. */
+  readonly pendingActions: number;
 }
 
 /** A leadership change in an {@link Inspection}. */

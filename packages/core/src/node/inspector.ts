@@ -37,7 +37,7 @@ export class Inspector {
     this.log?.(`fault ${code}: ${message}`);
   }
 
-  inspect(): Omit<Inspection, 'cluster' | 'id' | keyof ServiceInspection> {
+  inspect(): Omit<Inspection, 'cluster' | 'id' | 'replicas' | keyof ServiceInspection> {
     const { state, epoch, leader, members } = this.#engine;
     return {
       state,

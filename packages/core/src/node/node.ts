@@ -70,6 +70,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly leadership: Leadership;
   /** @internal Set by the first `replicated()` call. Receives every engine event. */
   replication: EngineListener | undefined;
+  /** @internal Set by the first `replicated()` call. */
+  inspectReplicas: (() => Inspection['replicas']) | undefined;
   readonly #engine: Engine;
   readonly #channels: Channels;
   readonly #inspector: Inspector;
@@ -176,6 +178,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       id: this.id,
       ...this.#inspector.inspect(),
       ...(this.#extension?.inspect() ?? { services: [], pendingCalls: [] }),
+      replicas: this.inspectReplicas?.() ?? [],
     };
   }
 

@@ -4,6 +4,7 @@ import type { Journal } from '../../base/journal.ts';
 import type { Member } from '../../base/member.ts';
 import { formatValue } from '../../base/validation.ts';
 import { ReportEvent } from '../../node/event.ts';
+import type { InspectedReplica } from '../../node/inspection.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Topology } from '../../node/topology.ts';
 import { indexedDbJournal } from '../../store/indexed-db-journal.ts';
@@ -17,6 +18,7 @@ import { DevicesMode } from '../protocol/modes/devices.ts';
 import { quorumMode, tabsMode } from '../protocol/modes/durable.ts';
 import type { Mode } from '../protocol/modes/mode.ts';
 import { Replica } from '../protocol/replica.ts';
+import { lastIndexOf } from '../protocol/snapshot.ts';
 import type { Json } from '../value/json.ts';
 import { Loop } from './loop.ts';
 import { reportViolation, sendPacket } from './network.ts';
@@ -91,6 +93,19 @@ export class Driver implements Environment {
         reportViolation(this.#node, from, error);
       }
     });
+  }
+
+  inspect(): InspectedReplica {
+    const { published, pendingCount } = this.replica.client;
+    const leader = this.#node.leadership.current;
+    const coordinator = leader && this.directory.chooseCoordinator(leader.instance);
+    return {
+      name: this.name,
+      coordinator: (coordinator && this.#findMember(coordinator)?.id) ?? null,
+      version: published?.version ?? null,
+      committedActions: published ? lastIndexOf(published) : 0,
+      pendingActions: pendingCount,
+    };
   }
 
   // Environment

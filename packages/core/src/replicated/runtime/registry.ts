@@ -31,6 +31,7 @@ class Registry {
     this.#node = node;
     this.#device = identifyDevice(node);
     node.replication = (event) => this.#onEvent(event);
+    node.inspectReplicas = () => [...this.#drivers.values()].map((driver) => driver.inspect());
     const { topology } = node.engine;
     if (topology.kind === 'devices') topology.countDevices((instance) => this.#deviceOf(instance));
     if (topology.kind === 'quorum') topology.afterRemoval((id) => this.#awaitRemoval(id));

@@ -45,6 +45,10 @@ export class Client {
     this.#retry = new Retry(env);
   }
 
+  get pendingCount(): number {
+    return this.#pending.size;
+  }
+
   /** The id up to which every call has settled. */
   get settledId(): number {
     const [oldest] = this.#pending;
