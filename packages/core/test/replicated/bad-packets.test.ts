@@ -104,6 +104,24 @@ test('R18: a voter named __proto__ cannot make the state unreadable', async () =
   expect(codesOf(sim, leader, 'violation')).toContain('R18');
 });
 
+test('R5: a replica that cannot apply a delta is repaired with a snapshot', async () => {
+  const { sim, list, add } = await room('devices');
+  const wire = new Wiretap(sim);
+  // A damaged but well-formed delta leaves n3 with an empty list, so the next splice is out of range.
+  wire.drop = ({ from, to, message }) => {
+    if (to === 'n3')
+      wire.inject(from, to, JSON.stringify(['list', message]).replace('["a"]', '[]'));
+    return to === 'n3';
+  };
+  await add('n1', 'a');
+  await sim.run(500);
+  expect(list('n3').value).toEqual([]);
+  wire.drop = null;
+  await add('n1', 'b');
+  await sim.run(5000);
+  expect(list('n3').value).toEqual(['a', 'b']);
+});
+
 const JUNK = [undefined, null, -1, 0.5, 2 ** 53, '', '__proto__', [], {}, [[]], true];
 
 function sampleMutations(seed: number) {

@@ -1,5 +1,5 @@
 import { sizeOf } from '../../value/json.ts';
-import { isSameStamp, type Stamp, stampOf } from '../ballot.ts';
+import { isSameStamp, NO_STAMP, type Stamp, stampOf } from '../ballot.ts';
 import type { Environment } from '../environment.ts';
 import { type History, updateSince } from '../history.ts';
 import type { Message, Update } from '../messages.ts';
@@ -21,6 +21,7 @@ export class Follower {
   #expected: { readonly stamp: Stamp; readonly committed: number };
   #inFlight: { readonly sequence: number; readonly stamp: Stamp; readonly bytes: number }[] = [];
   #sequence = 0;
+  #failedUpdates = 0;
   readonly #probe: Retry;
 
   constructor(env: Environment, instance: string, { voter, header }: Message<'promise'>) {
@@ -34,6 +35,7 @@ export class Follower {
   onAccepted({ sequence, voter, stamp, settledId }: Message<'accepted'>): void {
     const sent = this.#inFlight.find((message) => message.sequence === sequence);
     if (!sent) return;
+    if (!isSameStamp(stamp, this.stamp)) this.#failedUpdates = 0;
     this.voter = voter;
     this.stamp = stamp;
     this.settledId = settledId;
@@ -44,7 +46,9 @@ export class Follower {
     }
     // Channels are ordered, so an update was lost, and the ones after it will not apply.
     this.#inFlight = [];
-    this.#expected = { stamp, committed: 0 };
+    // Deltas that keep failing suggest a damaged replica, which only a snapshot can repair.
+    const needsSnapshot = ++this.#failedUpdates % SNAPSHOT_AFTER_FAILURES === 0;
+    this.#expected = { stamp: needsSnapshot ? NO_STAMP : stamp, committed: 0 };
   }
 
   /** Returns the contents of the next `accept` message, if one is due. */
@@ -72,5 +76,6 @@ export class Follower {
   }
 }
 
+const SNAPSHOT_AFTER_FAILURES = 5;
 const MAX_UPDATES_IN_FLIGHT = 8;
 const MAX_UPDATE_BYTES_IN_FLIGHT = 256 * 1024;
