@@ -5,6 +5,7 @@ export class Retry {
   readonly #env: Environment;
   #dueAt = -Infinity;
   #delayMs = FIRST_DELAY_MS;
+  #bytesPerMs = SLOW_LINK_BYTES_PER_MS;
 
   constructor(env: Environment) {
     this.#env = env;
@@ -24,11 +25,14 @@ export class Retry {
   /** Starts the backoff over, counting from a transmission or an answer that has just happened. */
   restart(bytes = 0): void {
     this.#delayMs = FIRST_DELAY_MS;
+    this.#bytesPerMs = SLOW_LINK_BYTES_PER_MS;
     this.#schedule(bytes);
   }
 
   #schedule(bytes: number): void {
-    this.#dueAt = this.#env.now() + this.#delayMs + bytes / SLOW_LINK_BYTES_PER_MS;
+    this.#dueAt = this.#env.now() + this.#delayMs + bytes / this.#bytesPerMs;
+    // On a slower link than assumed, copies would otherwise pile up faster than they drain.
+    this.#bytesPerMs = Math.max(this.#bytesPerMs / 3, SLOWEST_LINK_BYTES_PER_MS);
     this.#delayMs = Math.min(1.5 * this.#delayMs, LAST_DELAY_MS);
     this.#env.wakeAt(this.#dueAt);
   }
@@ -38,3 +42,5 @@ const FIRST_DELAY_MS = 300;
 const LAST_DELAY_MS = 2000;
 /** 2 Mbit/s. Repeating a large message sooner would only congest the link further. */
 const SLOW_LINK_BYTES_PER_MS = 250;
+/** 128 kbit/s. */
+const SLOWEST_LINK_BYTES_PER_MS = 16;
