@@ -65,7 +65,6 @@ describe('a bad action', () => {
     ],
     ['schedules an unknown action', 'method-not-found', (_, call) => call.after(1, 'toString')],
     ['returns too much', 'too-large', () => 'x'.repeat(MiB - 1)],
-    ['throws its draft', 'invalid-value', (draft) => raise(draft)],
     ['throws undefined', 'invalid-value', () => raise(undefined)],
     ['throws too much', 'invalid-value', () => raise('x'.repeat(MiB))],
   ])('R9: changes nothing if it %s', async (_, code, action) => {
@@ -87,10 +86,13 @@ describe('a bad action', () => {
     expect(error).toMatchObject({ message: 'taken', seat: 1, cause: { message: 'why' } });
   });
 
-  test('R9: keeps the message of an error that refers to the draft', async () => {
+  test('R9: can throw the draft, or an error that refers to it', async () => {
+    const draft = await failureOf((value) => raise(Object.assign(value, { item: 1 })));
+    expect(draft).toMatchObject({ item: 1 });
     for (const field of ['cause', 'seat']) {
-      const fail: Action = (draft) => raise(Object.assign(new Error('taken'), { [field]: draft }));
-      expect(await failureOf(fail)).toMatchObject({ message: 'taken' });
+      const fail: Action = (value) =>
+        raise(Object.assign(new Error('taken'), { [field]: Object.assign(value, { item: 1 }) }));
+      expect(await failureOf(fail)).toMatchObject({ message: 'taken', [field]: { item: 1 } });
     }
   });
 });

@@ -19,7 +19,7 @@ import {
 
 export interface Execution {
   readonly snapshot: Snapshot;
-  readonly outcome: { readonly result?: Json } | { readonly thrown: unknown };
+  readonly outcome: { readonly result?: Json } | { readonly thrown: unknown; readonly error: Json };
 }
 
 /** Runs one action completely or not at all. Either way it takes the next index (R9). */
@@ -33,6 +33,7 @@ export function runAction(
   const operation = `${definition.name}.${invocation.name}()`;
   let { timers } = snapshot;
   let isRunning = true;
+  let error: Json | undefined;
   const after: ActionContext['after'] = (delayMs, name, input) => {
     if (!isRunning) throw asyncError(operation);
     checkValue('delayMs', delayMs, DELAY, 'call.after()');
@@ -49,17 +50,22 @@ export function runAction(
     // Measuring a value lets `toJson()` reuse its unchanged parts, which `diff()` then skips.
     sizeOf(snapshot.value);
     const produced = immer.produce(snapshot.value as unknown, (draft) => {
-      const result = action.call(definition.actions, draft, mutableCopy(invocation.input), call);
-      rejectPromise(result, operation);
-      // The result may contain drafts, which are revoked when this callback returns.
-      const limits = { operation, label: 'result', maxBytes: MAX_ACTION_BYTES };
-      if (result !== undefined) outcome = { result: toJson(result, limits) };
+      // The result or error may contain drafts, which are revoked when this callback returns.
+      try {
+        const result = action.call(definition.actions, draft, mutableCopy(invocation.input), call);
+        rejectPromise(result, operation);
+        const limits = { operation, label: 'result', maxBytes: MAX_ACTION_BYTES };
+        if (result !== undefined) outcome = { result: toJson(result, limits) };
+      } catch (thrown) {
+        error = serializeError(thrown, operation);
+        throw thrown;
+      }
     });
     const value = toStateValue(produced, operation, snapshot.value);
     checkTotalSize(value, timers, operation);
     return { snapshot: { ...snapshot, value, timers }, outcome };
   } catch (thrown) {
-    return { snapshot, outcome: { thrown } };
+    return { snapshot, outcome: { thrown, error: error ?? serializeError(thrown, operation) } };
   } finally {
     isRunning = false;
   }
@@ -89,7 +95,7 @@ export function migrate(snapshot: Snapshot, definition: Definition): Snapshot {
 }
 
 /** Converts anything that an action can throw to JSON. Never throws. */
-export function serializeError(thrown: unknown, operation: string): Json {
+function serializeError(thrown: unknown, operation: string): Json {
   const convert = (value: unknown) =>
     toJson(value, { operation, label: 'error', maxBytes: MAX_ACTION_BYTES });
   try {

@@ -12,7 +12,7 @@ import {
   type Snapshot,
   type Timer,
 } from '../snapshot.ts';
-import { messageOf, runAction, serializeError } from './actions.ts';
+import { messageOf, runAction } from './actions.ts';
 
 interface Queue {
   readonly from: Caller;
@@ -122,9 +122,7 @@ class StepBudget {
 /** The outcome enters the snapshot together with the change, so it survives a failover too. */
 function runCall(before: Snapshot, definition: Definition, call: Call, from: Caller): Snapshot {
   const { snapshot, outcome } = runAction(before, definition, call, { from, isTimer: false });
-  const operation = `${definition.name}.${call.name}()`;
-  const payload =
-    'thrown' in outcome ? { error: serializeError(outcome.thrown, operation) } : outcome;
+  const payload = 'thrown' in outcome ? { error: outcome.error } : outcome;
   const position = { id: call.id, index: lastIndexOf(snapshot) };
   const old = findCaller(snapshot, from.instance);
   const outcomes = [...(old?.outcomes ?? []), { ...position, ...payload }];
