@@ -16,4 +16,5 @@ export type {
   ReplicatedOptions,
   RollbackEvent,
   RolledBackCall,
+  RolledBackCallOf,
 } from './types.ts';

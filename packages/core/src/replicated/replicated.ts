@@ -88,7 +88,7 @@ export function replicated<State extends object, A extends Actions<State>>(
 }
 
 /** This member's replica of a state, returned by {@link replicated}. */
-export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedEventMap<State>> {
+export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedEventMap<State, A>> {
   /**
    * Calls an action. The promise resolves once the action is committed and `value` includes it.
    * Calls wait for `ready()` and for failovers by themselves.
@@ -129,6 +129,11 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** Whether `value` is the cluster's value rather than the local placeholder. */
   get isReady(): boolean {
     return this.#published.version >= this.#initial.version;
+  }
+
+  /** Whether a newer `version` has migrated the state, so `value` may not match this code's types. */
+  get isOutdated(): boolean {
+    return this.#published.version > this.#initial.version;
   }
 
   /** An estimate of the clock that actions see as `call.now`, in milliseconds. Use it for countdowns. */
@@ -201,8 +206,9 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   #onPublish(value: unknown, rollback: Rollback | null): void {
-    const hasChanged = value !== this.value || !this.isReady;
-    this.#published = { value, version: this.#driver.replica.client.published?.version ?? 0 };
+    const version = this.#driver.replica.client.published?.version ?? 0;
+    const hasChanged = value !== this.#published.value || version !== this.#published.version;
+    this.#published = { value, version };
     this.#resolveIfReady();
     if (rollback) this.dispatchEvent(new ReportEvent({ type: 'rollback', ...rollback }));
     if (hasChanged && this.isReady) this.dispatchEvent(new Event('change'));

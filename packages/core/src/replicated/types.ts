@@ -101,10 +101,10 @@ export type BoundActions<A> = {
 };
 
 /** One of this member's resolved calls that a rollback affects. */
-export interface RolledBackCall {
+export interface RolledBackCall<Name = string, Input = unknown> {
   /** The action's name. */
-  readonly name: string;
-  readonly input: unknown;
+  readonly name: Name;
+  readonly input: Input;
   /**
    * - `undone`: the winning side never ran it.
    * - `rerun`: both sides ran it, and the winning side may have had a different result or an error.
@@ -113,20 +113,30 @@ export interface RolledBackCall {
   readonly fate: 'undone' | 'rerun' | 'unknown';
 }
 
+/** A {@link RolledBackCall} of any of the actions `A`. Checking `name` narrows `input`. */
+export type RolledBackCallOf<A> = unknown extends A
+  ? RolledBackCall
+  : {
+      [Name in keyof A & string]: RolledBackCall<
+        Name,
+        A[Name] extends (draft: never, input: infer Input, call: never) => unknown ? Input : never
+      >;
+    }[keyof A & string];
+
 /** A partition has healed, and the winning side's state has replaced the one that this member saw. */
-export interface RollbackEvent<State> extends Event {
+export interface RollbackEvent<State, A = unknown> extends Event {
   /** The discarded value. `value` is already the winner's. */
   readonly previous: Immutable<State>;
   /** This member's affected calls, oldest first. Empty if only other members' actions were lost. */
-  readonly calls: readonly RolledBackCall[];
+  readonly calls: readonly RolledBackCallOf<A>[];
   /** Whether earlier calls were affected too. A member remembers its last 1,000, up to 4 MiB. */
   readonly isTruncated: boolean;
 }
 
 /** Events of a replicated state. */
-export interface ReplicatedEventMap<State> {
-  /** `value` has changed, or the state has become ready. */
+export interface ReplicatedEventMap<State, A = unknown> {
+  /** `value` or its version has changed, or the state has become ready. */
   change: Event;
   /** Fires before `change`. Never fires among tabs or with `quorum()`. */
-  rollback: RollbackEvent<State>;
+  rollback: RollbackEvent<State, A>;
 }

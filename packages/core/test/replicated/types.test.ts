@@ -30,7 +30,7 @@ test('infers the draft, the context, the value and the events', () => {
   expectTypeOf(seats.value).toEqualTypeOf<{ readonly sold: Readonly<Record<string, string>> }>();
   seats.addEventListener('rollback', ({ previous, calls }) => {
     expectTypeOf(previous).toEqualTypeOf(seats.value);
-    expectTypeOf(calls).toEqualTypeOf<readonly RolledBackCall[]>();
+    expectTypeOf(calls).toEqualTypeOf<readonly RolledBackCall<'buy', string>[]>();
   });
 });
 

@@ -240,6 +240,7 @@ export class Replica {
   }
 
   #explainDelay(): string {
+    if (this.failure) return this.failure.message.replace(/\.$/, '');
     if (!this.#leader) return 'The cluster has no leader';
     const coordinator = this.#chosenCoordinator;
     const { version } = this.#definition;

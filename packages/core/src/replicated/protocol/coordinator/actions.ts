@@ -123,7 +123,7 @@ function findAction({ name: state, actions }: Definition, name: string) {
   if (action) return action;
   throw new DoyenError(
     'method-not-found',
-    `${formatValue(state)} has no action ${formatValue(name)} on the member that runs it. Check the name, and raise version when you add an action.`,
+    `${formatValue(state)} has no action ${formatValue(name)} on the member that runs it. Check the name. Raise version when you add an action, and keep old actions that timers or older members still use.`,
   );
 }
 
