@@ -175,7 +175,10 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */
   define(definition: Definition): void {
     const { initialValue: value, version } = definition;
-    if (version !== this.#initial.version) this.#initial = { value, version };
+    if (version !== this.#initial.version) {
+      this.#initial = { value, version };
+      this.#driver.loop.schedule();
+    }
     this.#resolveIfReady();
     const actions = this.actions as Record<string, unknown>;
     for (const name of Object.keys(definition.actions))

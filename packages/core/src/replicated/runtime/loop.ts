@@ -26,8 +26,13 @@ export class Loop {
   }
 
   push(input: () => void): void {
-    if (this.#state !== 'stopped') this.#inputs.push(input);
+    this.defer(input);
     this.schedule();
+  }
+
+  /** Queues an input for the next batch without scheduling one. */
+  defer(input: () => void): void {
+    if (this.#state !== 'stopped') this.#inputs.push(input);
   }
 
   /**

@@ -40,7 +40,7 @@ class Registry {
   open(definition: Definition): Driver {
     const known = this.#drivers.get(definition.name);
     if (known) {
-      known.loop.push(() => known.replica.redefine(definition));
+      known.loop.defer(() => known.replica.redefine(definition));
       return known;
     }
     if (this.#drivers.size >= MAX_REPLICATED_STATES) {
