@@ -33,7 +33,10 @@ export function applyRequest(state: AcceptorState, request: Request): AcceptorSt
 }
 
 /** What a member adds to its acceptor's replies. The shared journal of tabs has nothing to add. */
-export type Observations = Pick<Message<'promise'>, 'time' | 'committedIndex' | 'isDefeated'> &
+export type Observations = Pick<
+  Message<'promise'>,
+  'time' | 'committedIndex' | 'isDefeated' | 'wasLeaderless'
+> &
   Pick<Message<'accepted'>, 'settledId'>;
 
 const NO_OBSERVATIONS = { time: 0, committedIndex: 0, isDefeated: false, settledId: 0 };

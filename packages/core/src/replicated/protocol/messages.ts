@@ -41,6 +41,8 @@ interface Messages {
     committedIndex: number;
     /** Whether the sender's side has lost a merge since it received its snapshot (R12). */
     isDefeated: boolean;
+    /** The sender had no leader when it lost, so the defeat is only its own estimate (E17). */
+    wasLeaderless?: boolean;
   };
   /** Asks one replica for the snapshot that it promised. */
   fetch: { ballot: Ballot; base: Stamp };

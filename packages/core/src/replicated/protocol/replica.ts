@@ -31,6 +31,7 @@ export class Replica {
   #committed: Snapshot | null = null;
   #leader: string | null = null;
   #isDefeated = false;
+  #wasLeaderless = false;
   /** The state's clock minus the local one, as last learned from `ballot`. */
   #clock = { ballot: NO_BALLOT, offset: -Infinity };
   #highestBallotNumber = 0;
@@ -89,6 +90,7 @@ export class Replica {
 
   /** @param isDefeated - Whether the change is a merge that this member's side has lost (E17). */
   onLeaderChange(leader: string | null, isDefeated: boolean): void {
+    if (isDefeated) this.#wasLeaderless = this.#leader === null;
     this.#leader = leader;
     this.#isDefeated ||= isDefeated;
     this.#coordinator = null;
@@ -119,6 +121,7 @@ export class Replica {
       time: hasClock ? Math.floor(this.#env.now() + this.#clock.offset) : 0,
       committedIndex: published ? lastIndexOf(published) : 0,
       isDefeated: this.#isDefeated,
+      wasLeaderless: this.#wasLeaderless,
       settledId,
     });
     this.#env.send(ownerOf(request.ballot), reply);

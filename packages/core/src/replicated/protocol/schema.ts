@@ -96,6 +96,7 @@ const messageSchema = v.variant('type', [
     time: count,
     committedIndex: count,
     isDefeated: v.boolean(),
+    wasLeaderless: v.optional(v.boolean()),
   }),
   message('fetched', { ballot, update }),
   message('nack', { ballot }),

@@ -36,7 +36,8 @@ export function rankForks(
       header,
       hasQuorum,
       isOwn,
-      isDefeated: !isOwn && holders.some(({ isDefeated }) => isDefeated),
+      isDefeated:
+        !isOwn && (holders.some(provesDefeat) || holders.every(({ isDefeated }) => isDefeated)),
       deviceCount: new Set(devices).size,
       acknowledgedIndex: acknowledgedIndexOf(header, holders),
     };
@@ -60,11 +61,20 @@ export function winnerOf(ranked: readonly Fork[]): Fork | undefined {
 }
 
 /** Whether a late report could have changed the choice of `head`, so that it must not be overwritten. */
-export function isContender({ header, isDefeated }: Report, head: Header): boolean {
+export function isContender(report: Report, head: Header): boolean {
+  const { header } = report;
   if (!header || header.fork === head.fork) return false;
   const commonIndex = commonIndexOf(header, head);
   if (commonIndex === lastIndexOf(header)) return false;
-  return !isDefeated || commonIndex === lastIndexOf(head);
+  return !provesDefeat(report) || commonIndex === lastIndexOf(head);
+}
+
+/**
+ * Members without a leader compare the sides one by one. A late one can conclude that it has lost
+ * only because its allies already count toward the other side.
+ */
+function provesDefeat({ isDefeated, wasLeaderless }: Report): boolean {
+  return isDefeated && !wasLeaderless;
 }
 
 /** Only the member that proposed the last actions can know that they were never committed. */
