@@ -1,0 +1,64 @@
+// Builds variants of `replicated()` by editing its source, so that the product needs no test hooks.
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import { compileFunction } from 'node:vm';
+import { build, type Plugin } from 'esbuild';
+import type { replicated } from '../../../src/replicated/index.ts';
+
+export interface Build {
+  readonly replicated: typeof replicated;
+  /** Shrinks the caller table, so that a few members can overflow it. */
+  limitCallers(count: number): void;
+}
+
+/** Replaces text that occurs exactly once in a file under `src/replicated`. */
+export type Edit = readonly [file: string, from: string, to: string];
+
+export async function buildReplicated(edits: readonly Edit[] = []): Promise<Build> {
+  const { outputFiles } = await build({
+    entryPoints: [path.join(SOURCE, 'index.ts')],
+    bundle: true,
+    write: false,
+    platform: 'node',
+    format: 'cjs',
+    define: { 'process.env.NODE_ENV': '"production"' },
+    plugins: [applyEdits([ADJUSTABLE_CALLER_TABLE, ...edits])],
+  });
+  const module = { exports: {} as Pick<Build, 'replicated'> };
+  const testLimits = { callers: Infinity };
+  const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
+  load(module, createRequire(SOURCE), testLimits);
+  return {
+    replicated: module.exports.replicated,
+    limitCallers(count) {
+      testLimits.callers = count;
+    },
+  };
+}
+
+function applyEdits(edits: readonly Edit[]): Plugin {
+  const edited = new Map<string, string>();
+  for (const [name, from, to] of edits) {
+    const file = path.join(SOURCE, name);
+    const parts = (edited.get(file) ?? readFileSync(file, 'utf8')).split(from);
+    if (parts.length !== 2)
+      throw new Error(`${name} contains "${from}" ${parts.length - 1} times. Update the edit.`);
+    edited.set(file, parts.join(to));
+  }
+  return {
+    name: 'apply-edits',
+    setup: (bundler) =>
+      bundler.onLoad({ filter: /replicated.*\.ts$/ }, ({ path: file }) => {
+        const contents = edited.get(file);
+        return contents === undefined ? null : { contents, loader: 'ts' };
+      }),
+  };
+}
+
+const SOURCE = path.join(import.meta.dirname, '../../../src/replicated');
+const ADJUSTABLE_CALLER_TABLE: Edit = [
+  'protocol/coordinator/executor.ts',
+  '> MAX_CALLER_RECORDS',
+  '> Math.min(MAX_CALLER_RECORDS, testLimits.callers)',
+];

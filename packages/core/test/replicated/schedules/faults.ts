@@ -1,0 +1,81 @@
+import { LATEST_VERSION } from './application.ts';
+import type { World } from './world.ts';
+
+export type Fault = keyof typeof FAULTS;
+
+/** Prefers the leader. At least one node must be awake. */
+export const pickVictim = (world: World): string =>
+  (world.chance(0.6) && world.leader) || world.pick(world.sim.awake);
+
+const onVictim = (inject: (world: World, id: string) => unknown) => (world: World) => {
+  if (world.sim.awake.length > 0) inject(world, pickVictim(world));
+};
+
+export const FAULTS = {
+  crash: onVictim(({ sim }, id) => sim.crash(id)),
+  restart: onVictim(({ sim }, id) => sim.restart(id)),
+  pause: onVictim(({ sim }, id) => sim.pause(id)),
+  freeze: onVictim(({ sim }, id) => sim.freeze(id)),
+  leave: onVictim(({ sim }, id) => sim.leave(id)),
+  isolate: onVictim(({ sim }, id) => sim.net.partition([[id]])),
+  /** A crash that the signaling server notices. */
+  vanish: onVictim(({ sim }, id) => {
+    sim.crash(id);
+    sim.hint(id, 'away');
+  }),
+  /** The member only loses its signaling connection. */
+  away: onVictim(({ sim }, id) => sim.hint(id, 'away')),
+  upgrade: onVictim((world, id) =>
+    world.on(id).open(Math.min(world.on(id).version + 1, LATEST_VERSION)),
+  ),
+  cut: onVictim((world, from) => {
+    for (const to of world.sim.ids)
+      if (to !== from && world.chance(0.7)) world.sim.net.cut(from, to, { oneWay: true });
+  }),
+  /** At most once, because losing a majority of disks ends the state. */
+  wipe: onVictim((world, id) => {
+    if (world.hasWiped) return;
+    world.hasWiped = true;
+    world.disks.delete(id);
+    world.sim.restart(id, { amnesia: true });
+  }),
+  wake({ sim }) {
+    for (const id of sim.running) sim.resume(id);
+  },
+  revive({ sim }) {
+    for (const id of sim.ids) if (!sim.running.includes(id)) sim.restart(id);
+  },
+  restartAll({ sim }) {
+    for (const id of sim.ids) sim.restart(id);
+  },
+  join(world) {
+    if (world.sim.ids.length < 6) world.addNode();
+  },
+  resign({ sim, leader }) {
+    if (leader) void Promise.allSettled([sim.node(leader).leadership.resign()]);
+  },
+  split(world) {
+    const sides: [string[], string[], string[]] = [[], [], []];
+    for (const id of world.sim.ids) sides[world.pick([0, 0, 1, 1, 2])].push(id);
+    world.sim.net.partition(sides);
+  },
+  heal: ({ sim }) => sim.net.heal(),
+  noise(world) {
+    const { net } = world.sim;
+    net.loss(world.pick([0, 0.05, 0.2]));
+    net.duplicate(world.pick([0, 0.1]));
+    net.reorder(world.pick([0, 0.1]));
+    net.latency([5, world.pick([30, 300])]);
+  },
+  disk(world) {
+    world.areDisksFailing = !world.areDisksFailing;
+  },
+  voters(world) {
+    if (!world.leader) return;
+    const { voters } = world.sim.node(world.leader);
+    const ids = voters.config?.voters.map(({ id }) => id) ?? [];
+    const others = world.sim.ids.filter((id) => !ids.includes(id));
+    if (ids.length > 3) void Promise.allSettled([voters.remove(world.pick(ids))]);
+    else if (others.length > 0) void Promise.allSettled([voters.add(world.pick(others))]);
+  },
+} satisfies Record<string, (world: World) => void>;

@@ -1,0 +1,340 @@
+import { type Build, buildReplicated, type Edit } from './build.ts';
+import type { ProfileName } from './profiles.ts';
+import { runSchedule } from './run-schedule.ts';
+
+/** The protocol without one of its rules. */
+export interface Mutant {
+  readonly name: string;
+  readonly profile: ProfileName;
+  /** A seed that has caught it. `npm run sim:replicated -- --mutants .` finds current ones. */
+  readonly seed: number;
+  readonly edits: readonly Edit[];
+}
+
+/**
+ * Finds a schedule that the mutant fails and the original passes. Any change in timing can
+ * invalidate the recorded seed, so a search follows it.
+ */
+export async function findCounterexample(
+  { profile, seed: recorded, edits }: Mutant,
+  original: Build,
+): Promise<{ seed: number; violation: string } | null> {
+  const mutated = await buildReplicated(edits);
+  const others = Array.from({ length: SEARCHED_SEEDS }, (_, index) => index + 1);
+  for (const seed of new Set([recorded, ...others])) {
+    const [violation] = (await runSchedule(mutated, profile, seed)).history.violations;
+    if (!violation) continue;
+    // An edit that merely crashes says nothing about the checker.
+    if (violation.startsWith('exception')) throw new Error(violation);
+    const control = await runSchedule(original, profile, seed);
+    if (control.history.violations.length === 0) return { seed, violation };
+  }
+  return null;
+}
+
+const SEARCHED_SEEDS = 400;
+
+const REPLICA = 'protocol/replica.ts';
+const ACCEPTOR = 'protocol/acceptor.ts';
+const STORAGE = 'runtime/storage.ts';
+const DURABLE = 'protocol/modes/durable.ts';
+const DEVICES = 'protocol/modes/devices.ts';
+const FORKS = 'protocol/modes/forks.ts';
+const PROPOSER = 'protocol/coordinator/proposer.ts';
+const RECOVERY = 'protocol/coordinator/recovery.ts';
+const EXECUTOR = 'protocol/coordinator/executor.ts';
+const HISTORY = 'protocol/history.ts';
+
+export const MUTANTS: readonly Mutant[] = [
+  {
+    name: 'R1: a term has only one ballot',
+    profile: 'devices-minority',
+    seed: 2,
+    edits: [[REPLICA, ' || this.#coordinator.end', '']],
+  },
+  {
+    name: 'R2: promises do not bind',
+    profile: 'quorum-lying',
+    seed: 7,
+    edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
+  },
+  {
+    name: 'R2: promises do not bind among tabs',
+    profile: 'tabs-lying',
+    seed: 1,
+    edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
+  },
+  {
+    name: 'R2: a replica answers before it has stored',
+    profile: 'tabs-lying',
+    seed: 1,
+    edits: [
+      [
+        STORAGE,
+        'if (this.#state !== before)',
+        'this.#options.onStored(request, this.#state); if (this.#state !== before)',
+      ],
+    ],
+  },
+  {
+    name: 'R2: promises are not stored',
+    profile: 'tabs-lying',
+    seed: 1,
+    edits: [[STORAGE, 'this.#state !== before', 'this.#state.history !== before.history']],
+  },
+  {
+    name: 'R3: the first snapshot is recovered',
+    profile: 'quorum-tail',
+    seed: 1,
+    edits: [[DURABLE, 'newestHeader(reports)', 'reports[0]?.header ?? newestHeader(reports)']],
+  },
+  {
+    name: 'R3: recovery needs no quorum',
+    profile: 'quorum-lying',
+    seed: 1,
+    edits: [[DURABLE, 'isQuorum(header.voters, votes)', 'true']],
+  },
+  {
+    name: 'R3: the longest history beats the newest ballot',
+    profile: 'quorum-tail',
+    seed: 1,
+    edits: [
+      [
+        'protocol/modes/mode.ts',
+        'compareStamps(stampOf(header), stampOf(newest))',
+        '(stampOf(header).step - stampOf(newest).step || compareStamps(stampOf(header), stampOf(newest)))',
+      ],
+    ],
+  },
+  {
+    name: 'R3: a recovered snapshot counts as committed',
+    profile: 'quorum-lying',
+    seed: 6,
+    edits: [
+      [
+        PROPOSER,
+        'this.#history = history;',
+        'this.#history = history; this.committed = history.head.step;',
+      ],
+    ],
+  },
+  {
+    name: 'R4: a commit needs no quorum',
+    profile: 'quorum-shrink',
+    seed: 1,
+    edits: [[PROPOSER, 'isQuorum(this.head.voters, votesOf(holders))', 'holders.length > 0']],
+  },
+  {
+    name: 'R4: a step is visible before its commit',
+    profile: 'quorum',
+    seed: 2,
+    edits: [[REPLICA, ' && each.step <= committed', '']],
+  },
+  {
+    name: 'R5: a delta applies to any base',
+    profile: 'quorum-impatient',
+    seed: 2,
+    edits: [[HISTORY, ' && isSameStamp(delta.base, result.head)', '']],
+  },
+  {
+    name: 'R5: a delta names only a step',
+    profile: 'quorum-lying',
+    seed: 1,
+    edits: [
+      [HISTORY, 'isSameStamp(delta.base, result.head)', 'delta.base.step === result.head.step'],
+      [HISTORY, 'isSameStamp(delta.base, base)', 'delta.base.step === base.step'],
+    ],
+  },
+  {
+    name: 'R6: voters change in one step',
+    profile: 'quorum-shrink',
+    seed: 1,
+    edits: [[PROPOSER, '[current, desired]', '[desired]']],
+  },
+  {
+    name: 'R6: a wiped voter keeps its identity',
+    profile: 'quorum-wipe',
+    seed: 1,
+    edits: [['runtime/driver.ts', 'createVoter: () => `', 'createVoter: () => this.#node.id ?? `']],
+  },
+  {
+    name: 'R6: recovery counts the voters of the election',
+    profile: 'quorum-lying',
+    seed: 1,
+    edits: [
+      [
+        DURABLE,
+        'isQuorum(header.voters, votes) ? { header } : null',
+        'isQuorum(header.voters, votes) ? { header } : founders && { header, forkVoters: founders }',
+      ],
+    ],
+  },
+  {
+    name: 'R7: the caller table is lost in a failover',
+    profile: 'tabs',
+    seed: 1,
+    edits: [[RECOVERY, '...found, ...fork,', '...found, ...fork, callers: [],']],
+  },
+  {
+    name: 'R7: a call can overtake a lost one',
+    profile: 'quorum-impatient',
+    seed: 23,
+    edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
+  },
+  {
+    name: 'R7: a repeated call runs again',
+    profile: 'quorum',
+    seed: 1,
+    edits: [[EXECUTOR, 'call.id <= lastId', 'false']],
+  },
+  {
+    name: 'R8: evictions leave no horizon',
+    profile: 'quorum-impatient',
+    seed: 2,
+    edits: [[EXECUTOR, 'horizon = oldest.index;', '']],
+  },
+  {
+    name: 'R9: an action that throws keeps its changes',
+    profile: 'tabs',
+    seed: 1,
+    edits: [
+      [
+        'protocol/coordinator/actions.ts',
+        'const action = findAction(definition, invocation.name);',
+        'const action = (...args) => { try { return findAction(definition, invocation.name)(...args); } catch { return { index: 1e9 }; } };',
+      ],
+    ],
+  },
+  {
+    name: 'R10: timers are lost in a failover',
+    profile: 'tabs',
+    seed: 1,
+    edits: [[RECOVERY, '...found, ...fork,', '...found, ...fork, timers: [],']],
+  },
+  {
+    name: 'R10: each coordinator uses its own clock',
+    profile: 'devices',
+    seed: 3,
+    edits: [[PROPOSER, 'env.now() + this.#clockOffset', 'env.wallNow()']],
+  },
+  {
+    name: 'R11: a coordinator never forks',
+    profile: 'devices',
+    seed: 1,
+    edits: [[DEVICES, 'if (mustWait)', 'if (mustWait || winner)']],
+  },
+  {
+    name: 'R11: a minority forks without waiting',
+    profile: 'devices',
+    seed: 7,
+    edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
+  },
+  {
+    name: 'R11: a newcomer does not wait for the state',
+    profile: 'devices',
+    seed: 2,
+    edits: [
+      [
+        DEVICES,
+        'if (isAnswerExpected &&',
+        'if ((winner || !reported.length) && isAnswerExpected &&',
+      ],
+    ],
+  },
+  {
+    name: 'R12: the election has no say in a merge',
+    profile: 'devices-tiebreaker',
+    seed: 1,
+    edits: [[REPLICA, 'this.#isDefeated ||= isDefeated;', '']],
+  },
+  {
+    name: 'R12: the newest fork wins',
+    profile: 'devices-minority',
+    seed: 1,
+    edits: [
+      [
+        FORKS,
+        'Number(a.isDefeated) -',
+        'parseInt(b.header.fork) - parseInt(a.header.fork) || Number(a.isDefeated) -',
+      ],
+    ],
+  },
+  {
+    name: 'R12: actions count for more than devices',
+    profile: 'devices-leaderless',
+    seed: 1,
+    edits: [[FORKS, 'b.deviceCount - a.deviceCount ||', '']],
+  },
+  {
+    name: 'R12: a fork that answers late is overwritten',
+    profile: 'devices-leaderless',
+    seed: 1,
+    edits: [['protocol/coordinator/coordinator.ts', 'isContender(report, phase.head)', 'false']],
+  },
+  {
+    name: 'R12: a merge does not wait for known members',
+    profile: 'devices-leaderless',
+    seed: 2,
+    edits: [[DEVICES, 'if (isAnswerExpected &&', 'if (!winner && isAnswerExpected &&']],
+  },
+  {
+    name: 'R12: one leaderless member concedes for its whole side',
+    profile: 'devices-leaderless',
+    seed: 11,
+    edits: [[FORKS, ' && !wasLeaderless', '']],
+  },
+  {
+    name: 'R13: rollbacks are not reported',
+    profile: 'devices-merge',
+    seed: 1,
+    edits: [['replicated.ts', 'if (rollback)', 'if (false)']],
+  },
+  {
+    name: 'R13: every affected call is reported as undone',
+    profile: 'devices-minority',
+    seed: 46,
+    edits: [['protocol/client/resolved-calls.ts', 'id > record.id', 'true']],
+  },
+  {
+    name: 'R14: old code runs a newer state',
+    profile: 'tabs-versions',
+    seed: 2,
+    edits: [[RECOVERY, 'header.version > definition.version', 'false']],
+  },
+  {
+    name: 'R14: new code sees an older state',
+    profile: 'quorum-versions',
+    seed: 96,
+    edits: [[REPLICA, 'snapshot.version < this.#definition.version', 'false']],
+  },
+  {
+    name: 'R15: a tab ignores the entries of other tabs',
+    profile: 'tabs-lying',
+    seed: 3,
+    edits: [[STORAGE, 'entries.length > 1', 'false']],
+  },
+  {
+    name: 'R16: every tab has a vote',
+    profile: 'devices-laptop',
+    seed: 1,
+    edits: [[DEVICES, '[instance, this.#deviceOf(instance)]', '[instance, instance]']],
+  },
+  {
+    name: 'R16: the election counts tabs',
+    profile: 'devices-laptop',
+    seed: 2,
+    edits: [['runtime/registry.ts', 'if (device) return device;', '']],
+  },
+  {
+    name: 'R17: only the leader coordinates',
+    profile: 'tabs-lazy',
+    seed: 3,
+    edits: [['protocol/directory.ts', 'isAvailable &&', 'false &&']],
+  },
+  {
+    name: 'R20: a failed journal keeps its vote',
+    profile: 'quorum-disks',
+    seed: 1,
+    edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
+  },
+];

@@ -1,0 +1,129 @@
+import type { Fault } from './faults.ts';
+import {
+  briefSplit,
+  busyMinority,
+  chaos,
+  longTail,
+  loseLaptop,
+  oneAtATime,
+  shrinkingVoters,
+  splitAndMerge,
+  tiebreaker,
+  wipedVoter,
+} from './plays.ts';
+import type { Profile } from './world.ts';
+
+// A fault that is listed twice is twice as likely.
+const DEPARTURES: Fault[] = ['crash', 'restart', 'leave', 'resign'];
+const PROCESS: Fault[] = [
+  ...DEPARTURES,
+  'pause',
+  'freeze',
+  'wake',
+  'wake',
+  'revive',
+  'revive',
+  'join',
+];
+const NETWORK: Fault[] = ['split', 'split', 'cut', 'heal', 'heal', 'noise'];
+const RESTARTS: Fault[] = ['restart', 'pause', 'wake', 'wake', 'restartAll'];
+const UPGRADES: Fault[] = [...PROCESS, 'restart', 'upgrade', 'upgrade'];
+
+const tabs = {
+  mode: 'tabs',
+  size: [2, 4],
+  play: chaos([...PROCESS, 'pause', 'restartAll', 'disk'], [100, 3000, 8000]),
+} as const;
+const quorum = {
+  mode: 'quorum',
+  size: [3, 5],
+  play: chaos(
+    [...PROCESS, ...NETWORK, 'restartAll', 'voters', 'voters', 'wipe'],
+    [300, 6000, 14_000],
+  ),
+} as const;
+const devices = {
+  mode: 'devices',
+  size: [2, 5],
+  play: oneAtATime([...DEPARTURES, 'crash']),
+} as const;
+const forking = {
+  ...devices,
+  traits: ['forking'],
+  play: chaos([...PROCESS, ...NETWORK, 'split', 'away', 'vanish'], [300, 6000, 30_000]),
+} as const;
+
+export const PROFILES = {
+  tabs: { ...tabs, size: [1, 4] },
+  'tabs-lying': {
+    ...tabs,
+    traits: ['lying', 'selective'],
+    play: chaos([...RESTARTS, 'disk'], [3000]),
+  },
+  'tabs-lazy': { ...tabs, traits: ['lazy', 'impatient'] },
+  'tabs-versions': { ...tabs, traits: ['versions'], play: chaos(UPGRADES, [100, 5000]) },
+
+  quorum,
+  'quorum-disks': { ...quorum, play: chaos([...RESTARTS, 'disk', 'disk', 'voters'], [5000]) },
+  'quorum-voters': {
+    ...quorum,
+    size: [4, 5],
+    play: chaos(['voters', 'voters', 'voters', 'restart', 'isolate', 'heal'], [100, 8000]),
+  },
+  'quorum-wipe': { ...quorum, size: [3, 3], play: wipedVoter },
+  'quorum-lying': {
+    ...quorum,
+    size: [3, 4],
+    traits: ['lying', 'selective'],
+    play: chaos([...RESTARTS, 'wake'], [5000]),
+  },
+  'quorum-tail': {
+    ...quorum,
+    size: [3, 3],
+    traits: ['lying', 'selective', 'idle'],
+    play: longTail,
+  },
+  'quorum-shrink': { ...quorum, traits: ['lying', 'selective', 'idle'], play: shrinkingVoters },
+  'quorum-impatient': {
+    ...quorum,
+    traits: ['selective', 'impatient'],
+    play: chaos(PROCESS, [5000]),
+  },
+  'quorum-lazy': { ...quorum, traits: ['lazy'], play: chaos(PROCESS, [300, 8000]) },
+  'quorum-versions': { ...quorum, traits: ['versions'], play: chaos(UPGRADES, [300, 8000]) },
+
+  devices,
+  'devices-away': { ...devices, play: oneAtATime(['vanish', 'vanish', 'away', 'restart']) },
+  'devices-lazy': { ...devices, traits: ['lazy'] },
+  'devices-versions': {
+    ...devices,
+    traits: ['versions'],
+    play: oneAtATime([...DEPARTURES, 'upgrade']),
+  },
+  'devices-halves': { ...devices, size: [4, 4], play: briefSplit },
+  'devices-minority': { ...devices, size: [3, 5], play: busyMinority({}) },
+  'devices-leaderless': {
+    ...devices,
+    size: [3, 5],
+    play: busyMinority({ isMajorityLeaderless: true }),
+  },
+  'devices-flapping': { ...devices, size: [3, 5], play: busyMinority({ flaps: 4 }) },
+  'devices-tiebreaker': { ...devices, play: tiebreaker },
+  'devices-laptop': {
+    ...devices,
+    size: [5, 5],
+    devices: ['laptop', 'laptop', 'phone', 'laptop', 'other phone'],
+    play: loseLaptop,
+  },
+  'devices-merge': { ...forking, play: splitAndMerge },
+  'devices-chaos': forking,
+  'devices-selective': { ...forking, traits: ['forking', 'selective', 'impatient'] },
+  'devices-mixed': {
+    ...forking,
+    devices: ['a', 'a', 'b', 'c'],
+    traits: ['forking', 'lazy', 'versions'],
+  },
+} satisfies Record<string, Profile>;
+
+export type ProfileName = keyof typeof PROFILES;
+export const PROFILE_NAMES = Object.keys(PROFILES) as ProfileName[];

@@ -1,0 +1,85 @@
+import { LATEST_VERSION } from './application.ts';
+import type { Build } from './build.ts';
+import { FAULTS } from './faults.ts';
+import { isPrefix, pendingTimers } from './history.ts';
+import { PROFILES, type ProfileName } from './profiles.ts';
+import { World } from './world.ts';
+
+/** Runs one schedule until it ends or `history.violations` has an entry. Run one at a time. */
+export async function runSchedule(
+  build: Build,
+  name: ProfileName,
+  seed: number,
+  { isTraced = false } = {},
+): Promise<World> {
+  const world = new World(build, PROFILES[name], seed, isTraced);
+  const { violations } = world.history;
+  build.limitCallers(world.hasTinyCallerTable ? 3 : Infinity);
+  try {
+    await world.eventually('stuck', 'the state was not created', () =>
+      world.running.every(({ state }) => state?.isReady ?? true),
+    );
+    await world.run(1500);
+    world.phase = 'faulty';
+    await world.profile.play(world);
+    await heal(world);
+    // With a tiny caller table, R8 could rightly reject the final calls.
+    build.limitCallers(Infinity);
+    await checkOutcome(world);
+  } catch (error) {
+    if (violations.length === 0) violations.push(`exception: ${(error as Error).stack}`);
+  }
+  return world;
+}
+
+async function heal(world: World): Promise<void> {
+  const { sim, profile } = world;
+  world.phase = 'healing';
+  world.areDisksFailing = false;
+  if (!sim.isOfTabs) {
+    sim.net.heal();
+    sim.net.loss(0);
+    sim.net.reorder(0);
+    sim.net.latency([5, 30]);
+  }
+  FAULTS.wake(world);
+  await world.run(1500);
+  if (profile.mode !== 'devices' || world.has('forking')) FAULTS.revive(world);
+  // Progress needs every voter to open the state, and one candidate that can run it.
+  if (profile.mode === 'quorum') for (const application of world.running) application.open();
+  const candidate = profile.mode === 'quorum' ? world.on('n1') : world.pick(world.running);
+  candidate.open(world.has('versions') ? LATEST_VERSION : 0);
+  await world.run(3000);
+  world.phase = 'quiet';
+}
+
+/** The members must converge without further calls, and then accept one call each. */
+async function checkOutcome(world: World): Promise<void> {
+  const { history } = world;
+  const members = world.running.filter(({ state }) => state);
+  const log = () => members[0]?.observer.log ?? [];
+  const hasConverged = () =>
+    members.every(
+      ({ state, observer }) =>
+        state?.isReady &&
+        observer.pending.size === 0 &&
+        observer.log.length === log().length &&
+        isPrefix(observer.log, log()),
+    );
+  await world.eventually('no-leader', 'the election did not recover', () =>
+    world.running.every(({ node }) => node.leadership.current?.id === (world.leader ?? '')),
+  );
+  await world.eventually('stuck', 'the members did not converge', hasConverged);
+  for (const member of members) {
+    const detail = `the last call of ${member.observer.name} failed`;
+    void member.call('add').then((hasSucceeded) => history.check(hasSucceeded, 'stuck', detail));
+  }
+  await world.eventually('stuck', 'the last calls did not reach everyone', hasConverged);
+  await world.eventually(
+    'timer-lost',
+    'a timer never ran',
+    () => hasConverged() && pendingTimers(log()).length === 0,
+  );
+  history.check(isPrefix(history.agreed, log()), 'lost', 'the final log lacks a committed entry');
+  for (const { observer } of world.applications) observer.checkLog();
+}

@@ -1,0 +1,158 @@
+import { highestId, oldestNode, quorum } from '../../../src/index.ts';
+import type { Message } from '../../../src/replicated/protocol/messages.ts';
+import type { MemoryJournals } from '../../../src/store/memory-journal.ts';
+import { type SimNode, type Simulation, simulate } from '../../../src/testing/index.ts';
+import { between, seededRandom } from '../../../src/testing/simulator/sim-random.ts';
+import type { Mode } from '../room.ts';
+import { Application } from './application.ts';
+import type { Build } from './build.ts';
+import { History } from './history.ts';
+
+/** A kind of cluster, and the faults that it suffers. */
+export interface Profile {
+  readonly mode: Mode;
+  readonly size: readonly [min: number, max: number];
+  /** The device of each node, in a random rotation. By default, each node has its own. */
+  readonly devices?: readonly string[];
+  readonly traits?: readonly Trait[];
+  play(world: World): Promise<void>;
+}
+
+type Trait =
+  /** Any member may be rolled back, as long as it is told. */
+  | 'forking'
+  /** Nodes are told at random who leads and who votes. */
+  | 'lying'
+  /** Single message types are dropped or delayed. */
+  | 'selective'
+  /** Only the schedule makes calls. */
+  | 'idle'
+  /** Nodes open the state late, or never. */
+  | 'lazy'
+  /** Nodes start with different versions of the application. */
+  | 'versions'
+  /** Calls are aborted or time out early. */
+  | 'impatient';
+
+/** Replaces the random choices of a lying election. */
+export interface Script {
+  readonly leader: string | null;
+  readonly voters?: readonly string[];
+  isLost(from: string, to: string | null, type: Message['type']): boolean;
+}
+
+/** One schedule's cluster, in which every node runs an {@link Application}. */
+export class World {
+  readonly build: Build;
+  readonly profile: Profile;
+  readonly sim: Simulation;
+  readonly history = new History();
+  /** One for every node instance that has ever started. */
+  readonly applications: Application[] = [];
+  readonly disks = new Map<string, MemoryJournals>();
+  /** Calls and replication messages, if they are being recorded. */
+  readonly trace: string[] | null;
+  /** Applications keep making calls until the last phase. */
+  phase: 'starting' | 'faulty' | 'healing' | 'quiet' = 'starting';
+  script: Script | null = null;
+  /** The last node that a lying election has told to lead. */
+  pretender: string | null = null;
+  areDisksFailing = false;
+  hasWiped = false;
+  executionCount = 0;
+  readonly #random: () => number;
+  #eventCount = 0;
+
+  constructor(build: Build, profile: Profile, seed: number, isTraced: boolean) {
+    this.build = build;
+    this.profile = profile;
+    this.trace = isTraced ? [] : null;
+    this.#random = seededRandom(seed, 2 ** 30);
+    const size = this.between(...profile.size);
+    const voters = ['n1', 'n2', 'n3', ...(size === 5 && this.chance(0.5) ? ['n4', 'n5'] : [])];
+    // Under `highestId()`, every newcomer leads immediately, without any state.
+    const strategy = this.pick([highestId, oldestNode]);
+    const election = profile.mode === 'quorum' ? () => quorum({ voters }) : () => strategy();
+    this.sim = simulate({
+      seed,
+      nodes: 0,
+      ...(profile.mode === 'tabs' ? { engine: 'tabs' } : { election }),
+      started: (node) => this.applications.push(new Application(this, node)),
+    });
+    while (this.sim.ids.length < size) this.addNode();
+  }
+
+  addNode(): string {
+    const { sim, profile } = this;
+    const device = profile.devices?.[(sim.ids.length + sim.seed) % profile.devices.length];
+    const clock = profile.mode !== 'tabs' && { jumpMs: this.between(0, 60_000) };
+    return sim.add(`n${sim.ids.length + 1}`, { ...(clock && { clock }), ...(device && { device }) })
+      .id;
+  }
+
+  /** Advances time by a random duration in the range. */
+  async run(minMs: number, maxMs = minMs): Promise<void> {
+    await this.#runUntil(() => false, this.between(minMs, maxMs));
+  }
+
+  /** Records a violation unless the condition is met within a minute. */
+  async eventually(kind: string, detail: string, isMet: () => boolean): Promise<void> {
+    await this.#runUntil(isMet, 60_000);
+    this.history.check(isMet(), kind, detail);
+  }
+
+  /** Runs a callback on a node's own clock, unless that instance has stopped by then. */
+  later(node: SimNode, ms: number, callback: () => void): void {
+    node.engine.host.timer(callback, ms);
+  }
+
+  chance(probability: number): boolean {
+    return this.#random() < probability;
+  }
+
+  between(min: number, max: number): number {
+    return between(this.#random, [min, max]);
+  }
+
+  pick<const List extends readonly unknown[]>(list: List): List[number] {
+    return list[this.between(0, list.length - 1)];
+  }
+
+  has(trait: Trait): boolean {
+    return this.profile.traits?.includes(trait) ?? false;
+  }
+
+  on(id: string): Application {
+    return this.applications.findLast(({ node }) => node.id === id) as Application;
+  }
+
+  get hasTinyCallerTable(): boolean {
+    return this.sim.seed % 4 === 2;
+  }
+
+  get running(): Application[] {
+    return this.sim.running.map((id) => this.on(id));
+  }
+
+  get leader(): string | undefined {
+    return this.sim.awake.find((id) => this.sim.node(id).leadership.isSelf);
+  }
+
+  /** @throws at the first violation, which ends the schedule. */
+  async #runUntil(isMet: () => boolean, ms: number): Promise<void> {
+    const { sim, history } = this;
+    const deadline = sim.now + ms;
+    let checkAt = sim.now;
+    void sim.sleep(ms);
+    const isOver = () => {
+      history.check(++this.#eventCount < LIVELOCK_EVENTS, 'livelock', 'too many events');
+      if (history.violations.length > 0) throw new Error('The history is invalid.');
+      if (sim.now < checkAt) return sim.now >= deadline;
+      checkAt = sim.now + 100;
+      return sim.now >= deadline || isMet();
+    };
+    await sim.runUntil(isOver, { withinMs: ms + 1 });
+  }
+}
+
+const LIVELOCK_EVENTS = 500_000;

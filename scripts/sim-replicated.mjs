@@ -1,0 +1,20 @@
+// Runs the schedules of replicated() from a bundle, because Node 20 cannot import TypeScript.
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build } from 'esbuild';
+import { root } from './workspace.mjs';
+
+const directory = path.join(root, 'packages/core/test/replicated/schedules');
+const outfile = path.join(root, `.cache/sim-replicated-${process.pid}.mjs`);
+await build({
+  entryPoints: [path.join(directory, 'main.ts')],
+  bundle: true,
+  platform: 'node',
+  format: 'esm',
+  external: ['esbuild'],
+  define: { 'import.meta.dirname': JSON.stringify(directory) },
+  outfile,
+});
+process.on('exit', () => rmSync(outfile, { force: true }));
+await import(pathToFileURL(outfile).href);
