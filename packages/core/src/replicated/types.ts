@@ -85,7 +85,10 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
 export interface ActionOptions {
   /** Stops waiting. An action that has already been sent may still take effect. */
   readonly signal?: AbortSignal;
-  /** How long to wait for the commit, in milliseconds. @defaultValue 30000 */
+  /**
+   * How long to wait for the commit, in milliseconds. Long pauses of this member do not count.
+   * @defaultValue 30000
+   */
   readonly timeoutMs?: number;
 }
 

@@ -16,7 +16,7 @@ export interface Waiter {
 
 interface PendingCall extends Waiter {
   readonly call: Call;
-  readonly deadline: number;
+  deadline: number;
   /** The last committed action when the call was first sent, or `null` if it never was. */
   sentAfterIndex: number | null;
 }
@@ -38,6 +38,7 @@ export class Client {
   /** The last call that was sent in the published ballot. */
   #sentId = 0;
   #nextDeadline = Infinity;
+  #activeAt = Infinity;
 
   constructor(env: Environment, canFork: boolean) {
     this.#env = env;
@@ -69,6 +70,7 @@ export class Client {
         `${this.#describe(call)} was not sent: ${this.#pending.size} actions with ${this.#pendingBytes} bytes are already pending. Await some of them first.`,
       );
     }
+    this.#discountPause();
     const deadline = this.#env.now() + waiter.timeoutMs;
     const pending = { ...waiter, call, deadline, sentAfterIndex: null };
     this.#pending.add(pending);
@@ -138,6 +140,7 @@ export class Client {
 
   /** Rejects overdue calls. `explain` returns a sentence about the likely cause. */
   expire(explain: () => string): void {
+    this.#discountPause();
     if (!this.#env.isDue(this.#nextDeadline)) return;
     this.#nextDeadline = Infinity;
     for (const pending of this.#pending) {
@@ -160,6 +163,14 @@ export class Client {
 
   rejectAll(error: DoyenError): void {
     for (const pending of this.#pending) this.#remove(pending).reject(error);
+  }
+
+  /** A call cannot make progress while this member shows a dialog or sleeps. */
+  #discountPause(): void {
+    const now = this.#env.now();
+    const pausedMs = now - this.#activeAt - PAUSE_THRESHOLD_MS;
+    this.#activeAt = now;
+    if (pausedMs > 0) for (const pending of this.#pending) pending.deadline += pausedMs;
   }
 
   #remove(pending: PendingCall): Waiter {
@@ -188,5 +199,7 @@ export class Client {
   }
 }
 
+/** Longer than the time between two polls, even in a hidden tab. */
+const PAUSE_THRESHOLD_MS = 2000;
 const MAX_PENDING_ACTIONS = 10_000;
 const MAX_PENDING_ACTION_BYTES = 16 * 1024 * 1024;
