@@ -28,6 +28,7 @@ const header = v.object({
   voters: cached(v.pipe(v.array(voterSet), v.minLength(1), v.maxLength(2))),
   lineage: v.pipe(v.array(cached(v.object({ ballot, index: count }))), v.maxLength(MAX_LINEAGE)),
   version: count,
+  createdAt: count,
 });
 const timer = v.object({ name: text, dueAt: count, from: v.object({ id: text, instance: text }) });
 const outcomes = v.array(v.object({ id: count, index: count }));

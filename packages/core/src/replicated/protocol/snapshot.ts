@@ -11,6 +11,8 @@ export type Header = Stamp & {
   /** The last action of each recent ballot, oldest first. It shows where two forks diverged. */
   readonly lineage: readonly Position[];
   readonly version: number;
+  /** The wall clock of the member that created the state. */
+  readonly createdAt: number;
 };
 
 /** The single value that Paxos agrees on: the application's data and all that moves with it. */
@@ -50,8 +52,16 @@ export type Invocation = { readonly name: string; readonly input?: Json };
 export type Caller = { readonly id: string; readonly instance: string; readonly meta?: Json };
 export type Timer = Invocation & { readonly dueAt: number; readonly from: Caller };
 
-export function headerOf({ ballot, step, fork, voters, lineage, version }: Header): Header {
-  return { ballot, step, fork, voters, lineage, version };
+export function headerOf({
+  ballot,
+  step,
+  fork,
+  voters,
+  lineage,
+  version,
+  createdAt,
+}: Header): Header {
+  return { ballot, step, fork, voters, lineage, version, createdAt };
 }
 
 /** The index of the last action, or 0 if there is none. */

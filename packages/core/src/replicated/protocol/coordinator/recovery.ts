@@ -100,7 +100,7 @@ export class Recovery {
     const { env, ballot, definition } = this.#context;
     const { initialValue: value, version } = definition();
     const header = { ballot, step: 0, fork: ballot, voters: [], lineage: [], version };
-    const time = Math.max(0, env.wallNow());
-    return { ...header, value, time, timers: [], callers: [], horizon: 0 };
+    const time = Math.max(0, Math.floor(env.wallNow()));
+    return { ...header, createdAt: time, value, time, timers: [], callers: [], horizon: 0 };
   }
 }

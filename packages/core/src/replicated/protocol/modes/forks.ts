@@ -17,7 +17,10 @@ export interface Fork {
   readonly acknowledgedIndex: number;
 }
 
-/** Groups reports by fork, strongest first: by the election's verdict, then devices, then actions. */
+/**
+ * Groups reports by fork, strongest first: by the election's verdict, devices, age and actions. Ages
+ * differ only if a newcomer could not reach the room and created the state again.
+ */
 export function rankForks(
   reports: readonly Report[],
   self: string,
@@ -46,6 +49,7 @@ export function rankForks(
     (a, b) =>
       Number(a.isDefeated) - Number(b.isDefeated) ||
       b.deviceCount - a.deviceCount ||
+      a.header.createdAt - b.header.createdAt ||
       b.acknowledgedIndex - a.acknowledgedIndex,
   );
 }
