@@ -1,6 +1,7 @@
 packages:
   - packages/*
   - demo
+  - docs
   - bench
   - examples/*
 # Bun's install script moves its binary into place.
