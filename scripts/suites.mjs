@@ -113,6 +113,11 @@ export const PROJECTS = [
     include: ['examples/**/*.test.ts'],
   },
   {
+    name: 'docs-tools',
+    description: 'the checks for snippets, links and error codes',
+    include: ['docs/test/*.test.ts'],
+  },
+  {
     name: 'pack',
     description: 'the tarballs, installed into a blank project',
     include: ['scripts/pack/*.test.ts'],
@@ -126,6 +131,11 @@ export const SUITES = [
   { name: 'unused', description: 'dead code', isDefault: true, script: ['lint:unused'] },
   { name: 'api', description: 'API reports', isDefault: true, script: ['api:check'] },
   ...PROJECTS,
+  {
+    name: 'snippets',
+    description: 'types of the code in guides and READMEs',
+    script: ['docs:snippets'],
+  },
   {
     name: 'demo',
     description: 'the demo, end to end',
