@@ -120,6 +120,7 @@ export const PROJECTS = [
   {
     name: 'pack',
     description: 'the tarballs, installed into a blank project',
+    programs: [chromium],
     include: ['scripts/pack/*.test.ts'],
   },
 ];

@@ -10,7 +10,9 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { launchHeadless } from '../../test-support/browsers/chromium-fixture.ts';
+import { Site } from '../../test-support/site.ts';
 import { command } from '../command.mjs';
 import { pnpm, root, tool } from '../workspace.mjs';
 
@@ -32,6 +34,7 @@ beforeAll(async () => {
       quiet(root),
     ),
   );
+  await succeed(run('scripts/release/single-file.mjs', [], root));
   const packed = path.join(scratch, 'packed');
   const pack = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destination', packed];
   // Skip `prepack`, because the packages were just built.
@@ -155,6 +158,51 @@ describe('a blank project', () => {
     expect(chunks.join('')).toContain('RTCPeerConnection');
   });
 });
+
+describe('the single-file module', () => {
+  const read = () =>
+    readFileSync(path.join(folder, 'node_modules/@doyen/core/dist/doyen.js'), 'utf8');
+
+  test('does not refer to Node globals or other modules', () => {
+    expect(read().match(/\bprocess(\??\.\w|[:[])|typeof process|\bimport\(|"node:/g)).toBeNull();
+  });
+
+  test.each(['origin', 'insecureOrigin'] as const)(
+    'fails over with one request per tab on %s',
+    async (origin) => {
+      const requests: unknown[] = [];
+      const site = await Site.listen(({ url }, response) => {
+        requests.push(url);
+        response.setHeader('content-type', url === '/' ? 'text/html' : 'text/javascript');
+        response.end(url === '/' ? SINGLE_FILE_PAGE : read());
+      });
+      onTestFinished(() => site.close());
+      const browser = await launchHeadless();
+      onTestFinished(() => browser.close());
+      const context = await browser.newContext();
+      const [first, second] = [await context.newPage(), await context.newPage()];
+      await first.goto(site[origin]);
+      await first.getByText('visit 1 leads').waitFor();
+      await second.goto(site[origin]);
+      await second.getByText('visit 2').waitFor();
+      await first.close();
+      await second.getByText('visit 2 leads').waitFor();
+      expect(await second.evaluate('isSecureContext')).toBe(origin === 'origin');
+      expect(requests).toEqual(['/', '/doyen.js', '/', '/doyen.js']);
+    },
+  );
+});
+
+const SINGLE_FILE_PAGE = `<!doctype html><link rel="icon" href="data:,"><script type="module">
+import { join, replicated, service, shared, state } from '/doyen.js';
+const visits = replicated(await join({ cluster: 'blank' }), 'visits', { count: 0 }, {
+  actions: { add: (draft) => ++draft.count },
+});
+const visit = await visits.actions.add();
+shared('resource', () => ({})).subscribe(({ isLeader }) => {
+  document.body.textContent = 'visit ' + visit + (isLeader ? ' leads' : ' follows');
+});
+</script>`;
 
 const REPLICATED_COUNTER = `import { join, memory } from '@doyen/core';
 import { replicated } from '@doyen/core/replicated';

@@ -1,0 +1,33 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { command } from '../command.mjs';
+import { install, nodeProblem, root, tool } from '../workspace.mjs';
+
+export const LIMIT_MS = 600_000;
+
+/** The absolute paths of the published packages. */
+export const folders = readdirSync(path.join(root, 'packages'))
+  .map((name) => path.join(root, 'packages', name))
+  .filter((folder) => existsSync(path.join(folder, 'package.json')));
+
+/** Installs dependencies and rebuilds from scratch, because tsc keeps the output of deleted files. */
+export async function rebuild() {
+  const problem = nodeProblem();
+  if (problem) throw new Error(problem);
+  if (!(await install())) throw new Error('The dependencies could not be installed.');
+  console.log('Building…');
+  for (const folder of folders) rmSync(path.join(folder, 'dist'), { recursive: true, force: true });
+  await runNode(tool('typescript', 'tsc'), '-b', '--force', ...folders, 'tsconfig.types.json');
+}
+
+/** Runs a script in the repository root, and throws if it fails. */
+export function runNode(...args) {
+  return succeed(args[0], command(process.execPath, args, { cwd: root, limitMs: LIMIT_MS }));
+}
+
+/** Returns the output of a running command, or throws if it fails. */
+export async function succeed(name, running) {
+  const { code, output, timedOut } = await running;
+  if (code === 0) return output;
+  throw new Error(`${name} ${timedOut ? 'timed out' : `exited with code ${code}`}.\n${output}`);
+}
