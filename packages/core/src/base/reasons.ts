@@ -29,17 +29,17 @@ export type ChangeReason =
  * Why a term ended: the `code` of `term.signal.reason`. In every case, stop the leader's work. `lead()`
  * runs it again if this node is reelected.
  *
- * - `higher-epoch`: a newer epoch superseded this term.
+ * - `higher-epoch`: a newer epoch superseded this term. Leave the work to the new leader.
  * - `quorum-lost`: a majority of voters stopped responding. Restore them or the network.
  * - `lease-expired`: the lease was not renewed in time. If this is frequent, raise `stickyMs`.
  * - `stalled`: this node was paused long enough to be replaced. Break up long synchronous tasks.
- * - `frozen`: the browser froze the page or put it in the back/forward cache.
- * - `resigned`: this node resigned or withdrew its candidacy, or its work threw.
- * - `transferred`: this node is handing leadership over.
+ * - `frozen`: the browser froze the page or put it in the back/forward cache. Stop the leader's work.
+ * - `resigned`: this node resigned or withdrew its candidacy, or its work threw. If unexpected, check the work for errors.
+ * - `transferred`: this node is handing leadership over. Finish running work within `drainMs`.
  * - `fenced`: a fence rejected the term's token. If this follows restarts, pass `minEpoch` to `join()`.
  * - `outnumbered`: most linked nodes refuse this one. Give it the same `election` and a unique `id`.
  * - `storage-failed`: the store threw or timed out. Repair it and restart the node.
- * - `left`: the node left the cluster.
+ * - `left`: the node left the cluster. Join again to take part in elections.
  */
 export type TermEndReason =
   | 'higher-epoch'
