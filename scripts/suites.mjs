@@ -144,6 +144,12 @@ export const SUITES = [
     script: ['test:demo'],
   },
   {
+    name: 'docs',
+    description: 'the documentation site, end to end',
+    programs: [chromium],
+    script: ['test:docs'],
+  },
+  {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect only as root)',
     programs: [chromium, redis, nats],

@@ -72,7 +72,10 @@ async function runScript(script, report) {
     env: { PLAYWRIGHT_JSON_OUTPUT_NAME: report, NO_COLOR: undefined },
     shell: process.platform === 'win32',
   });
-  return { ...result, tally: script[0] === 'test:demo' ? playwrightTally(report) : new Tally() };
+  return {
+    ...result,
+    tally: script[0].startsWith('test:') ? playwrightTally(report) : new Tally(),
+  };
 }
 
 function capture(file, args, options) {

@@ -1,9 +1,32 @@
+import path from 'node:path';
 import { defineConfig } from 'vitepress';
+import { markdown } from './markdown.ts';
+import { nav, sidebar } from './navigation.ts';
+import { search } from './search.ts';
+
+const base = path.posix.join('/', process.env['DOCS_BASE'] ?? '', '/');
 
 export default defineConfig({
   title: 'Doyen',
-  base: process.env['DOCS_BASE'] || '/',
+  description: 'Leader election for browser tabs, workers and devices.',
+  base,
+  head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${base}logo.svg` }]],
   cacheDir: '.cache/vite',
+  srcExclude: ['test-results/**'],
+  metaChunk: true,
   ignoreDeadLinks: true,
-  vite: { worker: { format: 'es' }, build: { target: 'es2022' } },
+  markdown,
+  themeConfig: {
+    logo: { src: '/logo.svg', alt: '' },
+    nav,
+    sidebar,
+    outline: [2, 3],
+    search: { provider: 'local', options: search },
+    footer: { message: 'Released under the MIT License.' },
+  },
+  vite: {
+    worker: { format: 'es' },
+    // The largest chunk is the search index, which loads on demand.
+    build: { target: 'es2022', chunkSizeWarningLimit: 1_500 },
+  },
 });

@@ -14,6 +14,9 @@ const GENERATED = new Set([
   'playwright-report',
 ]);
 
+/** Matches the pages that `npm run docs` generates. */
+export const GENERATED_DOCS = /^docs\/reference\/(api(\/|$)|errors\.md$)/;
+
 /**
  * All source files, relative to the root. Avoids `git ls-files` so that it works in a downloaded
  * archive.
@@ -25,6 +28,7 @@ export const files: readonly string[] = readdirSync(root, { withFileTypes: true 
 function walk(folder: string, entry: { name: string; isDirectory(): boolean }): string[] {
   const file = path.posix.join(folder, entry.name);
   if (GENERATED.has(entry.name) || entry.name.startsWith('.')) return [];
+  if (GENERATED_DOCS.test(file)) return [];
   if (!entry.isDirectory()) return [file];
   const inside = readdirSync(path.join(root, file), { withFileTypes: true });
   return inside.flatMap((inner) => walk(file, inner));

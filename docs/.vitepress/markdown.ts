@@ -1,0 +1,35 @@
+import path from 'node:path';
+import type { MarkdownOptions, MarkdownRenderer } from 'vitepress';
+
+/** Matches GitHub, so that the same anchors work in the repository and on the site. */
+function slugify(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+}
+
+/** The internals link to files that are not part of the site. Shows their paths instead. */
+function nameRepositoryFiles(md: MarkdownRenderer): void {
+  md.core.ruler.push('repository-files', ({ tokens, env }) => {
+    if (!env.relativePath?.startsWith('internals/')) return;
+    const inline = tokens.flatMap(({ children }) => children ?? []);
+    for (const [index, open] of inline.entries()) {
+      const href = open.attrGet('href');
+      if (!href?.startsWith('../')) continue;
+      const file = path.posix.join('docs', env.relativePath, '..', href);
+      const close = inline.slice(index).find(({ type }) => type === 'link_close');
+      if (file.startsWith('docs/') || !close) continue;
+      open.type = 'text';
+      close.type = 'html_inline';
+      if (inline[index + 1]?.content !== file)
+        close.content = ` (<code>${md.utils.escapeHtml(file)}</code>)`;
+    }
+  });
+}
+
+export const markdown: MarkdownOptions = {
+  theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
+  anchor: { slugify },
+  config: (md) => md.use(nameRepositoryFiles),
+};

@@ -1,0 +1,21 @@
+import type { DefaultTheme } from 'vitepress';
+
+export const search: DefaultTheme.LocalSearchOptions = {
+  detailedView: false,
+  _render(source, env, md) {
+    if (!env.relativePath.startsWith('reference/api/')) return md.render(source, env);
+    // Index names and descriptions, without the signatures and headings that every page repeats.
+    const prose = source.replace(/^```[\s\S]*?^```|^\|.*/gm, '');
+    return md.render(prose, env).replace(/<h([24-6])\b.*?<\/h\1>/g, '');
+  },
+  miniSearch: {
+    searchOptions: {
+      combineWith: 'AND',
+      // Serialized for the browser, so it cannot refer to anything outside itself.
+      boostDocument: (id: string) => {
+        if (id.includes('/internals/')) return 0.05;
+        return id.includes('/reference/api/') ? 0.15 : 1;
+      },
+    },
+  },
+};
