@@ -22,7 +22,7 @@ export interface WebRtcOptions {
   /**
    * A shared secret from `createSecret()`. Peers must prove that they know it before they become
    * members, and the signaling server cannot read their signals. An explicit `undefined` throws;
-   * omit the option for an open cluster.
+   * omit the option for an open cluster. The encryption code loads on demand.
    *
    * @defaultValue none, so anyone who knows the cluster name can join
    */
@@ -46,7 +46,15 @@ export interface WebRtcOptions {
    * @defaultValue 64
    */
   readonly maxLinks?: number;
-  /** The WebRTC implementation. Required in Node. @defaultValue the platform's */
+  /**
+   * The WebRTC implementation. In Node, pass the default export of `@roamhq/wrtc`, or the module
+   * `node-datachannel/polyfill` (0.33).
+   *
+   * `@roamhq/wrtc` crashes in worker threads, and keeps the process alive for about 5 s after the
+   * last link closes. It does not report its send buffer, which limits Doyen to about 15 MB/s.
+   *
+   * @defaultValue the platform's
+   */
   readonly rtc?: RtcImplementation;
   /** The WebSocket class. Required in Node 20. @defaultValue the platform's */
   readonly WebSocket?: WebSocketConstructor;

@@ -17,6 +17,11 @@ import { openRoom, type Room } from './room.ts';
  * Peers discover each other through a signaling server, which established links no longer need.
  * Without a `secret`, that server can read signals and could act as a man in the middle.
  *
+ * When a network path fails, its link is replaced in about 3 to 5 s, provided that both peers can
+ * reach the signaling server. A peer that is only paused keeps its link.
+ *
+ * Requires a page in Chrome 120, Firefox 115 or Safari 17, or the `rtc` option. Plain HTTP works.
+ *
  * @param options - The signaling URL, and optionally a secret, a token and ICE servers.
  * @returns A transport for `join()`. Joining fails with the {@link DoyenError} code `unsupported`
  * if no WebRTC or WebSocket implementation is available.

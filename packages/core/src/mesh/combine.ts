@@ -23,7 +23,7 @@ import type {
  * @returns A transport for one node.
  * @throws TypeError if there are no arguments, or if one is repeated or is not a transport.
  * @example
- * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example' }));
+ * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example/v1' }));
  */
 export function combine(...transports: readonly Transport[]): Transport {
   const isTransport = withMethods('start', 'send', 'close');

@@ -55,6 +55,9 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
    * With `evidence`, waits while voters that are behind the leader would form a majority. After 10
    * s the change is refused with the rule `voters-behind`.
    *
+   * Waits only for the `replicated()` states that are open on this node, so open all of them before
+   * retiring a voter's store.
+   *
    * @param id - The voter's `id`.
    * @returns A promise that resolves once a majority of voters has stored the change, and no
    * `replicated()` state on this node depends on the removed voter.

@@ -36,6 +36,9 @@ const RULES: Rules<SignalingOptions> = {
 /**
  * Joins a signaling room and keeps reconnecting until the client is closed.
  *
+ * A client that reconnects within 30 s keeps its id. All ids change when the server restarts, so
+ * read `peers` again on every `ready` event.
+ *
  * @param options - The server URL, the room id and optional credentials.
  * @returns A client that is still connecting. It fires `ready` once it is in the room.
  * @throws `TypeError` or `RangeError` if an option is unknown or invalid, or if no WebSocket

@@ -66,6 +66,9 @@ export interface HubState<C> extends SocketsState<C> {
  * event at time `now` (monotonic milliseconds) and returns the effects to execute. No client input
  * can make it throw or reach another room.
  *
+ * If the host can be evicted while its sockets stay open, save `state()` whenever `revision`
+ * increases, and call `restore()` on wake.
+ *
  * @example
  * const hub = new Hub({ limits: resolveLimits(), randomId, digest });
  * for (const effect of hub.open(socket, { room, address, now: performance.now() })) execute(effect);

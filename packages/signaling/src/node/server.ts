@@ -69,6 +69,9 @@ export interface SignalingServer {
   /**
    * Serves rooms on an existing server, without affecting its other requests and upgrades.
    *
+   * If no proxy protects that server, create it with `headersTimeout: 5_000` and
+   * `connectionsCheckingInterval: 1_000`. Otherwise it holds partial requests for over a minute.
+   *
    * @param server - A `node:http` or `node:https` server.
    * @throws `TypeError` if `server` is not an HTTP server.
    */

@@ -24,7 +24,7 @@ export type ProviderFaultCode =
   | 'refused'
   /**
    * The server is unreachable or rejects the handshake, or `params()` does not settle. Check `url`
-   * and `params`.
+   * and `params`. Emitted once per outage, after five failures in a row or a 10 s wait.
    */
   | 'connect-failed'
   /** The socket opens, but syncing never starts. Check that the server speaks y-websocket. */
