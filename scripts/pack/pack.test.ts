@@ -13,6 +13,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { launchHeadless } from '../../test-support/browsers/chromium-fixture.ts';
 import { Site } from '../../test-support/site.ts';
+import { readSnippet } from '../../test-support/snippet.ts';
 import { command } from '../command.mjs';
 import { pnpm, root, tool } from '../workspace.mjs';
 
@@ -78,8 +79,8 @@ describe('a blank project', () => {
     expect(declarations.filter(hasInternals)).toEqual([]);
   });
 
-  test('compiles the examples of the README with --strict, and runs the one for Node', async () => {
-    const examples = readmeExamples();
+  test('compiles the README examples with --strict, and runs the in-process example', async () => {
+    const examples = [readSnippet('docs/guide/devices.md', 'memory()'), ...readmeExamples()];
     const files = examples.map((example, at) => {
       writeFileSync(path.join(folder, `example${at}.ts`), example);
       return `example${at}.ts`;

@@ -302,7 +302,7 @@ test('S2: the README example runs unmodified', LIMIT, async () => {
 });
 
 test(
-  'S23: the server in docs/guide/SIGNALING.md checks tokens and issues TURN credentials',
+  'S23: the server in docs/guide/signaling.md checks tokens and issues TURN credentials',
   LIMIT,
   async () => {
     const app = createServer(({ url, headers }, response) => {
@@ -311,7 +311,7 @@ test(
     });
     await new Promise<void>((resolve) => app.listen(0, '127.0.0.1', resolve));
     const APP = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
-    const file = await bundleExample('../../../docs/guide/SIGNALING.md');
+    const file = await bundleExample('../../../docs/guide/signaling.md');
     const TURN = 'turn:turn.example';
     const { child, exited, waitForOutput } = run(file, {
       APP,
