@@ -147,7 +147,7 @@ test('renders on the server, with or without a state', async () => {
   expect(renderToString(createElement(Points, { state: scores }))).toBe('0');
 });
 
-test('the README recipe hydrates without a mismatch', async () => {
+test('the documented recipe hydrates without a mismatch', async () => {
   const container = document.body.appendChild(document.createElement('div'));
   container.innerHTML = renderToString(createElement(Theater));
   expect(container.textContent).toBe('Loading…');
@@ -157,7 +157,7 @@ test('the README recipe hydrates without a mismatch', async () => {
   expect(onRecoverableError).not.toHaveBeenCalled();
 });
 
-test('the README recipe keeps its purchases when the leading tab crashes', async () => {
+test('the documented recipe keeps its purchases when the leading tab crashes', async () => {
   const leader = tabs.open();
   await openSeats(await leader.join({ cluster: 'theater' })).actions.buy('A1');
   const { container } = render(createElement(Theater));

@@ -7,8 +7,11 @@ import { compileScript, parse } from 'vue/compiler-sfc';
 import { shared } from '../../src/shared/index.ts';
 import { fakeTabs } from '../../src/testing/index.ts';
 
-const readme = readFileSync(new URL('../../../react/README.md', import.meta.url), 'utf8');
-const snippet = (language: string) => readme.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
+const guide = readFileSync(
+  new URL('../../../../docs/guide/frameworks.md', import.meta.url),
+  'utf8',
+);
+const snippet = (language: string) => guide.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
 
 const FRAMEWORKS = {
   Svelte: () => `${compile(snippet('svelte'), { name: 'Price' }).js.code}

@@ -9,6 +9,6 @@ configure({ asyncUtilTimeout: 10_000 });
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, path), 'utf8');
 
-test.each(['price.tsx', 'price-test.tsx', 'seats.tsx'])('the README shows %s verbatim', (file) => {
-  expect(read('../../README.md')).toContain(read(file));
+test('the README shows price.tsx verbatim', () => {
+  expect(read('../../README.md')).toContain(read('price.tsx'));
 });

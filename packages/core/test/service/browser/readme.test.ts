@@ -13,7 +13,7 @@ import type { App } from './readme-app.ts';
 declare const app: App;
 declare const node: DoyenNode;
 
-const CORE = 'packages/core/README.md';
+const GUIDE = 'docs/guide/services.md';
 
 /** Resolves imports to the page's copy of the library, so that snippets can share a node. */
 const pageModules: Plugin = {
@@ -61,7 +61,7 @@ it('L1: the search service in the root README loads its data in one tab only', a
   expect(fetches).toBe(1);
 });
 
-describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platform) => {
+describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (platform) => {
   const signalingUrl = setUpSignaling();
 
   async function open(device: string): Promise<Page> {
@@ -72,21 +72,21 @@ describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platf
   }
 
   it('L1: both members call the same counter', async () => {
-    const snippet = readSnippet(CORE, "service(node, 'counter'");
+    const snippet = readSnippet(GUIDE, "service(node, 'counter'");
     const [first, second] = [await open('a'), await open('b')];
     expect(await run(first, snippet)).toEqual([1]);
     expect(await run(second, snippet)).toEqual([2]);
   });
 
   it('L3, L7: both members insert a row and stream the changes', async () => {
-    const snippet = withNode(readSnippet(CORE, 'insertOnce'));
+    const snippet = withNode(readSnippet(GUIDE, 'insertOnce'));
     const [first, second] = [await open('a'), await open('b')];
     expect(await run(first, snippet)).toEqual([{ id: 7 }]);
     expect(await run(second, snippet)).toEqual([{ id: 7 }, { id: 7 }]);
   });
 
   it('L13: both members commit a transaction on the leader', async () => {
-    const snippet = withNode(readSnippet(CORE, "service(node, 'bank'"));
+    const snippet = withNode(readSnippet(GUIDE, "service(node, 'bank'"));
     const [first, second] = [await open('a'), await open('b')];
     for (const tab of [first, second]) await run(tab, snippet);
     const once = ['committed 2', 'rolled back 0'];
@@ -105,14 +105,14 @@ describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platf
     await node.leadership.waitForLeader();`);
     const [first, second] = [await open('a'), await open('b')];
     for (const tab of [first, second]) await run(tab, define);
-    const output = run(second, readSnippet(CORE, 'log.read('));
+    const output = run(second, readSnippet(GUIDE, 'log.read('));
     await expect.poll(() => second.evaluate(() => app.output), EVENTUALLY).toHaveLength(1);
     await first.evaluate(() => node.leave());
     expect(await output).toEqual([{ id: 1 }, { id: 2 }]);
   });
 
   it('L9: the feed can be set before any follower has confirmed the new leader', async () => {
-    const snippet = readSnippet(CORE, "state(node, 'feed'");
+    const snippet = readSnippet(GUIDE, "state(node, 'feed'");
     const [follower, leader] = [await open('a'), await open('b')];
     await run(follower, `await app.join({ cluster: 'orders', candidate: false });`);
     await Promise.all([run(follower, snippet), run(leader, withNode(snippet))]);
@@ -120,7 +120,7 @@ describe.each(['tabs', 'WebRTC with latency'])('the core README over %s', (platf
   });
 
   it('L9: the feed reaches members that start together, and one that joins after a failover', async () => {
-    const snippet = withNode(readSnippet(CORE, "state(node, 'feed'"));
+    const snippet = withNode(readSnippet(GUIDE, "state(node, 'feed'"));
     const tabs = [await open('a'), await open('b'), await open('c')];
     await Promise.all(tabs.map((tab) => run(tab, snippet)));
     for (const tab of tabs) await showsFeed(tab);

@@ -130,7 +130,7 @@ it("the README's price feed keeps one socket for all tabs, across a failover", a
   expect(connections).toBe(2);
 });
 
-it("the README's chat escapes its key and keeps its messages across a reconnect", async () => {
+it("the guide's chat escapes its key and keeps its messages across a reconnect", async () => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   onTestFinished(() => server.close());
   await once(server, 'listening');
@@ -138,7 +138,7 @@ it("the README's chat escapes its key and keeps its messages across a reconnect"
     socket.send(String(url));
     socket.on('message', (text) => socket.send(String(text), () => socket.close()));
   });
-  const snippet = readSnippet('packages/core/README.md', "shared('chat'")
+  const snippet = readSnippet('docs/guide/websocket.md', "shared('chat'")
     .replace('wss://example.com', `ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
     .replaceAll("'ada'", "'a&b'");
   await write('chat.ts', `const button = document.body;\n${snippet}`);

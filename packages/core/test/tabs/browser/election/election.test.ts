@@ -12,7 +12,7 @@ import type { ElectionPage, Report } from './page.ts';
 
 declare const page: ElectionPage;
 
-/** The core README also lists how these browsers differ. */
+/** The troubleshooting guide also lists how these browsers differ. */
 const BROWSERS = [
   { name: 'Chromium', launch: chromium.launch, isCached: true, hasFreeze: true, hasFiles: true },
   { name: 'Firefox', launch: firefox.launch, isCached: false, hasFreeze: false, hasFiles: true },
