@@ -1,5 +1,6 @@
 import { webrtc } from '../../../../webrtc/src/index.ts';
 import { type DoyenNode, join as joinMesh } from '../../../src/index.ts';
+import { replicated } from '../../../src/replicated/index.ts';
 import * as service from '../../../src/service/index.ts';
 import { join as joinTabs } from '../../../src/tabs/index.ts';
 
@@ -44,7 +45,11 @@ function openDatabase() {
 
 const app = {
   /** What the snippets' imports resolve to. */
-  modules: { '@doyen/core/service': service, '@doyen/core/tabs': { join } },
+  modules: {
+    '@doyen/core/service': service,
+    '@doyen/core/tabs': { join },
+    '@doyen/core/replicated': { replicated },
+  },
   /** Everything passed to `show()` or `console.log()`. */
   output: [] as unknown[],
   join,
