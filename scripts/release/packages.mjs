@@ -10,6 +10,13 @@ export const folders = readdirSync(path.join(root, 'packages'))
   .map((name) => path.join(root, 'packages', name))
   .filter((folder) => existsSync(path.join(folder, 'package.json')));
 
+/** Returns the paths of the changesets that no version includes yet. */
+export function pendingChangesets() {
+  return readdirSync(path.join(root, '.changeset'))
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => path.join(root, '.changeset', name));
+}
+
 /** Installs dependencies and rebuilds from scratch, because tsc keeps the output of deleted files. */
 export async function rebuild() {
   const problem = nodeProblem();
