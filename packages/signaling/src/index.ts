@@ -1,6 +1,8 @@
 /**
  * Peer discovery for Doyen: the signaling client and protocol. Runs wherever WebSocket is
  * available.
+ *
+ * @packageDocumentation
  */
 export { SignalingClient, type SignalingState } from './client/client.ts';
 export { connectSignaling, type SignalingOptions } from './client/connect.ts';

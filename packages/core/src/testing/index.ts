@@ -1,3 +1,8 @@
+/**
+ * A cluster simulator, fault injection, and contract tests for transports, stores and fences.
+ *
+ * @packageDocumentation
+ */
 export type { ContractSuite } from './contracts/contract-suite.ts';
 export {
   type FenceCapabilities,

@@ -1,4 +1,8 @@
-/** Signaling on Cloudflare: each room is a Durable Object that hibernates between signals. */
+/**
+ * Signaling on Cloudflare: each room is a Durable Object that hibernates between signals.
+ *
+ * @packageDocumentation
+ */
 
 import { roomOf } from '../hub/gate.ts';
 import type { Removal } from '../hub/hub.ts';

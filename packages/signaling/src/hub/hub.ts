@@ -1,4 +1,8 @@
-/** The signaling state machine, free of I/O, for building a server on any platform. */
+/**
+ * The signaling state machine, free of I/O, for building a server on any platform.
+ *
+ * @packageDocumentation
+ */
 import { byteLength } from '@doyen/core/internal';
 import {
   type ClientMessage,

@@ -1,4 +1,8 @@
-/** The signaling server for Node, standalone or attached to an existing HTTP server. */
+/**
+ * The signaling server for Node, standalone or attached to an existing HTTP server.
+ *
+ * @packageDocumentation
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
