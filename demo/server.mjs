@@ -1,9 +1,10 @@
 // Serves the whole demo on one port: the pages, signaling (/v1 and /healthz), the editor's
-// y-websocket server (/sync/), and this machine's LAN URLs (/network).
+// y-websocket server (/sync/), the documentation (/docs/), and this machine's LAN URLs (/network).
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { createServer, preview } from 'vite';
+import { DocsOnDemand } from './docs-on-demand.mjs';
 import { SyncServer } from './sync/sync-server.mjs';
 
 const root = path.dirname(fileURLToPath(import.meta.url));
@@ -35,6 +36,7 @@ export async function startDemo({ port = 5173, dev = false } = {}) {
   const site = dev ? await developmentSite(port) : await builtSite(port);
   if (!site.httpServer) throw new Error('Cannot start the demo: Vite created no HTTP server.');
   const sync = new SyncServer();
+  const docs = new DocsOnDemand();
   const server = /** @type {import('node:http').Server} */ (site.httpServer);
   signaling.attach(server);
   sync.attach(server);
@@ -42,7 +44,7 @@ export async function startDemo({ port = 5173, dev = false } = {}) {
   const handle = (request, response, next) => {
     // Lets a page on localhost build a link for other devices.
     if (request.url === '/network') response.end(JSON.stringify(site.resolvedUrls?.network ?? []));
-    else if (!signaling.handle(request, response) && !sync.handle(request, response)) next();
+    else if (![signaling, sync, docs].some((part) => part.handle(request, response))) next();
   };
   // Run before Vite's middleware, which would respond with a page.
   site.middlewares.stack.unshift({ route: '', handle });
@@ -57,6 +59,7 @@ export async function startDemo({ port = 5173, dev = false } = {}) {
     sync,
     close: async () => {
       sync.stop();
+      await docs.close();
       await signaling.stop();
       await site.close();
     },
