@@ -1,0 +1,26 @@
+import * as webrtc from '../../../../webrtc/src/index.ts';
+import * as core from '../../../src/index.ts';
+import * as replicated from '../../../src/replicated/index.ts';
+import * as tabs from '../../../src/tabs/index.ts';
+
+const LATENCY_MS = 40;
+
+const { send } = RTCDataChannel.prototype;
+RTCDataChannel.prototype.send = function (this: RTCDataChannel, data: unknown) {
+  const copy = structuredClone(data);
+  setTimeout(() => this.readyState === 'open' && Reflect.apply(send, this, [copy]), LATENCY_MS);
+};
+
+const output: unknown[] = [];
+const show = (value: unknown) => void output.push(value);
+
+// What the snippets import or leave to the application.
+Object.assign(globalThis, {
+  app: { output, joinTabs: tabs.join },
+  join: core.join,
+  webrtc: (options: webrtc.WebRtcOptions) => webrtc.webrtc({ ...options, iceServers: [] }),
+  replicated: replicated.replicated,
+  render: show,
+  notify: show,
+  sendReceipt: show,
+});

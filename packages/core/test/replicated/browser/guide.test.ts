@@ -1,0 +1,56 @@
+import { transform } from 'esbuild';
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import {
+  EVENTUALLY,
+  setUpChromium,
+  setUpSignaling,
+} from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { readSnippet } from '../../../../../test-support/snippet.ts';
+
+const openTab = setUpChromium(new URL('guide-app.ts', import.meta.url));
+const signalingUrl = setUpSignaling();
+const guide = (marker: string) => readSnippet('docs/guide/coordinator.md', marker);
+
+/** Runs snippets as one script on a new device. The page provides their imports as globals. */
+async function run(device: string, ...snippets: string[]): Promise<Page> {
+  const source = snippets
+    .join('\n')
+    .replace(/^import .*|^export /gm, '')
+    .replace('ws://127.0.0.1:8787/v1', signalingUrl());
+  const { code } = await transform(source, { loader: 'ts' });
+  const tab = await openTab(device);
+  await tab.evaluate(`(async () => { ${code} })()`);
+  return tab;
+}
+
+const lastOutput = (tab: Page) => expect.poll(() => tab.evaluate('app.output.at(-1)'), EVENTUALLY);
+
+test.each([
+  ['the guide', [guide('// seats.ts'), guide('// main.ts')]],
+  [
+    'the README',
+    ['try {', readSnippet('README.md', "'seats'"), '} catch (e) { notify(String(e)); }'],
+  ],
+])('a seat in %s stays sold after its buyer has closed', async (_name, snippets) => {
+  const host = await run('host', ...snippets);
+  await lastOutput(host).toEqual({ sold: { A1: expect.any(String) } });
+  await lastOutput(await run('guest', ...snippets)).toBe('Error: Seat taken');
+  await host.close();
+  await lastOutput(await run('latecomer', ...snippets)).toBe('Error: Seat taken');
+});
+
+test("the guide's outbox is sent by a later leader", async () => {
+  const outbox = ["const node = await app.joinTabs({ cluster: 'shop' });", guide('markSent')];
+  const order = "await orders.actions.place({ id: '1', item: 'tea' });";
+  const first = await run(
+    'one',
+    'const sendReceipt = () => new Promise(() => {});',
+    ...outbox,
+    order,
+  );
+  const second = await run('one', ...outbox, 'orders.subscribe(() => render(orders.value));');
+  await first.close();
+  await lastOutput(second).toEqual({ outbox: [] });
+  expect(await second.evaluate('app.output')).toContainEqual({ id: '1', item: 'tea' });
+});
