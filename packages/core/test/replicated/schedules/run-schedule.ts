@@ -47,10 +47,18 @@ async function heal(world: World): Promise<void> {
   if (profile.mode !== 'devices' || world.has('forking')) FAULTS.revive(world);
   // Progress needs every voter to open the state, and one candidate that can run it.
   if (profile.mode === 'quorum') for (const application of world.running) application.open();
-  const candidate = profile.mode === 'quorum' ? world.on('n1') : world.pick(world.running);
+  const candidate = profile.mode === 'quorum' ? findVoter(world) : world.pick(world.running);
   candidate.open(world.has('versions') ? LATEST_VERSION : 0);
   await world.run(3000);
   world.phase = 'quiet';
+}
+
+/** A voter that was down for long has been removed, although it does not know that yet (Q12). */
+function findVoter(world: World) {
+  const configs = world.running.flatMap(({ node }) => node.voters.config ?? []);
+  const isVoter = (id: string) =>
+    configs.every(({ voters }) => voters.some((voter) => voter.id === id));
+  return world.on(world.sim.running.find(isVoter) ?? 'n1');
 }
 
 /** The members must converge without further calls, and then accept one call each. */
