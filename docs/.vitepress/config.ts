@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { defineConfig } from 'vitepress';
+import { checkLinks } from '../tools/check-links.mjs';
 import { markdown } from './markdown.ts';
 import { nav, sidebar } from './navigation.ts';
 import { search } from './search.ts';
@@ -14,7 +15,9 @@ export default defineConfig({
   cacheDir: '.cache/vite',
   srcExclude: ['test-results/**'],
   metaChunk: true,
+  // Replaced by the stricter check below.
   ignoreDeadLinks: true,
+  buildEnd: ({ outDir }) => checkLinks(outDir, base),
   markdown,
   themeConfig: {
     logo: { src: '/logo.svg', alt: '' },
