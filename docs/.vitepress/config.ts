@@ -28,6 +28,8 @@ export default defineConfig({
     footer: { message: 'Released under the MIT License.' },
   },
   vite: {
+    // Otherwise, the dev server finds the worker's dependencies late and reloads the page.
+    optimizeDeps: { entries: ['.vitepress/home/member-worker.ts'] },
     worker: { format: 'es' },
     // The largest chunk is the search index, which loads on demand.
     build: { target: 'es2022', chunkSizeWarningLimit: 1_500 },
