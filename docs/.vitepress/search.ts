@@ -14,7 +14,8 @@ export const search: DefaultTheme.LocalSearchOptions = {
       // Serialized for the browser, so it cannot refer to anything outside itself.
       boostDocument: (id: string) => {
         if (id.includes('/internals/')) return 0.05;
-        return id.includes('/reference/api/') ? 0.15 : 1;
+        if (id.includes('/reference/api/')) return 0.15;
+        return id.includes('/reference/') ? 0.4 : 1;
       },
     },
   },
