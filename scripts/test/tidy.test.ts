@@ -123,7 +123,8 @@ test('every to-do comment has an explanation', () => {
 
 test('every Markdown file begins with its title', () => {
   expect(markdown).not.toEqual([]);
-  expect(markdown.filter((file) => !/^# \S/.test(read(file)))).toEqual([]);
+  const headingOrFrontMatter = /^(# |---\n(\w.*\n)*title: )\S/;
+  expect(markdown.filter((file) => !headingOrFrontMatter.test(read(file)))).toEqual([]);
 });
 
 test('links between documents resolve', () => {
