@@ -1,0 +1,50 @@
+import { readdirSync } from 'node:fs';
+import { expect, type Page, test } from '@playwright/test';
+import { expectAccessible } from '../../demo/e2e/accessibility.ts';
+
+const PAGES = [
+  './',
+  'guide/coordinator.html',
+  'reference/errors.html',
+  'reference/api/core/shared/functions/shared.html',
+];
+
+async function open(page: Page, url: string): Promise<void> {
+  expect((await page.goto(url))?.status(), url).toBe(200);
+  await page.waitForFunction(() => '__vue_app__' in (document.getElementById('app') ?? {}));
+}
+
+for (const url of PAGES) {
+  test(`${url} loads without errors and is accessible in both themes`, async ({ page }) => {
+    const errors: string[] = [];
+    page.on('pageerror', ({ message }) => errors.push(message));
+    page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
+    await open(page, url);
+    await expectAccessible(page);
+    await expect(page.locator('html')).toContainClass('dark');
+    expect(errors).toEqual([]);
+  });
+}
+
+test('the internals name source files instead of linking to them', async ({ page }) => {
+  await open(page, 'internals/PROTOCOL.html');
+  await expect(page.locator('main')).toContainText(
+    'packages/core/src/service/protocol/messages.ts',
+  );
+  await expect(page.locator('a[href*="packages/"]')).toHaveCount(0);
+});
+
+test('on a phone, the menu lists every guide and no page scrolls sideways', async ({ page }) => {
+  const guides = readdirSync(new URL('../guide', import.meta.url)).map(
+    (file) => `guide/${file.replace(/md$/, 'html')}`,
+  );
+  await page.setViewportSize({ width: 360, height: 740 });
+  for (const url of [...PAGES, 'reference/LIMITS.html', 'internals/SPEC.html', ...guides]) {
+    await open(page, url);
+    expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), url).toBe(360);
+  }
+  await page.getByRole('button', { name: 'Menu' }).click();
+  await expect(page.locator('.VPSidebar')).toBeInViewport();
+  for (const url of guides)
+    expect(await page.locator(`.VPSidebar a[href$="${url}"]`).count(), url).toBe(1);
+});
