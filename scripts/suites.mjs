@@ -99,6 +99,11 @@ export const PROJECTS = [
     include: ['packages/core/test/checker/checker.test.ts'],
   },
   {
+    name: 'replication',
+    description: 'random schedules and mutants of replicated()',
+    include: ['packages/core/test/replicated/schedules.test.ts'],
+  },
+  {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
     include: [
