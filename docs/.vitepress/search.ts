@@ -11,6 +11,11 @@ export const search: DefaultTheme.LocalSearchOptions = {
   miniSearch: {
     searchOptions: {
       combineWith: 'AND',
+      // Every term must match, so drop filler words, and split "nextjs" like "Next.js".
+      processTerm: (term: string) =>
+        /^(a|an|the|how|do|does|i|to|my|why|what)$/i.test(term)
+          ? null
+          : term.toLowerCase().replace('nextjs', 'next js').split(' '),
       // Serialized for the browser, so it cannot refer to anything outside itself.
       boostDocument: (id: string) => {
         if (id.includes('/internals/')) return 0.05;
