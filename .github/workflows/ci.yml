@@ -26,3 +26,6 @@ jobs:
         with:
           persist-credentials: false
       - run: .ci/run
+        env:
+          # Firefox refuses to run as root with the default HOME, which another user owns.
+          HOME: /root
