@@ -26,6 +26,24 @@ for (const url of PAGES) {
   });
 }
 
+test('search ranks guides first, and finds API names and error codes', async ({ page }) => {
+  await open(page, 'reference/LIMITS.html');
+  await page.getByRole('button', { name: 'Search' }).click();
+  const input = page.locator('#localsearch-input');
+  const first = page.locator('.VPLocalSearchBox a.result').first();
+  for (const [query, target] of [
+    ['websocket', /^\/docs\/guide\//],
+    ['JoinOptions', /\/interfaces\/JoinOptions\.html/],
+    ['quorum', /^\/docs\/guide\//],
+    ['lock-stolen', /\/errors\.html#lock-stolen$/],
+  ] as const) {
+    await input.fill(query);
+    await expect(first, query).toHaveAttribute('href', target);
+  }
+  await first.click();
+  await expect(page.locator('#lock-stolen + p')).toBeInViewport();
+});
+
 test('the internals name source files instead of linking to them', async ({ page }) => {
   await open(page, 'internals/PROTOCOL.html');
   await expect(page.locator('main')).toContainText(
