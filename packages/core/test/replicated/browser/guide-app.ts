@@ -21,6 +21,6 @@ Object.assign(globalThis, {
   webrtc: (options: webrtc.WebRtcOptions) => webrtc.webrtc({ ...options, iceServers: [] }),
   replicated: replicated.replicated,
   render: show,
-  notify: show,
+  alert: (error: unknown) => show(String(error)),
   sendReceipt: show,
 });

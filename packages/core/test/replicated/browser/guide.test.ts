@@ -26,15 +26,21 @@ async function run(device: string, ...snippets: string[]): Promise<Page> {
 
 const lastOutput = (tab: Page) => expect.poll(() => tab.evaluate('app.output.at(-1)'), EVENTUALLY);
 
+const GUIDE = [
+  "document.body.innerHTML = '<input value=A1><button></button><output></output>';",
+  guide('// seats.ts'),
+  guide('// main.ts'),
+  "await document.querySelector('button').onclick();",
+  'if (app.output.length === 0) app.output.push(output.value);',
+];
+const README = ['try {', readSnippet('README.md', "'seats'"), '} catch (error) { alert(error); }'];
+
 test.each([
-  ['the guide', [guide('// seats.ts'), guide('// main.ts')]],
-  [
-    'the README',
-    ['try {', readSnippet('README.md', "'seats'"), '} catch (e) { notify(String(e)); }'],
-  ],
-])('a seat in %s stays sold after its buyer has closed', async (_name, snippets) => {
+  ['the guide', GUIDE, 'Sold: A1'],
+  ['the README', README, { sold: { A1: expect.any(String) } }],
+])('a seat in %s stays sold after its buyer has closed', async (_name, snippets, rendered) => {
   const host = await run('host', ...snippets);
-  await lastOutput(host).toEqual({ sold: { A1: expect.any(String) } });
+  await lastOutput(host).toEqual(rendered);
   await lastOutput(await run('guest', ...snippets)).toBe('Error: Seat taken');
   await host.close();
   await lastOutput(await run('latecomer', ...snippets)).toBe('Error: Seat taken');
