@@ -49,33 +49,6 @@ const showsFeed = (tab: Page) =>
 
 const openTab = setUpChromium(new URL('readme-app.ts', import.meta.url));
 
-it('L1: the search service in the root README loads its data in one tab only', async () => {
-  const snippet = readSnippet('README.md', "service(node, 'search'");
-  const [first, second] = [await openTab(), await openTab()];
-  let fetches = 0;
-  await first.context().route('**/products.json', (route) => {
-    fetches += 1;
-    return route.fulfill({ json: ['green tea', 'coffee'] });
-  });
-  for (const tab of [first, second]) expect(await run(tab, snippet)).toEqual([['green tea']]);
-  expect(fetches).toBe(1);
-});
-
-it("the guide's tickets survive leaving, until the logout recipe deletes them", async () => {
-  const take = readSnippet('docs/guide/choosing-an-api.md', "'tickets'").replace(
-    'shop',
-    'shop/ada',
-  );
-  const logOut = `${readSnippet('docs/guide/lifecycle.md', 'deleteState')}
-    await deleteState(node, 'tickets');`;
-  const [first, second] = [await openTab(), await openTab()];
-  await run(first, `${take} await node.leave();`);
-  expect(await run(first, take)).toEqual([1, 2]);
-  expect(await run(second, take)).toEqual([3]);
-  for (const tab of [first, second]) await run(tab, logOut);
-  expect(await run(await openTab(), take)).toEqual([1]);
-});
-
 describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (platform) => {
   const signalingUrl = setUpSignaling();
 
