@@ -23,7 +23,7 @@ it('errors name the invalid option', () => {
   expect(problemOf({ name: 'my-app.v2', maxLinks: 3, worker: false, locks: null })).toBe('none');
   expect(problemOf(null)).toBe('TypeError: tabs(): options must be an object, got null');
   expect(problemOf({ nam: 'x' })).toBe(
-    'TypeError: tabs(): unknown option "nam". Valid options: name, maxLinks, worker, BroadcastChannel, locks.',
+    'TypeError: tabs(): unknown option "nam". Valid options: name, secret, maxLinks, worker, BroadcastChannel, locks.',
   );
   expect(problemOf({ name: 7 })).toMatch(
     /^TypeError: tabs\(\): name must be 1 to 64 letters.*, got 7$/,
