@@ -85,8 +85,8 @@ describe('a blank project', () => {
       writeFileSync(path.join(folder, `example${at}.ts`), example);
       return `example${at}.ts`;
     });
-    // The opening example leaves these two to the application.
-    const app = 'declare const url: string; declare function render(price: number): void;';
+    // The examples leave these two to the application.
+    const app = 'declare const url: string; declare function render(value: unknown): void;';
     writeFileSync(path.join(folder, 'app.d.ts'), app);
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext'];
     await succeed(run(tool('typescript', 'tsc'), [...options, 'app.d.ts', ...files], folder));
