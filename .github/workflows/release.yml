@@ -24,10 +24,12 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
+      - name: Look up npm's default registry
+        run: echo "REGISTRY=$(npm config get registry)" >> "$GITHUB_ENV"
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
+          registry-url: ${{ env.REGISTRY }}
           package-manager-cache: false
       - name: Check that the packages name this repository, as provenance requires
         run: |
@@ -39,7 +41,7 @@ jobs:
         run: |
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR@users.noreply.github.com"
-      - run: npm run release -- --registry https://registry.npmjs.org/
+      - run: npm run release -- --registry "$REGISTRY"
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
           NPM_CONFIG_PROVENANCE: true
