@@ -17,7 +17,7 @@ import { ReportEvent, TypedEventTarget } from '../node/event.ts';
 import type { DoyenNode } from '../node/node.ts';
 import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
 import type { Rollback } from './protocol/environment.ts';
-import type { Driver } from './runtime/driver.ts';
+import type { ReplicaDriver } from './runtime/driver.ts';
 import { openState } from './runtime/registry.ts';
 import type {
   ActionOptions,
@@ -98,14 +98,14 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    * `left` or an abort, the action takes effect once or never.
    */
   readonly actions = Object.create(null) as BoundActions<A>;
-  readonly #driver: Driver;
+  readonly #driver: ReplicaDriver;
   /** The initial value and the version of the current code. */
   #initial: VersionedValue = NO_VALUE;
   #published: VersionedValue = NO_VALUE;
   #readiness: Deferred<void> | null = null;
 
   /** @internal Use `replicated()`. */
-  constructor(driver: Driver) {
+  constructor(driver: ReplicaDriver) {
     super();
     this.#driver = driver;
     driver.listener = {
@@ -227,7 +227,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
 type VersionedValue = { readonly value: unknown; readonly version: number };
 
 const NO_VALUE: VersionedValue = { value: null, version: -1 };
-const HANDLES = new WeakMap<Driver, object>();
+const HANDLES = new WeakMap<ReplicaDriver, object>();
 const DEFAULT_TIMEOUT_MS = 30_000;
 const NODE: Rule = ['', 'the result of await join()', (value) => hasMethods(value, 'extend')];
 const RULES: Rules<ReplicatedOptions<object, Actions<object>>> = {

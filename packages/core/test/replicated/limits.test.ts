@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { REPLICATION_CHANNEL } from '../../src/node/channel.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
-import { Driver } from '../../src/replicated/runtime/driver.ts';
+import { ReplicaDriver } from '../../src/replicated/runtime/driver.ts';
 import { drive, listOn, MODES, room, simulateMode } from './room.ts';
 import { codesOf, MiB, openApp, outcomeOf, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';
@@ -138,7 +138,9 @@ test.each([
   const data = new TextEncoder().encode(JSON.stringify(packet));
   const visitors = range(others).map((at) => ({ id: `v${at}`, instance: `v${at}` }));
   const value = [...node.members, ...visitors];
-  const members = vi.spyOn(Driver.prototype, 'members', 'get').mockReturnValue(value as never);
+  const members = vi
+    .spyOn(ReplicaDriver.prototype, 'members', 'get')
+    .mockReturnValue(value as never);
   onTestFinished(() => members.mockRestore());
   for (const from of visitors)
     node.replication?.({ type: 'message', channel: REPLICATION_CHANNEL, from, data } as never);

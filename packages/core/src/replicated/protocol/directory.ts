@@ -18,7 +18,7 @@ interface Peer {
  * That is the leader, unless it lacks the state or cannot run its newest version. Another candidate
  * then stands in (R17). Members that disagree about the coordinator can only delay each other.
  */
-export class Directory {
+export class ReplicaDirectory {
   readonly #env: Environment;
   readonly #peers = new Map<string, Peer>();
   #members: readonly Member[] = [];

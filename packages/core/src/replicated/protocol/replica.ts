@@ -2,10 +2,10 @@ import { isPlausibleEpoch } from '../../base/epoch.ts';
 import { DoyenError } from '../../base/error.ts';
 import { type AcceptorState, emptyAcceptor, replyTo } from './acceptor.ts';
 import { compareStamps, createBallot, NO_BALLOT, numberOf, ownerOf, stampOf } from './ballot.ts';
-import { Client } from './client/client.ts';
+import { ActionClient } from './client/client.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
 import { type Definition, outdatedError } from './definition.ts';
-import type { Directory } from './directory.ts';
+import type { ReplicaDirectory } from './directory.ts';
 import type { Environment } from './environment.ts';
 import type { Message, Request } from './messages.ts';
 import type { Mode } from './modes/mode.ts';
@@ -20,9 +20,9 @@ import { hasVoter } from './voters.ts';
  * feeds inputs to this class and then calls `poll()`.
  */
 export class Replica {
-  readonly client: Client;
+  readonly client: ActionClient;
   readonly #env: Environment;
-  readonly #directory: Directory;
+  readonly #directory: ReplicaDirectory;
   readonly #mode: Mode;
   #definition: Definition;
   /** The acceptor's last stored state. */
@@ -43,13 +43,13 @@ export class Replica {
   #disqualification: DoyenError | null = null;
   #handedOverTo: string | null = null;
 
-  constructor(env: Environment, directory: Directory, mode: Mode, definition: Definition) {
+  constructor(env: Environment, directory: ReplicaDirectory, mode: Mode, definition: Definition) {
     this.#env = env;
     this.#directory = directory;
     this.#mode = mode;
     this.#definition = definition;
     this.#nackRetry = new Retry(env);
-    this.client = new Client(env, mode.canFork);
+    this.client = new ActionClient(env, mode.canFork);
     directory.advertise(definition.version);
   }
 

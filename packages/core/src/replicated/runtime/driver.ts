@@ -11,7 +11,7 @@ import { indexedDbJournal } from '../../store/indexed-db-journal.ts';
 import { replyTo } from '../protocol/acceptor.ts';
 import { ownerOf } from '../protocol/ballot.ts';
 import type { Definition } from '../protocol/definition.ts';
-import { Directory } from '../protocol/directory.ts';
+import { ReplicaDirectory } from '../protocol/directory.ts';
 import { type Environment, type Rollback, SHARED_STORAGE } from '../protocol/environment.ts';
 import type { Message, Request } from '../protocol/messages.ts';
 import { DevicesMode } from '../protocol/modes/devices.ts';
@@ -31,11 +31,11 @@ export interface DriverListener {
 }
 
 /** Connects one replica to its node's network, clock and storage. */
-export class Driver implements Environment {
+export class ReplicaDriver implements Environment {
   readonly name: string;
   readonly self: string;
   readonly loop: Loop;
-  readonly directory: Directory;
+  readonly directory: ReplicaDirectory;
   readonly replica: Replica;
   device = '';
   listener: DriverListener | undefined;
@@ -56,7 +56,7 @@ export class Driver implements Environment {
       topology.kind === 'tabs'
         ? this.#createSharedStorage(topology.journal ?? indexedDbJournal)
         : null;
-    this.directory = new Directory(this);
+    this.directory = new ReplicaDirectory(this);
     this.replica = new Replica(
       this,
       this.directory,

@@ -10,11 +10,11 @@ import { leftError } from '../../node/leadership.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Definition } from '../protocol/definition.ts';
 import { identifyDevice } from './device.ts';
-import { Driver } from './driver.ts';
+import { ReplicaDriver } from './driver.ts';
 import { decodePacket, sendPacket } from './network.ts';
 
 /** Opens a state on a node or, if it is already open, replaces its definition. */
-export function openState(node: DoyenNode, definition: Definition): Driver {
+export function openState(node: DoyenNode, definition: Definition): ReplicaDriver {
   const registry = REGISTRIES.get(node) ?? new Registry(node);
   REGISTRIES.set(node, registry);
   return registry.open(definition);
@@ -23,7 +23,7 @@ export function openState(node: DoyenNode, definition: Definition): Driver {
 /** Routes a node's events to its replicated states. */
 class Registry {
   readonly #node: DoyenNode;
-  readonly #drivers = new Map<string, Driver>();
+  readonly #drivers = new Map<string, ReplicaDriver>();
   readonly #departed = new Set<string>();
   readonly #device: Promise<string>;
 
@@ -37,7 +37,7 @@ class Registry {
     if (topology.kind === 'quorum') topology.afterRemoval((id) => this.#awaitRemoval(id));
   }
 
-  open(definition: Definition): Driver {
+  open(definition: Definition): ReplicaDriver {
     const known = this.#drivers.get(definition.name);
     if (known) {
       known.loop.defer(() => known.replica.redefine(definition));
@@ -48,7 +48,7 @@ class Registry {
         `replicated(): cannot open ${formatValue(definition.name)}: a node has at most ${MAX_REPLICATED_STATES} replicated states.`,
       );
     }
-    const driver = new Driver(this.#node, definition, this.#departed);
+    const driver = new ReplicaDriver(this.#node, definition, this.#departed);
     this.#drivers.set(definition.name, driver);
     if (this.#node.hasEnded) driver.close(leftError());
     void this.#device.then((device) => driver.start(device));

@@ -25,7 +25,7 @@ interface PendingCall extends Waiter {
  * Sends this member's calls until it sees their outcomes in a committed snapshot. There is no other
  * reply, so a call never resolves before its effect is visible (R7).
  */
-export class Client {
+export class ActionClient {
   /** The newest snapshot that the application has seen. */
   published: Snapshot | null = null;
   readonly #env: Environment;

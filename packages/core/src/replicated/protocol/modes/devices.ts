@@ -1,5 +1,5 @@
 import type { Member } from '../../../base/member.ts';
-import type { Directory } from '../directory.ts';
+import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
 import type { VoterSet } from '../voters.ts';
 import { type Fork, rankForks, winnerOf } from './forks.ts';
@@ -21,10 +21,10 @@ export class DevicesMode implements Mode {
   readonly isSingleMachine = false;
   readonly stallHint = 'Check whether this device can reach the other members';
   readonly #env: Environment;
-  readonly #directory: Directory;
+  readonly #directory: ReplicaDirectory;
   readonly #presence: Presence;
 
-  constructor(env: Environment, directory: Directory, presence: Presence) {
+  constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
     this.#env = env;
     this.#directory = directory;
     this.#presence = presence;
