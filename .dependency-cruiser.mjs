@@ -1,7 +1,7 @@
 // Import rules, checked by `npm run lint:imports`. Type-only imports count. See ARCHITECTURE.md.
 
 const CORE = '^packages/core/src/';
-const MACHINE = `${CORE}machine/`;
+const MACHINE = `${CORE}engines/mesh/machine/`;
 
 /** The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer. */
 const MACHINE_LAYERS = [
@@ -56,29 +56,34 @@ const rules = [
     base: [],
     platform: [],
     node: [],
-    machine: [],
     transport: ['platform/'],
     devtools: ['node/'],
     store: [],
     fence: ['store/'],
-    tabs: ['node/', 'platform/', 'mesh/', 'transport/'],
-    mesh: ['node/', 'machine/', 'transport/', 'store/', 'platform/'],
-    service: ['node/'],
-    replicated: ['node/', 'store/', 'platform/'],
-    shared: ['node/', 'platform/', 'tabs/', 'service/'],
+    engines: ['node/', 'transport/', 'store/', 'platform/'],
+    features: ['node/', 'store/', 'platform/', 'engines/tabs/'],
     testing: ['.*'],
   }),
+  only('core-engines-mesh', CORE, 'engines/mesh/', ['(base|node|transport|store|platform)/']),
+  only('core-engines-tabs', CORE, 'engines/tabs/', [
+    '(base|node|transport|platform|engines/mesh)/',
+  ]),
+  only('core-features-service', CORE, 'features/service/', ['(base|node)/']),
+  only('core-features-replicated', CORE, 'features/replicated/', ['(base|node|store|platform)/']),
+  only('core-features-shared', CORE, 'features/shared/', [
+    '(base|node|platform|engines/tabs|features/service)/',
+  ]),
   {
     name: 'tabs-use-mesh-only-as-fallback',
     // The entry point also re-exports the `tabs()` transport.
-    from: { path: `${CORE}tabs/`, pathNot: '/(without-locks|index)\\.ts$' },
-    to: { path: `${CORE}(mesh|transport)/` },
+    from: { path: `${CORE}engines/tabs/`, pathNot: '/(without-locks|index)\\.ts$' },
+    to: { path: `${CORE}(engines/mesh|transport)/` },
   },
 
   {
     name: 'machine-is-pure',
-    from: { path: `${CORE}(machine|base)/` },
-    to: { pathNot: CORE },
+    from: { path: [MACHINE, `${CORE}base/`] },
+    to: { pathNot: [MACHINE, `${CORE}base/`] },
   },
   ...MACHINE_LAYERS.map((layer, index) =>
     only('machine-layers', MACHINE, layer, MACHINE_LAYERS.slice(0, index)),
@@ -89,8 +94,8 @@ const rules = [
 
   {
     name: 'replication-protocol-is-free-of-io',
-    from: { path: `${CORE}replicated/(protocol|value)/` },
-    to: { path: CORE, pathNot: `${CORE}(base/|replicated/(protocol/|value/|types))` },
+    from: { path: `${CORE}features/replicated/(protocol|value)/` },
+    to: { path: CORE, pathNot: `${CORE}(base/|features/replicated/(protocol/|value/|types))` },
   },
 
   ...folders('signaling', '^packages/signaling/src/', ['protocol/'], {

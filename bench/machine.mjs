@@ -1,6 +1,6 @@
-import { byRank } from '../packages/core/dist/machine/election/by-rank/by-rank.js';
-import { oldestNode } from '../packages/core/dist/machine/election/strategy.js';
-import { Machine } from '../packages/core/dist/machine/machine.js';
+import { byRank } from '../packages/core/dist/engines/mesh/machine/election/by-rank/by-rank.js';
+import { oldestNode } from '../packages/core/dist/engines/mesh/machine/election/strategy.js';
+import { Machine } from '../packages/core/dist/engines/mesh/machine/machine.js';
 import { heapBytes } from './heap.mjs';
 import { generator } from './random.mjs';
 import { spread, table } from './statistics.mjs';

@@ -1,5 +1,5 @@
-import { oldestNode } from '../packages/core/src/machine/election/strategy.ts';
-import { type QuorumOptions, quorum } from '../packages/core/src/mesh/quorum.ts';
+import { oldestNode } from '../packages/core/src/engines/mesh/machine/election/strategy.ts';
+import { type QuorumOptions, quorum } from '../packages/core/src/engines/mesh/quorum.ts';
 import type { Term } from '../packages/core/src/node/term.ts';
 import type { SimNode } from '../packages/core/src/testing/simulator/sim-node.ts';
 import {

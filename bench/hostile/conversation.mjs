@@ -1,4 +1,4 @@
-import { encode } from '../../packages/core/dist/machine/wire/message.js';
+import { encode } from '../../packages/core/dist/engines/mesh/machine/wire/message.js';
 
 /** How many unconnected nodes the peers gossip about. */
 const UNCONNECTED_NODES = 100;

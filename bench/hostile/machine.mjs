@@ -1,7 +1,7 @@
-import { byRank } from '../../packages/core/dist/machine/election/by-rank/by-rank.js';
-import { oldestNode } from '../../packages/core/dist/machine/election/strategy.js';
-import { Machine } from '../../packages/core/dist/machine/machine.js';
-import { decode, encode } from '../../packages/core/dist/machine/wire/message.js';
+import { byRank } from '../../packages/core/dist/engines/mesh/machine/election/by-rank/by-rank.js';
+import { oldestNode } from '../../packages/core/dist/engines/mesh/machine/election/strategy.js';
+import { Machine } from '../../packages/core/dist/engines/mesh/machine/machine.js';
+import { decode, encode } from '../../packages/core/dist/engines/mesh/machine/wire/message.js';
 import { Conversation } from './conversation.mjs';
 
 const PEERS = 8;

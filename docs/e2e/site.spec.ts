@@ -47,7 +47,7 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
 test('the internals name source files instead of linking to them', async ({ page }) => {
   await open(page, 'internals/PROTOCOL.html');
   await expect(page.locator('main')).toContainText(
-    'packages/core/src/service/protocol/messages.ts',
+    'packages/core/src/features/service/protocol/messages.ts',
   );
   await expect(page.locator('a[href*="packages/"]')).toHaveCount(0);
 });

@@ -20,7 +20,9 @@ const MAX_FILE_LINES = 600;
 
 const code = files.filter(isCode);
 const product = files.filter(isProduct);
-const machine = files.filter((file) => /^packages\/core\/src\/machine\/.*\.ts$/.test(file));
+const machine = files.filter((file) =>
+  /^packages\/core\/src\/engines\/mesh\/machine\/.*\.ts$/.test(file),
+);
 const markdown = files.filter(
   (file) => file.endsWith('.md') && !file.startsWith('.changeset/') && !file.endsWith('.api.md'),
 );

@@ -1,5 +1,8 @@
 import type { ChangeReason } from '../../packages/core/src/base/reasons.ts';
-import type { Candidate, Strategy } from '../../packages/core/src/machine/election/strategy.ts';
+import type {
+  Candidate,
+  Strategy,
+} from '../../packages/core/src/engines/mesh/machine/election/strategy.ts';
 import type { SimNode } from '../../packages/core/src/testing/simulator/sim-node.ts';
 
 /** A leadership claim, as reported by the leader's own events. */

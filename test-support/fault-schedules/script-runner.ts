@@ -1,4 +1,4 @@
-import { quorum } from '../../packages/core/src/mesh/quorum.ts';
+import { quorum } from '../../packages/core/src/engines/mesh/quorum.ts';
 import type { Term } from '../../packages/core/src/node/term.ts';
 import type {
   SimNode,

@@ -2,7 +2,7 @@ import {
   highestId,
   oldestNode,
   type Strategy,
-} from '../../packages/core/src/machine/election/strategy.ts';
+} from '../../packages/core/src/engines/mesh/machine/election/strategy.ts';
 import type { SimClockFault, SimNodeOptions } from '../../packages/core/src/testing/index.ts';
 import type { CounterFailure } from '../../packages/core/src/testing/simulator/sim-counter.ts';
 import type { SimNet } from '../../packages/core/src/testing/simulator/sim-net.ts';

@@ -14,22 +14,22 @@ export type {
   NodeState,
   TermEndReason,
 } from './base/reasons.ts';
-export type { Voter, VoterConfig } from './machine/election/by-vote/voter-config.ts';
-export type { ChangeRefusal, VoterRole } from './machine/election/by-vote/voting.ts';
+export { combine } from './engines/mesh/combine.ts';
+export { join } from './engines/mesh/join.ts';
+export type { Voter, VoterConfig } from './engines/mesh/machine/election/by-vote/voter-config.ts';
+export type { ChangeRefusal, VoterRole } from './engines/mesh/machine/election/by-vote/voting.ts';
 export {
   type Candidate,
   highestId,
   oldestNode,
   type Strategy,
-} from './machine/election/strategy.ts';
-export type { Detection } from './machine/options.ts';
-export { combine } from './mesh/combine.ts';
-export { join } from './mesh/join.ts';
-export type { MeshNode } from './mesh/mesh-node.ts';
-export { DEFAULTS, type JoinOptions } from './mesh/options.ts';
-export { type Quorum, type QuorumOptions, quorum } from './mesh/quorum.ts';
-export { VotersRefusedError } from './mesh/quorum-voters.ts';
-export { Voters, type VotersEventMap } from './mesh/voters.ts';
+} from './engines/mesh/machine/election/strategy.ts';
+export type { Detection } from './engines/mesh/machine/options.ts';
+export type { MeshNode } from './engines/mesh/mesh-node.ts';
+export { DEFAULTS, type JoinOptions } from './engines/mesh/options.ts';
+export { type Quorum, type QuorumOptions, quorum } from './engines/mesh/quorum.ts';
+export { VotersRefusedError } from './engines/mesh/quorum-voters.ts';
+export { Voters, type VotersEventMap } from './engines/mesh/voters.ts';
 export type { Channel, ChannelEventMap, ChannelSender } from './node/channel.ts';
 export type {
   ChannelMessageEvent,

@@ -8,11 +8,11 @@
 export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export * from './base/validation.ts';
+export { handOverService } from './features/service/hand-over.ts';
 export { Backoff } from './platform/backoff.ts';
 export { MAX_TIMER_MS } from './platform/host.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
 export { Alarm } from './platform/worker-timer.ts';
-export { handOverService } from './service/hand-over.ts';
 export { declareSecret, loadSecret } from './transport/declare-secret.ts';
 export type { SharedSecret } from './transport/proof.ts';
 export { checkSecret, createSecret } from './transport/secret.ts';

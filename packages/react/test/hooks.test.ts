@@ -17,7 +17,7 @@ import { act, cleanup, configure, render, renderHook, waitFor } from '@testing-l
 import { createElement, useEffect } from 'react';
 import { renderToString } from 'react-dom/server';
 import { afterEach, beforeEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
-import type { TabsEngine } from '../../core/src/tabs/engine.ts';
+import type { TabsEngine } from '../../core/src/engines/tabs/engine.ts';
 
 configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
 

@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { VoteMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
-import { Campaign } from '../../src/machine/election/by-vote/campaign.ts';
-import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
-import { blankRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+import type { VoteMessage } from '../../src/engines/mesh/machine/election/by-vote/ballot-message.ts';
+import { Campaign } from '../../src/engines/mesh/machine/election/by-vote/campaign.ts';
+import type {
+  Voter,
+  VoterConfig,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import { blankRecord } from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
 import {
   createVoterState,
   receiveConfig,
@@ -11,7 +14,7 @@ import {
   startCampaign,
   stored,
   type VoterState,
-} from '../../src/machine/election/by-vote/voter-state.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 
 describe('a config', () => {
   it('Q9: advances its receiver to its epoch, so the next campaign is higher', () => {

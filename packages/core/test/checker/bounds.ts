@@ -1,4 +1,4 @@
-import type { SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
+import type { SafetyRules } from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 
 /** The size of the model and the failures it includes. */
 export interface Bounds {

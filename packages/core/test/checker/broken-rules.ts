@@ -1,5 +1,8 @@
-import { majorityOf } from '../../src/machine/election/by-vote/voter-config.ts';
-import { SAFETY_RULES, type SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
+import { majorityOf } from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import {
+  SAFETY_RULES,
+  type SafetyRules,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import type { WorldOptions } from './bounds.ts';
 
 /** A safety rule that is disabled to produce a counterexample. */

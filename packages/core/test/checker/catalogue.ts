@@ -2,8 +2,11 @@ import {
   differenceOf,
   isSameVoter,
   type Voter,
-} from '../../src/machine/election/by-vote/voter-config.ts';
-import { refusalOf, type SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import {
+  refusalOf,
+  type SafetyRules,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import { violationOf } from './disk.ts';
 import { Interner } from './interner.ts';
 import { diskOf, type Input, type ModelVoter, type Outcome, outcomeOf } from './model-voter.ts';

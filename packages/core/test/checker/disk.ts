@@ -1,5 +1,8 @@
-import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
-import type { CandidateId, VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+import { compareConfigs } from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import type {
+  CandidateId,
+  VoterRecord,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
 
 /** Returns the storage invariant that a write violates, or `null` (Q1, Q3). */
 export function violationOf(before: VoterRecord, after: VoterRecord): string | null {

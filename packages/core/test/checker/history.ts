@@ -1,5 +1,5 @@
+import type { VoterState } from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import { judge } from '../../src/fence/verdict.ts';
-import type { VoterState } from '../../src/machine/election/by-vote/voter-state.ts';
 import { Interner } from './interner.ts';
 import { GROUP } from './model-voter.ts';
 

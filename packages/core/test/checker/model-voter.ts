@@ -1,9 +1,12 @@
 import type {
   HeartbeatMessage,
   VoteMessage,
-} from '../../src/machine/election/by-vote/ballot-message.ts';
-import { isSameVoter, type Voter } from '../../src/machine/election/by-vote/voter-config.ts';
-import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/ballot-message.ts';
+import {
+  isSameVoter,
+  type Voter,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import type { VoterRecord } from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
 import {
   createVoterState,
   receiveAck,
@@ -19,7 +22,7 @@ import {
   type VoterEffect,
   type VoterState,
   type VoterStep,
-} from '../../src/machine/election/by-vote/voter-state.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import { gossipOf, type Packet, packetsOf } from './packet.ts';
 
 /** A voter in the model: the production state plus its disk. */

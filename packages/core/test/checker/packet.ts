@@ -1,10 +1,13 @@
 import type {
   HeartbeatMessage,
   RequestVoteMessage,
-} from '../../src/machine/election/by-vote/ballot-message.ts';
-import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
-import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import type { VoterEffect } from '../../src/machine/election/by-vote/voter-state.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/ballot-message.ts';
+import type {
+  Voter,
+  VoterConfig,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import type { VoterRecord } from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
+import type { VoterEffect } from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 
 export type Reply = Extract<VoterEffect, { type: 'reply' }>;
 

@@ -5,7 +5,7 @@ import { files, parse, place, read, root, visit } from '../../../../scripts/test
 
 // Only tests may disable a safety rule. Neither production code nor applications can override one.
 
-const VOTER_STATE = 'packages/core/src/machine/election/by-vote/voter-state.ts';
+const VOTER_STATE = 'packages/core/src/engines/mesh/machine/election/by-vote/voter-state.ts';
 
 it('Q8: no production file overrides the safety rules', () => {
   const takers = takersOf(VOTER_STATE);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { compareConfigs } from '../../src/machine/election/by-vote/voter-config.ts';
-import { SAFETY_RULES } from '../../src/machine/election/by-vote/voter-state.ts';
+import { compareConfigs } from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import { SAFETY_RULES } from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import { type ModelVoter, outcomeOf } from './model-voter.ts';
 import type { Packet } from './packet.ts';
 import { search } from './search.ts';

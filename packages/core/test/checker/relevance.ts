@@ -2,8 +2,8 @@ import {
   isSameVoter,
   type Voter,
   type VoterConfig,
-} from '../../src/machine/election/by-vote/voter-config.ts';
-import type { SafetyRules } from '../../src/machine/election/by-vote/voter-state.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import type { SafetyRules } from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import type { ModelVoter } from './model-voter.ts';
 import type { Packet, Reply } from './packet.ts';
 

@@ -1,4 +1,7 @@
-import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
+import type {
+  Voter,
+  VoterConfig,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
 import type { Input, ModelVoter } from './model-voter.ts';
 import type { Packet } from './packet.ts';
 import type { Finding, Step } from './search.ts';

@@ -1,6 +1,12 @@
-import type { Voter, VoterConfig } from '../../src/machine/election/by-vote/voter-config.ts';
-import { blankRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { createVoterState, SAFETY_RULES } from '../../src/machine/election/by-vote/voter-state.ts';
+import type {
+  Voter,
+  VoterConfig,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import { blankRecord } from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
+import {
+  createVoterState,
+  SAFETY_RULES,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 import { BOUNDS, type Bounds, WATCHED, type Watch, type WorldOptions } from './bounds.ts';
 import { Catalogue, type Move } from './catalogue.ts';
 import { Histories, type History } from './history.ts';

@@ -5,15 +5,15 @@ import {
   decodeBallot,
   encodeBallot,
   MAX_EVIDENCE_BYTES,
-} from '../../src/machine/election/by-vote/ballot-codec.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/ballot-codec.ts';
 import type {
   BallotMessage,
   IntroduceMessage,
   RequestVoteMessage,
-} from '../../src/machine/election/by-vote/ballot-message.ts';
-import { MAX_VOTERS } from '../../src/machine/election/by-vote/voter-config.ts';
-import { CodecError } from '../../src/machine/wire/fields.ts';
-import { MAX_BALLOT_BYTES } from '../../src/machine/wire/message.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/ballot-message.ts';
+import { MAX_VOTERS } from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import { CodecError } from '../../src/engines/mesh/machine/wire/fields.ts';
+import { MAX_BALLOT_BYTES } from '../../src/engines/mesh/machine/wire/message.ts';
 import { between, seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { ballots } from './voter-arbitraries.ts';
 

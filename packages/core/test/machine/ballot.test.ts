@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { VoteMessage } from '../../src/machine/election/by-vote/ballot-message.ts';
+import type { VoteMessage } from '../../src/engines/mesh/machine/election/by-vote/ballot-message.ts';
 import {
   createVoterState,
   receiveVote,
   startCampaign,
   stored,
-} from '../../src/machine/election/by-vote/voter-state.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/voter-state.ts';
 
 const voters = ['a', 'b', 'c'].map((id) => ({ id, storageId: `${id}-disk` }));
 

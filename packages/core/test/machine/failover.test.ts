@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { asMessage } from '../../src/machine/wire/message.ts';
+import { asMessage } from '../../src/engines/mesh/machine/wire/message.ts';
 import { MachineNetwork } from './machine-network.ts';
 
 describe('a crashed leader that signaling has lost', () => {

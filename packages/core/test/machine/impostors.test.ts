@@ -1,6 +1,6 @@
 // A peer impersonates a member or takes its id.
 import { describe, expect, it } from 'vitest';
-import { asMessage, encode, type Message } from '../../src/machine/wire/message.ts';
+import { asMessage, encode, type Message } from '../../src/engines/mesh/machine/wire/message.ts';
 import { hello, record } from './bench.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from './machine-network.ts';
 

@@ -1,7 +1,7 @@
 // A member sends well-formed but false records. They must not override what other members say about
 // themselves, and the cluster must recover soon after the liar leaves.
 import { describe, expect, it } from 'vitest';
-import type { MemberRecord } from '../../src/machine/wire/record.ts';
+import type { MemberRecord } from '../../src/engines/mesh/machine/wire/record.ts';
 import { deliver, hello, paired, record } from './bench.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from './machine-network.ts';
 

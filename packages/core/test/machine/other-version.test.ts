@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { encode } from '../../src/machine/wire/message.ts';
+import { encode } from '../../src/engines/mesh/machine/wire/message.ts';
 import { hello, lone } from './bench.ts';
 
 const current = encode(hello({}));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decode } from '../../src/machine/wire/message.ts';
+import { decode } from '../../src/engines/mesh/machine/wire/message.ts';
 import { paired } from './bench.ts';
 
 it('B2: a frozen node schedules no timer', () => {

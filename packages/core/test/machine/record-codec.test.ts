@@ -1,8 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeRecord, encodeRecord } from '../../src/machine/election/by-vote/record-codec.ts';
-import { blankRecord, type VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { CodecError } from '../../src/machine/wire/fields.ts';
+import {
+  decodeRecord,
+  encodeRecord,
+} from '../../src/engines/mesh/machine/election/by-vote/record-codec.ts';
+import {
+  blankRecord,
+  type VoterRecord,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
+import { CodecError } from '../../src/engines/mesh/machine/wire/fields.ts';
 import { name, voterRecords } from './voter-arbitraries.ts';
 
 const owner = { cluster: 'shop', id: 'a' };

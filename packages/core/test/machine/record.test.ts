@@ -5,7 +5,7 @@ import {
   hashRecord,
   type MemberRecord,
   RECORD_STATUSES,
-} from '../../src/machine/wire/record.ts';
+} from '../../src/engines/mesh/machine/wire/record.ts';
 
 const records = fc.record({
   id: fc.constant('a'),

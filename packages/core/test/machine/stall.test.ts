@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Stall } from '../../src/machine/members/stall.ts';
+import { Stall } from '../../src/engines/mesh/machine/members/stall.ts';
 
 const INTERVAL_MS = 1000;
 const MINUTE_MS = 60_000;

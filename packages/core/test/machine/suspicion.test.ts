@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { suspicionWindow } from '../../src/machine/members/suspicion.ts';
+import { suspicionWindow } from '../../src/engines/mesh/machine/members/suspicion.ts';
 
 // memberlist, suspicion_test.go: confirmations, expected, elapsed, min, max -> remaining (s).
 it.each([

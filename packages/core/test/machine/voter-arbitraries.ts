@@ -3,12 +3,18 @@ import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import {
   MAX_CONFIG_VERSION,
   MAX_EVIDENCE_BYTES,
-} from '../../src/machine/election/by-vote/ballot-codec.ts';
-import type { BallotMessage, Denial } from '../../src/machine/election/by-vote/ballot-message.ts';
-import { MAX_VOTERS, sortVoters } from '../../src/machine/election/by-vote/voter-config.ts';
-import type { VoterRecord } from '../../src/machine/election/by-vote/voter-record.ts';
-import { MAX_NAME_BYTES } from '../../src/machine/wire/message.ts';
-import { compareText } from '../../src/machine/wire/record.ts';
+} from '../../src/engines/mesh/machine/election/by-vote/ballot-codec.ts';
+import type {
+  BallotMessage,
+  Denial,
+} from '../../src/engines/mesh/machine/election/by-vote/ballot-message.ts';
+import {
+  MAX_VOTERS,
+  sortVoters,
+} from '../../src/engines/mesh/machine/election/by-vote/voter-config.ts';
+import type { VoterRecord } from '../../src/engines/mesh/machine/election/by-vote/voter-record.ts';
+import { MAX_NAME_BYTES } from '../../src/engines/mesh/machine/wire/message.ts';
+import { compareText } from '../../src/engines/mesh/machine/wire/record.ts';
 
 const byteLength = (text: string) => new TextEncoder().encode(text).length;
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { valueCodec } from '../../src/mesh/value-codec.ts';
+import { valueCodec } from '../../src/engines/mesh/value-codec.ts';
 
 const { decode } = valueCodec;
 const encode = (value: unknown) => valueCodec.encode(value, 'value');

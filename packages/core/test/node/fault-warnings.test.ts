@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import { ReportEvent } from '../../src/node/event.ts';
-import { createTabsNode } from '../../src/tabs/join.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 
 function setup() {

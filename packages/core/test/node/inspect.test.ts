@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { mountDevtools } from '../../src/devtools/index.ts';
+import { service } from '../../src/features/service/index.ts';
 import { ReportEvent } from '../../src/node/event.ts';
-import { service } from '../../src/service/index.ts';
 import { MemoryCluster } from './memory-cluster.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -1,8 +1,8 @@
 import type { Lifecycle } from '../../src/base/link.ts';
-import { createNode } from '../../src/mesh/join.ts';
-import type { MeshNode } from '../../src/mesh/mesh-node.ts';
-import type { JoinOptions } from '../../src/mesh/options.ts';
-import { resolveOptions } from '../../src/mesh/options.ts';
+import { createNode } from '../../src/engines/mesh/join.ts';
+import type { MeshNode } from '../../src/engines/mesh/mesh-node.ts';
+import type { JoinOptions } from '../../src/engines/mesh/options.ts';
+import { resolveOptions } from '../../src/engines/mesh/options.ts';
 import type { Host } from '../../src/platform/host.ts';
 import { type FaultyTransport, faults } from '../../src/testing/faults.ts';
 import { MemoryNetwork, memory } from '../../src/transport/memory.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DoyenError } from '../../src/base/error.ts';
-import { highestId } from '../../src/machine/election/strategy.ts';
+import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 import type { Transport } from '../../src/transport/transport.ts';
 import { MemoryCluster } from './memory-cluster.ts';
 import { settle } from './virtual-host.ts';

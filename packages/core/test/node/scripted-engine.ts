@@ -1,5 +1,5 @@
-import { MeshEngine } from '../../src/mesh/mesh-engine.ts';
-import { resolveOptions } from '../../src/mesh/options.ts';
+import { MeshEngine } from '../../src/engines/mesh/mesh-engine.ts';
+import { resolveOptions } from '../../src/engines/mesh/options.ts';
 import { Channels } from '../../src/node/channel.ts';
 import { Leadership } from '../../src/node/leadership.ts';
 import type { SendResult, Transport, TransportHandler } from '../../src/transport/transport.ts';

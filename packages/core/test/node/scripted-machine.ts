@@ -1,8 +1,8 @@
 import type { Member } from '../../src/base/member.ts';
 import type { NodeState } from '../../src/base/reasons.ts';
-import type { Effect, MachineEvent } from '../../src/machine/effect.ts';
-import type { Machine } from '../../src/machine/machine.ts';
-import type { Outgoing } from '../../src/machine/members/channels.ts';
+import type { Effect, MachineEvent } from '../../src/engines/mesh/machine/effect.ts';
+import type { Machine } from '../../src/engines/mesh/machine/machine.ts';
+import type { Outgoing } from '../../src/engines/mesh/machine/members/channels.ts';
 
 /** A test-controlled state machine for testing the surrounding runtime in isolation. */
 export class ScriptedMachine {

@@ -7,7 +7,7 @@ import {
   termOf,
   voting,
 } from '../../../../test-support/simulated-cluster.ts';
-import { type QuorumOptions, quorum } from '../../src/mesh/quorum.ts';
+import { type QuorumOptions, quorum } from '../../src/engines/mesh/quorum.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];

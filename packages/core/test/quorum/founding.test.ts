@@ -9,7 +9,7 @@ import {
   votersOf,
   voting,
 } from '../../../../test-support/simulated-cluster.ts';
-import { quorum } from '../../src/mesh/quorum.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
 
 describe('bootstrap', () => {
   it('Q0: the lowest id bootstraps once all are present, and the top rank leads epoch 1', async () => {

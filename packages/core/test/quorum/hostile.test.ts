@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { encodeBallot } from '../../src/machine/election/by-vote/ballot-codec.ts';
-import { quorum } from '../../src/mesh/quorum.ts';
-import { votingOf } from '../../src/mesh/voters.ts';
+import { encodeBallot } from '../../src/engines/mesh/machine/election/by-vote/ballot-codec.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
+import { votingOf } from '../../src/engines/mesh/voters.ts';
 import { events, leads, lone, view } from '../machine/bench.ts';
 import { ballots } from '../machine/voter-arbitraries.ts';
 import {

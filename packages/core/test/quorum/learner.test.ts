@@ -6,7 +6,7 @@ import {
   settle,
   votersOf,
 } from '../../../../test-support/simulated-cluster.ts';
-import { quorum } from '../../src/mesh/quorum.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
 
 /** Starts one node per key of `positions`, led by n1. The first `voterCount` nodes vote. */
 async function start(positions: Record<string, number | undefined>, voterCount = 3) {

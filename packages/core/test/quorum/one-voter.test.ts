@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { asMessage } from '../../src/machine/wire/message.ts';
-import { votingOf } from '../../src/mesh/voters.ts';
+import { asMessage } from '../../src/engines/mesh/machine/wire/message.ts';
+import { votingOf } from '../../src/engines/mesh/voters.ts';
 import { claim, deliver, record } from '../machine/bench.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
 

@@ -1,6 +1,6 @@
 import { quorum } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
-import { highestId } from '../../src/machine/election/strategy.ts';
+import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 
 const voters = ['a', 'b', 'c'];
 const NAME = '1 to 128 bytes of UTF-8 without control characters';

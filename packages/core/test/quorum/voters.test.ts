@@ -11,8 +11,8 @@ import {
   settle,
   votersOf,
 } from '../../../../test-support/simulated-cluster.ts';
-import { oldestNode } from '../../src/machine/election/strategy.ts';
-import { Machine } from '../../src/machine/machine.ts';
+import { oldestNode } from '../../src/engines/mesh/machine/election/strategy.ts';
+import { Machine } from '../../src/engines/mesh/machine/machine.ts';
 import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];

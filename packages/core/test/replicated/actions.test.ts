@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { type ActionContext, replicated } from '../../src/replicated/index.ts';
+import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
 import { drive, listOn, MODES, room, simulateMode } from './room.ts';
 import { MiB, openApp, outcomeOf, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { replicated } from '../../src/replicated/index.ts';
+import { replicated } from '../../src/features/replicated/index.ts';
 import { MemoryJournals } from '../../src/store/memory-journal.ts';
 import { DISK_MS } from '../../src/testing/simulator/sim-store.ts';
 import { drive, room } from './room.ts';

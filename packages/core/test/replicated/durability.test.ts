@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { JournalStorage } from '../../src/replicated/runtime/storage.ts';
+import { JournalStorage } from '../../src/features/replicated/runtime/storage.ts';
 import { MemoryJournals } from '../../src/store/memory-journal.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, room, simulateMode } from './room.ts';

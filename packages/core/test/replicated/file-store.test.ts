@@ -2,8 +2,8 @@ import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { replicated } from '../../src/features/replicated/index.ts';
 import { type DoyenNode, join, MemoryNetwork, memory, quorum } from '../../src/index.ts';
-import { replicated } from '../../src/replicated/index.ts';
 import { fileStore } from '../../src/store/index.ts';
 
 const VOTERS = ['a', 'b', 'c'];

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
+import { ReplicaDriver } from '../../src/features/replicated/runtime/driver.ts';
 import { REPLICATION_CHANNEL } from '../../src/node/channel.ts';
-import { type ActionContext, replicated } from '../../src/replicated/index.ts';
-import { ReplicaDriver } from '../../src/replicated/runtime/driver.ts';
 import { drive, listOn, MODES, room, simulateMode } from './room.ts';
 import { codesOf, MiB, openApp, outcomeOf, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';

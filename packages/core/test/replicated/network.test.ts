@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
-import { applyRequest, emptyAcceptor } from '../../src/replicated/protocol/acceptor.ts';
-import { numberOf } from '../../src/replicated/protocol/ballot.ts';
+import { applyRequest, emptyAcceptor } from '../../src/features/replicated/protocol/acceptor.ts';
+import { numberOf } from '../../src/features/replicated/protocol/ballot.ts';
 import { drive, MODES, room } from './room.ts';
 import { MiB, openApp, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { replicated } from '../../src/replicated/index.ts';
+import { replicated } from '../../src/features/replicated/index.ts';
 import { drive, room } from './room.ts';
 
 test('R14: old members learn that they are outdated, and why they stall without new code', async () => {

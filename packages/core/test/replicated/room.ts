@@ -1,5 +1,5 @@
+import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
 import { quorum } from '../../src/index.ts';
-import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
 
 export const MODES = ['tabs', 'devices', 'quorum'] as const;

@@ -1,4 +1,8 @@
-import { type Actions, type RollbackEvent, replicated } from '../../src/replicated/index.ts';
+import {
+  type Actions,
+  type RollbackEvent,
+  replicated,
+} from '../../src/features/replicated/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn } from './room.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ActionContext } from '../../src/replicated/index.ts';
+import type { ActionContext } from '../../src/features/replicated/index.ts';
 import { drive, MODES, room, simulateMode } from './room.ts';
 import { codesOf, openApp } from './story.ts';
 

@@ -7,7 +7,7 @@ import {
   type Immutable,
   type RolledBackCall,
   replicated,
-} from '../../src/replicated/index.ts';
+} from '../../src/features/replicated/index.ts';
 import { simulateMode } from './room.ts';
 
 const node = simulateMode('tabs', { nodes: 1 }).node('n1');

@@ -1,9 +1,9 @@
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { diff } from '../../src/replicated/value/diff.ts';
-import { type Json, sizeOf, toJson } from '../../src/replicated/value/json.ts';
-import { applyPatch, type Patch } from '../../src/replicated/value/patch.ts';
+import { diff } from '../../src/features/replicated/value/diff.ts';
+import { type Json, sizeOf, toJson } from '../../src/features/replicated/value/json.ts';
+import { applyPatch, type Patch } from '../../src/features/replicated/value/patch.ts';
 import { range } from './story.ts';
 
 const RUNS = { seed: 1, numRuns: 1000 };

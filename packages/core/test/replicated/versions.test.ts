@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { replicated } from '../../src/replicated/index.ts';
+import { replicated } from '../../src/features/replicated/index.ts';
 import type { SimNode } from '../../src/testing/index.ts';
 import { drive, listOn, MODES, room, simulateMode } from './room.ts';
 import { codesOf, leaderOf, MiB, outcomeOf } from './story.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sizeOf, toJson } from '../../src/replicated/value/json.ts';
-import { applyPatch } from '../../src/replicated/value/patch.ts';
+import { sizeOf, toJson } from '../../src/features/replicated/value/json.ts';
+import { applyPatch } from '../../src/features/replicated/value/patch.ts';
 
 const limits = { operation: 'test()', label: 'value', maxBytes: Infinity };
 const row = toJson({ text: 'é' }, limits);

@@ -1,5 +1,5 @@
+import type { Message } from '../../src/features/replicated/protocol/messages.ts';
 import { REPLICATION_CHANNEL } from '../../src/node/channel.ts';
-import type { Message } from '../../src/replicated/protocol/messages.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 
 interface Packet<Type extends Message['type'] = Message['type']> {

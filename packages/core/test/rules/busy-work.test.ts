@@ -1,8 +1,8 @@
 // CPU-bound work stalls its own node. That alone must not restart the work in a loop.
 import { describe, expect, it } from 'vitest';
 import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
-import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
-import { quorum } from '../../src/mesh/quorum.ts';
+import { highestId, oldestNode } from '../../src/engines/mesh/machine/election/strategy.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
 import {
   type SimulateOptions,
   type Simulation,

@@ -6,7 +6,7 @@ import {
   knowsAll,
   settled,
 } from '../../../../test-support/simulated-cluster.ts';
-import { highestId } from '../../src/machine/election/strategy.ts';
+import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 
 describe('winner', () => {
   it('E1: the smallest non-zero startedAt leads, zero counts as youngest', async () => {

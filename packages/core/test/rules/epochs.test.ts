@@ -1,7 +1,7 @@
 // An implausible epoch from a member, store or fence must not leave the cluster leaderless.
 import { describe, expect, it } from 'vitest';
-import { highestId, oldestNode } from '../../src/machine/election/strategy.ts';
-import { quorum } from '../../src/mesh/quorum.ts';
+import { highestId, oldestNode } from '../../src/engines/mesh/machine/election/strategy.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
 import { memoryStore, type Store } from '../../src/store/index.ts';
 import type { SimulateOptions, Simulation } from '../../src/testing/simulator/simulate.ts';
 import { simulate } from '../../src/testing/simulator/simulate.ts';

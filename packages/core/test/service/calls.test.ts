@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { service } from '../../src/service/index.ts';
+import { service } from '../../src/features/service/index.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 import {
   type CallContext,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { service, withLeader } from '../../src/service/index.ts';
+import { service, withLeader } from '../../src/features/service/index.ts';
 import {
   type CallContext,
   ENGINES,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { state } from '../../src/features/service/index.ts';
 import { highestId, oldestNode } from '../../src/index.ts';
-import { state } from '../../src/service/index.ts';
 import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 /** A room whose first leader has set one value. */

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { type EventStreamOptions, eventStream } from '../../src/service/index.ts';
+import { type EventStreamOptions, eventStream } from '../../src/features/service/index.ts';
 
 const DONE = { done: true, value: undefined };
 const items = (...values: unknown[]) => values.map((value) => ({ done: false, value }));

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { state } from '../../src/features/service/index.ts';
+import { Payloads } from '../../src/features/service/protocol/payload.ts';
 import { EXTENSION_CHANNEL } from '../../src/node/channel.ts';
-import { state } from '../../src/service/index.ts';
-import { Payloads } from '../../src/service/protocol/payload.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   type CallContext,

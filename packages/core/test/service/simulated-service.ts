@@ -1,7 +1,7 @@
+import { type CallContext, type Service, service } from '../../src/features/service/index.ts';
+import type { Message } from '../../src/features/service/protocol/messages.ts';
+import type { Packet } from '../../src/features/service/protocol/remote-session.ts';
 import type { Term } from '../../src/node/term.ts';
-import { type CallContext, type Service, service } from '../../src/service/index.ts';
-import type { Message } from '../../src/service/protocol/messages.ts';
-import type { Packet } from '../../src/service/protocol/remote-session.ts';
 import {
   type SimulateOptions,
   type Simulation,

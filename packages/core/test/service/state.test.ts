@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { type SharedState, service, state } from '../../src/features/service/index.ts';
 import type { Term } from '../../src/node/term.ts';
-import { type SharedState, service, state } from '../../src/service/index.ts';
 import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 import { ENGINES, faultsOf, intercept, settle, watch } from './simulated-service.ts';
 

@@ -1,6 +1,11 @@
 import { expectTypeOf, it } from 'vitest';
-import type { CallContext, CallOptions, Service, StreamOptions } from '../../src/service/index.ts';
-import { service } from '../../src/service/index.ts';
+import type {
+  CallContext,
+  CallOptions,
+  Service,
+  StreamOptions,
+} from '../../src/features/service/index.ts';
+import { service } from '../../src/features/service/index.ts';
 import { simulate } from '../../src/testing/simulator/simulate.ts';
 
 interface Methods {

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { WebSocket } from 'ws';
+import { service, state } from '../../src/features/service/index.ts';
 import { combine, type DoyenNode, join, type Term, type Transport } from '../../src/index.ts';
-import { service, state } from '../../src/service/index.ts';
 import { ListeningEndpoint } from '../websocket/listening-endpoint.ts';
 
 const EVENTUALLY = { timeout: 30_000, interval: 5 };

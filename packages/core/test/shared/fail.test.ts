@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { shared } from '../../src/shared/index.ts';
+import { shared } from '../../src/features/shared/index.ts';
 import { fakeTabs } from '../../src/testing/index.ts';
 
 it('H6: occasional fail() calls never add up to an error, and are logged by name and key', async () => {

@@ -4,7 +4,7 @@ import { JSDOM } from 'jsdom';
 import { compile } from 'svelte/compiler';
 import { expect, onTestFinished, test } from 'vitest';
 import { compileScript, parse } from 'vue/compiler-sfc';
-import { shared } from '../../src/shared/index.ts';
+import { shared } from '../../src/features/shared/index.ts';
 import { fakeTabs } from '../../src/testing/index.ts';
 
 const guide = readFileSync(

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { shared } from '../../src/shared/index.ts';
+import { shared } from '../../src/features/shared/index.ts';
 
 it('H1: a server renders the initial value, runs nothing, and rejects calls with a remedy', async () => {
   const factory = vi.fn(() => ({ ping: () => 'pong' }));

@@ -1,5 +1,11 @@
 import { expectTypeOf, it } from 'vitest';
-import { type Context, type DoyenError, expose, inWorker, shared } from '../../src/shared/index.ts';
+import {
+  type Context,
+  type DoyenError,
+  expose,
+  inWorker,
+  shared,
+} from '../../src/features/shared/index.ts';
 
 it('infers the value, the methods and the call context', () => {
   const inbox = shared(

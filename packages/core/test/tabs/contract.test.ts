@@ -1,6 +1,6 @@
 import { transportContract } from '@doyen/core/testing';
 import { describe, it } from 'vitest';
-import { tabs } from '../../src/tabs/index.ts';
+import { tabs } from '../../src/engines/tabs/index.ts';
 import { VirtualLocks } from './virtual-locks.ts';
 
 let benches = 0;

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import type { DoyenNode } from '../../src/index.ts';
 import { Channels } from '../../src/node/channel.ts';
-import { createTabsNode } from '../../src/tabs/join.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 
 /** Opens two connected tabs and records their subsequent events. */

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { join } from '../../src/tabs/index.ts';
-import { Peer } from '../../src/tabs/peer.ts';
+import { join } from '../../src/engines/tabs/index.ts';
+import { Peer } from '../../src/engines/tabs/peer.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 
 /** Blocks the first tab and returns how long the second one takes to replace it. */

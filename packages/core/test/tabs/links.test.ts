@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type TabsOptions, tabs } from '../../src/engines/tabs/index.ts';
 import type { Transport } from '../../src/index.ts';
-import { type TabsOptions, tabs } from '../../src/tabs/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { VirtualLocks } from './virtual-locks.ts';
 

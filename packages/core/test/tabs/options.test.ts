@@ -1,5 +1,4 @@
 import { expect, it, vi } from 'vitest';
-import { join } from '../../src/index.ts';
 import {
   browserKey,
   type JoinTabsOptions,
@@ -7,7 +6,8 @@ import {
   type TabsOptions,
   tabKey,
   tabs,
-} from '../../src/tabs/index.ts';
+} from '../../src/engines/tabs/index.ts';
+import { join } from '../../src/index.ts';
 
 function problemOf(options: unknown): string {
   try {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createTabsNode } from '../../src/tabs/join.ts';
+import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 
 async function openTab(harness: BrowserHarness, id: string) {

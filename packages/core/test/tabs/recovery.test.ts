@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest';
+import type { TabsEngine } from '../../src/engines/tabs/engine.ts';
+import { createTabsNode, join } from '../../src/engines/tabs/join.ts';
+import type { JoinTabsOptions } from '../../src/engines/tabs/options.ts';
+import { state } from '../../src/features/service/index.ts';
 import { memoryFence } from '../../src/fence/index.ts';
 import type { DoyenNode } from '../../src/index.ts';
-import { state } from '../../src/service/index.ts';
-import type { TabsEngine } from '../../src/tabs/engine.ts';
-import { createTabsNode, join } from '../../src/tabs/join.ts';
-import type { JoinTabsOptions } from '../../src/tabs/options.ts';
 import type { SimPage } from '../../src/testing/simulator/sim-browser.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
 

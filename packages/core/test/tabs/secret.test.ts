@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { type TabsOptions, tabs } from '../../src/engines/tabs/index.ts';
 import { join } from '../../src/index.ts';
-import { type TabsOptions, tabs } from '../../src/tabs/index.ts';
 import { createSecret } from '../../src/transport/secret.ts';
 
 test('W6 tabs({ secret }) links only nodes with the same secret', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Peer } from '../../src/tabs/peer.ts';
+import { Peer } from '../../src/engines/tabs/peer.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/index.ts';
 
 /** Simulates the tabs of one browser until they agree on a leader. */

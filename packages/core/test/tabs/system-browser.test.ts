@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { systemBrowser } from '../../src/tabs/system-browser.ts';
+import { systemBrowser } from '../../src/engines/tabs/system-browser.ts';
 
 afterEach(() => {
   vi.useRealTimers();

@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
+import { tabs } from '../../src/engines/tabs/index.ts';
 import { join } from '../../src/index.ts';
-import { tabs } from '../../src/tabs/index.ts';
 
 const member = `
   import { workerData, parentPort } from 'node:worker_threads';

@@ -1,4 +1,4 @@
-import type { Locks } from '../../src/tabs/index.ts';
+import type { Locks } from '../../src/engines/tabs/index.ts';
 
 interface Request {
   readonly name: string;

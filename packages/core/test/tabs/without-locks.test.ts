@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { type JoinTabsOptions, join } from '../../src/engines/tabs/index.ts';
 import type { DoyenNode } from '../../src/index.ts';
-import { type JoinTabsOptions, join } from '../../src/tabs/index.ts';
 
 let node: DoyenNode | undefined;
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type Context, expose, inWorker, shared } from '../../src/shared/index.ts';
-import { join } from '../../src/tabs/index.ts';
+import { join } from '../../src/engines/tabs/index.ts';
+import { type Context, expose, inWorker, shared } from '../../src/features/shared/index.ts';
 import { type FakeTabs, fakeTabs } from '../../src/testing/index.ts';
 
 const signals: AbortSignal[] = [];

@@ -1,5 +1,6 @@
 import { transportContract } from '@doyen/core/testing';
 import { afterEach, describe, expect, it } from 'vitest';
+import { tabs } from '../../src/engines/tabs/index.ts';
 import {
   combine,
   type DoyenNode,
@@ -9,7 +10,6 @@ import {
   type Transport,
   type TransportHandler,
 } from '../../src/index.ts';
-import { tabs } from '../../src/tabs/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 
 describe('combine, linked by the first transport', () => {

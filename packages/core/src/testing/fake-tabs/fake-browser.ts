@@ -1,11 +1,11 @@
+import type { Browser, TabChannel } from '../../engines/tabs/browser.ts';
+import { createTabsNode } from '../../engines/tabs/join.ts';
+import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import { MAX_TIMER_MS } from '../../platform/host.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import { MemoryJournals } from '../../store/memory-journal.ts';
-import type { Browser, TabChannel } from '../../tabs/browser.ts';
-import { createTabsNode } from '../../tabs/join.ts';
-import type { JoinTabsOptions } from '../../tabs/options.ts';
 import { SimLockManager } from '../simulator/sim-lock-manager.ts';
 import { SimPageLocks } from '../simulator/sim-page-locks.ts';
 

@@ -1,9 +1,9 @@
 import { checkValue, FUNCTION, formatValue } from '../../base/validation.ts';
-import type { Definition } from '../../shared/definition.ts';
-import { environment } from '../../shared/environment.ts';
-import { registry } from '../../shared/registry.ts';
-import type { Resource } from '../../shared/resource.ts';
-import { testDouble } from '../../tabs/join.ts';
+import { testDouble } from '../../engines/tabs/join.ts';
+import type { Definition } from '../../features/shared/definition.ts';
+import { environment } from '../../features/shared/environment.ts';
+import { registry } from '../../features/shared/registry.ts';
+import type { Resource } from '../../features/shared/resource.ts';
 import { FakeBrowser, FakePage } from './fake-browser.ts';
 import type { FakeTab, FakeTabs } from './types.ts';
 

@@ -1,6 +1,6 @@
+import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
+import type { Factory, Shared } from '../../features/shared/types.ts';
 import type { DoyenNode } from '../../node/node.ts';
-import type { Factory, Shared } from '../../shared/types.ts';
-import type { JoinTabsOptions } from '../../tabs/options.ts';
 
 /** An in-memory browser, in which the code under test is one tab. No function needs `this`. */
 export interface FakeTabs {

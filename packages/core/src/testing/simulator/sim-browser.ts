@@ -1,7 +1,7 @@
 import type { Journal } from '../../base/journal.ts';
 import type { Lifecycle } from '../../base/link.ts';
+import type { Browser, PageEvent, TabChannel } from '../../engines/tabs/browser.ts';
 import { uid } from '../../platform/uid.ts';
-import type { Browser, PageEvent, TabChannel } from '../../tabs/browser.ts';
 import type { Scheduler } from './scheduler.ts';
 import { type ChannelPage, SimChannels } from './sim-channels.ts';
 import { type CounterFailure, SimCounter } from './sim-counter.ts';

@@ -1,4 +1,4 @@
-import type { TabChannel } from '../../tabs/browser.ts';
+import type { TabChannel } from '../../engines/tabs/browser.ts';
 import { SimPipe, type SimPipeTiming } from './sim-pipe.ts';
 
 /** The part of a page that channels use. */

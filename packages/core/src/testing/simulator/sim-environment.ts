@@ -1,4 +1,4 @@
-import type { MeshNode } from '../../mesh/mesh-node.ts';
+import type { MeshNode } from '../../engines/mesh/mesh-node.ts';
 import type { Hint } from '../../transport/transport.ts';
 import type { Identity } from './checkers.ts';
 import type { SimHost, SimHostParts } from './sim-host.ts';

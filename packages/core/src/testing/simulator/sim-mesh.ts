@@ -1,5 +1,5 @@
-import { createNode } from '../../mesh/join.ts';
-import { resolveOptions } from '../../mesh/options.ts';
+import { createNode } from '../../engines/mesh/join.ts';
+import { resolveOptions } from '../../engines/mesh/options.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
 import { SimHost, type SimHostParts } from './sim-host.ts';

@@ -1,9 +1,9 @@
 import type { Member } from '../../base/member.ts';
-import type { Strategy } from '../../machine/election/strategy.ts';
-import type { Detection } from '../../machine/options.ts';
-import { MeshNode } from '../../mesh/mesh-node.ts';
-import type { JoinOptions } from '../../mesh/options.ts';
-import type { Quorum } from '../../mesh/quorum.ts';
+import type { Strategy } from '../../engines/mesh/machine/election/strategy.ts';
+import type { Detection } from '../../engines/mesh/machine/options.ts';
+import { MeshNode } from '../../engines/mesh/mesh-node.ts';
+import type { JoinOptions } from '../../engines/mesh/options.ts';
+import type { Quorum } from '../../engines/mesh/quorum.ts';
 import type { Observation } from './checkers.ts';
 import type { SimClockFault } from './sim-clock.ts';
 import type { SimHost } from './sim-host.ts';

@@ -8,8 +8,8 @@ import {
   type Rules,
   TEXT,
 } from '../../base/validation.ts';
-import type { Strategy } from '../../machine/election/strategy.ts';
-import type { Quorum } from '../../mesh/quorum.ts';
+import type { Strategy } from '../../engines/mesh/machine/election/strategy.ts';
+import type { Quorum } from '../../engines/mesh/quorum.ts';
 import { checkNumber, checkRange } from './check-range.ts';
 import type { SimNodeOptions } from './sim-node.ts';
 

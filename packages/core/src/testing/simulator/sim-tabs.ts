@@ -1,5 +1,5 @@
-import type { MeshNode } from '../../mesh/mesh-node.ts';
-import { createTabsNode } from '../../tabs/join.ts';
+import type { MeshNode } from '../../engines/mesh/mesh-node.ts';
+import { createTabsNode } from '../../engines/tabs/join.ts';
 import type { Identity } from './checkers.ts';
 import type { Scheduler } from './scheduler.ts';
 import { SimBrowser, type SimPage } from './sim-browser.ts';

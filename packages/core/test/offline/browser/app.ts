@@ -1,7 +1,8 @@
 // Runs both as a page and as a service worker.
+
+import { join as joinTabs } from '../../../src/engines/tabs/index.ts';
+import { service } from '../../../src/features/service/index.ts';
 import { join, MemoryNetwork, memory } from '../../../src/index.ts';
-import { service } from '../../../src/service/index.ts';
-import { join as joinTabs } from '../../../src/tabs/index.ts';
 
 export interface Scenario {
   readonly engine: 'tabs' | 'mesh';

@@ -1,7 +1,7 @@
 import * as webrtc from '../../../../webrtc/src/index.ts';
+import * as tabs from '../../../src/engines/tabs/index.ts';
+import * as replicated from '../../../src/features/replicated/index.ts';
 import * as core from '../../../src/index.ts';
-import * as replicated from '../../../src/replicated/index.ts';
-import * as tabs from '../../../src/tabs/index.ts';
 
 const LATENCY_MS = 40;
 

@@ -1,4 +1,4 @@
-import type { ActionContext, ActionOptions } from '../../../src/replicated/index.ts';
+import type { ActionContext, ActionOptions } from '../../../src/features/replicated/index.ts';
 import type { SimNode } from '../../../src/testing/index.ts';
 import { hasTimer, Observer, type Receipt, timerOf } from './history.ts';
 import { interpose } from './interpose.ts';

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
-import type { replicated } from '../../../src/replicated/index.ts';
+import type { replicated } from '../../../src/features/replicated/index.ts';
 
 export interface Build {
   readonly replicated: typeof replicated;
@@ -12,7 +12,7 @@ export interface Build {
   limitCallers(count: number): void;
 }
 
-/** Replaces text that occurs exactly once in a file under `src/replicated`. */
+/** Replaces text that occurs exactly once in a file under `src/features/replicated`. */
 export type Edit = readonly [file: string, from: string, to: string];
 
 export async function buildReplicated(edits: readonly Edit[] = []): Promise<Build> {
@@ -56,7 +56,7 @@ function applyEdits(edits: readonly Edit[]): Plugin {
   };
 }
 
-const SOURCE = path.join(import.meta.dirname, '../../../src/replicated');
+const SOURCE = path.join(import.meta.dirname, '../../../src/features/replicated');
 const ADJUSTABLE_CALLER_TABLE: Edit = [
   'protocol/coordinator/executor.ts',
   '> MAX_CALLER_RECORDS',

@@ -2,7 +2,7 @@
 //
 // Actions append `id:salt` to a log, with a new salt for every execution. The log is therefore the
 // order of effects, and checking linearizability needs no search.
-import type { RolledBackCall } from '../../../src/replicated/index.ts';
+import type { RolledBackCall } from '../../../src/features/replicated/index.ts';
 
 export type Log = readonly string[];
 export interface Receipt {

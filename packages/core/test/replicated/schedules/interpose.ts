@@ -1,7 +1,8 @@
 // Puts faulty disks, links and elections between a node and its replicated state.
+
+import type { Message } from '../../../src/features/replicated/protocol/messages.ts';
 import { REPLICATION_CHANNEL } from '../../../src/node/channel.ts';
 import type { EngineListener } from '../../../src/node/engine.ts';
-import type { Message } from '../../../src/replicated/protocol/messages.ts';
 import { type JournalDisk, MemoryJournals } from '../../../src/store/memory-journal.ts';
 import type { SimNode } from '../../../src/testing/index.ts';
 import type { World } from './world.ts';

@@ -1,5 +1,5 @@
+import type { Message } from '../../../src/features/replicated/protocol/messages.ts';
 import { highestId, oldestNode, quorum } from '../../../src/index.ts';
-import type { Message } from '../../../src/replicated/protocol/messages.ts';
 import type { MemoryJournals } from '../../../src/store/memory-journal.ts';
 import { type SimNode, type Simulation, simulate } from '../../../src/testing/index.ts';
 import { between, seededRandom } from '../../../src/testing/simulator/sim-random.ts';

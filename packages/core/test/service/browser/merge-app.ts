@@ -1,6 +1,6 @@
 import { webrtc } from '../../../../webrtc/src/index.ts';
+import { service, state } from '../../../src/features/service/index.ts';
 import { join } from '../../../src/index.ts';
-import { service, state } from '../../../src/service/index.ts';
 
 let held: (() => void)[] | null = null;
 

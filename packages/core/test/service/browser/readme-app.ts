@@ -1,8 +1,8 @@
 import { webrtc } from '../../../../webrtc/src/index.ts';
+import { join as joinTabs } from '../../../src/engines/tabs/index.ts';
+import { replicated } from '../../../src/features/replicated/index.ts';
+import * as service from '../../../src/features/service/index.ts';
 import { type DoyenNode, join as joinMesh } from '../../../src/index.ts';
-import { replicated } from '../../../src/replicated/index.ts';
-import * as service from '../../../src/service/index.ts';
-import { join as joinTabs } from '../../../src/tabs/index.ts';
 
 const LATENCY_MS = 40;
 

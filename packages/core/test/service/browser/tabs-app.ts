@@ -1,6 +1,6 @@
+import { join } from '../../../src/engines/tabs/index.ts';
+import { service, state } from '../../../src/features/service/index.ts';
 import type { Term } from '../../../src/index.ts';
-import { service, state } from '../../../src/service/index.ts';
-import { join } from '../../../src/tabs/index.ts';
 
 function block(ms: number): void {
   const end = performance.now() + ms;

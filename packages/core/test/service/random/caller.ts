@@ -1,4 +1,4 @@
-import { type Service, service, withLeader } from '../../../src/service/index.ts';
+import { type Service, service, withLeader } from '../../../src/features/service/index.ts';
 import { keyOf, type Methods, type Request, runFactory, type ServiceName } from './factory.ts';
 import { precedes } from './history.ts';
 import type { Member } from './member.ts';

@@ -1,5 +1,5 @@
+import type { CallContext } from '../../../src/features/service/index.ts';
 import type { Term } from '../../../src/index.ts';
-import type { CallContext } from '../../../src/service/index.ts';
 import type { Member } from './member.ts';
 import { injects } from './plan.ts';
 

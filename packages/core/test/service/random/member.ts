@@ -1,5 +1,5 @@
+import { type SharedState, state } from '../../../src/features/service/index.ts';
 import type { Term } from '../../../src/index.ts';
-import { type SharedState, state } from '../../../src/service/index.ts';
 import type { SimNode, Simulation } from '../../../src/testing/index.ts';
 import { type History, INITIAL, type Write } from './history.ts';
 import { injects, type Plan, Rng } from './plan.ts';

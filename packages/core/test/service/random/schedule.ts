@@ -1,4 +1,4 @@
-import { quorum } from '../../../src/mesh/quorum.ts';
+import { quorum } from '../../../src/engines/mesh/quorum.ts';
 import { SimulationError, simulate } from '../../../src/testing/index.ts';
 import { Caller } from './caller.ts';
 import { SERVICES, type ServiceName } from './factory.ts';

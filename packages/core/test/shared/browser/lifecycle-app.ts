@@ -5,7 +5,7 @@ import {
   type Snapshot,
   shared,
   withLeader,
-} from '../../../src/shared/index.ts';
+} from '../../../src/features/shared/index.ts';
 
 export interface Setup {
   readonly version?: number;

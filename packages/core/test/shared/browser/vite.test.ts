@@ -31,7 +31,7 @@ beforeAll(async () => {
   root = await realpath(await mkdtemp(join(tmpdir(), 'doyen-vite-')));
   // One file, as Vite prebundles an installed package.
   const outfile = join(root, 'doyen.js');
-  const entry = fileURLToPath(new URL('../../../src/shared/index.ts', import.meta.url));
+  const entry = fileURLToPath(new URL('../../../src/features/shared/index.ts', import.meta.url));
   await build({ entryPoints: [entry], bundle: true, format: 'esm', outfile });
   await write(
     'index.html',

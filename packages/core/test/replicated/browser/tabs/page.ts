@@ -1,10 +1,10 @@
+import { countEpoch } from '../../../../src/engines/tabs/count-epoch.ts';
+import { join } from '../../../../src/engines/tabs/index.ts';
+import { replicated } from '../../../../src/features/replicated/index.ts';
 import { createFenceStore, indexedDbFence } from '../../../../src/fence/index.ts';
 import type { DoyenNode } from '../../../../src/index.ts';
-import { replicated } from '../../../../src/replicated/index.ts';
 import { indexedDbStore } from '../../../../src/store/index.ts';
 import { openDatabase } from '../../../../src/store/indexed-db.ts';
-import { countEpoch } from '../../../../src/tabs/count-epoch.ts';
-import { join } from '../../../../src/tabs/index.ts';
 import { journalContract } from '../../../../src/testing/index.ts';
 import { resultsOf } from '../../../runtimes/results.ts';
 

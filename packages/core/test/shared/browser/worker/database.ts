@@ -1,4 +1,4 @@
-import { type CallContext, type Context, expose } from '../../../../src/shared/index.ts';
+import { type CallContext, type Context, expose } from '../../../../src/features/shared/index.ts';
 
 interface SyncFile {
   getSize(): number;

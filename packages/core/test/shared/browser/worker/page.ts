@@ -1,4 +1,4 @@
-import { inWorker, shared, withLeader } from '../../../../src/shared/index.ts';
+import { inWorker, shared, withLeader } from '../../../../src/features/shared/index.ts';
 import type factory from './database.ts';
 
 const { key = '', hangTimeoutMs } = Object.fromEntries(new URLSearchParams(location.search));

@@ -1,6 +1,6 @@
 import { writeGuarded } from '../../../../../../test-support/in-page/guarded-write.ts';
+import { type JoinTabsOptions, join, tabKey } from '../../../../src/engines/tabs/index.ts';
 import type { DoyenNode, Term } from '../../../../src/index.ts';
-import { type JoinTabsOptions, join, tabKey } from '../../../../src/tabs/index.ts';
 
 /**
  * A status report that a page posts to the test server. Tests cannot poll instead, because the page

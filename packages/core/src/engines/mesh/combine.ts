@@ -1,0 +1,117 @@
+import { checkValue, withMethods } from '../../base/validation.ts';
+import type {
+  Lane,
+  SendResult,
+  Transport,
+  TransportHandler,
+  TransportStartOptions,
+} from '../../transport/transport.ts';
+import { type Redeliver, Redelivery } from './machine/members/redelivery.ts';
+
+/**
+ * Combines several transports into one, so that a cluster can span all of them.
+ *
+ * Given several links to a peer, a node uses the cheapest responsive one (`tabs()` first), with
+ * latency as the tiebreaker. If that link fails, the node switches immediately and resends anything
+ * that may have been lost. Channel messages arrive once and in order as long as one route works
+ * (M14).
+ *
+ * Discovery completes when it has completed on every transport. If one transport fails to start,
+ * `start()` closes the others and rethrows the error.
+ *
+ * @param transports - One or more transports that have not been started.
+ * @returns A transport for one node.
+ * @throws TypeError if there are no arguments, or if one is repeated or is not a transport.
+ * @example
+ * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example/v1' }));
+ */
+export function combine(...transports: readonly Transport[]): Transport {
+  const isTransport = withMethods('start', 'send', 'close');
+  for (const transport of transports)
+    checkValue('every transport', transport, isTransport, 'combine()');
+  if (transports.length === 0) throw new TypeError('combine(): pass at least one transport.');
+  if (new Set(transports).size < transports.length) {
+    throw new TypeError('combine(): the same transport was passed twice. Remove the duplicate.');
+  }
+  return new CombinedTransport(transports);
+}
+
+class CombinedTransport implements Transport {
+  readonly timer?: NonNullable<Transport['timer']>;
+  readonly redeliver: Redeliver = (view) => {
+    this.#redelivery = new Redelivery(view);
+    return this.#redelivery;
+  };
+  readonly #transports: readonly Transport[];
+  #redelivery: Redelivery | undefined;
+  readonly #end = new AbortController();
+  /** Each transport's number of pending peers, or `null` until its discovery first reports. */
+  readonly #pending: (number | null)[];
+  #reportedPending: number | null = null;
+
+  constructor(transports: readonly Transport[]) {
+    this.#transports = transports;
+    const timed = transports.find(({ timer }) => timer);
+    if (timed?.timer) this.timer = timed.timer.bind(timed);
+    this.#pending = transports.map(() => null);
+  }
+
+  start(handler: TransportHandler, options: TransportStartOptions): void {
+    const end = this.#end.signal;
+    const { signal } = options;
+    if (signal.aborted) return void this.close();
+    signal.addEventListener('abort', () => void this.close(), { signal: end });
+    try {
+      this.#transports.forEach((transport, index) => {
+        transport.start(this.#handlerOf(index, handler), { ...options, signal: end });
+      });
+    } catch (error) {
+      void this.close();
+      throw error;
+    }
+  }
+
+  send(peer: string, bytes: Uint8Array, lane: Lane): SendResult {
+    const at = peer.indexOf(SEPARATOR);
+    const transport = at < 0 ? undefined : this.#transports[Number(peer.slice(0, at))];
+    const result = transport?.send(peer.slice(at + 1), bytes, lane) ?? 'dropped';
+    if (result === 'dropped') this.#redelivery?.refused(bytes);
+    return result;
+  }
+
+  async close(): Promise<void> {
+    const closing = this.#transports.map(async (transport) => transport.close());
+    this.#end.abort();
+    await Promise.all(closing);
+  }
+
+  /** Prefixes link keys with the transport's index, since keys are only unique per transport. */
+  #handlerOf(index: number, handler: TransportHandler): TransportHandler {
+    const keyOf = (peer: string) => index + SEPARATOR + peer;
+    return {
+      linkUp: (peer, info) => handler.linkUp(keyOf(peer), info),
+      linkDown: (peer, why) => handler.linkDown(keyOf(peer), why),
+      message: (peer, bytes) => handler.message(keyOf(peer), bytes),
+      hint: (peer, kind) => handler.hint(keyOf(peer), kind),
+      lifecycle: (kind) => handler.lifecycle(kind),
+      fault: (code, message, cause) => handler.fault(code, message, cause),
+      discovery: (pending) => {
+        this.#pending[index] = pending;
+        this.#reportDiscovery(handler);
+      },
+    };
+  }
+
+  #reportDiscovery(handler: TransportHandler): void {
+    let sum = 0;
+    for (const pending of this.#pending) {
+      if (pending === null) return;
+      sum += pending;
+    }
+    if (sum === this.#reportedPending) return;
+    this.#reportedPending = sum;
+    handler.discovery(sum);
+  }
+}
+
+const SEPARATOR = '/';

@@ -1,0 +1,59 @@
+import { preferVisible } from '../../node/prefer-visible.ts';
+import type { Topology } from '../../node/topology.ts';
+import type { Host } from '../../platform/host.ts';
+import { systemHost } from '../../platform/system-host.ts';
+import { ID_LENGTH, uid } from '../../platform/uid.ts';
+import { byRank } from './machine/election/by-rank/by-rank.ts';
+import { Machine } from './machine/machine.ts';
+import type { Redeliver } from './machine/members/redelivery.ts';
+import { MeshEngine, type NamedOptions } from './mesh-engine.ts';
+import { MeshNode } from './mesh-node.ts';
+import { type JoinOptions, type ResolvedOptions, resolveOptions } from './options.ts';
+import { recover } from './recover.ts';
+
+/**
+ * Joins a cluster over a transport and takes part in its leader election.
+ *
+ * @param options - See {@link JoinOptions}.
+ * @returns The node, without waiting for other members. Use `node.ready()` to wait for discovery.
+ * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
+ * @throws {@link DoyenError} `unsupported` if the runtime lacks an API that the transport needs. A
+ * rejected call leaves nothing open.
+ * @example
+ * const node = await join({ cluster: 'jobs', transport: memory() });
+ * await node.leadership.lead((term) => runJobs(term.signal));
+ */
+export async function join(options: JoinOptions): Promise<MeshNode> {
+  const resolved = resolveOptions(options);
+  // Yield once, so that an abort in the same tick (as in React's StrictMode) opens nothing.
+  await Promise.resolve();
+  return createNode(resolved, systemHost());
+}
+
+/** Like `join()`, with an injected host. `topology` overrides the one that the election implies. */
+export function createNode(options: ResolvedOptions, host: Host, topology?: Topology): MeshNode {
+  options.signal?.throwIfAborted();
+  const instance = uid(host);
+  const named = { id: instance.slice(-ID_LENGTH), ...options, instance };
+  const engine = new MeshEngine(named, host, createMachine(named, host), topology);
+  const node = new MeshNode({ ...named, engine });
+  if (options.preferVisible) preferVisible(node, options.preferVisible);
+  recover(options, node, engine);
+  return node;
+}
+
+function createMachine(options: NamedOptions, host: Host): Machine {
+  const { election, transport } = options;
+  const isVoted = 'elect' in election;
+  return new Machine({
+    startedAt: Math.max(1, Math.floor(host.wallNow())),
+    ...options,
+    // Supplied by `combine()`, so that other applications do not bundle redelivery.
+    redeliver: transport.redeliver as Redeliver | undefined,
+    elect: isVoted ? election.elect : byRank(election),
+    fingerprint: isVoted ? election.name : `rank/${election.name}`,
+    random: () => host.random(),
+    now: host.now(),
+    wallNow: host.wallNow(),
+  });
+}

@@ -1,0 +1,28 @@
+import type { ClusterEvent } from '../../../base/cluster-event.ts';
+import type { Lane } from '../../../base/link.ts';
+
+/** An action that the host executes for the machine after an input. */
+export type Effect = SendEffect | StoreEffect | MachineEvent;
+
+export interface SendEffect {
+  readonly type: 'send';
+  /** Key of the link, as the transport reported it. */
+  readonly peer: string;
+  readonly lane: Lane;
+  readonly bytes: Uint8Array;
+}
+
+/** The host durably replaces the stored record with `bytes`, then calls `stored(ticket)`. */
+export interface StoreEffect {
+  readonly type: 'store';
+  readonly ticket: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Events that the host forwards to the application. */
+export type MachineEvent =
+  | ClusterEvent
+  /** A transfer finished. `ok` is whether the target took over. */
+  | { readonly type: 'transferdone'; readonly ok: boolean }
+  /** The voters or this node's role changed. The host reads both from the election. */
+  | { readonly type: 'voterschange' };

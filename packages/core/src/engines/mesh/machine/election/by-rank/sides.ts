@@ -1,0 +1,59 @@
+// Decides which side keeps its leader when a network partition heals (E16).
+
+import type { Tiebreak } from '../../../../../base/member.ts';
+import { isAlly } from '../../members/entry.ts';
+import { others } from '../../members/roster.ts';
+import { claimHashOf, epochOf, type View } from '../../members/view.ts';
+import type { MemberRecord, Weight } from '../../wire/record.ts';
+
+/** Without a tiebreaker reading, a side counts its devices and is the youngest. */
+export function weightOf(
+  view: View,
+  reading: Tiebreak | null,
+  deviceOf: (instance: string) => string,
+): Weight {
+  const side = [view.self, ...others(view).filter(isAlly)];
+  const nodeCount = new Set(side.map(({ instance }) => deviceOf(instance))).size;
+  return { nodeCount, createdAt: Number.MAX_SAFE_INTEGER, ...reading, sideSize: side.length };
+}
+
+/** Negative when `a` is the heavier side. */
+export function compareWeights(a: Weight, b: Weight): number {
+  if (!a.sideSize || !b.sideSize) return b.sideSize - a.sideSize;
+  return b.nodeCount - a.nodeCount || a.createdAt - b.createdAt || b.sideSize - a.sideSize;
+}
+
+/** Whether a claim comes from another side, as opposed to a failover or handover on this one. */
+export function isForeign(view: View, { instance, succeeds }: MemberRecord): boolean {
+  if (instance === view.claim?.instance || succeeds === claimHashOf(view)) return false;
+  // A disconnected leader loses its allies one by one, so it overestimates its side for a heartbeat.
+  return view.now > alliedUntil(view, instance) + view.intervalMs;
+}
+
+/**
+ * Whether a side that no longer has a leader loses a merge to a foreign claim (E17). A node that only
+ * missed a failover does not, nor does one that meets a lone newcomer: it may hold the only copy of a state.
+ */
+export function losesWithoutLeader(view: View, claim: MemberRecord): boolean {
+  if (!view.claim || claim.status !== 'alive') return false;
+  // The former leader forwarded the winning claim when it stepped down.
+  if (view.succession.epoch === epochOf(view) && view.now < view.succession.until) return true;
+  const splitAt = alliedUntil(view, claim.instance);
+  if (splitAt === -Infinity) return claim.sideSize > sideSizeOf(view);
+  const wasLedSinceSplit = alliedUntil(view, view.claim.instance) > splitAt + 2 * view.intervalMs;
+  return wasLedSinceSplit && claim.sideSize >= sideSizeOf(view);
+}
+
+/** Whether this node has been separated from an ally, which is never true of a newcomer. */
+export function isReturning(view: View): boolean {
+  return [...view.known.values()].some(
+    (entry) => Number.isFinite(entry.alliedUntil) && entry.record.status !== 'left',
+  );
+}
+
+const sideSizeOf = (view: View): number => 1 + others(view).filter(isAlly).length;
+
+function alliedUntil(view: View, instance: string): number {
+  if (instance === view.self.instance) return Infinity;
+  return view.known.get(instance)?.alliedUntil ?? -Infinity;
+}

@@ -1,0 +1,305 @@
+import type { Hint, Lifecycle, LinkDownReason } from '../../../base/link.ts';
+import type { Member } from '../../../base/member.ts';
+import type { Failure, NodeState } from '../../../base/reasons.ts';
+import { emit, isDue, isPlausible, violation, wake } from './context.ts';
+import type { Effect } from './effect.ts';
+import type { Elect, Election } from './election/election.ts';
+import { bestLink, closeLink, createLink, type Link } from './links/links.ts';
+import { handleData, type Outgoing, sendData } from './members/channels.ts';
+import {
+  beginGracePeriod,
+  handleHint,
+  handleLinkDown,
+  isInGracePeriod,
+  pollDetector,
+} from './members/detector.ts';
+import { hasMetAll, pollHello, pollSelfUpdate } from './members/gossip.ts';
+import { handlePing, open } from './members/inbox.ts';
+import { beginLeave, pollLeave } from './members/leave.ts';
+import { merge } from './members/merge.ts';
+import { pingNow, pollPing } from './members/pinger.ts';
+import type { Redeliver, Redelivery } from './members/redelivery.ts';
+import { isDuplicate, isOutnumbered } from './members/refusals.ts';
+import { announce, changeSelf, entryOf, membersOf } from './members/roster.ts';
+import { createView, epochOf, type View } from './members/view.ts';
+import type { NodeOptions } from './options.ts';
+import type { Message } from './wire/message.ts';
+import type { MemberRecord } from './wire/record.ts';
+
+export interface MachineOptions extends NodeOptions {
+  readonly elect: Elect;
+  /** Set only by `combine()`, where a member can have several links. */
+  readonly redeliver?: Redeliver | undefined;
+}
+
+/**
+ * The deterministic state machine for one node's membership and leader election.
+ *
+ * Each input carries the current time. The host then drains the effects and sets a timer for
+ * `nextDeadline()`. Invalid remote input never throws; it produces a `violation` event.
+ */
+export class Machine {
+  readonly election: Election;
+  readonly #view: View;
+  readonly #redelivery: Redelivery | undefined;
+  #state: NodeState = 'joining';
+  #isFrozen = false;
+  /** Whether discovery has finished and every discovered peer is linked. */
+  #isDiscovered = false;
+
+  constructor(options: MachineOptions) {
+    this.#view = createView(options);
+    this.#redelivery = options.redeliver?.(this.#view);
+    this.election = options.elect(this.#view);
+  }
+
+  // Input processing.
+
+  /**
+   * Processes one input, which `act` applies by calling the methods below. For a timer, `lateMs` is
+   * its delay.
+   */
+  input(now: number, act: (machine: this) => void, lateMs?: number): void {
+    if (this.#hasEnded) return;
+    const view = this.#view;
+    view.now = now;
+    const gapMs = view.stall.input(now, lateMs);
+    if (gapMs > 0) this.#stalled(gapMs);
+    act(this);
+    this.#report();
+    // Any reply may end the grace period after a stall (M9).
+    if (isInGracePeriod(view)) wake(view);
+    for (let turn = 0; now >= view.dueAt && !this.#hasEnded; turn++) {
+      // Defer the remaining work so that the event loop gets a turn.
+      if (turn === MAX_TURNS) view.dueAt = now + 1;
+      else this.#poll(view);
+    }
+  }
+
+  #stalled(gapMs: number): void {
+    const view = this.#view;
+    beginGracePeriod(view, gapMs);
+    this.election.stalled(gapMs);
+    // Other members may have evicted this node, so rejoin with a new incarnation (M8).
+    if (gapMs > view.options.detection.suspicionMs) changeSelf(view, {});
+  }
+
+  /** Passes new claims and roster changes to the election. */
+  #report(): void {
+    const view = this.#view;
+    for (const claim of view.claims.splice(0)) this.election.claimed(...claim);
+    if (view.change) this.election.rosterChanged(view.change);
+    view.change = null;
+  }
+
+  /** Polls each layer, from links up to the election. Each schedules its own next deadline. */
+  #poll(view: View): void {
+    const { options, now } = view;
+    view.dueAt = now + view.intervalMs;
+    this.#pollRefusals(view);
+    for (const link of view.links.values()) {
+      pollHello(view, link);
+      pollPing(view, link);
+    }
+    pollSelfUpdate(view);
+    this.#redelivery?.poll();
+    pollDetector(view);
+    this.#report();
+    view.isSettled ||=
+      (this.#isDiscovered && hasMetAll(view)) || isDue(view, options.now + options.joinGraceMs);
+    // Even an isolated node passes through `joined`, because the application waits for that state.
+    const isIsolated = view.isIsolated && this.#state !== 'joining';
+    if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
+    this.election.poll(now);
+    if (pollLeave(view)) this.#enter('left');
+  }
+
+  /** When nodes reject each other, the smaller side is ineligible (M18, E12). */
+  #pollRefusals(view: View): void {
+    const isIneligible = isOutnumbered(view);
+    this.election.setIneligible('outnumbered', isIneligible);
+    if (!isIneligible || !isDuplicate(view)) return;
+    this.election.leave();
+    this.#enter('failed', {
+      code: 'duplicate-id',
+      message: `Another node already uses the id "${view.options.id}". Give each node a unique id.`,
+    });
+  }
+
+  #enter(state: NodeState, error?: Failure): void {
+    const previous = this.#state;
+    if (previous === state || this.#hasEnded) return;
+    this.#state = state;
+    emit(this.#view, { type: 'statechange', state, previous, error });
+  }
+
+  drain(): Effect[] {
+    return this.#view.effects.splice(0);
+  }
+
+  /**
+   * When the host must call `advance()`. `Infinity` once the node has ended, or while it is frozen
+   * and not leaving.
+   */
+  nextDeadline(): number {
+    return this.#hasEnded || (this.#isFrozen && !this.#view.leave) ? Infinity : this.#view.dueAt;
+  }
+
+  advance(now: number): void {
+    this.input(now, () => undefined, now - this.#view.dueAt);
+  }
+
+  // Inputs from the transport and the host.
+
+  receive(peer: string, bytes: Uint8Array): void {
+    const link = this.#view.links.get(peer);
+    const arrival = link && open(this.#view, bytes, link);
+    // The sender may be a lapsed leader that has just recovered.
+    this.#report();
+    if (arrival) this.#dispatch(this.#view, ...arrival);
+  }
+
+  #dispatch(view: View, message: Message, from: string, link: Link): void {
+    const { type } = message;
+    // A non-member can only ping, or join by sending its record (M8).
+    const sender = entryOf(view, from);
+    if (type === 'records') merge(view, message.records, from, link);
+    else if (type === 'ping' || type === 'pong') {
+      if (type === 'pong' && sender) this.#redelivery?.answered(message.sequence, sender);
+      if (link.instance === from) handlePing(view, message, link);
+    } else if (type === 'hello' || type === 'relay') {
+      violation(view, link.peer, 'M11', `"${type}" inside a relay`);
+    } else if (sender && type === 'channel') handleData(view, message, sender, link);
+    else if (sender && type !== 'channel') this.election.receive(message, sender.record, link);
+  }
+
+  linkUp(peer: string, cost = 1): void {
+    const view = this.#view;
+    const { links, now, options } = view;
+    if (links.size >= MAX_LINKS)
+      return violation(view, peer, 'M11', `more than ${MAX_LINKS} links`);
+    const link = createLink(peer, cost, now);
+    // Add jitter so that links opened together are not pinged in lockstep.
+    link.pingAt += options.random() * view.intervalMs;
+    closeLink(view, peer);
+    links.set(peer, link);
+    wake(view);
+  }
+
+  linkDown(peer: string, why: LinkDownReason): void {
+    handleLinkDown(this.#view, peer, why === 'closed');
+    wake(this.#view);
+  }
+
+  hint(peer: string, kind: Hint): void {
+    handleHint(this.#view, peer, kind);
+    wake(this.#view);
+  }
+
+  /** Reports a discovery result. `pending` discovered peers are still connecting. */
+  discovery(pending: number): void {
+    this.#isDiscovered = pending === 0;
+    wake(this.#view);
+  }
+
+  get isDiscovered(): boolean {
+    return this.#isDiscovered;
+  }
+
+  /** Whether the signaling server has lost a member (M17). */
+  isAway(instance: string): boolean {
+    return entryOf(this.#view, instance)?.hint === 'away';
+  }
+
+  lifecycle(kind: Lifecycle): void {
+    if (kind === 'online') pingNow(this.#view);
+    else if (kind === 'hidden' || kind === 'visible') {
+      if (kind !== this.#view.self.member.visibility) this.#describe({ hidden: kind === 'hidden' });
+    } else if (kind === 'pagehide') {
+      // The page is unloading, so the leave must be sent in this task and cannot be retried.
+      this.leave();
+      this.#enter('left');
+    } else {
+      this.#isFrozen = kind === 'freeze';
+      // Even after a short pause, messages may still be queued (M9).
+      if (!this.#isFrozen) this.#stalled(0);
+      this.election.setIneligible('frozen', this.#isFrozen);
+    }
+    wake(this.#view);
+  }
+
+  // Application requests not handled by the election.
+
+  /**
+   * Starts a graceful leave. The state becomes `left` once all members acknowledge, or after 1 s
+   * (M7).
+   */
+  leave(): void {
+    if (this.#view.leave) return;
+    this.election.leave();
+    beginLeave(this.#view);
+  }
+
+  setMeta(meta: unknown): void {
+    this.#describe({ meta: JSON.stringify(meta) ?? '' });
+  }
+
+  #describe(patch: Partial<MemberRecord>): void {
+    changeSelf(this.#view, patch);
+    announce(this.#view, this.#view.self.instance, 'memberupdate');
+  }
+
+  /** Returns false if there is no route. */
+  channelSend(message: Outgoing): boolean {
+    return sendData(this.#view, message, this.#redelivery);
+  }
+
+  /** Returns whether an epoch from the application is plausible, and emits a fault if not (E11). */
+  checkEpoch(epoch: number, consequence: string): boolean {
+    if (isPlausible(this.#view, epoch)) return true;
+    const message = `Epoch ${epoch} is implausibly high: ${consequence}`;
+    emit(this.#view, { type: 'fault', code: 'epoch-out-of-reach', message });
+    return false;
+  }
+
+  // Queries.
+
+  get state(): NodeState {
+    return this.#state;
+  }
+
+  get members(): readonly Member[] {
+    return membersOf(this.#view);
+  }
+
+  get leader(): Member | null {
+    return this.election.current.leader?.member ?? null;
+  }
+
+  get epoch(): number {
+    return epochOf(this.#view);
+  }
+
+  /**
+   * When this node's leadership expires. Returns 0 if it is not the leader or has an unprocessed
+   * stall.
+   */
+  validUntil(now: number): number {
+    return this.#view.stall.isOverdue(now) ? 0 : this.election.validUntil(now);
+  }
+
+  /** The round-trip time to a member in milliseconds, if measured. */
+  rtt(id: string): number | undefined {
+    const entry = this.#view.alive.get(id);
+    return entry && (bestLink(this.#view, entry.instance)?.rttMs ?? entry.indirect.rttMs);
+  }
+
+  get #hasEnded(): boolean {
+    return this.#state === 'left' || this.#state === 'failed';
+  }
+}
+
+/** No browser keeps more connections than this (Chromium stops at 500). */
+const MAX_LINKS = 512;
+/** Maximum polls per input. */
+const MAX_TURNS = 8;

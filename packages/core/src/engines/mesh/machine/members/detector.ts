@@ -1,0 +1,166 @@
+// The failure detector, based on SWIM's suspicion mechanism (Das, Gupta and Motivala 2002, section
+// 4.2). A silent member becomes a suspect, and is evicted after the suspicion timeout or on proof
+// that it is gone. Unlike in SWIM, each node reaches its own verdict: an accusation never evicts a
+// member.
+
+import type { Hint } from '../../../../base/link.ts';
+import { isDue, wake } from '../context.ts';
+import { closeLink, linksOf } from '../links/links.ts';
+import { MAX_MISSES, MAX_TIMEOUT_MS, restartPings } from '../links/pings.ts';
+import { asMessage } from '../wire/message.ts';
+import type { MemberRecord } from '../wire/record.ts';
+import { type Entry, isAlly, isSuspect } from './entry.ts';
+import { answeredAt, pingNow, pollIndirectProbe, routesTo, watches } from './pinger.ts';
+import { announce, entryOf, others, removeMember, unsuspected } from './roster.ts';
+import { post, send } from './router.ts';
+import type { View } from './view.ts';
+
+/** Suspects and evicts members whose deadlines have passed. */
+export function pollDetector(view: View): void {
+  pollGracePeriod(view);
+  const entries = others(view);
+  for (const entry of entries) {
+    pollIndirectProbe(view, entry);
+    judge(view, entry);
+    if (isAlly(entry) && (isSuspect(entry) || isSilent(view, entry))) entry.alliedUntil = view.now;
+  }
+  if (view.isIsolated) view.lastIsolatedAt = view.now;
+  // A member that the signaling server has also lost does not suggest that this node is isolated.
+  const missing = entries.filter((entry) => isSuspect(entry) && entry.hint !== 'away');
+  view.isIsolated = entries.length >= MIN_ISOLATION_MEMBERS && missing.length > entries.length / 2;
+}
+
+export function handleLinkDown(view: View, peer: string, isClean: boolean): void {
+  const instance = closeLink(view, peer);
+  const entry = entryOf(view, instance);
+  if (!entry || linksOf(view, instance).length > 0) return;
+  if (view.now < entry.leftAt + LEAVING_MS) return removeMember(view, entry.record, 'leave');
+  restartPings(entry.indirect, view.now);
+  announce(view, instance);
+  entry.closedPeer = isClean ? peer : null;
+  if (isClean && entry.hint !== 'away') applyHint(view, entry, 'closed');
+}
+
+/** Applies a transport's hint. `away` may arrive after the member has closed its last link (M17). */
+export function handleHint(view: View, peer: string, hint: Hint): void {
+  const isLate = ({ closedPeer, instance }: Entry) =>
+    hint === 'away' && closedPeer === peer && linksOf(view, instance).length === 0;
+  const entry = entryOf(view, view.links.get(peer)?.instance) ?? others(view).find(isLate);
+  if (entry) applyHint(view, entry, hint);
+}
+
+/** Only `gone` is proof (B1). Weaker signs of failure trigger an immediate probe (M17). */
+function applyHint(view: View, entry: Entry, hint: Hint | 'closed'): void {
+  if (hint === 'gone') return removeMember(view, entry.record, hint);
+  if (hint === entry.hint) return;
+  if (hint !== 'unreachable') entry.hint = hint;
+  entry.hintUntil = view.now + AWAY_QUIET_MS / 2;
+  // Restart the silence timer so that the member has time to reply.
+  if (hint === 'away') entry.heardAt = view.now;
+  if (hint !== 'present') pingNow(view, entry);
+}
+
+/**
+ * Handles a third party's report about a member by forwarding it to the member, which can refute it
+ * (M8).
+ */
+export function accuse(view: View, entry: Entry, record: MemberRecord, accuser: string): void {
+  if (!entryOf(view, accuser)) return;
+  const isAlive = record.status === 'alive';
+  if (entry.accusers.size === 0) {
+    if (!isAlive) pingNow(view, entry);
+    // Send `dead`, because `replaced` would mean that this node itself rejects the member.
+    post(view, entry.instance, isAlive ? asMessage(record) : accusationOf(record));
+  }
+  if (!isAlive) entry.accusers.add(accuser);
+}
+
+/**
+ * Answers a failed relay from `asker` by confirming that this node cannot reach `target` either
+ * (M16).
+ */
+export function confirmSuspicion(view: View, target: string, asker: string): void {
+  const entry = entryOf(view, target);
+  const isQuiet = entry && (isSuspect(entry) || entry.hint === 'closed');
+  if (isQuiet && !isInGracePeriod(view)) post(view, asker, accusationOf(entry.record));
+}
+
+/**
+ * Suspends verdicts after a local stall, and discounts the stall from each member's silence (M9).
+ */
+export function beginGracePeriod(view: View, gapMs: number): void {
+  view.graceSince = view.now;
+  for (const link of view.links.values()) restartPings(link, view.now);
+  for (const entry of others(view)) {
+    restartPings(entry.indirect, view.now);
+    entry.heardAt += gapMs;
+    entry.suspectedAt += gapMs;
+  }
+}
+
+export const isInGracePeriod = (view: View): boolean => view.graceSince !== null;
+
+/**
+ * Whether a verdict scheduled for `at` can be issued. After a pause, it waits for queued messages
+ * to drain. It waits only once, because throttled timers make every tick look like a pause (M19).
+ */
+export function isVerdictDue(view: View, entry: Entry, at: number): boolean {
+  if (isInGracePeriod(view) || !isDue(view, at)) return false;
+  const { drainedAt } = view.stall;
+  if (view.now >= drainedAt) return true;
+  entry.overdueAt ??= drainedAt;
+  return entry.overdueAt < drainedAt || isDue(view, drainedAt);
+}
+
+function pollGracePeriod(view: View): void {
+  const since = view.graceSince;
+  if (since === null) return;
+  // Include suspects: a member that was silent before the stall may reply now.
+  const isAnswered = others(view).every((entry) => answeredAt(view, entry) >= since);
+  if (isAnswered || isDue(view, since + MAX_TIMEOUT_MS)) view.graceSince = null;
+}
+
+function judge(view: View, entry: Entry): void {
+  const evictAt = entry.suspectedAt + view.options.detection.suspicionMs;
+  if (!isVerdictDue(view, entry, isSuspect(entry) ? evictAt : quietAt(view, entry))) return;
+  if (isSuspect(entry)) removeMember(view, entry.record, 'evicted');
+  else suspect(view, entry);
+  wake(view);
+}
+
+/** When a member becomes a suspect if it stays silent. */
+function quietAt(view: View, entry: Entry): number {
+  if (entry.hint === 'away') return entry.heardAt + AWAY_QUIET_MS;
+  return isSilent(view, entry) ? entry.heardAt + QUIET_MS : Infinity;
+}
+
+/** Whether pings fail on every route. The member may still be heard over a one-way link. */
+function isSilent(view: View, { instance, indirect }: Entry): boolean {
+  const links = linksOf(view, instance);
+  // If direct links have already failed, one missed indirect probe is enough.
+  const maxMisses = links.length > 0 ? 1 : MAX_MISSES;
+  return indirect.misses >= maxMisses && links.every(({ misses }) => misses >= MAX_MISSES);
+}
+
+function suspect(view: View, entry: Entry): void {
+  entry.suspectedAt = view.now;
+  announce(view, entry.instance, 'membersuspect');
+  const accusation = accusationOf(entry.record);
+  // Notify the suspect first, so that it can refute the suspicion before others act (M6).
+  for (const link of routesTo(view, entry)) send(view, link, accusation);
+  // Only the suspect's watchers notify everyone, which limits duplicate accusations.
+  if (!watches(view, entry)) return;
+  for (const { instance } of unsuspected(view)) post(view, instance, accusation);
+}
+
+/** Builds a message reporting that this node cannot reach a member. */
+export const accusationOf = (record: MemberRecord) => asMessage({ ...record, status: 'dead' });
+
+/** The minimum silence before an unreachable member becomes a suspect (M5). */
+const QUIET_MS = 1500;
+/** The shorter limit for a member that the signaling server has lost (M17). */
+const AWAY_QUIET_MS = 1000;
+/** A member that leaves closes all its links within this time. */
+const LEAVING_MS = 2000;
+/** With fewer peers, a node cannot distinguish its own isolation from their failure (M10). */
+const MIN_ISOLATION_MEMBERS = 3;

@@ -1,0 +1,88 @@
+import type { Member } from '../../../../base/member.ts';
+import { createLink, type Link } from '../links/links.ts';
+import type { MemberRecord } from '../wire/record.ts';
+
+/** The record and local failure detector state of a current or former member instance. */
+export interface Entry {
+  readonly instance: string;
+  record: MemberRecord;
+  member: Member;
+  /** When a message from the member last arrived, over any route. */
+  heardAt: number;
+  /** The route through other members. It is idle while a direct link works. */
+  readonly indirect: Link;
+  /** `Infinity` while this node does not suspect the member. */
+  suspectedAt: number;
+  /** When the member was last on this node's side: `Infinity` if it still is, `-Infinity` if it never was. */
+  alliedUntil: number;
+  /** The time to which a verdict was postponed after a local pause. */
+  overdueAt: number | null;
+  /** Members that have reported this one as unreachable. */
+  readonly accusers: Set<string>;
+  /** When a leave message last arrived while another link to the member still worked (M7). */
+  leftAt: number;
+  /**
+   * The member's presence at the signaling server, or `closed` if it closed its last link. Never
+   * proof (M17).
+   */
+  hint: 'away' | 'closed' | 'present' | null;
+  /** Messages received before this time do not clear the hint, because they may predate it. */
+  hintUntil: number;
+  /** The key of the member's last link if the member closed it, so that a late hint still applies. */
+  closedPeer: string | null;
+  /**
+   * Another instance claiming this member's id, and when the member was probed in response (M1).
+   */
+  rival: { readonly instance: string; readonly at: number } | null;
+  /**
+   * A rival with an earlier birth that is known to be alive at the same time as this member (M18).
+   */
+  duplicate?: string;
+  /** Sequence numbers of messages to this member start above this, on every channel. */
+  readonly baseSequence: number;
+  /** The last sequence numbers sent and received, by channel. */
+  readonly sent: Map<string, number>;
+  readonly received: Map<string, number>;
+}
+
+/** `before` is the instance's previous entry, whose sequence numbers carry over. */
+export function createEntry(
+  record: MemberRecord,
+  now: number,
+  baseSequence = 0,
+  before?: Entry,
+): Entry {
+  return {
+    instance: record.instance,
+    record,
+    // The roster replaces this for all but this node's own entry.
+    member: memberOf(record, 'alive', 'self'),
+    heardAt: now,
+    indirect: createLink('', Infinity, now, record.instance),
+    suspectedAt: Infinity,
+    alliedUntil: before?.alliedUntil ?? -Infinity,
+    overdueAt: null,
+    accusers: new Set(),
+    leftAt: -Infinity,
+    hint: null,
+    hintUntil: now,
+    closedPeer: null,
+    rival: null,
+    baseSequence: before?.baseSequence ?? baseSequence,
+    sent: before?.sent ?? new Map(),
+    received: before?.received ?? new Map(),
+  };
+}
+
+export const isSuspect = (entry: Entry): boolean => entry.suspectedAt < Infinity;
+
+/** Whether a member is on this node's side of any partition. */
+export const isAlly = (entry: Entry): boolean => entry.alliedUntil === Infinity;
+
+/** Builds the public view of a member. */
+export function memberOf(record: MemberRecord, status: Member['status'], link: Member['link']) {
+  const { id, instance, incarnation, startedAt, hidden, candidate, meta } = record;
+  const visibility: Member['visibility'] = hidden ? 'hidden' : 'visible';
+  const member = { id, instance, incarnation, startedAt, status, link, visibility, candidate };
+  return Object.freeze<Member>(meta ? { ...member, meta: JSON.parse(meta) } : member);
+}

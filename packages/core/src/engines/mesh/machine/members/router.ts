@@ -1,0 +1,132 @@
+// Routes messages over a direct link, or else through the neighbor that last relayed a message from
+// the target. With neither, it sends copies through several neighbors and receivers drop
+// duplicates.
+
+import type { Lane } from '../../../../base/link.ts';
+import { emit, wake } from '../context.ts';
+import { bestLink, isAccepted, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
+import { dueAtOf, expedite, MAX_TIMEOUT_MS } from '../links/pings.ts';
+import { encode, type Message } from '../wire/message.ts';
+import { entryOf, others } from './roster.ts';
+import type { View } from './view.ts';
+
+/** Sends a message to an instance if a route exists. */
+export function post(view: View, instance: string, message: Message): void {
+  sendVia(view, encode(message), instance, routeTo(view, instance), 'control');
+}
+
+/** Sends a message over a specific link or indirect route. */
+export function send(view: View, link: Link, message: Message): void {
+  const route = isIndirect(link) ? nextHops(view, link.instance) : [link];
+  sendVia(view, encode(message), link.instance, route, 'control');
+}
+
+/** Sends a message on every accepted link, and relays it to members without a usable link. */
+export function broadcast(view: View, message: Message): void {
+  sendBytes(view, [...view.links.values()].filter(isAccepted), encode(message), 'control');
+  for (const { instance, indirect } of others(view)) {
+    if (bestLink(view, instance)) continue;
+    // Limit amplification: a hostile peer could fill the roster with fake members, then trigger
+    // broadcasts. Members skipped here catch up through reconciliation.
+    if (view.relayed.take(view.now, view.intervalMs)) send(view, indirect, message);
+  }
+}
+
+/**
+ * Returns the best direct link to an instance, or else links to possible relays. The fallback
+ * includes direct links with recent traffic, because a member resuming from a pause is heard one
+ * round trip before it answers a ping.
+ */
+export function routeTo(view: View, instance: string): Link[] {
+  const direct = bestLink(view, instance);
+  if (direct) return [direct];
+  const isHeard = (link: Link) => !link.refused && view.now < link.heardAt + MAX_TIMEOUT_MS;
+  return [...linksOf(view, instance).filter(isHeard), ...nextHops(view, instance)];
+}
+
+/** Sends an encoded message on each link of `route`, wrapped in a relay where necessary. */
+export function sendVia(
+  view: View,
+  payload: Uint8Array,
+  target: string,
+  route: Link[],
+  lane: Lane,
+) {
+  const origin = view.self.instance;
+  const hops = lane === 'data' ? MAX_HOPS + DATA_LANE : MAX_HOPS;
+  let relay: Uint8Array | undefined;
+  for (const link of route) {
+    if (link.instance !== target) {
+      relay ??= encode({ type: 'relay', origin, target, sequence: ++view.sequence, hops, payload });
+    }
+    // Direct links come first in a route, while `relay` is still undefined.
+    sendBytes(view, [link], relay ?? payload, lane);
+    if (lane === 'data') probeIfStale(view, link);
+  }
+}
+
+/** Records a relayed message. Returns false for a duplicate or for this node's own message. */
+export function isNew({ seen, self }: View, { origin, sequence }: Message<'relay'>): boolean {
+  const key = `${origin}:${sequence}`;
+  if (origin === self.instance || seen.has(key)) return false;
+  const [oldest = ''] = seen.add(key).size > MAX_SEEN ? seen : [];
+  seen.delete(oldest);
+  return true;
+}
+
+/** Forwards a message received on `from`. Returns false if there is no route to its target. */
+export function forward(view: View, message: Message<'relay'>, from: Link): boolean {
+  const { target, hops, payload } = message;
+  // Every hop picks the same lane, which preserves ordering between two members.
+  const lane = hops >= DATA_LANE || payload.length > MAX_CONTROL_BYTES ? 'data' : 'control';
+  const direct = bestLink(view, target);
+  const entry = entryOf(view, target);
+  // If the direct link is dead and no other route is known, flooding would only multiply the
+  // message.
+  const isLost = linksOf(view, target).length > 0 || entry?.hint === 'closed';
+  if (direct) sendBytes(view, [direct], encode(message), lane);
+  else if (!entry || hops % DATA_LANE === 0 || (isLost && !learnedRoute(view, target, from)))
+    return false;
+  else sendBytes(view, nextHops(view, target, from), encode({ ...message, hops: hops - 1 }), lane);
+  return true;
+}
+
+function sendBytes(view: View, links: readonly Link[], bytes: Uint8Array, lane: Lane): void {
+  for (const { peer } of links) emit(view, { type: 'send', peer, lane, bytes });
+}
+
+/** Pings a link carrying application data if it has not replied for two intervals. */
+function probeIfStale(view: View, link: Link): void {
+  if (view.now < link.answeredAt + 2 * view.intervalMs || dueAtOf(link) <= view.now) return;
+  expedite(link, view.now);
+  wake(view);
+}
+
+function nextHops(view: View, target: string, from?: Link): Link[] {
+  const known = learnedRoute(view, target, from);
+  if (known) return [known];
+  const helpers = [...view.links.values()].filter((link) => canHelp(link, target, from));
+  return helpers.length <= HELPERS_ALL ? helpers : helpers.slice(0, MAX_HELPERS);
+}
+
+/** Returns the link that last relayed a message from `target`, if it is still usable. */
+function learnedRoute(view: View, target: string, from?: Link): Link | undefined {
+  const link = view.links.get(entryOf(view, target)?.indirect.peer ?? '');
+  return link && canHelp(link, target, from) ? link : undefined;
+}
+
+function canHelp(link: Link, target: string, from?: Link): boolean {
+  return link !== from && link.instance !== target && isUsable(link);
+}
+
+/** Exceeds the diameter of a typical partial browser mesh. */
+const MAX_HOPS = 8;
+/** A flag added to `hops` for messages in the data lane. */
+const DATA_LANE = 128;
+/** Up to this many neighbors all get a copy. Beyond that, only `MAX_HELPERS` do (SWIM's k). */
+const HELPERS_ALL = 8;
+const MAX_HELPERS = 3;
+/** The size of the relay deduplication window. Duplicates arrive within about a second. */
+const MAX_SEEN = 2048;
+/** Larger payloads are forwarded in the data lane. */
+const MAX_CONTROL_BYTES = 16 * 1024;

@@ -1,0 +1,216 @@
+import type { Member, Tiebreak } from '../../base/member.ts';
+import { abortable, withResolvers } from '../../base/promise.ts';
+import type { NodeState } from '../../base/reasons.ts';
+import {
+  type Engine,
+  type EngineListener,
+  hasEnded,
+  type OutgoingMessage,
+} from '../../node/engine.ts';
+import type { Topology } from '../../node/topology.ts';
+import type { Host } from '../../platform/host.ts';
+import type { SendResult, TransportHandler } from '../../transport/transport.ts';
+import { createConfirm } from './confirm.ts';
+import { Driver } from './driver.ts';
+import type { MachineEvent } from './machine/effect.ts';
+import type { Voting } from './machine/election/by-vote/voting.ts';
+import type { Machine } from './machine/machine.ts';
+import type { Outgoing } from './machine/members/channels.ts';
+import type { ResolvedOptions } from './options.ts';
+import { checkedTiebreaker } from './tiebreaker.ts';
+import { topologyOf } from './topology.ts';
+import { valueCodec } from './value-codec.ts';
+import { Voters } from './voters.ts';
+
+export interface NamedOptions extends ResolvedOptions {
+  readonly id: string;
+  readonly instance: string;
+}
+
+/**
+ * The engine for clusters that communicate over a transport. The state machine makes every
+ * decision, and this class connects it to the transport, the page and the store.
+ */
+export class MeshEngine implements Engine {
+  readonly codec = valueCodec;
+  /** A node does not campaign until discovery has finished (E9). */
+  readonly introductionsDueAt = 0;
+  readonly host: Host;
+  readonly driver: Driver;
+  readonly voters: Voters;
+  readonly topology: Topology;
+  /** Aborts when the node has left or failed, and its links are closed. */
+  readonly lifetime = new AbortController();
+  readonly confirm: () => Promise<boolean>;
+  readonly #options: NamedOptions;
+  readonly #closed = withResolvers<void>();
+  #listener!: EngineListener;
+  #transferDone: (isDone: boolean) => void = () => undefined;
+
+  constructor(options: NamedOptions, host: Host, machine: Machine, topology?: Topology) {
+    this.host = host;
+    this.driver = new Driver(host, machine, options.transport, (event) => this.#onEvent(event));
+    this.confirm = createConfirm(this.driver);
+    this.#options = options;
+    const { election } = options;
+    this.voters = 'elect' in election ? election.votersOf(this.driver) : new Voters();
+    this.topology = topology ?? topologyOf(options, this.driver, this.voters);
+  }
+
+  start(listener: EngineListener): void {
+    this.#listener = listener;
+    const { cluster, id, instance, transport, candidate } = this.#options;
+    const { signal } = this.lifetime;
+    this.host.watchLifecycle(this.#handler.lifecycle, signal);
+    if (!candidate) this.setCandidacy(false);
+    try {
+      transport.start(this.#handler, { cluster, id, instance, signal });
+    } catch (error) {
+      this.driver.stop();
+      this.lifetime.abort();
+      throw error;
+    }
+    this.driver.input(() => undefined);
+  }
+
+  leave(): Promise<void> {
+    this.driver.input((machine) => machine.leave());
+    return this.#closed.promise;
+  }
+
+  resign(): void {
+    this.driver.input(({ election }) => election.resign());
+  }
+
+  transfer(memberId: string): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#transferDone = resolve;
+      this.driver.input(({ election }) => {
+        if (!election.transfer(memberId)) resolve(false);
+      });
+    });
+  }
+
+  fenced(highestEpoch: number): void {
+    // An implausible epoch cannot belong to a real leader, so it does not end the term (E11).
+    const consequence = 'a fence refuses all work of this cluster';
+    this.driver.input(
+      (machine) =>
+        machine.checkEpoch(highestEpoch, consequence) && machine.election.fenced(highestEpoch),
+    );
+  }
+
+  setCandidacy(isCandidate: boolean): void {
+    this.driver.input(({ election }) => election.setIneligible('unwilling', !isCandidate));
+  }
+
+  setTiebreaker(read: (() => Tiebreak | null) | null): void {
+    // The machine is running during a read, and a fault listener may call back into it.
+    const report = (message: string, cause: unknown): void =>
+      queueMicrotask(() => this.driver.fault('tiebreaker-failed', message, cause));
+    this.driver.machine.election.tiebreaker = read && checkedTiebreaker(read, report);
+  }
+
+  isFromOtherSide(instance: string): boolean {
+    return this.driver.machine.election.isFromOtherSide(instance);
+  }
+
+  beforeOutbid(drain: () => Promise<void> | undefined): void {
+    const { election } = this.driver.machine;
+    election.beforeOutbid = (proceed) => {
+      const { epoch } = this;
+      // Draining sends messages, which must wait until the machine has finished its input.
+      queueMicrotask(async () => {
+        if (election.isInTerm && this.epoch === epoch) await drain();
+        this.driver.input(proceed);
+      });
+    };
+  }
+
+  setMeta(meta: unknown): void {
+    this.driver.input((machine) => machine.setMeta(meta));
+  }
+
+  send(message: OutgoingMessage): SendResult {
+    let isRouted = false;
+    const result = this.driver.input((machine) => {
+      isRouted = machine.channelSend(message as Outgoing);
+    });
+    return isRouted ? result : 'dropped';
+  }
+
+  get state(): NodeState {
+    return this.driver.machine.state;
+  }
+
+  get members(): readonly Member[] {
+    return this.driver.machine.members;
+  }
+
+  get leader(): Member | null {
+    return this.driver.machine.leader;
+  }
+
+  get epoch(): number {
+    return this.driver.machine.epoch;
+  }
+
+  get evidence(): unknown {
+    return (this.driver.machine.election as Partial<Voting>).evidence;
+  }
+
+  validUntil(): number {
+    return this.driver.machine.validUntil(this.host.now());
+  }
+
+  rtt(memberId: string): number | undefined {
+    return this.driver.machine.rtt(memberId);
+  }
+
+  responseTimeoutMs(memberId: string): number {
+    return this.members.find(({ id }) => id === memberId)?.status === 'alive' ? Infinity : 0;
+  }
+
+  keepAlive(): void {
+    this.driver.input(() => undefined);
+  }
+
+  readonly #handler: TransportHandler = {
+    linkUp: (peer, info) => this.driver.input((machine) => machine.linkUp(peer, info?.cost)),
+    linkDown: (peer, why) => this.driver.input((machine) => machine.linkDown(peer, why)),
+    message: (peer, bytes) => this.driver.input((machine) => machine.receive(peer, bytes)),
+    hint: (peer, kind) => this.driver.input((machine) => machine.hint(peer, kind)),
+    discovery: (pending) => this.driver.input((machine) => machine.discovery(pending)),
+    lifecycle: (kind) => {
+      if (kind === 'pagehide') this.#listener({ type: 'closing' });
+      this.driver.input((machine) => machine.lifecycle(kind));
+    },
+    fault: (code, message, cause) => this.driver.fault(code, message, cause),
+  };
+
+  #onEvent(event: MachineEvent): void {
+    if (event.type === 'transferdone') this.#transferDone(event.ok);
+    else if (event.type === 'voterschange') this.voters.dispatchEvent(new Event('change'));
+    else this.#listener(event);
+    if (event.type === 'statechange' && hasEnded(event.state)) void this.#close();
+  }
+
+  async #close(): Promise<void> {
+    this.driver.stop();
+    this.#transferDone(false);
+    const { host, lifetime } = this;
+    const late = `not closed within ${CLOSE_MS} ms`;
+    const cancel = host.timer(() => lifetime.abort(late), CLOSE_MS);
+    try {
+      await abortable(this.#options.transport.close(), lifetime.signal);
+    } catch (error) {
+      this.driver.fault('close-failed', `The transport failed to close: ${String(error)}`, error);
+    }
+    cancel();
+    lifetime.abort();
+    this.#closed.resolve();
+  }
+}
+
+// How long a transport gets to close its links gracefully.
+const CLOSE_MS = 2000;

@@ -1,0 +1,197 @@
+import {
+  ANYTHING,
+  BOOLEAN,
+  byteLength,
+  checkParts,
+  checkRequired,
+  FUNCTION,
+  hasMethods,
+  integer,
+  isName,
+  NAME,
+  type Rules,
+  SIGNAL,
+  withMethods,
+} from '../../base/validation.ts';
+import { plainMeta } from '../../node/meta.ts';
+import { checkPreferVisible } from '../../node/prefer-visible.ts';
+import type { Store } from '../../store/store.ts';
+import type { Transport } from '../../transport/transport.ts';
+import { oldestNode, type Strategy } from './machine/election/strategy.ts';
+import type { Detection } from './machine/options.ts';
+import type { Quorum } from './quorum.ts';
+
+/** Options for `join()`. */
+export interface JoinOptions {
+  /** Name of the cluster: 1 to 128 bytes of UTF-8 without control characters. */
+  readonly cluster: string;
+  /** How this node reaches others, for example `memory()`. One transport serves one node. */
+  readonly transport: Transport;
+  /**
+   * How the leader is chosen. All nodes must use the same election. A node that differs is refused
+   * with an `election-mismatch` fault.
+   * @defaultValue `oldestNode()`
+   */
+  readonly election?: Strategy | Quorum;
+  /**
+   * Failure detection timing.
+   * @defaultValue {@link DEFAULTS}`.detection`
+   */
+  readonly detection?: Partial<Detection>;
+  /**
+   * This node's id, in the same format as `cluster`.
+   * @defaultValue random
+   */
+  readonly id?: string;
+  /**
+   * When this node started, in wall-clock milliseconds, for `oldestNode()`; 0 = youngest.
+   * @defaultValue the time of `join()`
+   */
+  readonly startedAt?: number;
+  /** Metadata that other nodes read as `member.meta`: JSON, up to 1 KiB. */
+  readonly meta?: unknown;
+  /**
+   * Returns an epoch that new terms must exceed, so that fences still accept the cluster after a
+   * full restart. If it fails or takes over 5 s, the node emits a `min-epoch-failed` fault and
+   * never leads.
+   */
+  readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
+  /**
+   * Durable storage, which requires an `id`. With `quorum()` it holds this node's vote, and a node
+   * without it is only an observer. Otherwise it holds the highest epoch.
+   */
+  readonly store?: Store;
+  /**
+   * How long a starting node waits for others before it leads alone, in milliseconds, unless
+   * discovery answers sooner. @defaultValue 3000
+   */
+  readonly joinGraceMs?: number;
+  /**
+   * Whether this node may become the leader. See `leadership.setCandidacy()`. With `quorum()`, a
+   * non-candidate that alone has the newest evidence may lead briefly in order to hand over.
+   * @defaultValue true
+   */
+  readonly candidate?: boolean;
+  /**
+   * Makes this node, once it leads and has been hidden for `afterMs`, hand over to a member that
+   * has been visible for at least as long. A failed handover is retried after 30 s.
+   * @defaultValue disabled
+   */
+  readonly preferVisible?: { readonly afterMs: number };
+  /**
+   * Aborting rejects a pending `join()` with the signal's reason. After that, it makes the node
+   * leave.
+   */
+  readonly signal?: AbortSignal;
+  /**
+   * Logs leadership changes, members, service statuses, calls and faults with `console.info`.
+   * @defaultValue false
+   */
+  readonly debug?: boolean;
+}
+
+/** The defaults of {@link JoinOptions}; all in milliseconds. Frozen. */
+export const DEFAULTS: {
+  readonly detection: Detection;
+  readonly joinGraceMs: number;
+} = /* @__PURE__ */ Object.freeze({
+  detection: /* @__PURE__ */ Object.freeze({
+    heartbeatIntervalMs: 1000,
+    suspicionMs: 20_000,
+    minLeaderSuspicionMs: 2000,
+  }),
+  joinGraceMs: 3000,
+});
+
+/** Options with every default filled in. */
+export interface ResolvedOptions extends JoinOptions {
+  readonly election: Strategy | Quorum;
+  readonly detection: Detection;
+  readonly joinGraceMs: number;
+  readonly candidate: boolean;
+  /** This node may not lead until `recover()` has found the epoch to start above. */
+  readonly isMinEpochPending: boolean;
+  /** Whether this node has a store for its vote. */
+  readonly hasStore?: boolean;
+}
+
+/**
+ * Validates options and fills in the defaults.
+ * @throws TypeError or RangeError for an invalid option.
+ */
+export function resolveOptions(options: JoinOptions): ResolvedOptions {
+  checkRequired(RULES, options, ['cluster', 'transport'], 'join()');
+  const given = defined(options);
+  checkPreferVisible(given.preferVisible);
+  if (given.store && given.id === undefined) {
+    throw new TypeError('join(): store requires a stable id, because records are stored per id.');
+  }
+  const { election = oldestNode(), minEpoch, store } = given;
+  const hasStore = store !== undefined;
+  return {
+    candidate: true,
+    joinGraceMs: DEFAULTS.joinGraceMs,
+    ...given,
+    election,
+    detection: resolveDetection(given.detection),
+    meta: plainMeta(given.meta),
+    hasStore,
+    isMinEpochPending: minEpoch !== undefined || (hasStore && !('elect' in election)),
+  };
+}
+
+function resolveDetection(given: Partial<Detection> = {}): Detection {
+  checkParts('detection', DETECTION_RULES, given, [], 'join()');
+  const defaults = DEFAULTS.detection;
+  const { suspicionMs = defaults.suspicionMs } = given;
+  const minLeaderSuspicionMs = Math.min(defaults.minLeaderSuspicionMs, suspicionMs);
+  const detection = { ...defaults, minLeaderSuspicionMs, ...defined(given) };
+  checkOrder(detection, 'heartbeatIntervalMs', 'minLeaderSuspicionMs');
+  checkOrder(detection, 'minLeaderSuspicionMs', 'suspicionMs');
+  return detection;
+}
+
+/** Removes options that are `undefined`. */
+function defined<Options extends object>(options: Options): Options {
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Options;
+}
+
+/** Nodes compare election names in their hello messages, so a short name is required. */
+function isElection(value: unknown): boolean {
+  const { name } = Object(value);
+  const isRule = hasMethods(value, 'compare') || hasMethods(value, 'elect');
+  return isRule && isName(name) && byteLength(name) <= MAX_RULE_NAME_BYTES;
+}
+
+function checkOrder(detection: Detection, low: keyof Detection, high: keyof Detection): void {
+  if (detection[low] <= detection[high]) return;
+  throw new RangeError(
+    `join(): detection.${low} must be at most detection.${high} (${detection[high]}), got ${detection[low]}`,
+  );
+}
+
+const RULES: Rules<JoinOptions> = {
+  cluster: NAME,
+  transport: /* @__PURE__ */ withMethods('start', 'send', 'close'),
+  election: ['rule', 'quorum(), or a strategy: { name of 1 to 64 bytes, compare }', isElection],
+  detection: ANYTHING,
+  id: NAME,
+  startedAt: /* @__PURE__ */ integer(0),
+  meta: ANYTHING,
+  minEpoch: FUNCTION,
+  store: /* @__PURE__ */ withMethods('read', 'write'),
+  joinGraceMs: /* @__PURE__ */ integer(0),
+  candidate: BOOLEAN,
+  preferVisible: ANYTHING,
+  signal: SIGNAL,
+  debug: BOOLEAN,
+};
+
+const DETECTION_RULES: Rules<Detection> = {
+  heartbeatIntervalMs: /* @__PURE__ */ integer(1),
+  suspicionMs: /* @__PURE__ */ integer(1),
+  minLeaderSuspicionMs: /* @__PURE__ */ integer(1),
+};
+
+const MAX_RULE_NAME_BYTES = 64;

@@ -1,0 +1,30 @@
+import type { Topology } from '../../node/topology.ts';
+import type { Driver } from './driver.ts';
+import type { ResolvedOptions } from './options.ts';
+import type { Voters } from './voters.ts';
+
+export function topologyOf(
+  { election, store }: ResolvedOptions,
+  { machine, host }: Driver,
+  voters: Voters,
+): Topology {
+  if ('elect' in election) {
+    return {
+      kind: 'quorum',
+      store,
+      voterIds: () => voters.config?.voters.map(({ id }) => id) ?? [],
+      afterRemoval: (wait) => {
+        voters.afterRemoval = wait;
+      },
+    };
+  }
+  return {
+    kind: 'devices',
+    device: host.device,
+    isAway: (instance) => machine.isAway(instance),
+    isDiscovering: () => !machine.isDiscovered,
+    countDevices: (deviceOf) => {
+      machine.election.deviceOf = deviceOf;
+    },
+  };
+}

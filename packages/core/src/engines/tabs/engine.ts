@@ -1,0 +1,434 @@
+import type { FaultCode } from '../../base/fault.ts';
+import type { SendResult } from '../../base/link.ts';
+import type { Member } from '../../base/member.ts';
+import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../../base/reasons.ts';
+import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../../node/engine.ts';
+import { EventQueue } from '../../node/event-queue.ts';
+import type { Topology } from '../../node/topology.ts';
+import type { Browser, PageEvent } from './browser.ts';
+import { LeaderLock, type LeaderLockListener } from './leader-lock.ts';
+import type { HereMessage } from './message.ts';
+import type { Peer } from './peer.ts';
+import { isOlder, Presence, type PresenceListener } from './presence.ts';
+
+/**
+ * Leader election among the tabs of one browser.
+ *
+ * Web Locks determine which tabs are alive (`Presence`) and which one leads (`LeaderLock`), so
+ * there is no voting. Locks do not reveal a hung leader, so followers ping it and steal its lock if
+ * it stops responding.
+ */
+export class TabsEngine implements Engine, PresenceListener, LeaderLockListener {
+  state: NodeState = 'joining';
+  /** `false` while the `minEpoch` option is pending, which makes this tab ineligible. */
+  hasMinEpoch = true;
+  readonly host: Browser;
+  readonly #presence: Presence;
+  readonly #lock: LeaderLock;
+  readonly lifetime = new AbortController();
+  #listener!: EngineListener;
+  readonly #events: EventQueue<EngineEvent>;
+  #published: { readonly leader: Member | null; readonly epoch: number } = {
+    leader: null,
+    epoch: 0,
+  };
+  /** This tab is ineligible until then, or until another tab has led. */
+  #cooldownUntil = 0;
+  /** A cooldown after being fenced, which lasts even if another tab leads (X4). */
+  #fencedUntil = 0;
+  #wasFenced = false;
+  #leaderSeenAt: number;
+  /** Doubles after each steal that produces no leader, to prevent livelock. */
+  #stealBackoffMs: number;
+  readonly #ownHangTimeoutMs: number;
+  readonly #heartbeatMs: number;
+  #lastPingAt = 0;
+  /** Gives the previous steal time to produce a leader. */
+  #nextStealAt = 0;
+  /** Whether the leader is handing over to this tab. */
+  #isChosen = false;
+  /** This tab last stole the lock from a tab that had never introduced itself. */
+  #hasDeposedUnknownTab = false;
+  #handover: { readonly to: Peer; readonly done: (isDone: boolean) => void } | null = null;
+
+  constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
+    const root = `doyen/${encodeURIComponent(cluster)}/`;
+    this.host = browser;
+    this.#events = new EventQueue(browser, (event) => this.#listener(event));
+    this.#ownHangTimeoutMs = hangTimeoutMs;
+    this.#stealBackoffMs = hangTimeoutMs;
+    this.#heartbeatMs = Math.min(HEARTBEAT_MS, hangTimeoutMs / 6);
+    this.#leaderSeenAt = browser.now();
+    this.#presence = new Presence(browser, root, self, this);
+    this.#lock = new LeaderLock(browser, root, this, hangTimeoutMs);
+  }
+
+  // Engine
+
+  get topology(): Topology {
+    return { kind: 'tabs', journal: this.host.journal?.bind(this.host) };
+  }
+
+  get members(): readonly Member[] {
+    return this.#presence.members;
+  }
+
+  get leader(): Member | null {
+    return this.#lock.epoch ? this.#presence.self : (this.#leadingPeer?.member ?? null);
+  }
+
+  get epoch(): number {
+    return this.#lock.highestEpoch;
+  }
+
+  validUntil(): number {
+    return this.#lock.safeUntil;
+  }
+
+  pageOf(memberId: string): string | undefined {
+    return this.#presence.pageOf(memberId);
+  }
+
+  rtt(memberId: string): number | undefined {
+    return this.#presence.peer(memberId)?.rttMs;
+  }
+
+  get introductionsDueAt(): number {
+    if (this.#presence.isComplete) return 0;
+    // A silent tab is usually frozen, unless it held the leader lock: then it is only blocked.
+    return this.#hasDeposedUnknownTab ? Infinity : this.#presence.openedAt + ANSWER_MS;
+  }
+
+  responseTimeoutMs(memberId: string): number {
+    const peer = this.#presence.peer(memberId);
+    if (peer?.member?.status !== 'alive') return 0;
+    const isHung = this.host.now() - peer.pingedAt >= 2 * this.#heartbeatMs;
+    return isHung ? 0 : ANSWER_MS;
+  }
+
+  keepAlive(): void {
+    this.detectStall();
+  }
+
+  start(listener: EngineListener): void {
+    this.#listener = listener;
+    this.host.onfault = (code, message) => this.fault(code, message);
+    this.host.watchPage((event) => this.#onPageEvent(event), this.lifetime.signal);
+    this.#presence.open();
+    this.#lock.queue();
+    this.host.timer(() => this.onDiscoveryComplete(), ANSWER_MS);
+    this.#heartbeat();
+  }
+
+  async leave(): Promise<void> {
+    this.#end('left');
+  }
+
+  resign(): void {
+    this.#cooldownUntil = this.#queueLater();
+    this.#lock.release('resigned');
+  }
+
+  /** Requeues for the lock after the cooldown. Returns the time at which that ends. */
+  #queueLater(): number {
+    // Timers can fire slightly early, while this tab would still be ineligible.
+    this.host.timer(() => this.#lock.queue(), COOLDOWN_MS + 50);
+    return this.host.now() + COOLDOWN_MS;
+  }
+
+  async transfer(memberId: string): Promise<boolean> {
+    const to = this.#presence.peer(memberId);
+    if (!to?.member || !mayLead(to.member)) return false;
+    return new Promise((resolve) => {
+      const done = (isDone: boolean): void => {
+        cancel();
+        this.#handover = null;
+        resolve(isDone);
+      };
+      const cancel = this.host.timer(() => {
+        to.post({ type: 'keep' });
+        done(false);
+      }, HANDOVER_MS);
+      this.#handover = { to, done };
+      to.post({ type: 'take' });
+    });
+  }
+
+  fenced(highestEpoch: number): void {
+    // A fence that is far ahead has outlived this browser's counter. One that is repeatedly just
+    // ahead is probably shared with another browser, so back off instead of fighting over it.
+    const isClose = highestEpoch < this.epoch + CONTENDED_EPOCH_GAP;
+    if (isClose && this.#wasFenced) this.#cooldownUntil = this.#fencedUntil = this.#queueLater();
+    this.#wasFenced = true;
+    // The fence has seen at least this term's epoch.
+    this.#lock.observeEpoch(Math.max(highestEpoch, this.epoch + 1), 'fenced');
+  }
+
+  confirm(): Promise<boolean> {
+    return this.#lock.confirm();
+  }
+
+  setCandidacy(candidate: boolean): void {
+    this.#presence.change({ candidate });
+    if (candidate) this.#lock.queue();
+    else this.#lock.release('resigned');
+  }
+
+  setMeta(meta: unknown): void {
+    this.#presence.change({ meta });
+  }
+
+  send(message: OutgoingMessage): SendResult {
+    return this.#presence.send(message);
+  }
+
+  // LeaderLockListener
+
+  get ownLock(): string {
+    return this.#presence.lockName;
+  }
+
+  get isHandingOver(): boolean {
+    return this.#handover !== null;
+  }
+
+  get isEligible(): boolean {
+    const { self, isOpen } = this.#presence;
+    return mayLead(self) && isOpen && this.hasMinEpoch && this.host.now() >= this.#cooldownUntil;
+  }
+
+  onTermStart(epoch: number): void {
+    this.#listener({ type: 'termstart', epoch });
+    this.#onLeader('elected');
+    // Announce after the work has started, because waking the other tabs competes for the CPU.
+    this.#presence.announce();
+    this.onDiscoveryComplete();
+  }
+
+  onTermEnd(epoch: number, reason: TermEndReason): void {
+    // Abort the term's signals before any other tab or listener learns that it has ended.
+    this.#listener({ type: 'termend', epoch, reason });
+    // A leaving tab sends `bye` instead.
+    if (reason !== 'left') this.#presence.announce();
+    this.#publish(reason === 'resigned' || reason === 'transferred' ? reason : 'vacated');
+  }
+
+  fault(code: FaultCode, message: string, cause?: unknown): void {
+    this.emit({ type: 'fault', code, message, cause });
+  }
+
+  // PresenceListener
+
+  get leaderStatus(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'> {
+    return {
+      epoch: this.epoch,
+      leads: this.#lock.epoch > 0,
+      hangTimeoutMs: this.#ownHangTimeoutMs,
+    };
+  }
+
+  onAnnouncement(peer: Peer, { epoch }: HereMessage): void {
+    this.#lock.observeEpoch(epoch);
+    if (peer !== this.#leadingPeer) return this.#publish('vacated');
+    const isHandedOver = this.#handover?.to === peer;
+    this.#onLeader(isHandedOver ? 'transferred' : 'elected');
+    if (isHandedOver) this.#handover?.done(true);
+    this.#lock.queue();
+  }
+
+  onHandover(by: Peer, isChosen: boolean): void {
+    if (by !== this.#leadingPeer) return;
+    this.#isChosen = isChosen;
+    if (!isChosen) return;
+    this.#cooldownUntil = 0;
+    this.#lock.steal(() => this.#isChosen);
+  }
+
+  onPeerGone(peer: Peer, reason: 'leave' | 'gone'): void {
+    if (this.#handover?.to === peer) this.#handover.done(false);
+    this.#publish(reason);
+  }
+
+  onFailure(code: FailureCode, message: string): void {
+    this.#end('failed', { code, message });
+  }
+
+  onDiscoveryComplete(): void {
+    if (this.state === 'joining') this.#enter('joined');
+    this.emit({ type: 'introduced' });
+  }
+
+  emit(event: EngineEvent): void {
+    this.#events.push(event);
+    this.#events.flush();
+  }
+
+  // Leader tracking
+
+  get #leadingPeer(): Peer | undefined {
+    return [...this.#presence.peers].find(({ here }) => here?.leads && here.epoch === this.epoch);
+  }
+
+  #onLeader(reason: ChangeReason): void {
+    this.#markLeaderAlive();
+    this.#cooldownUntil = this.#fencedUntil;
+    this.#publish(reason);
+  }
+
+  #markLeaderAlive(): void {
+    this.#leaderSeenAt = this.host.now();
+    this.#stealBackoffMs = this.#ownHangTimeoutMs;
+  }
+
+  /** Emits `change` if the leader or its epoch differs from the last one published. */
+  #publish(reason: ChangeReason): void {
+    const { leader, epoch } = this;
+    const { leader: previous, epoch: previousEpoch } = this.#published;
+    const isSame = leader?.instance === previous?.instance;
+    if (isSame && (leader === null || epoch === previousEpoch)) return;
+    this.#published = { leader, epoch };
+    this.emit({ type: 'change', leader, epoch, previous, reason });
+    this.#presence.watch(this.#leadingPeer);
+  }
+
+  /** Applies the result of the `minEpoch` option, which makes this tab eligible. */
+  leadAbove(minEpoch: number): void {
+    this.#lock.observeEpoch(minEpoch);
+    this.hasMinEpoch = true;
+    // This makes a leader with a lower epoch step down.
+    this.#presence.announce();
+    this.#lock.queue();
+  }
+
+  // Hang detection
+
+  #heartbeat(): void {
+    if (this.lifetime.signal.aborted) return;
+    this.#check();
+    this.host.timer(() => this.#heartbeat(), this.#heartbeatMs);
+  }
+
+  #check(): void {
+    this.detectStall();
+    // Reopen only on a heartbeat. If channels fail permanently, retrying immediately would spin.
+    if (this.#presence.self.status === 'alive' && !this.#presence.isOpen) {
+      this.#presence.open();
+      this.#lock.queue();
+    }
+    this.#presence.checkPage();
+    const at = this.host.now();
+    if (this.#lock.epoch) this.#markLeaderAlive();
+    const leader = this.#leadingPeer;
+    if (leader) this.#pingIfDue(leader, at);
+    this.#presence.watch(this.#isSilent(QUIET_MS) ? undefined : this.#leadingPeer);
+    const rank = this.#rank;
+    const isDue =
+      at >= this.#nextStealAt && this.#isSilent(this.#hangTimeoutMs + rank * HEARTBEAT_MS);
+    if (!isDue || !this.isEligible || this.#presence.mayBeLedByOtherVersion) return;
+    this.#nextStealAt = at + (1 + rank) * this.#stealBackoffMs;
+    this.#stealBackoffMs *= 2;
+    this.#hasDeposedUnknownTab = !leader;
+    this.#lock.steal(() => this.#isSilent(this.#hangTimeoutMs));
+  }
+
+  /** A ping wakes a leader whose timers are throttled, and measures the round trip. */
+  #pingIfDue(leader: Peer, at: number): void {
+    const isRttDue = leader.rttMs === undefined || at >= this.#lastPingAt + RTT_INTERVAL_MS;
+    if (!isRttDue && !this.#isSilent(1.5 * this.#heartbeatMs)) return;
+    this.#lastPingAt = at;
+    if (leader.post({ type: 'ping', at })) leader.pingedAt = Math.min(leader.pingedAt, at);
+  }
+
+  detectStall(): void {
+    this.#lock.detectStall();
+    // Whenever the leader counts itself as running, its followers must have heard from it recently.
+    if (this.#lock.epoch) this.#presence.pushHeartbeats(0.9 * this.#heartbeatMs);
+  }
+
+  /** Silence during this tab's own stall says nothing about the leader, so restart the timeout. */
+  onStall(): void {
+    for (const peer of this.#presence.peers) peer.pingedAt = Infinity;
+    this.#leaderSeenAt = this.host.now();
+  }
+
+  onMessage(peer: Peer): void {
+    peer.pingedAt = Infinity;
+    if (peer === this.#leadingPeer) this.#markLeaderAlive();
+  }
+
+  /**
+   * Whether no leader has responded for `forMs`, either because it hangs or because there is none.
+   */
+  #isSilent(forMs: number): boolean {
+    return this.host.now() >= this.#leaderSeenAt + forMs;
+  }
+
+  /** The leader relies on its own timeout to decide when it is safe, so a follower never undercuts it. */
+  get #hangTimeoutMs(): number {
+    return Math.max(this.#ownHangTimeoutMs, this.#leadingPeer?.here?.hangTimeoutMs || 0);
+  }
+
+  /** The number of older candidates, which get to replace a hung leader first. */
+  get #rank(): number {
+    const { members, self } = this.#presence;
+    const { leader } = this;
+    return members.filter((tab) => tab !== leader && mayLead(tab) && isOlder(tab, self)).length;
+  }
+
+  // Page lifecycle
+
+  #onPageEvent(event: PageEvent): void {
+    if (event === 'tick') this.#check();
+    else if (event === 'pagehide') this.#end('left');
+    else if (event === 'hidden' || event === 'visible') {
+      this.#presence.change({ visibility: event });
+    } else if (event === 'freeze' || event === 'cached') {
+      // This must be synchronous, because the page may not run again for hours.
+      this.#presence.change({ status: 'suspect' });
+      this.#lock.release('frozen');
+      if (event === 'cached') this.#presence.hide();
+    } else if (this.#presence.self.status !== 'alive') {
+      this.detectStall();
+      this.#presence.open();
+      this.#presence.change({ status: 'alive' });
+      this.#lock.queue();
+    }
+  }
+
+  #end(state: 'left' | 'failed', error?: { code: FailureCode; message: string }): void {
+    if (this.lifetime.signal.aborted) return;
+    this.lifetime.abort();
+    this.#handover?.done(false);
+    this.#lock.release('left');
+    this.#presence.close();
+    this.#enter(state, error);
+  }
+
+  #enter(state: NodeState, error?: { code: FailureCode; message: string }): void {
+    const previous = this.state;
+    this.state = state;
+    this.emit({ type: 'statechange', state, previous, error });
+  }
+}
+
+function mayLead({ candidate, status }: Member): boolean {
+  return candidate && status === 'alive';
+}
+
+/** A leader that is silent for this long counts as hung. */
+export const DEFAULT_HANG_TIMEOUT_MS = 3000;
+/**
+ * After this much silence, watch the leader's liveness lock: it may have closed with no successor.
+ */
+const QUIET_MS = 1000;
+/** The ping interval, and the head start that each older tab gets to replace a hung leader. */
+const HEARTBEAT_MS = 500;
+/** How long a tab stays ineligible after resigning or being fenced. */
+const COOLDOWN_MS = 10_000;
+/** Browsers that compete for one fence stay within this many epochs of each other. */
+const CONTENDED_EPOCH_GAP = 16;
+/** The handover timeout, after which the leader resumes. */
+const HANDOVER_MS = 5000;
+/** Tabs answer in milliseconds, busy ones a little later, frozen ones not at all. */
+const ANSWER_MS = 1500;
+const RTT_INTERVAL_MS = 30_000;

@@ -1,0 +1,109 @@
+import { DoyenError } from '../../base/error.ts';
+import type { Member } from '../../base/member.ts';
+import {
+  ANYTHING,
+  BOOLEAN,
+  checkRequired,
+  FUNCTION,
+  integer,
+  NAME,
+  type Rules,
+  SIGNAL,
+} from '../../base/validation.ts';
+import { plainMeta } from '../../node/meta.ts';
+import { readMinEpoch } from '../../node/min-epoch.ts';
+import { DoyenNode } from '../../node/node.ts';
+import { checkPreferVisible, preferVisible } from '../../node/prefer-visible.ts';
+import type { Browser } from './browser.ts';
+import { DEFAULT_HANG_TIMEOUT_MS, TabsEngine } from './engine.ts';
+import type { JoinTabsOptions } from './options.ts';
+import { systemBrowser } from './system-browser.ts';
+
+/** Set by `fakeTabs()`. */
+export const testDouble: { join: typeof join | null } = { join: null };
+
+/**
+ * Joins the same-origin tabs, frames and workers of this browser. One of them is elected, and leads
+ * for as long as it is open and responsive.
+ *
+ * Over plain HTTP, where Web Locks are unavailable, it loads a message-based fallback and emits a
+ * `no-web-locks` fault.
+ *
+ * @param options - See {@link JoinTabsOptions}.
+ * @returns This tab's node.
+ * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
+ * @throws {@link DoyenError} `unsupported` outside a browser, such as during server rendering.
+ * @example
+ * const node = await join({ cluster: 'my-app' });
+ * await node.leadership.lead((term) => pollServer(term.signal));
+ */
+export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
+  checkRequired(RULES, options, ['cluster'], 'join()');
+  checkPreferVisible(options.preferVisible);
+  if (testDouble.join) return testDouble.join(options);
+  if (!globalThis.indexedDB)
+    throw new DoyenError(
+      'unsupported',
+      'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering. In tests, use fakeTabs().',
+    );
+  const locks = globalThis.navigator?.locks;
+  // In a document with an opaque origin, the API exists but rejects every call.
+  const hasLocks = await locks?.query().catch(() => false);
+  if (!hasLocks) return (await import('./without-locks.ts')).joinWithoutLocks(options);
+  options.signal?.throwIfAborted();
+  return createTabsNode(options, systemBrowser(locks));
+}
+
+/** Like `join()`, with an injected browser for the simulator. */
+export function createTabsNode(options: JoinTabsOptions, browser: Browser): DoyenNode {
+  const instance = browser.uid();
+  const { cluster, id = instance.slice(-ID_LENGTH), minEpoch, signal, candidate = true } = options;
+  const self: Member = {
+    id,
+    instance,
+    incarnation: 1,
+    startedAt: browser.wallNow(),
+    status: 'alive',
+    link: 'self',
+    visibility: 'visible',
+    candidate,
+    meta: plainMeta(options.meta),
+  };
+  const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
+  const engine = new TabsEngine(browser, cluster, self, hangTimeoutMs);
+  engine.hasMinEpoch = !minEpoch;
+  const node = new DoyenNode({ cluster, id, instance, engine, signal, debug: options.debug });
+  if (minEpoch) void awaitMinEpoch(engine, readMinEpoch(minEpoch, { host: engine.host, signal }));
+  if (options.preferVisible) preferVisible(node, options.preferVisible);
+  return node;
+}
+
+async function awaitMinEpoch(engine: TabsEngine, minEpoch: Promise<number>): Promise<void> {
+  try {
+    engine.leadAbove(await minEpoch);
+  } catch (error) {
+    if (engine.lifetime.signal.aborted) return;
+    // Keep other tabs from handing over to this one.
+    engine.setCandidacy(false);
+    engine.fault(
+      'min-epoch-failed',
+      `This node cannot lead because minEpoch() failed: ${error}`,
+      error,
+    );
+  }
+}
+
+const RULES: Rules<JoinTabsOptions> = {
+  cluster: NAME,
+  id: NAME,
+  meta: ANYTHING,
+  candidate: BOOLEAN,
+  hangTimeoutMs: /* @__PURE__ */ integer(1000),
+  preferVisible: ANYTHING,
+  minEpoch: FUNCTION,
+  signal: SIGNAL,
+  debug: BOOLEAN,
+};
+
+/** 48 bits, which is enough to be unique within one browser. */
+const ID_LENGTH = 12;

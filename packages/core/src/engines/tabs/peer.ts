@@ -1,0 +1,84 @@
+import type { SendResult } from '../../base/link.ts';
+import type { Member } from '../../base/member.ts';
+import type { TabChannel } from './browser.ts';
+import type { DataMessage, HereMessage, Message } from './message.ts';
+
+/** Another tab. Each pair has its own channel, so that messages are not copied to other tabs. */
+export class Peer {
+  readonly seat: string;
+  /** Cancels the wait for the peer's liveness lock. Aborted while the peer is not being watched. */
+  watch = new AbortController();
+  /** The peer's latest announcement, or `null` before the first. */
+  here: HereMessage | null = null;
+  member: Member | null = null;
+  rttMs: number | undefined;
+  /** When the oldest unanswered ping was sent to the peer. */
+  pingedAt = Infinity;
+  /** When the peer was last sent a pong or a heartbeat. */
+  heartbeatAt = -Infinity;
+  readonly #channel: TabChannel;
+  readonly #failed: (error: unknown) => void;
+  /** Bytes sent but not yet acknowledged. */
+  #waitingBytes = 0;
+  /** Bytes received but not yet acknowledged. */
+  #receivedBytes = 0;
+
+  constructor(seat: string, channel: TabChannel, failed: (error: unknown) => void) {
+    this.seat = seat;
+    this.#channel = channel;
+    this.#failed = failed;
+  }
+
+  /** Returns `false` if the channel is closed or the browser is out of memory. */
+  post(message: Message): boolean {
+    try {
+      this.#channel.postMessage(message);
+      return true;
+    } catch (error) {
+      // An uncloneable value is the caller's error.
+      if ((error as Error).name === 'DataCloneError') throw error;
+      this.#failed(error);
+      return false;
+    }
+  }
+
+  /** Returns `queued` if the peer is falling behind, and `dropped` once its backlog is full. */
+  send(message: DataMessage): SendResult {
+    const waitingBytes = this.#waitingBytes + sizeOf(message);
+    if (waitingBytes > MAX_WAITING_BYTES || !this.post(message)) return 'dropped';
+    this.#waitingBytes = waitingBytes;
+    return waitingBytes > WAITING_HIGH_BYTES ? 'queued' : 'sent';
+  }
+
+  received(message: DataMessage): void {
+    this.#receivedBytes += sizeOf(message);
+    if (this.#receivedBytes < ACK_EVERY_BYTES) return;
+    this.post({ type: 'ack', bytes: this.#receivedBytes });
+    this.#receivedBytes = 0;
+  }
+
+  acked(bytes: number): void {
+    // Other code of the origin may have sent `NaN`.
+    this.#waitingBytes = Math.max(0, this.#waitingBytes - bytes) || 0;
+  }
+
+  close(): void {
+    this.watch.abort();
+    this.#channel.close();
+  }
+}
+
+/** Only byte payloads can be measured. Services apply their own backpressure to other values. */
+function sizeOf({ data }: DataMessage): number {
+  return (data instanceof Uint8Array ? data.length : 0) + MESSAGE_BYTES;
+}
+
+/** Approximate overhead per message, so that empty messages count too. */
+const MESSAGE_BYTES = 64;
+/** Frequent enough that a stream never waits for an acknowledgment. */
+const ACK_EVERY_BYTES = 256 * 1024;
+const WAITING_HIGH_BYTES = 1024 * 1024;
+/**
+ * Room for two maximum-size messages. The browser itself buffers without limit for a frozen page.
+ */
+const MAX_WAITING_BYTES = 33 * 1024 * 1024;

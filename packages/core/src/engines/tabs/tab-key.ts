@@ -1,0 +1,84 @@
+import { DoyenError } from '../../base/error.ts';
+import { hold, type Locks } from '../../platform/locks.ts';
+import { watchPage } from '../../platform/page-lifecycle.ts';
+import { randomKey } from '../../platform/random-key.ts';
+
+/**
+ * Returns a key for this tab that survives reloads, for use as a node's `id` or in its `meta`.
+ *
+ * The key is stored in `sessionStorage` and claimed with a Web Lock, so a duplicated tab or a frame
+ * gets its own.
+ *
+ * @param name - Distinguishes multiple keys in one tab.
+ * @returns The key, which is stable for a given `name`.
+ * @throws {@link DoyenError} `unsupported` without Web Locks or `sessionStorage`, as in insecure
+ * contexts, workers and Node.js.
+ * @example
+ * const node = await join({ cluster: 'my-app', id: await tabKey() });
+ */
+export function tabKey(name = 'doyen'): Promise<string> {
+  const known = keys.get(name);
+  if (known) return known;
+  const key = claimKey(name);
+  keys.set(name, key);
+  // After a failure the next call tries again.
+  key.catch(() => keys.delete(name));
+  return key;
+}
+
+async function claimKey(name: string): Promise<string> {
+  const { storage, locks } = platform();
+  // A frame shares its tab's session storage, but is a separate member.
+  const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
+  const stored = storage.getItem(entry);
+  if (stored !== null && KEY.test(stored) && (await claim(locks, `${entry}/${stored}`, RELOAD_MS)))
+    return stored;
+  const key = randomKey();
+  // Claim before storing, or a duplicated tab could claim the key first.
+  if (!(await claim(locks, `${entry}/${key}`, GRANT_MS)))
+    throw unsupported('no Web Lock was granted');
+  storage.setItem(entry, key);
+  return key;
+}
+
+/**
+ * Holds a lock until `pagehide`, and reacquires it when the page is restored. Returns `false` if it
+ * is not granted within `waitMs`.
+ */
+async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolean> {
+  const take = () => hold(locks, lock, () => undefined, waitMs).catch(() => null);
+  let release = await take();
+  if (!release) return false;
+  watchPage({
+    hide: () => release?.(),
+    show: async () => {
+      release = await take();
+    },
+  });
+  return true;
+}
+
+function platform(): { readonly storage: Storage; readonly locks: Locks } {
+  const locks = globalThis.navigator?.locks;
+  if (!locks) throw unsupported('Web Locks are unavailable. Serve the page over HTTPS');
+  try {
+    if (globalThis.sessionStorage) return { storage: sessionStorage, locks };
+  } catch (error) {
+    throw unsupported(`sessionStorage is blocked (${String(error)})`);
+  }
+  throw unsupported('sessionStorage is unavailable. Call it from a page');
+}
+
+function unsupported(why: string): DoyenError {
+  return new DoyenError('unsupported', `tabKey(): ${why}.`);
+}
+
+const keys = new Map<string, Promise<string>>();
+
+const KEY = /^[0-9a-z]{21}$/;
+
+/** How long a busy browser may take to release the previous page's lock after a reload. */
+const RELOAD_MS = 250;
+
+/** A new key's lock is uncontended, so only an overloaded browser is slow to grant it. */
+const GRANT_MS = 10_000;

@@ -1,0 +1,35 @@
+import type { DoyenNode } from '../../node/node.ts';
+import { randomKey } from '../../platform/random-key.ts';
+import { systemHost } from '../../platform/system-host.ts';
+import { tabs } from '../../transport/broadcast/tabs.ts';
+import { createNode } from '../mesh/join.ts';
+import { DEFAULTS, resolveOptions } from '../mesh/options.ts';
+import { countEpoch } from './count-epoch.ts';
+import type { JoinTabsOptions } from './options.ts';
+
+/**
+ * The fallback without Web Locks: the mesh engine over BroadcastChannel. It uses the same epoch
+ * counter, so epochs still increase across browser restarts.
+ */
+export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
+  const store = {
+    // Some tab has to lead even without storage. The failing `write` reports the fault.
+    read: async () => new TextEncoder().encode(String(await countEpoch(0).catch(() => 0))),
+    write: async (_key: string, epoch: Uint8Array) => {
+      await countEpoch(Number(new TextDecoder().decode(epoch)) - 1);
+    },
+  };
+  const { id = randomKey(), hangTimeoutMs, ...common } = options;
+  const detection = hangTimeoutMs && {
+    minLeaderSuspicionMs: hangTimeoutMs,
+    suspicionMs: Math.max(hangTimeoutMs, DEFAULTS.detection.suspicionMs),
+  };
+  const resolved = resolveOptions({
+    ...common,
+    ...(detection && { detection }),
+    id,
+    transport: tabs(),
+    store,
+  });
+  return createNode(resolved, systemHost(), { kind: 'tabs' });
+}

@@ -1,0 +1,101 @@
+import type { Member } from '../../../../base/member.ts';
+import { isSameStamp } from '../ballot.ts';
+import { extendHistory, type History } from '../history.ts';
+import type { Message } from '../messages.ts';
+import { type Report, votesOf } from '../modes/mode.ts';
+import { lastIndexOf, type Snapshot } from '../snapshot.ts';
+import { isQuorum, isSameVoterSet, type VoterSet } from '../voters.ts';
+import type { BallotContext } from './context.ts';
+import { Executor } from './executor.ts';
+import { Follower } from './follower.ts';
+
+/**
+ * Paxos phase 2, repeated: proposes one step at a time. Calls that arrive in the meantime share the
+ * next step (R4).
+ */
+export class Proposer {
+  readonly followers = new Map<string, Follower>();
+  /** The last committed step of this ballot, or 0. */
+  committed = 0;
+  /** When the step in flight was proposed, or `Infinity` if there is none. */
+  proposedAt: number;
+  readonly #context: BallotContext;
+  readonly #executor: Executor;
+  readonly #clockOffset: number;
+  #history: History;
+
+  constructor(context: BallotContext, history: History) {
+    this.#context = context;
+    this.#history = history;
+    this.#executor = new Executor(context.env);
+    this.proposedAt = context.env.now();
+    this.#clockOffset = history.head.time - this.proposedAt;
+  }
+
+  get head(): Snapshot {
+    return this.#history.head;
+  }
+
+  addFollower(report: Report): void {
+    this.followers.set(report.instance, new Follower(this.#context.env, report.instance, report));
+  }
+
+  onCalls(from: Member, message: Message<'calls'>): void {
+    this.#executor.enqueue(from, message, this.head);
+  }
+
+  poll(): void {
+    const { env, ballot } = this.#context;
+    const followers = [...this.followers.values()];
+    const holders = followers.filter(({ stamp }) => isSameStamp(stamp, this.head));
+    if (this.committed === this.head.step || isQuorum(this.head.voters, votesOf(holders))) {
+      this.committed = this.head.step;
+      this.proposedAt = Infinity;
+      this.#propose();
+    }
+    const { committed } = this;
+    for (const follower of followers) {
+      const next = follower.next(this.#history, committed);
+      if (next)
+        env.send(follower.instance, {
+          type: 'accept',
+          ballot,
+          ...next,
+          committed,
+          time: this.#time,
+        });
+    }
+  }
+
+  get #time(): number {
+    const { env, mode } = this.#context;
+    const reading = mode.isSingleMachine ? env.wallNow() : env.now() + this.#clockOffset;
+    return Math.max(this.head.time, Math.floor(reading));
+  }
+
+  #propose(): void {
+    const { env, definition } = this.#context;
+    const { head } = this;
+    const next = this.#executor.run(
+      { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() },
+      definition(),
+      (instance) => this.followers.get(instance)?.settledId ?? 0,
+    );
+    if (next.voters !== head.voters || lastIndexOf(next) > lastIndexOf(head)) {
+      this.#history = extendHistory(this.#history, next);
+      this.proposedAt = env.now();
+    } else if (head.timers[0]) env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
+  }
+
+  /** Voters change in two steps: first both sets must agree, then only the new one (R6). */
+  #nextVoters(): readonly VoterSet[] {
+    const { mode, ballot } = this.#context;
+    const { voters } = this.head;
+    const [current = {}, incoming] = voters;
+    if (incoming) return [incoming];
+    const caughtUp = [...this.followers.values()].filter(({ stamp }) => stamp.ballot === ballot);
+    const desired = mode.desiredVoters(caughtUp, current);
+    const canChange = !isSameVoterSet(desired, current) && isQuorum([desired], votesOf(caughtUp));
+    return canChange ? [current, desired] : voters;
+  }
+}

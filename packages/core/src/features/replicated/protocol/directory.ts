@@ -1,0 +1,145 @@
+import type { Member } from '../../../base/member.ts';
+import type { Environment } from './environment.ts';
+import type { Message, Profile } from './messages.ts';
+import { Retry } from './retry.ts';
+
+interface Peer {
+  /** `undefined` until the member has answered, and `null` if it has not opened the state. */
+  profile: Profile | null | undefined;
+  acknowledgedRevision: number;
+  greeting: Retry;
+  probeAt: number;
+  missedProbes: number;
+}
+
+/**
+ * Tracks which members have opened the state, and picks the coordinator, which runs the actions.
+ *
+ * That is the leader, unless it lacks the state or cannot run its newest version. Another candidate
+ * then stands in (R17). Members that disagree about the coordinator can only delay each other.
+ */
+export class ReplicaDirectory {
+  readonly #env: Environment;
+  readonly #peers = new Map<string, Peer>();
+  #members: readonly Member[] = [];
+  #revision = 0;
+  #version: number | null = null;
+
+  constructor(env: Environment) {
+    this.#env = env;
+  }
+
+  /** The members that have the state or have yet to say so, including this one. */
+  get possibleReplicas(): Member[] {
+    return this.#env.members.filter(({ instance }) => this.profileOf(instance) !== null);
+  }
+
+  /** The instances of the unsuspected members that have the state, including this one. */
+  get replicas(): string[] {
+    return this.#env.members
+      .filter(({ instance, status }) => status === 'alive' && this.profileOf(instance))
+      .map(({ instance }) => instance);
+  }
+
+  /** Whether every unsuspected member has said whether it has the state. */
+  get isComplete(): boolean {
+    return this.#env.members.every(
+      ({ instance, status }) => status !== 'alive' || this.profileOf(instance) !== undefined,
+    );
+  }
+
+  profileOf(instance: string): Profile | null | undefined {
+    return instance === this.#env.self ? this.#profile : this.#peers.get(instance)?.profile;
+  }
+
+  deviceOf(instance: string): string {
+    return this.profileOf(instance)?.device ?? instance;
+  }
+
+  /** Announces the version that this member can run, or `null` if it cannot coordinate. */
+  advertise(version: number | null): void {
+    if (version === this.#version) return;
+    this.#version = version;
+    this.#revision += 1;
+    for (const peer of this.#peers.values()) peer.greeting = new Retry(this.#env);
+  }
+
+  chooseCoordinator(leader: string): string | null {
+    if (this.profileOf(leader) === undefined) return leader;
+    const versionOf = (instance: string) => this.profileOf(instance)?.version ?? -1;
+    let best = leader;
+    for (const { instance, status, candidate } of this.#env.members) {
+      const isHung = (this.#peers.get(instance)?.missedProbes ?? 0) > HUNG_AFTER_PROBES;
+      const isAvailable = candidate && status === 'alive' && !isHung;
+      if (isAvailable && versionOf(instance) > versionOf(best)) best = instance;
+    }
+    return versionOf(best) < 0 ? null : best;
+  }
+
+  receive(from: string, message: Message<'hello' | 'welcome' | 'absent'>): void {
+    this.#syncMembers();
+    const peer = this.#peers.get(from);
+    if (!peer) return;
+    peer.missedProbes = 0;
+    if (message.type === 'absent') {
+      peer.profile ??= null;
+      return;
+    }
+    const { revision } = message.profile;
+    if (revision >= (peer.profile?.revision ?? 0)) peer.profile = message.profile;
+    if (message.type === 'welcome') peer.acknowledgedRevision = message.acknowledgedRevision;
+    else
+      this.#env.send(from, {
+        type: 'welcome',
+        profile: this.#profile,
+        acknowledgedRevision: revision,
+      });
+  }
+
+  /** @param standIn - A coordinator that is not the leader. The election would not notice if it hung. */
+  poll(standIn: string | null): void {
+    this.#syncMembers();
+    for (const { instance, status } of this.#members) {
+      const peer = this.#peers.get(instance);
+      if (!peer || peer.profile === null || status !== 'alive') continue;
+      const isProbed = (instance === standIn || peer.missedProbes > 0) && this.#probe(peer);
+      if (isProbed || (peer.acknowledgedRevision !== this.#revision && peer.greeting.attempt()))
+        this.#env.send(instance, { type: 'hello', profile: this.#profile });
+    }
+  }
+
+  get #profile(): Profile {
+    return { revision: this.#revision, version: this.#version, device: this.#env.device };
+  }
+
+  /** Counts probes instead of time, so that a local pause is not mistaken for the peer's silence. */
+  #probe(peer: Peer): boolean {
+    if (!this.#env.isDue(peer.probeAt)) return false;
+    peer.missedProbes += 1;
+    peer.probeAt = this.#env.now() + PROBE_MS;
+    this.#env.wakeAt(peer.probeAt);
+    return true;
+  }
+
+  #syncMembers(): void {
+    const { members, self } = this.#env;
+    if (members === this.#members) return;
+    this.#members = members;
+    const instances = new Set(members.map(({ instance }) => instance));
+    for (const instance of this.#peers.keys())
+      if (!instances.has(instance)) this.#peers.delete(instance);
+    for (const instance of instances) {
+      if (instance === self || this.#peers.has(instance)) continue;
+      this.#peers.set(instance, {
+        profile: undefined,
+        acknowledgedRevision: -1,
+        greeting: new Retry(this.#env),
+        probeAt: -Infinity,
+        missedProbes: 0,
+      });
+    }
+  }
+}
+
+const PROBE_MS = 500;
+const HUNG_AFTER_PROBES = 6;

@@ -1,0 +1,95 @@
+import type { Member } from '../../../../base/member.ts';
+import type { ReplicaDirectory } from '../directory.ts';
+import type { Environment } from '../environment.ts';
+import type { VoterSet } from '../voters.ts';
+import { type Fork, rankForks, winnerOf } from './forks.ts';
+import type { Choice, Mode, Participant, Survey } from './mode.ts';
+
+/** What the membership layer knows beyond the roster. */
+export interface Presence {
+  /** Whether a member has left or crashed, or the signaling server has lost it too. */
+  isGone(instance: string): boolean;
+  isDiscovering(): boolean;
+}
+
+/**
+ * Every member votes from memory. Members leave without notice and a room can shrink to one, so a
+ * coordinator without a quorum eventually forks: it proceeds with the members that it has (R11).
+ */
+export class DevicesMode implements Mode {
+  readonly canFork = true;
+  readonly isSingleMachine = false;
+  readonly stallHint = 'Check whether this device can reach the other members';
+  readonly #env: Environment;
+  readonly #directory: ReplicaDirectory;
+  readonly #presence: Presence;
+
+  constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
+    this.#env = env;
+    this.#directory = directory;
+    this.#presence = presence;
+  }
+
+  /** A newcomer votes only once it has caught up, so that its download does not stall the room. */
+  desiredVoters(caughtUp: readonly Participant[], current: VoterSet): VoterSet {
+    const { replicas } = this.#directory;
+    const remaining = Object.keys(current).filter((voter) => replicas.includes(voter));
+    return this.#voterSetOf([...remaining, ...caughtUp.map(({ instance }) => instance)]);
+  }
+
+  choose(survey: Survey): Choice | null {
+    const env = this.#env;
+    const reported = survey.reports.map(({ instance }) => instance);
+    const forks = rankForks(survey.reports, env.self, this.#deviceOf);
+    const winner = winnerOf(forks);
+    // An ordinary failover waits only for a quorum.
+    if (forks.length === 1 && winner?.isOwn && winner.hasQuorum && !survey.isMerging)
+      return { header: winner.header };
+
+    const missing = this.#directory.possibleReplicas.filter(
+      ({ instance }) => !reported.includes(instance) && !this.#presence.isGone(instance),
+    );
+    const isAnswerExpected = missing.some(({ status }) => status === 'alive');
+    if (isAnswerExpected && !env.isDue(survey.startedAt + UNRESPONSIVE_MS)) return null;
+    const isConclusive = forks.every((fork) => this.#isAccountedFor(fork, reported));
+    if (!isConclusive && !env.isDue(survey.lastReportAt + PATIENCE_MS)) return null;
+    if (winner?.hasQuorum) return { header: winner.header };
+
+    const suspects = missing.filter(({ status }) => status === 'suspect');
+    const mustWait = winner
+      ? this.#isOutnumbered(reported, suspects)
+      : suspects.length > 0 || this.#isDiscovering(survey);
+    if (mustWait) return null;
+    return { header: winner?.header ?? null, forkVoters: this.#voterSetOf(reported) };
+  }
+
+  /** Whether waiting longer could not reveal a newer commit on this fork. */
+  #isAccountedFor({ header, hasQuorum }: Fork, reported: readonly string[]): boolean {
+    const voters = header.voters.flatMap((set) => Object.keys(set));
+    return hasQuorum || voters.every((id) => reported.includes(id) || this.#presence.isGone(id));
+  }
+
+  /** A minority has probably been cut off, so it waits until the others return or are evicted. */
+  #isOutnumbered(reported: readonly string[], suspects: readonly Member[]): boolean {
+    const here = new Set(reported.map(this.#deviceOf));
+    const all = new Set([...here, ...suspects.map(({ instance }) => this.#deviceOf(instance))]);
+    return all.size > 1 ? all.size > 2 * here.size : suspects.length > reported.length;
+  }
+
+  /** A node that is slow to connect leads alone at first, but the room may already have a state. */
+  #isDiscovering({ startedAt }: Survey): boolean {
+    return this.#presence.isDiscovering() && !this.#env.isDue(startedAt + DISCOVERY_MS);
+  }
+
+  #voterSetOf(instances: readonly string[]): VoterSet {
+    return Object.fromEntries(instances.map((instance) => [instance, this.#deviceOf(instance)]));
+  }
+
+  readonly #deviceOf = (instance: string): string => this.#directory.deviceOf(instance);
+}
+
+/** How long to wait for a missing quorum after the last answer. */
+const PATIENCE_MS = 3000;
+/** How long to wait for a member that passes health checks but does not answer. */
+const UNRESPONSIVE_MS = 20_000;
+const DISCOVERY_MS = 10_000;

@@ -1,0 +1,72 @@
+import type { Clock } from '../../../base/clock.ts';
+
+/** Runs inputs in order, never inside one another, and polls once after each batch. */
+export class Loop {
+  readonly #clock: Clock;
+  readonly #poll: () => void;
+  readonly #inputs: (() => void)[] = [];
+  #state: 'waiting' | 'idle' | 'scheduled' | 'stopped' = 'waiting';
+  #wakeAt = Infinity;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(clock: Clock, poll: () => void) {
+    this.#clock = clock;
+    this.#poll = poll;
+  }
+
+  start(): void {
+    if (this.#state === 'waiting') this.#state = 'idle';
+    this.schedule();
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+    this.#inputs.length = 0;
+    this.#cancelTimer?.();
+  }
+
+  push(input: () => void): void {
+    this.defer(input);
+    this.schedule();
+  }
+
+  /** Queues an input for the next batch without scheduling one. */
+  defer(input: () => void): void {
+    if (this.#state !== 'stopped') this.#inputs.push(input);
+  }
+
+  /**
+   * Polls in a new task. A microtask would let a lone member's actions starve the event loop, and
+   * hidden pages throttle timers that are set by other timers.
+   */
+  schedule(): void {
+    if (this.#state !== 'idle') return;
+    this.#state = 'scheduled';
+    this.#clock.nextTask(() => this.#run());
+  }
+
+  wakeAt(time: number): void {
+    if (time >= this.#wakeAt || this.#state === 'stopped') return;
+    this.#wakeAt = time;
+    this.#cancelTimer?.();
+    const delayMs = Math.max(0, Math.ceil(time - this.#clock.now()));
+    this.#cancelTimer = this.#clock.timer(() => {
+      this.#wakeAt = Infinity;
+      this.schedule();
+    }, delayMs);
+  }
+
+  #run(): void {
+    try {
+      // An input can queue others, such as the reply to a message that this member sent to itself.
+      while (this.#inputs.length > 0) this.#inputs.shift()?.();
+    } finally {
+      if (this.#state === 'scheduled') this.#state = 'idle';
+      this.wakeAt(this.#clock.now() + IDLE_POLL_MS);
+    }
+    if (this.#state !== 'stopped') this.#poll();
+  }
+}
+
+/** Picks up what no event announces, such as a signaling hint or a new voter. */
+const IDLE_POLL_MS = 500;

@@ -1,0 +1,133 @@
+import { DoyenError } from '../../../base/error.ts';
+import type { Member } from '../../../base/member.ts';
+import { pause } from '../../../base/promise.ts';
+import type { Failure } from '../../../base/reasons.ts';
+import { formatValue } from '../../../base/validation.ts';
+import { REPLICATION_CHANNEL } from '../../../node/channel.ts';
+import { type EngineEvent, hasEnded } from '../../../node/engine.ts';
+import { isBounce } from '../../../node/extension.ts';
+import { leftError } from '../../../node/leadership.ts';
+import type { DoyenNode } from '../../../node/node.ts';
+import type { Definition } from '../protocol/definition.ts';
+import { identifyDevice } from './device.ts';
+import { ReplicaDriver } from './driver.ts';
+import { decodePacket, sendPacket } from './network.ts';
+
+/** Opens a state on a node or, if it is already open, replaces its definition. */
+export function openState(node: DoyenNode, definition: Definition): ReplicaDriver {
+  const registry = REGISTRIES.get(node) ?? new Registry(node);
+  REGISTRIES.set(node, registry);
+  return registry.open(definition);
+}
+
+/** Routes a node's events to its replicated states. */
+class Registry {
+  readonly #node: DoyenNode;
+  readonly #drivers = new Map<string, ReplicaDriver>();
+  readonly #departed = new Set<string>();
+  readonly #device: Promise<string>;
+
+  constructor(node: DoyenNode) {
+    this.#node = node;
+    this.#device = identifyDevice(node);
+    node.replication = (event) => this.#onEvent(event);
+    node.inspectReplicas = () => [...this.#drivers.values()].map((driver) => driver.inspect());
+    const { topology } = node.engine;
+    if (topology.kind === 'devices') topology.countDevices((instance) => this.#deviceOf(instance));
+    if (topology.kind === 'quorum') topology.afterRemoval((id) => this.#awaitRemoval(id));
+  }
+
+  open(definition: Definition): ReplicaDriver {
+    const known = this.#drivers.get(definition.name);
+    if (known) {
+      known.loop.defer(() => known.replica.redefine(definition));
+      return known;
+    }
+    if (this.#drivers.size >= MAX_REPLICATED_STATES) {
+      throw new RangeError(
+        `replicated(): cannot open ${formatValue(definition.name)}: a node has at most ${MAX_REPLICATED_STATES} replicated states.`,
+      );
+    }
+    const driver = new ReplicaDriver(this.#node, definition, this.#departed);
+    this.#drivers.set(definition.name, driver);
+    if (this.#node.hasEnded) driver.close(leftError());
+    void this.#device.then((device) => driver.start(device));
+    return driver;
+  }
+
+  #onEvent(event: EngineEvent): void {
+    if (event.type === 'message') {
+      if (event.channel === REPLICATION_CHANNEL) this.#onPacket(event.from, event.data);
+      return;
+    }
+    if (event.type === 'statechange' && hasEnded(event.state)) return this.#close(event.error);
+    if (event.type === 'memberjoin') this.#departed.delete(event.member.instance);
+    if (event.type === 'memberleave' && event.reason !== 'evicted') this.#onDeparture(event.member);
+    for (const { loop, replica } of this.#drivers.values()) {
+      if (event.type !== 'change') loop.schedule();
+      else
+        loop.push(() =>
+          replica.onLeaderChange(event.leader?.instance ?? null, event.reason === 'merged'),
+        );
+    }
+  }
+
+  #onPacket(from: Member, data: Uint8Array): void {
+    if (isBounce(data)) {
+      for (const driver of this.#drivers.values())
+        driver.receive(from.instance, { type: 'absent' });
+      return;
+    }
+    const packet = decodePacket(this.#node, from, data);
+    if (!packet) return;
+    const [name, message] = packet;
+    const driver = this.#drivers.get(name);
+    if (driver) driver.receive(from.instance, message);
+    else if (message.type === 'hello') sendPacket(this.#node, from, name, { type: 'absent' });
+  }
+
+  #onDeparture({ instance }: Member): void {
+    const [oldest] = this.#departed.add(instance);
+    if (oldest && this.#departed.size > MAX_DEPARTED_MEMBERS) this.#departed.delete(oldest);
+  }
+
+  #close(failure: Failure | undefined): void {
+    const error = failure ? new DoyenError(failure.code, failure.message) : leftError();
+    for (const driver of this.#drivers.values()) driver.close(error);
+  }
+
+  #deviceOf(instance: string): string {
+    for (const { directory } of this.#drivers.values()) {
+      const device = directory.profileOf(instance)?.device;
+      if (device) return device;
+    }
+    return instance;
+  }
+
+  /** Switching off a voter that a state still counts on could cost that state its quorum (R6). */
+  async #awaitRemoval(id: string): Promise<void> {
+    const { host } = this.#node.engine;
+    const deadline = host.now() + REMOVAL_MS;
+    for (const driver of this.#drivers.values()) {
+      const { client } = driver.replica;
+      // A state that has not been recovered yet may depend on any voter.
+      while (client.published?.voters.some((set) => Object.values(set).includes(id)) ?? true) {
+        if (driver.closed) throw driver.closed;
+        if (host.now() >= deadline) {
+          throw new DoyenError(
+            'timeout',
+            `Voter ${formatValue(id)} was removed, but ${formatValue(driver.name)} still depends on it. Keep it running, and check that every other voter has called replicated().`,
+          );
+        }
+        driver.loop.schedule();
+        await pause(host, REMOVAL_CHECK_MS);
+      }
+    }
+  }
+}
+
+const REGISTRIES = new WeakMap<DoyenNode, Registry>();
+const MAX_REPLICATED_STATES = 256;
+const MAX_DEPARTED_MEMBERS = 1024;
+const REMOVAL_MS = 10_000;
+const REMOVAL_CHECK_MS = 50;

@@ -1,0 +1,186 @@
+import * as v from 'valibot';
+import { DoyenError } from '../../../base/error.ts';
+import type { Journal } from '../../../base/journal.ts';
+import { type AcceptorState, applyRequest, emptyAcceptor } from '../protocol/acceptor.ts';
+import type { Ballot } from '../protocol/ballot.ts';
+import { startHistory } from '../protocol/history.ts';
+import type { Request } from '../protocol/messages.ts';
+import { ballotSchema, parse, requestSchema, snapshotSchema } from '../protocol/schema.ts';
+import type { Snapshot } from '../protocol/snapshot.ts';
+
+/** Holds an acceptor's state, and applies requests to it in order. */
+export interface Storage {
+  submit(request: Request): void;
+  close(): void;
+}
+
+export interface StorageListener {
+  onStored(request: Request, state: AcceptorState): void;
+  /** The request was malformed and changed nothing. */
+  onInvalid(request: Request, error: unknown): void;
+}
+
+export function memoryStorage(voter: string | null, listener: StorageListener): Storage {
+  let state = emptyAcceptor(voter);
+  return {
+    submit(request) {
+      try {
+        state = applyRequest(state, request);
+      } catch (error) {
+        return listener.onInvalid(request, error);
+      }
+      listener.onStored(request, state);
+    },
+    close: () => undefined,
+  };
+}
+
+export interface JournalStorageOptions extends StorageListener {
+  open(): Journal;
+  /** Names a journal that turns out to be empty. A voter that lost its data is a new voter (R6). */
+  createVoter(): string;
+  now(): number;
+  /** Called once per outage. */
+  onFailure(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void;
+}
+
+type Entry =
+  | Request
+  | { type: 'identity'; voter: string }
+  | { type: 'checkpoint'; voter: string; promised: Ballot; snapshot: Snapshot | null };
+
+/**
+ * An acceptor whose state is the result of replaying a journal of requests.
+ *
+ * It appends a request first and finds out afterward whether it was accepted. Tabs can therefore
+ * share a journal without a read-modify-write transaction, which a hung tab would hold open (R15).
+ * While the journal fails, the acceptor carries on in memory without a vote (R20).
+ */
+export class JournalStorage implements Storage {
+  readonly #options: JournalStorageOptions;
+  readonly #queue: Request[] = [];
+  #state = emptyAcceptor(null);
+  #journal: Journal | null = null;
+  #reopenAt = -Infinity;
+  #isFailing = false;
+  #isClosed = false;
+  /** The length of the last checkpoint, and of the entries after it. */
+  #checkpointLength = 0;
+  #tailLength = 0;
+
+  constructor(options: JournalStorageOptions) {
+    this.#options = options;
+  }
+
+  /** A request that does not fit is dropped, like a lost message. */
+  submit(request: Request): void {
+    if (this.#queue.length >= MAX_QUEUED_WRITES) return;
+    if (this.#queue.push(request) === 1) void this.#drain();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    if (this.#queue.length === 0) this.#journal?.close();
+  }
+
+  async #drain(): Promise<void> {
+    for (let request = this.#queue[0]; request && !this.#isClosed; request = this.#queue[0]) {
+      if (!this.#journal && this.#options.now() >= this.#reopenAt)
+        await this.#load().catch(this.#fail);
+      await this.#apply(request);
+      await this.#compactIfDue().catch(this.#fail);
+      this.#queue.shift();
+    }
+    if (this.#isClosed) this.#journal?.close();
+  }
+
+  async #load(): Promise<void> {
+    const journal = this.#options.open();
+    this.#journal = journal;
+    let entries = await journal.read();
+    if (entries.length === 0) {
+      const identity: Entry = { type: 'identity', voter: this.#options.createVoter() };
+      entries = await journal.append(JSON.stringify(identity));
+    }
+    this.#checkpointLength = this.#tailLength = 0;
+    this.#state = entries.reduce(this.#replay, emptyAcceptor(null));
+  }
+
+  async #apply(request: Request): Promise<void> {
+    const before = this.#state;
+    try {
+      this.#state = applyRequest(before, request);
+    } catch (error) {
+      return this.#options.onInvalid(request, error);
+    }
+    if (this.#state !== before) await this.#append(request, before).catch(this.#fail);
+    this.#options.onStored(request, this.#state);
+  }
+
+  async #append(request: Request, before: AcceptorState): Promise<void> {
+    if (!this.#journal) return;
+    const text = JSON.stringify(request);
+    const entries = await this.#journal.append(text);
+    // Another tab's entries came first, and may have changed the verdict.
+    if (entries.length > 1) this.#state = entries.reduce(this.#replay, before);
+    else this.#tailLength += text.length;
+    if (request.type === 'accept') this.#isFailing = false;
+  }
+
+  /** Waiting until the tail outgrows the checkpoint keeps write amplification constant. */
+  async #compactIfDue(): Promise<void> {
+    const { voter, promised, history } = this.#state;
+    const threshold = Math.max(this.#checkpointLength, MIN_COMPACTION_LENGTH);
+    if (!this.#journal || voter === null || this.#tailLength < threshold) return;
+    const entry: Entry = { type: 'checkpoint', voter, promised, snapshot: history?.head ?? null };
+    const text = JSON.stringify(entry);
+    await this.#journal.compact(text);
+    this.#checkpointLength = text.length;
+    this.#tailLength = 0;
+  }
+
+  readonly #replay = (state: AcceptorState, text: string): AcceptorState => {
+    try {
+      const entry = parse(entrySchema, text) as Entry;
+      if (entry.type === 'checkpoint') {
+        const { voter, promised, snapshot } = entry;
+        this.#checkpointLength = text.length;
+        this.#tailLength = 0;
+        return { voter, promised, history: snapshot && startHistory(snapshot) };
+      }
+      this.#tailLength += text.length;
+      if (entry.type === 'identity') return { ...state, voter: state.voter ?? entry.voter };
+      if (state.voter === null) throw new Error('the beginning of the journal is missing');
+      return applyRequest(state, entry);
+    } catch (cause) {
+      throw new DoyenError('storage-corrupt', 'An entry cannot be replayed.', { cause });
+    }
+  };
+
+  readonly #fail = (error: unknown): void => {
+    const isCorrupt = Object(error).code === 'storage-corrupt';
+    this.#journal?.close();
+    this.#journal = null;
+    this.#state = { ...this.#state, voter: null };
+    // A damaged journal is left untouched for inspection.
+    this.#reopenAt = isCorrupt ? Infinity : this.#options.now() + REOPEN_MS;
+    if (isCorrupt || !this.#isFailing)
+      this.#options.onFailure(isCorrupt ? 'storage-corrupt' : 'storage-failed', error);
+    this.#isFailing = true;
+  };
+}
+
+const entrySchema = v.variant('type', [
+  requestSchema,
+  v.object({ type: v.literal('identity'), voter: v.string() }),
+  v.object({
+    type: v.literal('checkpoint'),
+    voter: v.string(),
+    promised: ballotSchema,
+    snapshot: v.nullable(snapshotSchema),
+  }),
+]);
+
+const MAX_QUEUED_WRITES = 32;
+const MIN_COMPACTION_LENGTH = 64 * 1024;
+const REOPEN_MS = 1000;

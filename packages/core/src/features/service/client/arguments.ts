@@ -1,0 +1,41 @@
+import {
+  checkOptions,
+  checkValue,
+  DURATION,
+  FUNCTION,
+  type Rule,
+  type Rules,
+  SIGNAL,
+} from '../../../base/validation.ts';
+import type { StreamOptions } from '../types.ts';
+
+export type AnyCallOptions = StreamOptions<unknown, unknown>;
+
+/** Returns a call's options. The usual mistake is a second positional argument, so errors explain that. */
+export function readOptions(
+  operation: string,
+  method: string,
+  args: readonly unknown[],
+): AnyCallOptions {
+  checkValue('the method name', method, METHOD_NAME, 'service call');
+  const [, options] = args;
+  if (options === undefined && args.length <= 2) return {};
+  const keys = Object.keys(Object(options));
+  const isObject = Object.prototype.toString.call(options) === '[object Object]';
+  const unknown = isObject && keys.find((key) => !Object.hasOwn(RULES, key));
+  if (args.length > 2 || !isObject || unknown) {
+    const problem = unknown ? `unknown call option "${unknown}"` : 'too many arguments';
+    throw new TypeError(
+      `${operation}: ${problem}. A method takes one argument, so pass several values in an object. The second argument is reserved for call options: ${Object.keys(RULES).join(', ')}.`,
+    );
+  }
+  checkOptions(RULES, options, operation);
+  return { ...(options as AnyCallOptions) };
+}
+
+const RULES: Rules<AnyCallOptions> = { signal: SIGNAL, timeoutMs: DURATION, resume: FUNCTION };
+const METHOD_NAME: Rule = [
+  'string',
+  'at most 128 characters',
+  (name) => String(name).length <= 128,
+];

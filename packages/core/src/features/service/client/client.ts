@@ -1,0 +1,282 @@
+import { DoyenError } from '../../../base/error.ts';
+import type { ServiceInspection } from '../../../node/inspection.ts';
+import type { Context } from '../context.ts';
+import {
+  type CatalogMessage,
+  MAX_CALLS,
+  type Reply,
+  STREAM_WINDOW,
+  type StatusMessage,
+} from '../protocol/messages.ts';
+import { unpackError } from '../protocol/remote-error.ts';
+import type { Session } from '../protocol/session.ts';
+import type { Invocation } from '../proxy.ts';
+import { Wait } from '../wait.ts';
+import { AbortWatcher } from './abort-watcher.ts';
+import { readOptions } from './arguments.ts';
+import {
+  Call,
+  type CallOwner,
+  type Destination,
+  type Loss,
+  type Scope,
+  type Target,
+} from './call.ts';
+import { Directory } from './directory.ts';
+
+/** The activation that currently has a service's calls. */
+interface Binding extends Destination {
+  readonly service: string;
+  /** Replies that arrived after a newer leader was known. They count only if the handover was planned. */
+  readonly staleReplies: Reply[];
+  /** Waits for a replaced leader to say which calls it started. */
+  farewell: Wait | null;
+}
+
+/**
+ * Routes one node's calls to the leader.
+ *
+ * A service's calls are bound to one activation at a time. Nothing goes to the next activation until
+ * the fate of every call at the previous one is decided, which preserves their order (L2).
+ */
+export class Client implements CallOwner {
+  /** Called when a leader has announced the status of a service. */
+  onStatusChange: (() => void) | undefined;
+  readonly #context: Context;
+  readonly #directory: Directory;
+  readonly #aborts = new AbortWatcher();
+  /** Pending calls by id, in the order in which they were made. */
+  readonly #calls = new Map<number, Call>();
+  /** The pending calls that have not been sent, in the same order. */
+  #waiting = new Set<Call>();
+  readonly #bindings = new Map<string, Binding>();
+  #lastId = 0;
+  #isSendScheduled = false;
+  #cancelRecheck: (() => void) | null = null;
+  #closed: DoyenError | null = null;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#directory = new Directory(context);
+  }
+
+  /** @throws if the call is invalid or cannot be accepted. */
+  call(target: Target, { method, args, scope, outcome }: Invocation): void {
+    const { operation } = outcome;
+    const options = readOptions(operation, method, args);
+    options.signal?.throwIfAborted();
+    const closed = this.#closed ?? target.closed ?? scope?.closed;
+    if (closed) throw closedError(operation, closed);
+    if (this.#calls.size >= MAX_CALLS) {
+      const message = `${operation}: too many pending calls (limit: ${MAX_CALLS}). Await earlier calls first.`;
+      throw new DoyenError('busy', message);
+    }
+    const payload = this.#context.payloads.pack(args[0], operation, 'input');
+    const id = ++this.#lastId;
+    const init = { id, target, scope, method, operation, payload, options, outcome };
+    const call = new Call(this.#context, this, init);
+    this.#context.log?.(`call ${id} to ${operation} is pending`);
+    this.#calls.set(id, call);
+    this.#waiting.add(call);
+    this.#aborts.add(call);
+    this.scheduleSend();
+  }
+
+  closeScope(scope: Scope): void {
+    if (scope.closed) this.#failAll(scope.closed, (call) => call.init.scope === scope);
+    scope.destination?.session.send({ type: 'release', scopeId: scope.id });
+  }
+
+  closeTarget(target: Target, error: DoyenError): void {
+    target.closed = error;
+    this.#failAll(error, (call) => call.init.target === target);
+  }
+
+  close(error: DoyenError): void {
+    this.#closed = error;
+    this.#failAll(error, () => true);
+    for (const { farewell } of this.#bindings.values()) farewell?.end();
+    this.#cancelRecheck?.();
+  }
+
+  /** Reacts to a change of leader, members or sessions. */
+  review(): void {
+    for (const binding of this.#bindings.values()) {
+      if (binding.farewell) binding.farewell.review();
+      else if (binding.epoch < this.#context.engine.epoch) this.#awaitFarewell(binding);
+    }
+    for (const call of this.#calls.values()) call.reviewTimeout();
+    this.scheduleSend();
+  }
+
+  scheduleSend(): void {
+    if (this.#isSendScheduled || this.#waiting.size === 0) return;
+    this.#isSendScheduled = true;
+    void Promise.resolve().then(() => {
+      this.#isSendScheduled = false;
+      this.#sendWaiting();
+    });
+  }
+
+  onCatalog(session: Session, catalog: CatalogMessage): void {
+    this.#directory.onCatalog(session, catalog);
+    this.scheduleSend();
+  }
+
+  onStatus(session: Session, status: StatusMessage): void {
+    this.#context.log?.(`service ${status.service} ${status.type} in epoch ${status.epoch}`);
+    this.#directory.onStatus(session, status);
+    this.onStatusChange?.();
+    this.scheduleSend();
+    const binding = this.#bindings.get(status.service);
+    if (status.type !== 'closed' || binding?.session !== session) return;
+    if (binding.activation !== status.activation) return;
+    const loss = lossOf(status.reason);
+    for (const reply of binding.staleReplies) {
+      this.#calls.get(reply.callId)?.onReply(loss === 'planned' ? reply : interruptionOf(reply));
+    }
+    this.#unbind(binding, loss, true);
+  }
+
+  onReply(session: Session, reply: Reply): void {
+    const { engine, sessions } = this.#context;
+    const call = this.#calls.get(reply.callId);
+    const binding = call?.destination && this.#bindings.get(call.init.target.service);
+    if (!call || binding?.session !== session) return;
+    if (reply.epoch !== binding.epoch || reply.activation !== binding.activation) return;
+    const { staleReplies } = binding;
+    const isStale =
+      staleReplies.length > 0 || (reply.epoch < engine.epoch && sessions.leader !== session);
+    if (!isStale || !('payload' in reply)) call.onReply(reply);
+    else if (staleReplies.push(reply) > MAX_CALLS * STREAM_WINDOW)
+      this.#unbind(binding, 'failed', false);
+  }
+
+  onClose(session: Session): void {
+    for (const binding of this.#bindings.values()) {
+      if (binding.session === session) this.#unbind(binding, 'failed', false);
+    }
+  }
+
+  onEnd(call: Call): void {
+    this.#context.log?.(
+      `call ${call.init.id} to ${call.init.operation} ended after ${call.inspect().ageMs} ms`,
+    );
+    this.#calls.delete(call.init.id);
+    this.#waiting.delete(call);
+    this.#aborts.delete(call);
+  }
+
+  /** What the current leader has announced about a service. */
+  statusOf(service: string): StatusMessage | undefined {
+    const { leader } = this.#context.sessions;
+    return leader && this.#directory.statusOf(leader, service);
+  }
+
+  /** @param defined - The services that this node defines. */
+  inspect(defined: readonly string[]): ServiceInspection {
+    const pendingCalls = [...this.#calls.values()].map((call) => call.inspect());
+    const called = pendingCalls.map(({ service }) => service);
+    return { services: this.#directory.inspect([...defined, ...called]), pendingCalls };
+  }
+
+  explainWait(call: Call): string {
+    return this.#directory.explainWait(call.init.target.service);
+  }
+
+  #sendWaiting(): void {
+    const { sessions, payloads } = this.#context;
+    const { leader } = sessions;
+    if (!leader) return;
+    // A call that was sent to a hung leader may have run. One that waits for a probe can still move.
+    const { isQuiet } = leader;
+    for (const call of this.#waiting) {
+      const { target, operation } = call.init;
+      const status = this.#directory.statusOf(leader, target.service);
+      if (this.#directory.isMissing(leader, target.service)) this.#failIfStillMissing(call);
+      else call.missingSince = null;
+      if (status?.type === 'failed' && !target.mayRecover?.())
+        call.fail(unpackError(payloads, status.payload, operation));
+      const binding = status?.type === 'opened' && this.#bind(leader, status);
+      if (!binding) continue;
+      if (isQuiet || leader.isCongested) return leader.probe();
+      if (this.#waiting.delete(call)) call.send(binding);
+    }
+  }
+
+  /** Returns `undefined` while the service is still bound to an earlier activation. */
+  #bind(session: Session, status: StatusMessage & { type: 'opened' }): Binding | undefined {
+    const { service, epoch, activation } = status;
+    const bound = this.#bindings.get(service);
+    if (bound)
+      return bound.session === session && bound.activation === activation ? bound : undefined;
+    const binding = { service, session, epoch, activation, staleReplies: [], farewell: null };
+    this.#bindings.set(service, binding);
+    return binding;
+  }
+
+  #unbind(binding: Binding, loss: Loss, isAccountedFor: boolean): void {
+    if (this.#bindings.get(binding.service) !== binding) return;
+    this.#bindings.delete(binding.service);
+    binding.farewell?.end();
+    for (const call of this.#callsAt(binding)) call.onLoss(loss, isAccountedFor);
+    this.#waiting = new Set(this.#callsAt(undefined));
+    this.scheduleSend();
+  }
+
+  #awaitFarewell(binding: Binding): void {
+    const { engine } = this.#context;
+    const { session } = binding;
+    const timeoutMs = () => Math.min(engine.responseTimeoutMs(session.member.id), MAX_FAREWELL_MS);
+    binding.farewell = new Wait(engine.host, () =>
+      this.#callsAt(binding).length > 0 ? timeoutMs() : 0,
+    );
+    void Promise.resolve(binding.farewell.pending).then(() => {
+      const isPresent =
+        engine.members.includes(session.member) && session.member.status === 'alive';
+      this.#unbind(binding, isPresent ? 'hung' : 'failed', false);
+    });
+  }
+
+  /** The leader gets a moment to define the service, as it may still be loading the code. */
+  #failIfStillMissing(call: Call): void {
+    const { host } = this.#context.engine;
+    call.missingSince ??= host.now();
+    const remainingMs = call.missingSince + MISSING_SERVICE_MS - host.now();
+    if (remainingMs <= 0) {
+      const message = `${call.init.operation}: ${this.explainWait(call)}`;
+      return call.fail(new DoyenError('service-not-found', message));
+    }
+    this.#cancelRecheck ??= host.timer(() => {
+      this.#cancelRecheck = null;
+      this.scheduleSend();
+    }, remainingMs);
+  }
+
+  #callsAt(destination: Destination | undefined): Call[] {
+    return [...this.#calls.values()].filter((call) => call.destination === destination);
+  }
+
+  #failAll(error: DoyenError, isAffected: (call: Call) => boolean): void {
+    for (const call of this.#calls.values()) {
+      if (isAffected(call)) call.fail(closedError(call.init.operation, error));
+    }
+  }
+}
+
+function closedError(operation: string, { code, message, cause }: DoyenError): DoyenError {
+  return new DoyenError(code, `${operation} failed. ${message}`, { cause });
+}
+
+function interruptionOf({ callId, epoch, activation }: Reply): Reply {
+  return { type: 'interrupted', callId, epoch, activation };
+}
+
+function lossOf(reason: string): Loss {
+  if (['resigned', 'transferred', 'left', 'frozen', 'service-closed'].includes(reason))
+    return 'planned';
+  return reason === 'stalled' ? 'hung' : 'failed';
+}
+
+const MISSING_SERVICE_MS = 3000;
+const MAX_FAREWELL_MS = 5000;

@@ -1,0 +1,223 @@
+import { DoyenError, termEndedError } from '../../base/error.ts';
+import type { Member } from '../../base/member.ts';
+import type { Failure } from '../../base/reasons.ts';
+import { formatValue, hasMethods } from '../../base/validation.ts';
+import { EXTENSION_CHANNEL } from '../../node/channel.ts';
+import { type EngineEvent, hasEnded } from '../../node/engine.ts';
+import type { Extension, ExtensionHost } from '../../node/extension.ts';
+import type { ServiceInspection } from '../../node/inspection.ts';
+import type { DoyenNode } from '../../node/node.ts';
+import type { Term } from '../../node/term.ts';
+import { Client } from './client/client.ts';
+import type { Context } from './context.ts';
+import type { Message } from './protocol/messages.ts';
+import { Payloads } from './protocol/payload.ts';
+import type { Session } from './protocol/session.ts';
+import { Sessions } from './protocol/sessions.ts';
+import { Server } from './server/server.ts';
+import { Replication } from './state/replication.ts';
+import { Tenure } from './tenure.ts';
+import { Wait } from './wait.ts';
+
+/** Returns a node's endpoint, attaching it on first use. */
+export function endpointOf(node: DoyenNode, operation: string): Endpoint {
+  if (hasMethods(node, 'extend')) return node.extend((host) => new Endpoint(host));
+  const problem = hasMethods(node, 'then')
+    ? 'a promise. Write `await join(…)`.'
+    : formatValue(node);
+  throw new TypeError(`${operation}: node must be a node from join(), got ${problem}`);
+}
+
+/** Connects one node's client, server and state store to its lifecycle and to the other members. */
+export class Endpoint implements Extension {
+  readonly client: Client;
+  readonly server: Server;
+  readonly replication: Replication;
+  readonly payloads: Payloads;
+  readonly #context: Context;
+  /** Waits for acknowledgments before a handover or a leave. */
+  #flushing: Wait | null = null;
+  /** The abort reason of a handover that is still waiting for work to finish. */
+  #drainReason: DoyenError | null = null;
+  #isClosed = false;
+
+  constructor(host: ExtensionHost) {
+    const { engine } = host;
+    const sessions = new Sessions(engine, {
+      onMessage: (session, message) => this.#onMessage(session, message),
+      onClose: (session) => {
+        this.client.onClose(session);
+        this.server.onClose(session);
+        this.replication.onClose(session);
+      },
+      onReset: () => this.#review(),
+      onActivity: (session) => {
+        this.client.scheduleSend();
+        this.server.onActivity(session);
+        this.#flushing?.review();
+      },
+    });
+    this.payloads = new Payloads(engine.codec);
+    this.#context = { ...host, sessions, payloads: this.payloads, tenure: new Tenure(engine) };
+    this.replication = new Replication(this.#context);
+    this.client = new Client(this.#context);
+    this.server = new Server(this.#context, this.replication);
+    engine.beforeOutbid?.(() => this.server.drain(termEndedError(engine.epoch, 'higher-epoch')));
+    if (hasEnded(engine.state)) this.#close();
+    else this.#review();
+  }
+
+  get clock(): Context['engine']['host'] {
+    return this.#context.engine.host;
+  }
+
+  get recovery(): Promise<void> | undefined {
+    return this.replication.recovery;
+  }
+
+  /** Whether a term may set states. Work that a handover is waiting for may still save its results. */
+  canPublish({ token, signal }: Term): boolean {
+    const { instance, tenure } = this.#context;
+    if (token.holder !== instance || token.epoch !== tenure.epoch) return false;
+    return !signal.aborted || signal.reason === this.#drainReason;
+  }
+
+  onEvent(event: EngineEvent): void {
+    if (this.#isClosed) return;
+    const { sessions, tenure } = this.#context;
+    switch (event.type) {
+      case 'message':
+        if (event.channel === EXTENSION_CHANNEL) sessions.receive(event.from, event.data);
+        return;
+      case 'unreadable':
+        return sessions.onUnreadable(event.from);
+      case 'termstart':
+        tenure.epoch = event.epoch;
+        return sessions.forgetAbsent();
+      case 'termend':
+        return this.#onTermEnd(termEndedError(event.epoch, event.reason));
+      case 'statechange':
+        if (hasEnded(event.state)) this.#close(event.error);
+        return;
+      case 'change':
+        this.replication.onLeaderChange(event.reason === 'merged');
+        sessions.forgetAbsent();
+        this.#review();
+        return sessions.replayEarlyPackets();
+      case 'memberleave':
+        sessions.disconnect(event.member);
+        return this.#review();
+      case 'introduced':
+        return this.replication.review();
+      default:
+        if (!('member' in event)) return;
+        sessions.onMemberChange(event.member);
+        this.#review();
+    }
+  }
+
+  start(): void {
+    this.replication.review();
+    this.server.start();
+  }
+
+  inspect(): ServiceInspection {
+    return this.client.inspect(this.server.names);
+  }
+
+  wouldFailOn(member: Member): boolean {
+    return this.server.placement.wouldFailOn(this.#context.sessions.with(member));
+  }
+
+  drain(reason: DoyenError): Promise<void> | undefined {
+    this.#drainReason = reason;
+    return this.server.drain(reason);
+  }
+
+  stop(reason: DoyenError): void {
+    this.#drainReason = null;
+    this.server.stop(reason);
+  }
+
+  flush(): Promise<void> | undefined {
+    const { engine, sessions, tenure } = this.#context;
+    const send = (): void => {
+      this.replication.flush();
+      for (const session of sessions.peers) if (!session.isIdle) session.probe();
+      sessions.flush();
+    };
+    this.#drainReason = null;
+    send();
+    if (!this.#flushing?.pending)
+      this.#flushing = new Wait(engine.host, () => this.#flushTimeoutMs());
+    void tenure.confirmation()?.then(() => {
+      send();
+      this.#flushing?.review();
+    });
+    return this.#flushing.pending;
+  }
+
+  #flushTimeoutMs(): number {
+    const { engine, sessions } = this.#context;
+    if (this.replication.store.hasHeldValues) return MAX_FLUSH_MS;
+    const timeouts = sessions.peers
+      .filter(({ isIdle }) => !isIdle)
+      .map(({ member }) => engine.responseTimeoutMs(member.id));
+    return Math.min(Math.max(0, ...timeouts), MAX_FLUSH_MS);
+  }
+
+  /** Everything here is synchronous, because a page that freezes or closes may not run again. */
+  #onTermEnd(reason: DoyenError): void {
+    this.#context.tenure.end();
+    this.stop(reason);
+    this.replication.store.discardHeld();
+    this.replication.flush();
+    this.#context.sessions.flush();
+  }
+
+  /** Reconciles every part with the current leader, members and sessions. */
+  #review(): void {
+    this.replication.review();
+    this.server.review();
+    this.client.review();
+    this.#flushing?.review();
+  }
+
+  #onMessage(session: Session, message: Message): void {
+    switch (message.type) {
+      case 'call':
+      case 'pull':
+      case 'cancel':
+      case 'release':
+        return this.server.onRequest(session, message);
+      case 'catalog':
+        this.server.onCatalog(session, message);
+        return this.client.onCatalog(session, message);
+      case 'opening':
+      case 'opened':
+      case 'failed':
+      case 'closed':
+        return this.client.onStatus(session, message);
+      case 'sync':
+      case 'synced':
+      case 'value':
+      case 'ready':
+        return this.replication.onMessage(session, message);
+      default:
+        this.client.onReply(session, message);
+    }
+  }
+
+  #close(failure?: Failure): void {
+    const error = failure
+      ? new DoyenError(failure.code, failure.message)
+      : new DoyenError('left', 'The node has left its cluster.');
+    this.#isClosed = true;
+    this.#flushing?.end();
+    this.client.close(error);
+    this.replication.close(error);
+    this.#context.sessions.close();
+  }
+}
+
+const MAX_FLUSH_MS = 2000;

@@ -1,0 +1,21 @@
+/**
+ * RPC to the leader, and state that the leader publishes to every member.
+ *
+ * @packageDocumentation
+ */
+
+export { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
+export { type EventStreamOptions, eventStream } from './event-stream.ts';
+export { withLeader } from './proxy.ts';
+export { service } from './service.ts';
+export { type SharedState, state } from './state.ts';
+export type {
+  CallContext,
+  CallOptions,
+  CallScope,
+  Methods,
+  Service,
+  ServiceFactory,
+  ServiceOptions,
+  StreamOptions,
+} from './types.ts';

@@ -1,0 +1,65 @@
+import { MAX_MESSAGE_BYTES } from '../../../node/channel.ts';
+import type { ValueCodec } from '../../../node/engine.ts';
+import { explainCloneFailure } from './clone-failure.ts';
+
+/**
+ * A snapshot of an application value, so that later mutations do not affect what is sent: bytes between
+ * devices, a boxed clone between tabs. `null` replaces a payload that the receiver could not deserialize.
+ */
+export type Payload = Uint8Array | readonly [unknown] | null;
+
+/** Converts application values to payloads and back. `operation` and `path` label errors. */
+export class Payloads {
+  readonly #codec: ValueCodec | undefined;
+
+  constructor(codec: ValueCodec | undefined) {
+    this.#codec = codec;
+  }
+
+  /** @throws TypeError if the value cannot be sent; RangeError if it is too large. */
+  pack(value: unknown, operation: string, path: string): Payload {
+    // Both engines clone, so that a value that fails between tabs also fails between devices.
+    const copy = clone(value, operation, path);
+    if (!this.#codec) return [copy];
+    let bytes: Uint8Array;
+    try {
+      bytes = this.#codec.encode(value, path);
+    } catch (cause) {
+      throw new TypeError(`${operation}: ${(cause as Error).message}`, { cause });
+    }
+    if (bytes.length <= MAX_MESSAGE_BYTES - HEADER_BYTES) return bytes;
+    throw new RangeError(
+      `${operation}: ${path} is ${bytes.length} bytes, but messages between devices are limited to 16 MiB. Split it into smaller parts.`,
+    );
+  }
+
+  /** @throws TypeError if the payload is malformed or cannot be deserialized in this context. */
+  unpack(payload: Payload, operation: string, path: string): unknown {
+    try {
+      if (this.#codec) return this.#codec.decode(payload as Uint8Array);
+      if (Array.isArray(payload)) return payload[0];
+    } catch (cause) {
+      throw unreadable(operation, path, { cause });
+    }
+    throw unreadable(operation, path);
+  }
+}
+
+function clone(value: unknown, operation: string, path: string): unknown {
+  if (Object(value) !== value && typeof value !== 'symbol') return value;
+  try {
+    return structuredClone(value);
+  } catch (cause) {
+    throw new TypeError(`${operation}: ${explainCloneFailure(value, path)}`, { cause });
+  }
+}
+
+function unreadable(operation: string, path: string, options?: ErrorOptions): TypeError {
+  return new TypeError(
+    `${operation}: the receiver could not deserialize the ${path}. Objects such as WebAssembly.Module and SharedArrayBuffer cannot leave their tab; send their bytes instead.`,
+    options,
+  );
+}
+
+/** Room for the message and the packet around a payload. */
+const HEADER_BYTES = 4096;

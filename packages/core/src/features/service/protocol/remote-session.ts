@@ -1,0 +1,297 @@
+import type { Member } from '../../../base/member.ts';
+import { EXTENSION_CHANNEL } from '../../../node/channel.ts';
+import type { Engine } from '../../../node/engine.ts';
+import { isCount, isMessage, type Message } from './messages.ts';
+import type { Session } from './session.ts';
+
+/** A batch of messages, with the bookkeeping that makes their delivery reliable. */
+export interface Packet {
+  /** Increases whenever either side restarts the session. */
+  generation: number;
+  /** The highest epoch that the sender knows. */
+  epoch: number;
+  /** The sequence number of the first message, or of the next one if the packet is empty. */
+  seq: number;
+  /** How many messages the sender has received in order. */
+  ack: number;
+  /** How many times the sender has gone back to retransmit. */
+  round: number;
+  /** The sender's clock, and the latest one that it has received, as in TCP timestamps (RFC 7323). */
+  time: number;
+  echo: number;
+  /** The receiver must answer, even if it has nothing to send. */
+  poll: boolean;
+  /** Reports a gap after `ack` that was seen in the given round. */
+  nack: { round: number; isUnreadable: boolean } | null;
+  messages: unknown[];
+}
+
+export function isPacket(value: unknown): value is Packet {
+  const { generation, epoch, seq, ack, round, time, echo, messages } = Object(value);
+  const isBatch = Array.isArray(messages) && messages.length <= MAX_BATCH_MESSAGES;
+  return (
+    isBatch &&
+    [generation, epoch, seq, ack, round].every(isCount) &&
+    [time, echo].every(Number.isFinite)
+  );
+}
+
+interface Outgoing {
+  message: Message;
+  readonly sizeBytes: number;
+  readonly onAcknowledged: (() => void) | undefined;
+  /** Travels in a packet of its own, to find out whether it is the one that cannot be deserialized. */
+  isIsolated: boolean;
+}
+
+export interface SessionEvents {
+  onMessage(session: RemoteSession, message: Message): void;
+  /** The member has stopped acknowledging, and the backlog has reached its limit. */
+  onOverflow(session: RemoteSession): void;
+}
+
+/**
+ * Go-Back-N ARQ over the engine's channel. This is the only mechanism that orders, deduplicates and
+ * repairs calls, stream items and state values.
+ *
+ * It departs from the textbook protocol in one way: a timeout sends an empty poll instead of data. The
+ * channel loses packets but never reorders them, so a gap proves a loss, and a slow link is never
+ * burdened with needless copies.
+ */
+export class RemoteSession implements Session {
+  member: Member;
+  heardAt = -Infinity;
+  isAbsent = false;
+  readonly generation: number;
+  readonly #engine: Engine;
+  readonly #events: SessionEvents;
+  #isClosed = false;
+
+  /** Unacknowledged messages. The first has the sequence number `#acked`. */
+  #outbox: Outgoing[] = [];
+  #outboxBytes = 0;
+  #acked = 0;
+  /** How much of the outbox has been transmitted in this round. */
+  #sentCount = 0;
+  #sentBytes = 0;
+  #round = 0;
+  /** The engine dropped a packet, so only polls are sent until the member answers. */
+  #isBlocked = false;
+
+  #received = 0;
+  #peerTime = 0;
+  /** When this node sent the latest packet that the member is known to have received. */
+  #echoedTime = 0;
+  #nack: Packet['nack'] = null;
+  #hasSeenUnreadable = false;
+
+  #owesAck = false;
+  #wantsAck = false;
+  #isProbing = false;
+  #isFlushScheduled = false;
+  #unansweredPolls = 0;
+  #cancelPoll: (() => void) | null = null;
+
+  constructor(engine: Engine, member: Member, generation: number, events: SessionEvents) {
+    this.#engine = engine;
+    this.member = member;
+    this.generation = generation;
+    this.#events = events;
+  }
+
+  get isQuiet(): boolean {
+    const now = this.#engine.host.now();
+    // After a long sleep, packets that were queued all along must not pass for recent ones.
+    return now - this.heardAt > QUIET_MS || now - this.#echoedTime > STALE_ECHO_MS;
+  }
+
+  get isCongested(): boolean {
+    return this.#outboxBytes >= WINDOW_BYTES;
+  }
+
+  get isIdle(): boolean {
+    return this.#outbox.length === 0;
+  }
+
+  send(message: Message, onAcknowledged?: () => void): void {
+    if (this.#isClosed || this.isAbsent) return;
+    const sizeBytes = sizeOf(message);
+    this.#outbox.push({ message, sizeBytes, onAcknowledged, isIsolated: false });
+    this.#outboxBytes += sizeBytes;
+    this.#wantsAck ||= onAcknowledged !== undefined;
+    this.#scheduleFlush();
+  }
+
+  probe(): void {
+    if (this.#isProbing || this.isAbsent) return;
+    this.#isProbing = true;
+    this.poll();
+  }
+
+  /** Asks for an acknowledgment if one is outstanding. */
+  poll(): void {
+    if (this.isIdle && !this.#isProbing) return;
+    this.#wantsAck = true;
+    this.#scheduleFlush();
+  }
+
+  acknowledge(): void {
+    this.#owesAck = true;
+    this.#scheduleFlush();
+  }
+
+  flush(): void {
+    if (this.#outbox.length > MAX_BACKLOG_MESSAGES) this.#events.onOverflow(this);
+    while (!this.#isClosed && (this.#canSendData || this.#wantsAck || this.#owesAck)) {
+      this.#transmit();
+    }
+    this.#schedulePoll();
+  }
+
+  receive(packet: Packet): void {
+    this.heardAt = this.#engine.host.now();
+    this.#peerTime = packet.time;
+    this.#echoedTime = packet.echo;
+    this.#isProbing = false;
+    this.#isBlocked = false;
+    this.#unansweredPolls = 0;
+    this.#onAck(packet.ack);
+    // One loss causes a nack for every later packet. Only the first of a round counts.
+    if (packet.nack?.round === this.#round) this.#goBack(packet.nack.isUnreadable);
+    if (packet.seq > this.#received) {
+      this.#nack = { round: packet.round, isUnreadable: this.#hasSeenUnreadable };
+    } else {
+      for (const message of packet.messages.slice(this.#received - packet.seq)) {
+        this.#received += 1;
+        this.#hasSeenUnreadable = false;
+        if (!this.#isClosed && isMessage(message)) this.#events.onMessage(this, message);
+      }
+    }
+    if (packet.poll || this.#nack) this.acknowledge();
+    else if (this.#canSendData) this.#scheduleFlush();
+  }
+
+  /** A packet arrived that the platform could not deserialize. */
+  onUnreadable(): void {
+    this.#hasSeenUnreadable = true;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#isProbing = false;
+    this.#outbox = [];
+    this.#cancelPoll?.();
+  }
+
+  get #canSendData(): boolean {
+    const hasUnsent = this.#sentCount < this.#outbox.length;
+    return hasUnsent && !this.#isBlocked && this.#sentBytes < WINDOW_BYTES;
+  }
+
+  #onAck(ack: number): void {
+    const confirmed = this.#outbox.splice(0, ack - this.#acked);
+    const sizeBytes = confirmed.reduce((sum, outgoing) => sum + outgoing.sizeBytes, 0);
+    this.#acked += confirmed.length;
+    this.#outboxBytes -= sizeBytes;
+    this.#sentCount = Math.max(0, this.#sentCount - confirmed.length);
+    this.#sentBytes = Math.max(0, this.#sentBytes - sizeBytes);
+    for (const { onAcknowledged } of confirmed) onAcknowledged?.();
+  }
+
+  #goBack(isUnreadable: boolean): void {
+    this.#round += 1;
+    this.#sentCount = 0;
+    this.#sentBytes = 0;
+    const [first] = this.#outbox;
+    if (!isUnreadable || !first) return;
+    // Sending it again would block the session forever. Without its payload, only its own call fails.
+    if (first.isIsolated && 'payload' in first.message) {
+      first.message = { ...first.message, payload: null };
+    }
+    for (const outgoing of this.#outbox.slice(0, MAX_BATCH_MESSAGES)) outgoing.isIsolated = true;
+  }
+
+  #transmit(): void {
+    const { codec, epoch, host } = this.#engine;
+    const seq = this.#acked + this.#sentCount;
+    const messages = this.#takeBatch();
+    // Only the last packet of a burst polls, so that the answer covers the whole burst.
+    const isLast = !this.#canSendData;
+    const isWindowLow = messages.length > 0 && this.#sentBytes >= WINDOW_BYTES / 2;
+    const packet: Packet = {
+      generation: this.generation,
+      epoch,
+      seq,
+      ack: this.#received,
+      round: this.#round,
+      time: Math.floor(host.now()),
+      echo: this.#peerTime,
+      poll: (isLast && this.#wantsAck) || isWindowLow,
+      nack: this.#nack,
+      messages,
+    };
+    if (isLast) this.#wantsAck = false;
+    this.#owesAck = false;
+    this.#nack = null;
+    const data = codec ? codec.encode(packet, 'packet') : packet;
+    const to = this.member.id;
+    // A dropped packet may still arrive over another route, so it counts as sent until a nack says otherwise.
+    if (this.#engine.send({ channel: EXTENSION_CHANNEL, to, data, epoch: 0 }) === 'dropped') {
+      this.#isBlocked = true;
+    }
+  }
+
+  #takeBatch(): Message[] {
+    const batch: Message[] = [];
+    let batchBytes = 0;
+    while (this.#canSendData && batch.length < MAX_BATCH_MESSAGES) {
+      const { message, sizeBytes, isIsolated } = this.#outbox[this.#sentCount] as Outgoing;
+      batchBytes += isIsolated ? Infinity : sizeBytes;
+      if (batch.length > 0 && batchBytes > MAX_BATCH_BYTES) break;
+      batch.push(message);
+      this.#sentCount += 1;
+      this.#sentBytes += sizeBytes;
+    }
+    return batch;
+  }
+
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    void Promise.resolve().then(() => {
+      this.#isFlushScheduled = false;
+      this.flush();
+    });
+  }
+
+  /** An idle session has no timer and sends nothing. A suspect is polled again once it is alive. */
+  #schedulePoll(): void {
+    if (this.#isClosed || this.#cancelPoll || (this.isIdle && !this.#isProbing)) return;
+    const backoffMs = Math.min(POLL_MS * 2 ** this.#unansweredPolls, MAX_POLL_MS);
+    const rttMs = Math.min(this.#engine.rtt(this.member.id) ?? 0, MAX_POLL_MS);
+    this.#cancelPoll = this.#engine.host.timer(() => {
+      this.#cancelPoll = null;
+      this.#unansweredPolls += 1;
+      if (this.member.status === 'alive') this.poll();
+    }, backoffMs + rttMs);
+  }
+}
+
+/** An estimate. The size of a cloned value is unknown, so between tabs the window counts messages. */
+function sizeOf(message: Message): number {
+  const payload = 'payload' in message ? message.payload : null;
+  return MESSAGE_OVERHEAD_BYTES + (ArrayBuffer.isView(payload) ? payload.byteLength : 0);
+}
+
+const MESSAGE_OVERHEAD_BYTES = 128;
+/** Unacknowledged bytes in flight: 20 MB/s at a round trip of 100 ms. */
+const WINDOW_BYTES = 2 * 1024 * 1024;
+const MAX_BATCH_BYTES = 16 * 1024;
+const MAX_BATCH_MESSAGES = 64;
+/** More than a full window of items for the maximum number of streams. */
+const MAX_BACKLOG_MESSAGES = 262_144;
+const QUIET_MS = 50;
+/** Longer than any usable round trip, and shorter than the default suspicion window. */
+const STALE_ECHO_MS = 10_000;
+const POLL_MS = 100;
+const MAX_POLL_MS = 500;

@@ -1,0 +1,56 @@
+import type { Member } from '../../../base/member.ts';
+import type { Message } from './messages.ts';
+
+/** A connection to one member that delivers each message exactly once and in order, until it closes. */
+export interface Session {
+  member: Member;
+  /** When the member last sent a packet. */
+  readonly heardAt: number;
+  /** Whether there is no recent proof that the member is responsive and still has this session. */
+  readonly isQuiet: boolean;
+  /** Backpressure: while true, senders should not produce new calls or items. */
+  readonly isCongested: boolean;
+  /** Whether every message has been acknowledged. */
+  readonly isIdle: boolean;
+  /** The member uses neither services nor states, so messages to it are discarded. */
+  readonly isAbsent: boolean;
+  /** Queues a message. Messages that are queued in the same microtask share a packet. */
+  send(message: Message, onAcknowledged?: () => void): void;
+  /** Transmits queued messages now. */
+  flush(): void;
+  /** Asks for an immediate acknowledgment. */
+  probe(): void;
+}
+
+/** A node's session with itself. */
+export class LocalSession implements Session {
+  member: Member;
+  readonly heardAt = Infinity;
+  readonly isQuiet = false;
+  readonly isCongested = false;
+  readonly isIdle = true;
+  readonly isAbsent = false;
+  readonly #queue: (() => void)[] = [];
+  readonly #deliver: (message: Message) => void;
+
+  constructor(member: Member, deliver: (message: Message) => void) {
+    this.member = member;
+    this.#deliver = deliver;
+  }
+
+  send(message: Message, onAcknowledged?: () => void): void {
+    if (this.#queue.length === 0) queueMicrotask(() => this.flush());
+    this.#queue.push(() => {
+      this.#deliver(message);
+      onAcknowledged?.();
+    });
+  }
+
+  flush(): void {
+    while (this.#queue.length > 0) this.#queue.shift()?.();
+  }
+
+  probe(): void {
+    // A node can always reach itself.
+  }
+}

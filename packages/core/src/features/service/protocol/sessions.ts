@@ -1,0 +1,186 @@
+import type { Member } from '../../../base/member.ts';
+import { type Engine, hasEnded } from '../../../node/engine.ts';
+import { isBounce } from '../../../node/extension.ts';
+import type { Message } from './messages.ts';
+import { isPacket, type Packet, RemoteSession } from './remote-session.ts';
+import { LocalSession, type Session } from './session.ts';
+
+export interface SessionsListener {
+  onMessage(session: Session, message: Message): void;
+  /** Nothing more is delivered in either direction. Unacknowledged messages may or may not have arrived. */
+  onClose(session: Session): void;
+  /** A session was opened or replaced. */
+  onReset(): void;
+  /** A packet was processed, which may have relieved backpressure or answered a probe. */
+  onActivity(session: Session): void;
+}
+
+/**
+ * This node's sessions, one per member that it talks to. A session outlives leadership changes and
+ * reconnects, and closes when either side removes the other from its roster.
+ */
+export class Sessions {
+  readonly local: LocalSession;
+  readonly #engine: Engine;
+  readonly #listener: SessionsListener;
+  /** By member instance. */
+  readonly #remote = new Map<string, RemoteSession>();
+  /** The next generation for members whose session has closed, so that old packets cannot be replayed. */
+  readonly #nextGenerations = new Map<string, number>();
+  /** The next generation for all members that no longer fit into `#nextGenerations`. */
+  #minGeneration = 0;
+  /** Each member's first packet from an epoch that this node has yet to hear of. */
+  readonly #early = new Map<RemoteSession, Packet>();
+
+  constructor(engine: Engine, listener: SessionsListener) {
+    this.#engine = engine;
+    this.#listener = listener;
+    const self = engine.members.find(({ link }) => link === 'self') as Member;
+    this.local = new LocalSession(self, (message) => listener.onMessage(this.local, message));
+  }
+
+  /** The session with the current leader, which may be this node. */
+  get leader(): Session | undefined {
+    const { leader } = this.#engine;
+    return leader ? this.with(leader) : undefined;
+  }
+
+  /** A session with every other member. */
+  get peers(): Session[] {
+    return this.#engine.members
+      .filter(({ link }) => link !== 'self')
+      .map((peer) => this.with(peer));
+  }
+
+  /** Returns the session with a member, opening it if necessary. */
+  with(member: Member): Session {
+    return member.link === 'self' ? this.local : this.#remoteWith(member);
+  }
+
+  flush(): void {
+    for (const session of this.#remote.values()) session.flush();
+    this.local.flush();
+  }
+
+  receive(from: Member, data: unknown): void {
+    if (isBounce(data)) return this.#onBounce(from);
+    const packet = this.#decode(data);
+    if (isPacket(packet)) this.#onPacket(from, packet);
+  }
+
+  onUnreadable(from: Member): void {
+    this.#remote.get(from.instance)?.onUnreadable();
+  }
+
+  onMemberChange(member: Member): void {
+    if (member.link === 'self') this.local.member = member;
+    const session = this.#remote.get(member.instance);
+    if (!session) return;
+    session.member = member;
+    // The route may have just recovered.
+    session.poll();
+  }
+
+  disconnect(member: Member): void {
+    const session = this.#remote.get(member.instance);
+    if (session) this.#close(session);
+  }
+
+  /** Replaces the session with a member that stays in the roster. */
+  reset(member: Member): void {
+    const session = this.#remote.get(member.instance);
+    if (session) this.#restart(session, session.generation + 1).probe();
+  }
+
+  /** Absent members may have started using services since, and would have told only their leader. */
+  forgetAbsent(): void {
+    for (const session of [...this.#remote.values()]) if (session.isAbsent) this.#close(session);
+  }
+
+  /** Processes packets that overtook the news of an election. */
+  replayEarlyPackets(): void {
+    for (const [session, packet] of [...this.#early]) {
+      if (this.#early.delete(session)) this.#onPacket(session.member, packet);
+    }
+  }
+
+  close(): void {
+    for (const session of this.#remote.values()) session.close();
+  }
+
+  #onPacket(from: Member, packet: Packet): void {
+    let session = this.#remoteWith(from);
+    if (packet.generation > session.generation) session = this.#restart(session, packet.generation);
+    else if (session.isAbsent) session = this.#restart(session, session.generation);
+    // The answer carries the newer generation, which makes the sender restart too.
+    if (packet.generation < session.generation) return session.acknowledge();
+    // Messages are never handled by a node that knows less than their sender did. So a former leader
+    // has stepped down by the time it hears from anyone who follows its successor.
+    if (packet.epoch > this.#engine.epoch) {
+      if (!this.#early.has(session)) this.#early.set(session, packet);
+      return;
+    }
+    this.#early.delete(session);
+    session.receive(packet);
+    this.#listener.onActivity(session);
+  }
+
+  #onBounce(from: Member): void {
+    const session = this.#remote.get(from.instance);
+    if (session && !session.isAbsent) this.#restart(session, session.generation + 1, true);
+  }
+
+  #remoteWith(member: Member): RemoteSession {
+    return (
+      this.#remote.get(member.instance) ??
+      this.#open(member, this.#nextGenerations.get(member.instance) ?? this.#minGeneration)
+    );
+  }
+
+  #open(member: Member, generation: number): RemoteSession {
+    const session = new RemoteSession(this.#engine, member, generation, {
+      onMessage: this.#listener.onMessage,
+      onOverflow: () => this.#restart(session, generation + 1).probe(),
+    });
+    if (hasEnded(this.#engine.state)) session.close();
+    this.#nextGenerations.delete(member.instance);
+    this.#remote.set(member.instance, session);
+    return session;
+  }
+
+  #restart(old: RemoteSession, generation: number, isAbsent = false): RemoteSession {
+    const session = this.#open(old.member, generation);
+    session.isAbsent = isAbsent;
+    this.#discard(old);
+    this.#listener.onReset();
+    return session;
+  }
+
+  #close(session: RemoteSession): void {
+    this.#remote.delete(session.member.instance);
+    this.#nextGenerations.set(session.member.instance, session.generation + 1);
+    for (const [instance, generation] of this.#nextGenerations) {
+      if (this.#nextGenerations.size <= MAX_CLOSED_SESSIONS) break;
+      this.#nextGenerations.delete(instance);
+      // The cap keeps a forged generation from exhausting the numbers of every later session.
+      this.#minGeneration = Math.max(this.#minGeneration, Math.min(generation, 2 ** 48));
+    }
+    this.#discard(session);
+  }
+
+  #discard(session: RemoteSession): void {
+    session.close();
+    this.#early.delete(session);
+    this.#listener.onClose(session);
+  }
+
+  #decode(data: unknown): unknown {
+    try {
+      return this.#engine.codec ? this.#engine.codec.decode(data as Uint8Array) : data;
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+const MAX_CLOSED_SESSIONS = 1024;

@@ -1,0 +1,183 @@
+import { type DoyenError, fencedEpochOf } from '../../../base/error.ts';
+import type { Context } from '../context.ts';
+import { type CallRequest, type ReplyBody, STREAM_WINDOW } from '../protocol/messages.ts';
+import { packError } from '../protocol/remote-error.ts';
+import type { Session } from '../protocol/session.ts';
+import type { CallContext, CallScope } from '../types.ts';
+import type { Activation } from './activation.ts';
+
+export interface ExecutionOwner {
+  readonly session: Session;
+  /** Whether the caller is too far behind to be sent more. */
+  readonly isBackedUp: boolean;
+  /** Streams that are waiting for `isBackedUp` to clear. */
+  readonly paused: Set<Execution>;
+  reply(request: CallRequest, body: ReplyBody): void;
+  onEnd(execution: Execution): void;
+  /** A handover does not wait for streams, so it needs to know when a call turns out to be one. */
+  onStream(execution: Execution): void;
+}
+
+/** One call on the leader's side. */
+export class Execution {
+  readonly request: CallRequest;
+  readonly activation: Activation;
+  status: 'queued' | 'running' | 'streaming' | 'ended' = 'queued';
+  readonly #context: Context;
+  readonly #owner: ExecutionOwner;
+  readonly #operation: string;
+  /** Created on demand, because most methods never read their signal. */
+  #controller: AbortController | undefined;
+  #iterator: AsyncIterator<unknown> | undefined;
+  #requested = 0;
+  #onPull: (() => void) | undefined;
+
+  constructor(
+    context: Context,
+    owner: ExecutionOwner,
+    request: CallRequest,
+    activation: Activation,
+  ) {
+    this.#context = context;
+    this.#owner = owner;
+    this.request = request;
+    this.activation = activation;
+    this.#operation = `${request.service}.${request.method}()`;
+  }
+
+  /** Runs the method and sends its outcome. Never rejects. */
+  async run(scope: CallScope | undefined): Promise<void> {
+    const { engine, payloads } = this.#context;
+    let outcome: ReplyBody;
+    try {
+      const result = await this.#invoke(scope);
+      this.#iterator = Object(result)[Symbol.asyncIterator]?.();
+      const value = this.#iterator ? await this.#stream(this.#iterator) : result;
+      outcome = { type: 'result', payload: payloads.pack(value, this.#operation, 'return value') };
+    } catch (error) {
+      // A fence knows a newer leader. Ending the term interrupts this call, so that it can be retried there.
+      const fencedEpoch = fencedEpochOf(error);
+      if (fencedEpoch && !this.#hasEnded) engine.fenced(fencedEpoch);
+      outcome = { type: 'error', payload: packError(payloads, error, this.#operation) };
+    }
+    engine.keepAlive();
+    for (let wait = this.#confirmation(); wait; wait = this.#confirmation()) await wait;
+    this.finish(outcome);
+  }
+
+  /** Lets a stream continue, up to `requested` items in total. */
+  pull(requested = this.#requested): void {
+    this.#requested = requested;
+    this.#onPull?.();
+  }
+
+  /** Ends the call with a final reply. */
+  finish(reply: ReplyBody): void {
+    if (this.#hasEnded) return;
+    this.status = 'ended';
+    this.#owner.reply(this.request, reply);
+    this.#owner.onEnd(this);
+  }
+
+  /** Ends the call without a reply, and tells the method to stop. */
+  abort(reason: DoyenError): void {
+    this.status = 'ended';
+    this.#stopMethod(reason);
+    this.#owner.onEnd(this);
+  }
+
+  get #hasEnded(): boolean {
+    return this.status === 'ended';
+  }
+
+  #confirmation(): Promise<void> | undefined {
+    return this.#hasEnded ? undefined : this.#context.tenure.confirmation();
+  }
+
+  async #invoke(scope: CallScope | undefined): Promise<unknown> {
+    const { engine, payloads } = this.#context;
+    const { method: name, service, callId, epoch, payload } = this.request;
+    this.status = 'running';
+    const method = this.activation.method(name, this.#operation);
+    const from = this.#owner.session.member;
+    const getSignal = () => this.#getController().signal;
+    const call: CallContext = {
+      id: `${from.instance}/${service}/${callId}`,
+      from,
+      epoch,
+      scope,
+      get signal() {
+        return getSignal();
+      },
+    };
+    const startedAt = engine.host.now();
+    try {
+      return await method(payloads.unpack(payload, this.#operation, 'input'), call);
+    } finally {
+      this.activation.recordDuration(name, engine.host.now() - startedAt);
+    }
+  }
+
+  /**
+   * Sends items as the reader asks for them. `return()` cannot interrupt a generator that is awaiting
+   * its next item, so a quiet generator is left suspended at its `yield`. Only a generator that
+   * keeps producing promptly is read ahead, which hides the round trip.
+   */
+  async #stream(iterator: AsyncIterator<unknown>): Promise<void> {
+    const { engine, payloads } = this.#context;
+    if (this.#hasEnded) return this.#stopMethod(undefined);
+    this.status = 'streaming';
+    this.#owner.reply(this.request, { type: 'streaming' });
+    this.#owner.onStream(this);
+    try {
+      for (let sent = 0, promptItems = 0; ; sent += 1) {
+        await this.#awaitDemand(sent, promptItems >= READ_AHEAD_AFTER ? STREAM_WINDOW - 1 : 0);
+        if (this.#hasEnded) return;
+        const dueAt =
+          engine.host.now() + PROMPT_MS + (engine.rtt(this.#owner.session.member.id) ?? 0);
+        const { done, value } = await iterator.next();
+        if (done) return;
+        promptItems = engine.host.now() <= dueAt ? promptItems + 1 : 0;
+        const payload = payloads.pack(value, this.#operation, 'item');
+        engine.keepAlive();
+        for (let wait = this.#confirmation(); wait; wait = this.#confirmation()) await wait;
+        if (this.#hasEnded) return;
+        this.#owner.reply(this.request, { type: 'item', payload });
+      }
+    } catch (error) {
+      this.#stopMethod(error);
+      throw error;
+    }
+  }
+
+  async #awaitDemand(sent: number, readAhead: number): Promise<void> {
+    // Neither a local reader nor one that asks for everything may monopolize the event loop.
+    if (sent > 0 && sent % (4 * STREAM_WINDOW) === 0) {
+      await new Promise<void>((resolve) => this.#context.engine.host.nextTask(resolve));
+    }
+    while (!this.#hasEnded && (sent >= this.#requested + readAhead || this.#owner.isBackedUp)) {
+      await new Promise<void>((resolve) => {
+        this.#onPull = resolve;
+        if (this.#owner.isBackedUp) this.#owner.paused.add(this);
+      });
+    }
+  }
+
+  #stopMethod(reason: unknown): void {
+    const iterator = this.#iterator;
+    this.#iterator = undefined;
+    this.#getController().abort(reason);
+    this.#onPull?.();
+    // Nobody is left to receive an error from the generator's cleanup.
+    if (iterator) (async () => iterator.return?.())().catch(() => undefined);
+  }
+
+  #getController(): AbortController {
+    this.#controller ??= new AbortController();
+    return this.#controller;
+  }
+}
+
+/** A generator is read ahead after this many consecutive items took at most `PROMPT_MS` plus a round trip. */
+const READ_AHEAD_AFTER = 8;
+const PROMPT_MS = 5;

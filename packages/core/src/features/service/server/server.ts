@@ -1,0 +1,224 @@
+import { DoyenError } from '../../../base/error.ts';
+import { formatValue } from '../../../base/validation.ts';
+import type { Context } from '../context.ts';
+import {
+  type CatalogMessage,
+  MAX_NAMES,
+  type Request,
+  type StatusMessage,
+} from '../protocol/messages.ts';
+import type { Session } from '../protocol/session.ts';
+import type { Replication } from '../state/replication.ts';
+import { Wait } from '../wait.ts';
+import type { Activation } from './activation.ts';
+import { Caller, type Work } from './caller.ts';
+import { Dispatcher, type DispatchPolicy } from './dispatcher.ts';
+import type { Execution } from './execution.ts';
+import { HostedService, type ServiceDefinition, type ServiceOwner } from './hosted-service.ts';
+import { Placement } from './placement.ts';
+
+/** A planned handover that is waiting for running calls and open scopes (L5). */
+interface Drain {
+  /** What was running when the handover began, and still is. */
+  readonly original: Set<Work>;
+  readonly wait: Wait;
+  readonly startedAt: number;
+  /** How long after the start the last nested call was admitted. It gets the full drain time too. */
+  extensionMs: number;
+}
+
+/** Runs one node's services while it leads. */
+export class Server implements ServiceOwner, DispatchPolicy {
+  readonly #context: Context;
+  readonly #replication: Replication;
+  readonly #services = new Map<string, HostedService>();
+  readonly #callers = new Map<Session, Caller>();
+  readonly #dispatcher: Dispatcher;
+  readonly placement: Placement;
+  /** The epoch in which each session was last sent the catalog and the statuses. */
+  #announced = new WeakMap<Session, number>();
+  #isReviewScheduled = false;
+  #isServing = false;
+  #drain: Drain | null = null;
+  #lastActivationId = 0;
+
+  constructor(context: Context, replication: Replication) {
+    this.#context = context;
+    this.#replication = replication;
+    this.#dispatcher = new Dispatcher(context, this);
+    this.placement = new Placement(context, this.#services);
+  }
+
+  get names(): string[] {
+    return [...this.#services.keys()];
+  }
+
+  define(definition: ServiceDefinition): HostedService {
+    const { name } = definition;
+    if (this.#services.has(name)) {
+      throw new RangeError(
+        `service(): ${formatValue(name)} is already defined on this node. To replace it, as in a hot reload, pass a signal and abort it first. To only call it, pass null as the factory.`,
+      );
+    }
+    if (this.#services.size >= MAX_NAMES) {
+      throw new RangeError(
+        `service(): cannot define ${formatValue(name)}: a node has at most ${MAX_NAMES} services. Close unused ones with their signal.`,
+      );
+    }
+    const service = new HostedService(this.#context, this, definition);
+    this.#services.set(name, service);
+    this.onCatalogChange();
+    if (this.#isServing) service.start();
+    return service;
+  }
+
+  undefine(service: HostedService, reason: DoyenError): void {
+    this.#services.delete(service.name);
+    service.stop(reason);
+    this.onCatalogChange();
+  }
+
+  handOverMissing(name: string): void {
+    if (this.#isServing && !this.#services.has(name)) this.placement.handOverMissing(name);
+  }
+
+  /** Interrupts a service and runs its factory again, without counting a failure. */
+  restart(service: HostedService, reason: DoyenError): void {
+    service.stop(reason);
+    if (this.#isServing) service.start();
+  }
+
+  start(): void {
+    this.#isServing = true;
+    for (const service of this.#services.values()) service.start();
+  }
+
+  /** Refuses new calls, and closes the services once running calls have finished. */
+  drain(reason: DoyenError): Promise<void> | undefined {
+    this.#isServing = false;
+    const original = new Set(this.#work);
+    if (original.size === 0) return void this.stop(reason);
+    const { host } = this.#context.engine;
+    const wait = new Wait(host, () => {
+      if (original.size > 0) return MAX_DRAIN_MS;
+      return this.#work.length > 0 ? MAX_DRAIN_MS + (this.#drain?.extensionMs ?? 0) : 0;
+    });
+    this.#drain = { original, wait, startedAt: host.now(), extensionMs: 0 };
+    return wait.pending?.then(() => {
+      if (this.#drain?.wait === wait) this.stop(reason);
+    });
+  }
+
+  stop(reason: DoyenError): void {
+    this.#isServing = false;
+    this.#drain?.wait.end();
+    this.#drain = null;
+    for (const service of this.#services.values()) service.stop(reason);
+  }
+
+  /** Reacts to a change of leader, members, sessions or services. Changes in one task are coalesced. */
+  review(): void {
+    if (this.#isReviewScheduled) return;
+    this.#isReviewScheduled = true;
+    queueMicrotask(() => {
+      this.#isReviewScheduled = false;
+      this.#announce();
+      if (this.#isServing) this.placement.review();
+    });
+  }
+
+  onRequest(session: Session, request: Request): void {
+    if (request.type !== 'call') return this.#callers.get(session)?.onRequest(request);
+    const caller = this.#callerOf(session);
+    caller.enqueue(request, this.#services.get(request.service)?.activation);
+    this.#dispatcher.schedule(caller);
+  }
+
+  onCatalog(session: Session, catalog: CatalogMessage): void {
+    this.placement.onCatalog(session, catalog);
+    this.review();
+  }
+
+  onActivity(session: Session): void {
+    const caller = this.#callers.get(session);
+    if (!caller) return;
+    caller.resumeStreams();
+    this.#dispatcher.schedule(caller);
+  }
+
+  onClose(session: Session): void {
+    this.#callers
+      .get(session)
+      ?.interrupt(new DoyenError('canceled', 'The caller has disappeared.'));
+    this.#callers.delete(session);
+  }
+
+  readiness(): Promise<void> | undefined {
+    return this.#replication.recovery ?? this.#context.tenure.confirmation();
+  }
+
+  /** The work that is being drained may itself be waiting for a call, so its node may keep calling. */
+  admits(caller: Caller, { request }: Execution): boolean {
+    const drain = this.#drain;
+    if (!drain) return true;
+    const { engine, sessions } = this.#context;
+    const mayBeNested =
+      caller.session === sessions.local
+        ? drain.original.size > 0
+        : caller.scopes.some((scope) => drain.original.has(scope));
+    if (mayBeNested) drain.extensionMs = engine.host.now() - drain.startedAt;
+    return mayBeNested || caller.hasScope(request.scopeId);
+  }
+
+  nextActivationId(): number {
+    return ++this.#lastActivationId;
+  }
+
+  broadcast(status: StatusMessage): void {
+    const { sessions } = this.#context;
+    for (const session of [sessions.local, ...sessions.peers]) session.send(status);
+  }
+
+  interrupt(activation: Activation, reason: DoyenError): void {
+    for (const caller of this.#callers.values()) caller.interrupt(reason, activation);
+    this.#replication.flush();
+  }
+
+  onCatalogChange(): void {
+    this.#announced = new WeakMap();
+    this.review();
+  }
+
+  get #work(): Work[] {
+    return [...this.#callers.values()].flatMap((caller) => caller.work);
+  }
+
+  /** The leader announces its services to every member, and a follower announces its own to the leader. */
+  #announce(): void {
+    const { engine, sessions, tenure } = this.#context;
+    const services = [...this.#services.values()];
+    for (const session of tenure.epoch ? [sessions.local, ...sessions.peers] : [sessions.leader]) {
+      if (!session || this.#announced.get(session) === engine.epoch) continue;
+      this.#announced.set(session, engine.epoch);
+      session.send({
+        type: 'catalog',
+        services: services.map(({ name, failures }) => [name, failures]),
+      });
+      for (const { status } of services) if (status) session.send(status);
+    }
+  }
+
+  #callerOf(session: Session): Caller {
+    let caller = this.#callers.get(session);
+    if (!caller) {
+      caller = new Caller(this.#context, this.#replication, session, (work) => {
+        this.#drain?.original.delete(work);
+        this.#drain?.wait.review();
+      });
+      this.#callers.set(session, caller);
+    }
+    return caller;
+  }
+}
+
+const MAX_DRAIN_MS = 10_000;

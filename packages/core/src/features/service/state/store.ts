@@ -1,0 +1,162 @@
+import { formatValue } from '../../../base/validation.ts';
+import type { Context } from '../context.ts';
+import { MAX_NAMES, type NamedVersion, type Version } from '../protocol/messages.ts';
+import type { Payload } from '../protocol/payload.ts';
+
+export interface Snapshot {
+  readonly value: unknown;
+  readonly payload: Payload;
+}
+
+/** One named state. Members also keep the states that they have not declared, in case they lead next. */
+export interface Entry {
+  readonly name: string;
+  /** The newest value that a leader has published. */
+  published: (Snapshot & { readonly version: Version }) | null;
+  /** A value that this leader set while its term was unconfirmed. */
+  held: Snapshot | null;
+  /** The value from before a lost merge. It stays readable until the winner's arrives, but is never sent. */
+  abandoned: Entry['published'];
+  /** The term in which this node set the state without having seen an earlier value, or 0. */
+  createdInEpoch: number;
+  onChange?: () => void;
+}
+
+/** This node's replica of the cluster's states. */
+export class Store {
+  readonly entries = new Map<string, Entry>();
+  readonly #context: Context;
+  readonly #onPublish: (entry: Entry) => void;
+  readonly #held = new Set<Entry>();
+
+  constructor(context: Context, onPublish: (entry: Entry) => void) {
+    this.#context = context;
+    this.#onPublish = onPublish;
+  }
+
+  get hasHeldValues(): boolean {
+    return this.#held.size > 0;
+  }
+
+  get versions(): NamedVersion[] {
+    return [...this.entries.values()].flatMap(({ name, published }): NamedVersion[] =>
+      published ? [[name, published.version]] : [],
+    );
+  }
+
+  /** @throws RangeError if the name is new and there are too many states. */
+  entry(name: string): Entry {
+    const known = this.entries.get(name);
+    if (known) return known;
+    if (this.entries.size >= MAX_NAMES) {
+      throw new RangeError(
+        `state(): cannot create ${formatValue(name)}: a cluster has at most ${MAX_NAMES} states. Keep related values in one state, for example in a Map.`,
+      );
+    }
+    const entry: Entry = { name, published: null, held: null, abandoned: null, createdInEpoch: 0 };
+    this.entries.set(name, entry);
+    return entry;
+  }
+
+  /** Sets a value as the leader. It is published as soon as the term is confirmed. */
+  set(entry: Entry, snapshot: Snapshot): void {
+    entry.held = snapshot;
+    const isWaiting = this.hasHeldValues;
+    this.#held.add(entry);
+    this.publishHeld();
+    if (this.hasHeldValues && !isWaiting) void this.#publishWhenConfirmed();
+  }
+
+  /** Publishes the held values if the term is confirmed. */
+  publishHeld(): void {
+    const { tenure, instance } = this.#context;
+    for (const entry of this.#held) {
+      if (!tenure.epoch || tenure.confirmation()) return;
+      const { held, published } = entry;
+      this.#held.delete(entry);
+      entry.held = null;
+      if (!published) entry.createdInEpoch = tenure.epoch;
+      const count = published?.version[0] === tenure.epoch ? published.version[1] + 1 : 1;
+      this.#publish(entry, held as Snapshot, [tenure.epoch, count, instance]);
+    }
+  }
+
+  /** Rolls back the values of a term that ended before it was confirmed. */
+  discardHeld(): void {
+    for (const entry of this.#held) {
+      this.#held.delete(entry);
+      entry.held = null;
+      entry.onChange?.();
+    }
+  }
+
+  /** Withdraws every value from replication after a lost merge, whatever its version (E20). */
+  abandon(): void {
+    for (const entry of this.entries.values()) {
+      entry.abandoned = entry.published ?? entry.abandoned;
+      entry.published = null;
+    }
+  }
+
+  /** Puts the abandoned values back, unless the winning side has values that they would mix with. */
+  restoreIfEmpty(): void {
+    if (this.versions.length > 0) return;
+    for (const entry of this.entries.values()) {
+      if (entry.abandoned) this.#publish(entry, entry.abandoned, entry.abandoned.version);
+    }
+  }
+
+  /** Resets the states for which the winning side turned out to have no value. */
+  discardAbandoned(): void {
+    for (const entry of this.entries.values()) {
+      if (!entry.abandoned) continue;
+      entry.abandoned = null;
+      entry.onChange?.();
+    }
+  }
+
+  /** Adopts another member's value if it is newer. */
+  merge(name: string, version: Version, payload: Payload): void {
+    if (!isNewer(version, this.entries.get(name)?.published?.version)) return;
+    try {
+      const value = this.#context.payloads.unpack(payload, `state ${formatValue(name)}`, 'value');
+      this.#publish(this.entry(name), { value, payload }, version);
+    } catch (error) {
+      this.#context.fault('state-dropped', (error as Error).message, error);
+    }
+  }
+
+  /** Reports values that this leader replaced without ever having seen them. */
+  reportOverwritten(theirs: readonly NamedVersion[]): void {
+    for (const [name, [epoch]] of theirs) {
+      const entry = this.entries.get(name);
+      if (entry?.createdInEpoch !== this.#context.tenure.epoch || epoch >= entry.createdInEpoch)
+        continue;
+      entry.createdInEpoch = 0;
+      this.#context.fault(
+        'state-overwritten',
+        `State ${formatValue(name)} was set before an earlier value arrived from another member, so that value is lost. Either the member was unreachable, or set() was called before ready() resolved.`,
+      );
+    }
+  }
+
+  async #publishWhenConfirmed(): Promise<void> {
+    while (this.hasHeldValues) {
+      await this.#context.tenure.confirmation();
+      this.publishHeld();
+    }
+  }
+
+  #publish(entry: Entry, snapshot: Snapshot, version: Version): void {
+    entry.published = { ...snapshot, version };
+    entry.abandoned = null;
+    this.#onPublish(entry);
+    entry.onChange?.();
+  }
+}
+
+export function isNewer(version: Version, other: Version | undefined): boolean {
+  if (!other) return true;
+  const difference = version[0] - other[0] || version[1] - other[1];
+  return difference > 0 || (difference === 0 && version[2] > other[2]);
+}

@@ -1,0 +1,28 @@
+import type { DoyenError } from '../../base/error.ts';
+import type { Context } from './types.ts';
+
+/** The arguments of `shared()`, with defaults. A hot reload updates this object in place. */
+export interface Definition {
+  readonly name: string;
+  readonly factory: (context: HostContext) => unknown;
+  readonly initial: unknown;
+  readonly retry: readonly string[];
+  readonly version: number;
+  readonly keepAliveMs: number;
+  readonly hangTimeoutMs: number;
+  readonly debug: boolean;
+}
+
+/** The context, with what `inWorker()` needs in addition. */
+export interface HostContext extends Context<unknown> {
+  readonly name: string;
+  readonly cluster: string;
+  readonly hangTimeoutMs: number;
+  /** Runs the factory again without a backoff. Calls that have not started wait for it. */
+  readonly restart: (reason: DoyenError) => void;
+}
+
+/** Each name and key elects its own leader. */
+export function clusterOf(name: string, key: string): string {
+  return JSON.stringify([name, key]);
+}

@@ -1,0 +1,76 @@
+import { DoyenError } from '../../base/error.ts';
+import { formatValue, isName } from '../../base/validation.ts';
+import { clusterOf, type Definition } from './definition.ts';
+import { Resource } from './resource.ts';
+
+/** Every name that has been defined. */
+export const registry = new Map<string, Family>();
+
+/** The resources of one name, by key. */
+export class Family {
+  readonly definition: Definition;
+  /** Weak, so that unused keys cost nothing. An open resource is kept alive by its node. */
+  readonly #resources = new Map<unknown, WeakRef<Resource>>();
+  readonly #collected = new FinalizationRegistry((key) => {
+    if (!this.#resources.get(key)?.deref()) this.#resources.delete(key);
+  });
+  #stack: string;
+
+  constructor(definition: Definition, stack: string) {
+    this.definition = definition;
+    this.#stack = stack;
+  }
+
+  get resources(): Resource[] {
+    return [...this.#resources.values()].flatMap((resource) => resource.deref() ?? []);
+  }
+
+  /** An invalid key yields a resource in the `error` status, so that rendering does not throw. */
+  resource(key: unknown): Resource {
+    const id = typeof key === 'string' ? key : undefined;
+    let resource = this.#resources.get(id)?.deref();
+    if (!resource) {
+      resource = new Resource(this.definition, id ?? '', this.#checkKey(id));
+      this.#resources.set(id, new WeakRef(resource));
+      this.#collected.register(resource, id);
+    }
+    return resource;
+  }
+
+  /** Replaces the definition, and returns whether that looks like a mistake rather than a hot reload. */
+  redefine(definition: Definition, stack: string): boolean {
+    const { factory, version } = this.definition;
+    const isSame = definition.factory === factory && definition.version === version;
+    const isConflict = !isSame && !isHotReload(this.#stack, stack);
+    this.#stack = stack;
+    Object.assign(this.definition, definition);
+    if (!isSame) for (const resource of this.resources) resource.reload();
+    return isConflict;
+  }
+
+  #checkKey(key: string | undefined): DoyenError | undefined {
+    const { name } = this.definition;
+    if (key !== undefined && isName(clusterOf(name, key))) return undefined;
+    const problem =
+      key === undefined
+        ? 'the key is missing or is not a string. Call the keyed resource with one, as in resource(user.id).'
+        : `the name and the key ${formatValue(key)} exceed 121 bytes together. Use a shorter key, such as an id or a hash.`;
+    return new DoyenError('invalid-key', `shared(${formatValue(name)}): ${problem}`);
+  }
+}
+
+/**
+ * Vite loads an edited module under the same path with another query string. The whole stack counts,
+ * because that module may call `shared()` through a helper.
+ */
+function isHotReload(oldStack: string, newStack: string): boolean {
+  const old = queriesByPath(oldStack);
+  return [...queriesByPath(newStack)].some(
+    ([path, query]) => old.has(path) && old.get(path) !== query,
+  );
+}
+
+function queriesByPath(stack: string): Map<string, string> {
+  const frames = [...stack.matchAll(/(\w+:\/\/[^?\s]*)(\?\S*)?:\d+:\d+/g)];
+  return new Map(frames.map(([, path = '', query = '']) => [path, query]));
+}

@@ -1,0 +1,213 @@
+import { DoyenError } from '../../base/error.ts';
+import { trackSharedNode } from '../../node/shared-nodes.ts';
+import { readOptions } from '../service/client/arguments.ts';
+import type { Scope } from '../service/client/call.ts';
+import { Payloads } from '../service/protocol/payload.ts';
+import { createProxy, type Invocation, type Route } from '../service/proxy.ts';
+import { clusterOf, type Definition } from './definition.ts';
+import { environment } from './environment.ts';
+import { Participant, resourceError } from './participant.ts';
+import { onSiteDataCleared, reportSiteDataCleared } from './site-data.ts';
+import type { Shared, Snapshot } from './types.ts';
+
+/** One name and key in this tab. Counts its users, and takes part in the cluster while there are any. */
+export class Resource implements Route {
+  readonly name: string;
+  readonly handle: Shared<object, unknown>;
+  readonly #definition: Definition;
+  readonly #key: string;
+  readonly #initial: Snapshot<unknown>;
+  readonly #listeners = new Set<() => void>();
+  /** Calls that were made before the node had joined. */
+  readonly #early = new Set<Invocation>();
+  #snapshot: Snapshot<unknown>;
+  #tab: Pick<typeof environment, 'join'> = environment;
+  readonly #users = new Set<symbol>();
+  /** Aborts when this tab stops taking part, or starts over. `null` while the resource is closed. */
+  #lifetime: AbortController | null = null;
+  #participant: Participant | null = null;
+  #closeTimer: ReturnType<typeof setTimeout> | undefined;
+
+  /** @param error - Makes the resource permanently unusable. */
+  constructor(definition: Definition, key: string, error?: DoyenError) {
+    this.name = definition.name;
+    this.#definition = definition;
+    this.#key = key;
+    const common = { value: definition.initial, isLeader: false, isOutdated: false };
+    this.#initial = error
+      ? { ...common, status: 'error', error }
+      : { ...common, status: 'connecting', error };
+    this.#snapshot = this.#initial;
+    this.handle = {
+      api: createProxy(this),
+      subscribe: (listener) => this.#subscribe(listener),
+      getSnapshot: () => this.#snapshot,
+      getServerSnapshot: () => this.#initial,
+    };
+  }
+
+  call(invocation: Invocation): void {
+    const { outcome, method, args } = invocation;
+    if (!environment.isBrowser()) {
+      const message = `${outcome.operation} needs a browser. Call it from an effect or an event handler, not during server rendering. In component tests, use fakeTabs() from @doyen/core/testing.`;
+      throw new DoyenError('unsupported', message);
+    }
+    if (this.#snapshot.error) throw this.#snapshot.error;
+    const release = this.#retain();
+    outcome.onEnd = release;
+    if (this.#participant) return this.#participant.call(invocation);
+    const options = readOptions(outcome.operation, method, args);
+    const input = new Payloads(undefined).pack(args[0], outcome.operation, 'input')?.[0];
+    const early = { ...invocation, args: [input, options] };
+    this.#early.add(early);
+    outcome.onEnd = () => {
+      this.#early.delete(early);
+      release();
+    };
+  }
+
+  openScope(scope: Scope): () => void {
+    const release = this.#retain();
+    return () => {
+      this.#participant?.closeScope(scope);
+      release();
+    };
+  }
+
+  reload(): void {
+    this.#participant?.reload();
+  }
+
+  /** Leaves the cluster and forgets the value. */
+  close(): void {
+    clearTimeout(this.#closeTimer);
+    this.#lifetime?.abort();
+    this.#lifetime = null;
+    this.#participant?.close();
+    this.#participant = null;
+    this.#snapshot = this.#initial;
+  }
+
+  /** For `fakeTabs()`: the same name and key in another tab. */
+  copy(tab: Pick<typeof environment, 'join'>): Resource {
+    const copy = new Resource(this.#definition, this.#key, this.#initial.error);
+    copy.#tab = tab;
+    return copy;
+  }
+
+  /** For `fakeTabs()`: closes and forgets all users, as unloading the page would. */
+  reset(): void {
+    this.#listeners.clear();
+    this.#early.clear();
+    this.#users.clear();
+    this.close();
+  }
+
+  #subscribe(listener: (snapshot: Snapshot<unknown>) => void): () => void {
+    const notify = (): void => listener(this.#snapshot);
+    notify();
+    if (!environment.isBrowser()) return () => undefined;
+    this.#listeners.add(notify);
+    const release = this.#retain();
+    return () => {
+      if (this.#listeners.delete(notify)) release();
+    };
+  }
+
+  #retain(): () => void {
+    if (!environment.isBrowser() || this.#initial.error) return () => undefined;
+    const user = Symbol();
+    this.#users.add(user);
+    clearTimeout(this.#closeTimer);
+    if (!this.#lifetime) void this.#join(this.#renewLifetime(), 0);
+    return () => {
+      if (!this.#users.delete(user)) return;
+      const { keepAliveMs } = this.#definition;
+      if (this.#users.size === 0 && keepAliveMs < 2 ** 31)
+        this.#closeTimer = setTimeout(() => this.close(), keepAliveMs);
+    };
+  }
+
+  #renewLifetime(): AbortSignal {
+    this.#lifetime?.abort();
+    this.#lifetime = new AbortController();
+    onSiteDataCleared(() => this.#startOver(), this.#lifetime.signal);
+    return this.#lifetime.signal;
+  }
+
+  /** Clearing site data usually means a logout, so neither the value nor a running call survives it. */
+  #startOver(): void {
+    const lifetime = this.#renewLifetime();
+    const participant = this.#participant;
+    this.#participant = null;
+    const message = 'Site data was cleared, so the resource is reopening. Call it again.';
+    participant?.abort(new DoyenError('storage-cleared', message));
+    this.#update(this.#initial);
+    // The delay lets the other tabs drop their copies of the value too.
+    setTimeout(() => lifetime.aborted || this.#join(lifetime, 0), REJOIN_MS);
+  }
+
+  async #join(lifetime: AbortSignal, failures: number): Promise<void> {
+    const onFailure = (cause: unknown): void => {
+      if (lifetime.aborted) return;
+      const error = resourceError(this.name, cause);
+      this.#participant?.close();
+      this.#participant = null;
+      this.#update({ ...this.#initial, status: 'error', error });
+      for (const { outcome } of this.#early) outcome.reject(error);
+      const delayMs = Math.min(REJOIN_MS * 2 ** failures, MAX_REJOIN_MS);
+      setTimeout(() => lifetime.aborted || this.#join(lifetime, failures + 1), delayMs);
+    };
+    try {
+      const meta = { version: this.#definition.version };
+      const node = await this.#tab.join({
+        cluster: clusterOf(this.name, this.#key),
+        candidate: false,
+        debug: this.#definition.debug,
+        meta,
+      });
+      if (lifetime.aborted) return await node.leave();
+      trackSharedNode(node);
+      node.addEventListener('statechange', ({ error }) => {
+        if (error?.code === 'storage-cleared' && !lifetime.aborted) reportSiteDataCleared();
+        else if (error) onFailure(error);
+      });
+      this.#participant = new Participant(node, this.#definition, this.#key, (next) =>
+        this.#update(next),
+      );
+      this.#sendEarlyCalls(this.#participant);
+    } catch (error) {
+      onFailure(error);
+    }
+  }
+
+  #sendEarlyCalls(participant: Participant): void {
+    for (const invocation of this.#early) {
+      this.#early.delete(invocation);
+      try {
+        participant.call(invocation);
+      } catch (error) {
+        invocation.outcome.reject(error);
+      }
+    }
+  }
+
+  #update(next: Snapshot<unknown>): void {
+    const fields = Object.keys(next) as (keyof Snapshot<unknown>)[];
+    if (fields.every((field) => Object.is(next[field], this.#snapshot[field]))) return;
+    this.#snapshot = next;
+    for (const notify of [...this.#listeners]) {
+      try {
+        if (this.#listeners.has(notify)) notify();
+      } catch (error) {
+        // As with DOM events, the error is reported and the other listeners still run.
+        queueMicrotask(() => {
+          throw error;
+        });
+      }
+    }
+  }
+}
+
+const REJOIN_MS = 250;
+const MAX_REJOIN_MS = 30_000;

@@ -1,0 +1,119 @@
+import {
+  ANYTHING,
+  BOOLEAN,
+  checkOptions,
+  checkValue,
+  DURATION,
+  FUNCTION,
+  formatValue,
+  integer,
+  NAME,
+  type Rules,
+} from '../../base/validation.ts';
+import { METHOD_NAMES } from '../service/service.ts';
+import type { Definition } from './definition.ts';
+import { environment } from './environment.ts';
+import { Family, registry } from './registry.ts';
+import type { Factory, FactoryResult, Shared, SharedOptions } from './types.ts';
+
+type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
+
+/**
+ * Defines a resource, such as a socket or a database, that one tab runs for all tabs. If that tab
+ * closes, crashes or hangs, another one runs the factory.
+ *
+ * Nothing starts before the first subscriber or call, so it is safe during server rendering. Call it
+ * at module level: defining a name again replaces its factory, which is how hot reload works.
+ *
+ * @param name - Identifies the resource within the origin.
+ * @param factory - Opens the resource in the leading tab, and may return methods.
+ * @param options - `initial` is required if the factory publishes a value.
+ * @returns A handle, or with `keyed: true` a function that returns the handle for a key.
+ * @throws TypeError or RangeError for an invalid argument.
+ * @example
+ * export const price = shared('price', ({ publish, signal }) => {
+ *   const socket = new WebSocket(url); // runs in one tab
+ *   socket.onmessage = (event) => publish(Number(event.data));
+ *   signal.onabort = () => socket.close();
+ * }, { initial: 0 });
+ *
+ * price.subscribe(({ value }) => render(value)); // runs in every tab
+ */
+export function shared<
+  Api extends FactoryResult<Api>,
+  Value = undefined,
+  Keyed extends boolean = false,
+>(
+  name: string,
+  factory: Factory<Api, Value>,
+  options: SharedOptions<Api, Value, Keyed> &
+    (undefined extends Value ? unknown : { readonly initial: unknown }),
+): Keyed extends true ? (key: string) => Shared<Api, Value> : Shared<Api, Value>;
+/**
+ * Defines a resource that has methods but publishes no value.
+ *
+ * @param name - Identifies the resource within the origin.
+ * @param factory - Opens the resource in the leading tab, and may return methods.
+ * @returns A handle.
+ * @throws TypeError or RangeError for an invalid argument.
+ */
+export function shared<Api extends FactoryResult<Api>>(
+  name: string,
+  factory: Factory<Api>,
+): Shared<Api, undefined>;
+export function shared(name: string, factory: unknown, options: object = {}): unknown {
+  checkValue('name', name, NAME, 'shared()');
+  checkValue('factory', factory, FUNCTION, 'shared()');
+  checkOptions(RULES, options, 'shared()');
+  const {
+    initial,
+    keyed,
+    retry = [],
+    version = 0,
+    keepAliveMs = 1000,
+    hangTimeoutMs = 20_000,
+    debug = false,
+  }: AnyOptions = options;
+  const definition = {
+    name,
+    factory,
+    initial,
+    retry,
+    version,
+    keepAliveMs,
+    hangTimeoutMs,
+    debug,
+  } as Definition;
+  const stack = new Error().stack ?? '';
+  const family = define(definition, stack);
+  if (!keyed) return family.resource('').handle;
+  // Using the function itself as a handle reports the missing key.
+  return Object.assign(
+    (key: string) => family.resource(key).handle,
+    family.resource(undefined).handle,
+  );
+}
+
+function define(definition: Definition, stack: string): Family {
+  const { name } = definition;
+  // A server renders for many users, so its handles never share a definition.
+  const known = environment.isBrowser() ? registry.get(name) : undefined;
+  if (known?.redefine(definition, stack)) {
+    console.warn(
+      `[doyen] shared(${formatValue(name)}) was defined twice, and the second definition replaces the first. Unless this was a hot reload, use unique names and call shared() at module level.`,
+    );
+  }
+  const family = known ?? new Family(definition, stack);
+  registry.set(name, family);
+  return family;
+}
+
+const RULES: Rules<AnyOptions> = {
+  initial: ANYTHING,
+  keyed: BOOLEAN,
+  retry: METHOD_NAMES,
+  version: /* @__PURE__ */ integer(0),
+  keepAliveMs: DURATION,
+  hangTimeoutMs: /* @__PURE__ */ integer(1),
+  debug: BOOLEAN,
+};

@@ -1,0 +1,108 @@
+import type { DoyenError } from '../../base/error.ts';
+import type { CallContext, Service } from '../service/types.ts';
+
+/** What a factory receives each time its tab becomes the leader. */
+export interface Context<Value = undefined> {
+  /** The key of a `keyed` resource, or `''`. */
+  readonly key: string;
+  /** Increases with each new leader, so it can serve as a fencing token. */
+  readonly epoch: number;
+  /** Aborts when the resource must close. */
+  readonly signal: AbortSignal;
+  /** The last value that any leader published, or `initial`. */
+  readonly previous: Value;
+  /**
+   * Sets `value` in every tab. Tabs may skip intermediate values. Ignored once `signal` has aborted.
+   *
+   * @throws TypeError if the value is not structured-cloneable.
+   */
+  readonly publish: (value: Value) => void;
+  /**
+   * Reports that the resource has broken. It closes, and reopens in this tab after 1 s.
+   *
+   * Counts as a factory failure if the factory has not resolved yet, and from the third time in a
+   * row. Staying open for 30 s resets that count. Ignored once `signal` has aborted.
+   */
+  readonly fail: (error: unknown) => void;
+}
+
+/** Opens a resource in the leading tab, and optionally returns methods that every tab can call. */
+export type Factory<Api, Value = undefined> = (
+  // The mapped type makes an annotated context decide `Value`, rather than an `initial` of `[]` or `null`.
+  context: Readonly<Context<Value>>,
+) => Api | Promise<Api>;
+
+// biome-ignore lint/suspicious/noExplicitAny: `unknown` would reject every annotated input.
+type Method = (input: any, call: CallContext) => unknown;
+
+/** What a factory may return. The record infers the type of `call`; the mapped type admits classes. */
+export type FactoryResult<Api> =
+  // biome-ignore lint/suspicious/noConfusingVoidType: this constrains a return type.
+  | void
+  | Record<string, Method>
+  | { [Name in keyof Api]: Api[Name] extends (...args: never) => unknown ? Method : unknown };
+
+/** Distributive, because TypeScript checks the options against the constraint before it infers `Api`. */
+type MethodName<Api> = Api extends object ? keyof Api & string : never;
+
+/** Options for `shared()`. */
+export interface SharedOptions<Api, Value, Keyed extends boolean> {
+  /**
+   * The `value` until a leader publishes one, and during server rendering. It determines the value's
+   * type, so write `[] as string[]` or `null as User | null` for an empty one.
+   */
+  readonly initial?: Value;
+  /** Makes `shared()` return a function of a key, such as a user id. Each key has its own leader and value. */
+  readonly keyed?: Keyed;
+  /** Idempotent methods, which run again on the next leader if theirs is lost. */
+  readonly retry?: readonly NoInfer<MethodName<Api>>[];
+  /**
+   * Only tabs with the highest version lead. Older tabs keep calling the leader.
+   * @defaultValue 0
+   */
+  readonly version?: number;
+  /**
+   * How long this tab keeps taking part after its last subscriber or call, in milliseconds.
+   * @defaultValue 1000
+   */
+  readonly keepAliveMs?: number;
+  /**
+   * How long a worker may block, and how long the factory may take, in milliseconds. The factory's
+   * deadline doubles after each overrun. A blocked page is always replaced after 3 s.
+   * @defaultValue 20000
+   */
+  readonly hangTimeoutMs?: number;
+  /**
+   * Logs leadership changes, members, service statuses, calls and faults with `console.info`.
+   * @defaultValue false
+   */
+  readonly debug?: boolean;
+}
+
+/** A resource as one tab sees it. `status` is `error` once it has failed in every tab that may lead. */
+export type Snapshot<Value> = {
+  /** The last published value, or `initial`. */
+  readonly value: Value;
+  /** Whether this tab runs the resource. */
+  readonly isLeader: boolean;
+  /** Whether this tab has seen a higher `version`, so the user should reload. */
+  readonly isOutdated: boolean;
+} & (
+  | { readonly status: 'connecting' | 'ready'; readonly error: undefined }
+  | { readonly status: 'error'; readonly error: DoyenError }
+);
+
+/** A handle for a resource that one tab runs for all tabs. None of its functions needs `this`. */
+export interface Shared<Api, Value> {
+  /** The leader's methods. Calls wait for a leader, and keep the resource open while they run. */
+  readonly api: Service<Api extends object ? Api : Record<never, never>>;
+  /**
+   * Calls `listener` now and after each change, and keeps the resource open until the returned
+   * function is called. This is Svelte's store contract.
+   */
+  readonly subscribe: (listener: (snapshot: Snapshot<Value>) => void) => () => void;
+  /** Returns the same object until something changes. Does not open the resource. */
+  readonly getSnapshot: () => Snapshot<Value>;
+  /** Returns the initial snapshot, for server rendering and hydration. */
+  readonly getServerSnapshot: () => Snapshot<Value>;
+}

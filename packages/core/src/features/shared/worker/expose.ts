@@ -1,0 +1,196 @@
+import { DoyenError } from '../../../base/error.ts';
+import { checkValue, FUNCTION } from '../../../base/validation.ts';
+import { Payloads } from '../../service/protocol/payload.ts';
+import { packError } from '../../service/protocol/remote-error.ts';
+import { findMethod } from '../../service/server/activation.ts';
+import type { CallScope } from '../../service/types.ts';
+import type { Factory, FactoryResult } from '../types.ts';
+import type {
+  CallMessage,
+  Envelope,
+  OpenMessage,
+  PageMessage,
+  ReplyMessage,
+  WorkerMessage,
+} from './messages.ts';
+import { takeOver } from './takeover.ts';
+
+/**
+ * Serves a factory to the page that started this worker with `inWorker()`. Outside a dedicated worker
+ * it does nothing.
+ *
+ * Opening an OPFS file waits until the previous leader's worker has released it, so it needs no retry
+ * loop. The page usually terminates the worker without aborting `signal`, so do not rely on cleanup.
+ *
+ * @param factory - The same kind of function that `shared()` takes.
+ * @returns The factory, so that the page can import its type.
+ * @throws TypeError if `factory` is not a function.
+ * @example
+ * export default expose(async ({ publish }: Context<string[]>) => {
+ *   const db = await openDatabase();
+ *   return { add: (text: string) => publish(db.insert(text)) };
+ * });
+ */
+export function expose<Api extends FactoryResult<Api>, Value = undefined>(
+  factory: Factory<Api, Value>,
+): Factory<Api, Value> {
+  checkValue('factory', factory, FUNCTION, 'expose()');
+  if ('DedicatedWorkerGlobalScope' in globalThis) {
+    const server = new WorkerServer(factory as Factory<unknown, unknown>);
+    addEventListener('message', ({ data }: MessageEvent<Envelope<PageMessage> | null>) => {
+      if (data?.doyen) server.onMessage(data.doyen);
+    });
+    // The page waits for this, because a message that arrives during a top-level `await` is lost.
+    post({ type: 'hello' });
+  }
+  return factory;
+}
+
+interface RunningCall {
+  readonly id: number;
+  readonly operation: string;
+  readonly controller: AbortController;
+  iterator?: AsyncIterator<unknown>;
+}
+
+class WorkerServer {
+  readonly #factory: Factory<unknown, unknown>;
+  readonly #payloads = new Payloads(undefined);
+  readonly #lifetime = new AbortController();
+  readonly #calls = new Map<number, RunningCall>();
+  readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
+  #name = '';
+  #methods: object = {};
+  /** The latest request, until the page has been told that it does not block. */
+  #turn: { id: number; timer: ReturnType<typeof setTimeout> } | undefined;
+
+  constructor(factory: Factory<unknown, unknown>) {
+    this.#factory = factory;
+  }
+
+  onMessage(message: PageMessage): void {
+    if (this.#lifetime.signal.aborted) return;
+    this.#acknowledge();
+    if (message.type === 'open') void this.#open(message);
+    else if (message.type === 'call') this.#call(message);
+    else if (message.type === 'release') this.#release(message.scopeId);
+    else if (message.type === 'next') this.#next(message.id, message.callId);
+    else if (message.type === 'abort') this.#abort(message.id);
+    else post({ type: 'pong', id: message.id });
+  }
+
+  async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
+    const { signal } = this.#lifetime;
+    const fail = (error: unknown) =>
+      post({ type: 'fail', error: packError(this.#payloads, error, name) });
+    const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
+    this.#name = name;
+    try {
+      await takeOver(cluster, epoch, (reason) => {
+        post({ type: reason });
+        this.#lifetime.abort(
+          reason === 'cleared'
+            ? new DoyenError('storage-cleared', 'Site data was cleared.')
+            : new DoyenError('higher-epoch', 'A newer leader has taken over.'),
+        );
+      });
+      this.#methods = Object(await this.#factory({ key, epoch, previous, signal, publish, fail }));
+      post({ type: 'opened' });
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  #call({ id, method, input, call, scopeId }: CallMessage): void {
+    const running: RunningCall = {
+      id,
+      operation: `${this.#name}.${method}()`,
+      controller: new AbortController(),
+    };
+    const context = {
+      ...call,
+      signal: running.controller.signal,
+      scope: scopeId ? this.#scope(scopeId) : undefined,
+    };
+    this.#calls.set(id, running);
+    void this.#answer(id, running, async () => {
+      const value = await findMethod(this.#methods, method, running.operation)(input, context);
+      running.iterator = Object(value)[Symbol.asyncIterator]?.();
+      if (context.signal.aborted) await running.iterator?.return?.();
+      return running.iterator ? { type: 'streaming', id } : { type: 'result', id, value };
+    });
+  }
+
+  #next(id: number, callId: number): void {
+    const running = this.#calls.get(callId);
+    const iterator = running?.iterator;
+    if (!running || !iterator) return post({ type: 'result', id, value: undefined });
+    void this.#answer(id, running, async () => {
+      const { done, value } = await iterator.next();
+      return done ? { type: 'result', id, value: undefined } : { type: 'item', id, value };
+    });
+  }
+
+  async #answer(id: number, running: RunningCall, run: () => Promise<ReplyMessage>): Promise<void> {
+    this.#turn = { id, timer: setTimeout(() => this.#acknowledge()) };
+    try {
+      const reply = await run();
+      this.#postValue(reply, running.operation);
+      if (reply.type === 'result') this.#calls.delete(running.id);
+    } catch (error) {
+      post({ type: 'error', id, error: packError(this.#payloads, error, running.operation) });
+      if (running.iterator) this.#abort(running.id);
+      this.#calls.delete(running.id);
+    }
+    if (this.#turn?.id === id) this.#endTurn();
+  }
+
+  #acknowledge(): void {
+    if (!this.#turn) return;
+    post({ type: 'pong', id: this.#turn.id });
+    this.#endTurn();
+  }
+
+  #endTurn(): void {
+    clearTimeout(this.#turn?.timer);
+    this.#turn = undefined;
+  }
+
+  #abort(id: number): void {
+    const running = this.#calls.get(id);
+    this.#calls.delete(id);
+    running?.controller.abort(new DoyenError('canceled', 'The caller stopped waiting.'));
+    // Nobody is left to receive an error from the generator's cleanup.
+    (async () => running?.iterator?.return?.())().catch(() => undefined);
+  }
+
+  #scope(id: string): CallScope {
+    const known = this.#scopes.get(id);
+    if (known) return known.scope;
+    const controller = new AbortController();
+    const scope = { id, signal: controller.signal };
+    this.#scopes.set(id, { controller, scope });
+    return scope;
+  }
+
+  #release(id: string): void {
+    this.#scopes
+      .get(id)
+      ?.controller.abort(new DoyenError('scope-closed', 'The withLeader() scope has ended.'));
+    this.#scopes.delete(id);
+  }
+
+  #postValue(message: WorkerMessage, operation: string): void {
+    try {
+      post(message);
+    } catch (error) {
+      // This fails too, with an error that names the offending property.
+      if ('value' in message) this.#payloads.pack(message.value, operation, 'value');
+      throw error;
+    }
+  }
+}
+
+function post(message: WorkerMessage): void {
+  postMessage({ doyen: message } satisfies Envelope<WorkerMessage>);
+}

@@ -1,0 +1,242 @@
+import { DoyenError } from '../../../base/error.ts';
+import { abortable, type Deferred, withResolvers } from '../../../base/promise.ts';
+import { formatValue } from '../../../base/validation.ts';
+import { Alarm } from '../../../platform/worker-timer.ts';
+import { formatDuration } from '../../service/context.ts';
+import { Payloads } from '../../service/protocol/payload.ts';
+import { unpackError } from '../../service/protocol/remote-error.ts';
+import { Delegate, type Method } from '../../service/server/activation.ts';
+import type { CallContext, CallScope } from '../../service/types.ts';
+import type { HostContext } from '../definition.ts';
+import { reportSiteDataCleared } from '../site-data.ts';
+import type { Envelope, PageMessage, ReplyMessage, WorkerMessage } from './messages.ts';
+
+/** A message that the worker's event loop has yet to get past. */
+interface Turn {
+  readonly type: 'call' | 'next' | 'ping';
+  readonly sentAt: number;
+  isOverdue: boolean;
+}
+
+type TurnMessage = PageMessage & { type: Turn['type']; id: number };
+
+interface Request {
+  readonly operation: string;
+  readonly isCall: boolean;
+  readonly reply: Deferred<ReplyMessage>;
+}
+
+/**
+ * The page's side of a worker. It forwards one call per turn of the worker's event loop, so it always
+ * knows which call is blocking, and the calls behind that one can still move to another worker.
+ */
+export class WorkerHost extends Delegate {
+  readonly #worker: Worker;
+  readonly #context: HostContext;
+  readonly #payloads = new Payloads(undefined);
+  readonly #opened = withResolvers<void>();
+  readonly #requests = new Map<number, Request>();
+  readonly #scopes = new WeakSet<CallScope>();
+  /** By id, in the order sent. Only the first can be blocking. */
+  readonly #turns = new Map<number, Turn>();
+  /** The turn that the next call waits for. */
+  #gate: { id: number; passed: Deferred<void> } | null = null;
+  #lastId = 0;
+  #heardAt = 0;
+  #timer: Alarm | undefined;
+
+  constructor(worker: Worker, context: HostContext) {
+    super();
+    this.#worker = worker;
+    this.#context = context;
+    worker.addEventListener('message', ({ data }: MessageEvent<Envelope<WorkerMessage> | null>) => {
+      if (data?.doyen && !context.signal.aborted) this.#onMessage(data.doyen);
+    });
+    // This must be synchronous, because no later task runs once the page is frozen.
+    context.signal.addEventListener('abort', () => {
+      worker.terminate();
+      this.#timer?.cancel();
+      this.#gate?.passed.resolve();
+    });
+  }
+
+  /** Resolves when the worker's factory has. */
+  async open(exposeTimeoutMs: number): Promise<void> {
+    this.#timer = new Alarm(() => {
+      this.#failToOpen(
+        `did not call expose() within ${formatDuration(exposeTimeoutMs)}. Call it at the top level of the script, and move slow setup into its factory.`,
+      );
+    }, exposeTimeoutMs);
+    // Once the worker is open, an uncaught error is only logged, as it would be in a page.
+    this.#worker.addEventListener('error', ({ message }) => {
+      this.#failToOpen(
+        message
+          ? `threw while starting (${message}). Fix the script, and check that { type: 'module' } matches it.`
+          : "script did not load. Check its URL and the Content Security Policy's worker-src. After a deploy, reload the page.",
+      );
+    });
+    await abortable(this.#opened.promise, this.#context.signal);
+    this.#watch();
+  }
+
+  method(name: string): Method {
+    return (input, call) => this.#call(name, input, call);
+  }
+
+  readiness(): Promise<void> | undefined {
+    // A call that is sent to a blocked worker cannot move to the next one.
+    if (!this.#gate && this.#isQuiet) this.#gate = { id: this.#ping(), passed: withResolvers() };
+    return this.#gate?.passed.promise;
+  }
+
+  get #isQuiet(): boolean {
+    return performance.now() - this.#heardAt > QUIET_MS;
+  }
+
+  async #call(
+    method: string,
+    input: unknown,
+    { signal, scope, ...call }: CallContext,
+  ): Promise<unknown> {
+    const id = ++this.#lastId;
+    const operation = `${this.#context.name}.${method}()`;
+    if (scope && !this.#scopes.has(scope)) {
+      this.#scopes.add(scope);
+      scope.signal.addEventListener('abort', () =>
+        this.#post({ type: 'release', scopeId: scope.id }),
+      );
+    }
+    let requestId = id;
+    signal.addEventListener('abort', () => {
+      this.#requests.delete(requestId);
+      this.#post({ type: 'abort', id });
+    });
+    const answer = this.#request(
+      { type: 'call', id, method, input, call, scopeId: scope?.id },
+      operation,
+    );
+    this.#gate = { id, passed: withResolvers() };
+    const reply = await answer;
+    if (reply.type === 'result') return reply.value;
+    const next = async () => {
+      requestId = ++this.#lastId;
+      const item = await this.#request({ type: 'next', id: requestId, callId: id }, operation);
+      return item.type === 'item' ? { done: false, value: item.value } : { done: true };
+    };
+    return { [Symbol.asyncIterator]: () => ({ next }) };
+  }
+
+  #request(message: TurnMessage, operation: string): Promise<ReplyMessage> {
+    const reply = withResolvers<ReplyMessage>();
+    // If earlier work is already blocking, this ping takes the blame instead of the request.
+    if (this.#requests.size > 0 || this.#isQuiet) this.#ping();
+    this.#startTurn(message);
+    this.#requests.set(message.id, { operation, reply, isCall: message.type === 'call' });
+    return reply.promise;
+  }
+
+  #onMessage(message: WorkerMessage): void {
+    const { name, cluster, key, epoch, previous, publish, fail } = this.#context;
+    switch (message.type) {
+      case 'hello':
+        this.#timer?.cancel();
+        return this.#post({ type: 'open', name, cluster, key, epoch, previous });
+      case 'opened':
+        this.#heardAt = performance.now();
+        return this.#opened.resolve();
+      case 'publish':
+        return publish(message.value);
+      case 'fail':
+        return fail(unpackError(this.#payloads, message.error, name));
+      case 'superseded':
+        return this.#onSuperseded();
+      case 'cleared':
+        return reportSiteDataCleared();
+      case 'pong':
+        return this.#endTurn(message.id);
+      default:
+        this.#onReply(message);
+    }
+  }
+
+  #onReply(message: ReplyMessage): void {
+    const request = this.#requests.get(message.id);
+    this.#requests.delete(message.id);
+    if (message.type !== 'error') request?.reply.resolve(message);
+    else request?.reply.reject(unpackError(this.#payloads, message.error, request.operation));
+    this.#endTurn(message.id);
+  }
+
+  /** Usually this page was blocked, and is about to learn that its term has ended. */
+  #onSuperseded(): void {
+    const hasOpened = this.#heardAt > 0;
+    if (hasOpened)
+      this.#context.restart(new DoyenError('higher-epoch', 'A newer leader has taken over.'));
+    else
+      this.#failToOpen(
+        "was replaced by a newer leader's worker. If this persists, reload all tabs.",
+      );
+  }
+
+  #ping(): number {
+    const id = ++this.#lastId;
+    this.#startTurn({ type: 'ping', id });
+    return id;
+  }
+
+  #startTurn(message: TurnMessage): void {
+    this.#post(message);
+    this.#turns.set(message.id, {
+      type: message.type,
+      sentAt: performance.now(),
+      isOverdue: false,
+    });
+  }
+
+  #endTurn(id: number): void {
+    if (!this.#turns.delete(id)) return;
+    this.#heardAt = performance.now();
+    if (this.#gate?.id !== id) return;
+    this.#gate.passed.resolve();
+    this.#gate = null;
+  }
+
+  /** A turn must be overdue twice: if this page was the one that paused, the answer arrives in between. */
+  #watch(): void {
+    const { hangTimeoutMs } = this.#context;
+    const [turn] = this.#turns.values();
+    if (turn?.isOverdue) return this.#onHung(turn);
+    if (turn)
+      turn.isOverdue = performance.now() - Math.max(turn.sentAt, this.#heardAt) >= hangTimeoutMs;
+    else this.#ping();
+    const delayMs = turn?.isOverdue ? QUIET_MS : Math.min(WATCH_MS, hangTimeoutMs / 4);
+    this.#timer = new Alarm(() => this.#watch(), delayMs);
+  }
+
+  /** The culprit gets an error as its answer, so `retry` does not pass it on to the next worker. */
+  #onHung(turn: Turn): void {
+    const { hangTimeoutMs, restart, name } = this.#context;
+    const problem = `the worker blocked for ${formatDuration(hangTimeoutMs)} and was replaced. Look for an endless loop, or raise hangTimeoutMs.`;
+    for (const [id, { operation, isCall, reply }] of this.#requests) {
+      // If the worker blocked after an `await`, any running call may be the cause.
+      if (turn.type === 'ping' ? isCall && !this.#turns.has(id) : this.#turns.get(id) === turn)
+        reply.reject(new DoyenError('hung', `${operation}: ${problem}`));
+    }
+    this.#worker.terminate();
+    const error = new DoyenError('hung', `shared(${formatValue(name)}): ${problem}`);
+    console.warn(`[doyen] ${error.message}`);
+    this.#timer = new Alarm(() => restart(error), 0);
+  }
+
+  #failToOpen(problem: string): void {
+    const message = `shared(${formatValue(this.#context.name)}): the worker ${problem}`;
+    this.#opened.reject(new DoyenError('worker-failed', message));
+  }
+
+  #post(message: PageMessage): void {
+    this.#worker.postMessage({ doyen: message } satisfies Envelope<PageMessage>);
+  }
+}
+
+const QUIET_MS = 50;
+const WATCH_MS = 1000;
