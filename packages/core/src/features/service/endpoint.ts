@@ -15,7 +15,7 @@ import { Payloads } from './protocol/payload.ts';
 import type { Session } from './protocol/session.ts';
 import { Sessions } from './protocol/sessions.ts';
 import { Server } from './server/server.ts';
-import { Replication } from './state/replication.ts';
+import { StateSync } from './state/state-sync.ts';
 import { Tenure } from './tenure.ts';
 import { Wait } from './wait.ts';
 
@@ -32,7 +32,7 @@ export function endpointOf(node: DoyenNode, operation: string): Endpoint {
 export class Endpoint implements Extension {
   readonly client: Client;
   readonly server: Server;
-  readonly replication: Replication;
+  readonly stateSync: StateSync;
   readonly payloads: Payloads;
   readonly #context: Context;
   /** Waits for acknowledgments before a handover or a leave. */
@@ -48,7 +48,7 @@ export class Endpoint implements Extension {
       onClose: (session) => {
         this.client.onClose(session);
         this.server.onClose(session);
-        this.replication.onClose(session);
+        this.stateSync.onClose(session);
       },
       onReset: () => this.#review(),
       onActivity: (session) => {
@@ -59,9 +59,9 @@ export class Endpoint implements Extension {
     });
     this.payloads = new Payloads(engine.codec);
     this.#context = { ...host, sessions, payloads: this.payloads, tenure: new Tenure(engine) };
-    this.replication = new Replication(this.#context);
+    this.stateSync = new StateSync(this.#context);
     this.client = new Client(this.#context);
-    this.server = new Server(this.#context, this.replication);
+    this.server = new Server(this.#context, this.stateSync);
     engine.beforeOutbid?.(() => this.server.drain(termEndedError(engine.epoch, 'higher-epoch')));
     if (hasEnded(engine.state)) this.#close();
     else this.#review();
@@ -72,7 +72,7 @@ export class Endpoint implements Extension {
   }
 
   get recovery(): Promise<void> | undefined {
-    return this.replication.recovery;
+    return this.stateSync.recovery;
   }
 
   /** Whether a term may set states. Work that a handover is waiting for may still save its results. */
@@ -100,7 +100,7 @@ export class Endpoint implements Extension {
         if (hasEnded(event.state)) this.#close(event.error);
         return;
       case 'change':
-        this.replication.onLeaderChange(event.reason === 'merged');
+        this.stateSync.onLeaderChange(event.reason === 'merged');
         sessions.forgetAbsent();
         this.#review();
         return sessions.replayEarlyPackets();
@@ -108,7 +108,7 @@ export class Endpoint implements Extension {
         sessions.disconnect(event.member);
         return this.#review();
       case 'introduced':
-        return this.replication.review();
+        return this.stateSync.review();
       default:
         if (!('member' in event)) return;
         sessions.onMemberChange(event.member);
@@ -117,7 +117,7 @@ export class Endpoint implements Extension {
   }
 
   start(): void {
-    this.replication.review();
+    this.stateSync.review();
     this.server.start();
   }
 
@@ -142,7 +142,7 @@ export class Endpoint implements Extension {
   flush(): Promise<void> | undefined {
     const { engine, sessions, tenure } = this.#context;
     const send = (): void => {
-      this.replication.flush();
+      this.stateSync.flush();
       for (const session of sessions.peers) if (!session.isIdle) session.probe();
       sessions.flush();
     };
@@ -159,7 +159,7 @@ export class Endpoint implements Extension {
 
   #flushTimeoutMs(): number {
     const { engine, sessions } = this.#context;
-    if (this.replication.store.hasHeldValues) return MAX_FLUSH_MS;
+    if (this.stateSync.table.hasHeldValues) return MAX_FLUSH_MS;
     const timeouts = sessions.peers
       .filter(({ isIdle }) => !isIdle)
       .map(({ member }) => engine.responseTimeoutMs(member.id));
@@ -170,14 +170,14 @@ export class Endpoint implements Extension {
   #onTermEnd(reason: DoyenError): void {
     this.#context.tenure.end();
     this.stop(reason);
-    this.replication.store.discardHeld();
-    this.replication.flush();
+    this.stateSync.table.discardHeld();
+    this.stateSync.flush();
     this.#context.sessions.flush();
   }
 
   /** Reconciles every part with the current leader, members and sessions. */
   #review(): void {
-    this.replication.review();
+    this.stateSync.review();
     this.server.review();
     this.client.review();
     this.#flushing?.review();
@@ -202,7 +202,7 @@ export class Endpoint implements Extension {
       case 'synced':
       case 'value':
       case 'ready':
-        return this.replication.onMessage(session, message);
+        return this.stateSync.onMessage(session, message);
       default:
         this.client.onReply(session, message);
     }
@@ -215,7 +215,7 @@ export class Endpoint implements Extension {
     this.#isClosed = true;
     this.#flushing?.end();
     this.client.close(error);
-    this.replication.close(error);
+    this.stateSync.close(error);
     this.#context.sessions.close();
   }
 }

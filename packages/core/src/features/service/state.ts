@@ -12,7 +12,7 @@ import { TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
-import type { Entry } from './state/store.ts';
+import type { Entry } from './state/state-table.ts';
 
 /**
  * Returns a value that the leader publishes to every member, including members that join later.
@@ -34,7 +34,7 @@ import type { Entry } from './state/store.ts';
 export function state<T>(node: DoyenNode, name: string, initialValue: T): SharedState<T> {
   const endpoint = endpointOf(node, 'state()');
   checkValue('name', name, NAME, 'state()');
-  const entry = endpoint.replication.store.entry(name);
+  const entry = endpoint.stateSync.table.entry(name);
   const handle = HANDLES.get(entry) ?? new SharedState<unknown>(endpoint, entry, initialValue);
   HANDLES.set(entry, handle);
   return handle as SharedState<T>;
@@ -69,7 +69,7 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
    */
   async ready(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
     checkOptions({ signal: SIGNAL }, options, 'state.ready()');
-    await abortable(this.#endpoint.replication.ready, options.signal);
+    await abortable(this.#endpoint.stateSync.ready, options.signal);
   }
 
   /**
@@ -97,10 +97,10 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
         { cause: term.signal.reason },
       );
     }
-    const { payloads, replication } = this.#endpoint;
+    const { payloads, stateSync } = this.#endpoint;
     const payload = payloads.pack(next, operation, 'value');
     const value = payloads.unpack(payload, operation, 'value');
-    replication.store.set(this.#entry, { value, payload });
+    stateSync.table.set(this.#entry, { value, payload });
   }
 
   /** Calls `onChange` after every change, and returns a function that unsubscribes. Needs no `this`. */

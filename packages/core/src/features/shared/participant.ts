@@ -210,7 +210,7 @@ export class Participant {
         },
       });
       // No tab may become ready before it has the value that the factory published.
-      this.#endpoint.replication.flush();
+      this.#endpoint.stateSync.flush();
       return Object(methods);
     } catch (error) {
       throw resourceError(name, error);

@@ -3,7 +3,7 @@ import type { Context } from '../context.ts';
 import { type CallRequest, MAX_CALLS, type ReplyBody, type Request } from '../protocol/messages.ts';
 import { packError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
-import type { Replication } from '../state/replication.ts';
+import type { StateSync } from '../state/state-sync.ts';
 import type { CallScope } from '../types.ts';
 import type { Activation } from './activation.ts';
 import { Execution, type ExecutionOwner } from './execution.ts';
@@ -23,7 +23,7 @@ export class Caller implements ExecutionOwner {
   readonly session: Session;
   readonly paused = new Set<Execution>();
   readonly #context: Context;
-  readonly #replication: Replication;
+  readonly #stateSync: StateSync;
   readonly #onWorkDone: (work: Work) => void;
   readonly #executions = new Map<number, Execution>();
   /** The executions that have not started, in order of arrival. */
@@ -33,18 +33,18 @@ export class Caller implements ExecutionOwner {
 
   constructor(
     context: Context,
-    replication: Replication,
+    stateSync: StateSync,
     session: Session,
     onWorkDone: (work: Work) => void,
   ) {
     this.#context = context;
-    this.#replication = replication;
+    this.#stateSync = stateSync;
     this.session = session;
     this.#onWorkDone = onWorkDone;
   }
 
   get isBackedUp(): boolean {
-    return this.#replication.isBackedUp(this.session);
+    return this.#stateSync.isBackedUp(this.session);
   }
 
   /** The call that should start next. */
@@ -118,7 +118,7 @@ export class Caller implements ExecutionOwner {
   reply({ callId, epoch, activation }: CallRequest, body: ReplyBody): void {
     const reply = { callId, epoch, activation, ...body };
     const hasRun = this.#executions.has(callId) && 'payload' in body;
-    if (hasRun) this.#replication.sendAfterValues(this.session, reply);
+    if (hasRun) this.#stateSync.sendAfterValues(this.session, reply);
     else this.session.send(reply);
   }
 

@@ -8,7 +8,7 @@ import {
   type StatusMessage,
 } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
-import type { Replication } from '../state/replication.ts';
+import type { StateSync } from '../state/state-sync.ts';
 import { Wait } from '../wait.ts';
 import type { Activation } from './activation.ts';
 import { Caller, type Work } from './caller.ts';
@@ -30,7 +30,7 @@ interface Drain {
 /** Runs one node's services while it leads. */
 export class Server implements ServiceOwner, DispatchPolicy {
   readonly #context: Context;
-  readonly #replication: Replication;
+  readonly #stateSync: StateSync;
   readonly #services = new Map<string, HostedService>();
   readonly #callers = new Map<Session, Caller>();
   readonly #dispatcher: Dispatcher;
@@ -42,9 +42,9 @@ export class Server implements ServiceOwner, DispatchPolicy {
   #drain: Drain | null = null;
   #lastActivationId = 0;
 
-  constructor(context: Context, replication: Replication) {
+  constructor(context: Context, stateSync: StateSync) {
     this.#context = context;
-    this.#replication = replication;
+    this.#stateSync = stateSync;
     this.#dispatcher = new Dispatcher(context, this);
     this.placement = new Placement(context, this.#services);
   }
@@ -154,7 +154,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
   }
 
   readiness(): Promise<void> | undefined {
-    return this.#replication.recovery ?? this.#context.tenure.confirmation();
+    return this.#stateSync.recovery ?? this.#context.tenure.confirmation();
   }
 
   /** The work that is being drained may itself be waiting for a call, so its node may keep calling. */
@@ -181,7 +181,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
 
   interrupt(activation: Activation, reason: DoyenError): void {
     for (const caller of this.#callers.values()) caller.interrupt(reason, activation);
-    this.#replication.flush();
+    this.#stateSync.flush();
   }
 
   onCatalogChange(): void {
@@ -211,7 +211,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
   #callerOf(session: Session): Caller {
     let caller = this.#callers.get(session);
     if (!caller) {
-      caller = new Caller(this.#context, this.#replication, session, (work) => {
+      caller = new Caller(this.#context, this.#stateSync, session, (work) => {
         this.#drain?.original.delete(work);
         this.#drain?.wait.review();
       });

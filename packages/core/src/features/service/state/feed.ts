@@ -1,6 +1,6 @@
 import { MAX_NAMES, type Message, type Origin, type Version } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
-import { type Entry, isNewer } from './store.ts';
+import { type Entry, isNewer } from './state-table.ts';
 
 /**
  * Sends state values to one member. The next update waits until the previous one is acknowledged, so a

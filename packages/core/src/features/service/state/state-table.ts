@@ -23,7 +23,7 @@ export interface Entry {
 }
 
 /** This node's replica of the cluster's states. */
-export class Store {
+export class StateTable {
   readonly entries = new Map<string, Entry>();
   readonly #context: Context;
   readonly #onPublish: (entry: Entry) => void;

@@ -5,7 +5,7 @@ import type { Session } from '../protocol/session.ts';
 import { Wait } from '../wait.ts';
 import { Feed } from './feed.ts';
 import { Side } from './side.ts';
-import { type Entry, Store } from './store.ts';
+import { type Entry, StateTable } from './state-table.ts';
 
 /** One epoch's exchange of versions with every member. */
 interface Round {
@@ -21,14 +21,14 @@ interface Round {
 }
 
 /**
- * Keeps every member's store in sync (L9).
+ * Keeps every member's table in sync (L9).
  *
  * A new leader first collects newer values from every reachable member, like the prepare phase of Paxos
  * but without a quorum, and then pushes its values. If the leader uses neither states nor services,
  * each follower collects for itself.
  */
-export class Replication {
-  readonly store: Store;
+export class StateSync {
+  readonly table: StateTable;
   readonly #context: Context;
   readonly #side: Side;
   readonly #feeds = new Map<Session, Feed>();
@@ -41,19 +41,19 @@ export class Replication {
   constructor(context: Context) {
     this.#context = context;
     this.#side = new Side(context);
-    this.store = new Store(context, (entry) => this.#onPublish(entry));
+    this.table = new StateTable(context, (entry) => this.#onPublish(entry));
     // Only callers of `state.ready()` should see a rejection.
     this.#ready.promise.catch(() => undefined);
   }
 
-  /** Resolves once the store holds the cluster's values. */
+  /** Resolves once the table holds the cluster's values. */
   get ready(): Promise<void> {
     return this.#ready.promise;
   }
 
   /** Leader work waits for this. Without any known state, it waits only in case the work declares one. */
   get recovery(): Promise<void> | undefined {
-    if (this.store.entries.size > 0) return this.#round?.wait?.pending;
+    if (this.table.entries.size > 0) return this.#round?.wait?.pending;
     return this.#isReady ? undefined : this.#round?.briefWait?.pending;
   }
 
@@ -68,7 +68,7 @@ export class Replication {
     for (const session of sessions.peers) {
       if (round.asked.has(session)) continue;
       round.asked.add(session);
-      session.send({ type: 'sync', epoch: round.epoch, versions: this.store.versions });
+      session.send({ type: 'sync', epoch: round.epoch, versions: this.table.versions });
     }
     round.wait?.review();
     round.briefWait?.review();
@@ -82,7 +82,7 @@ export class Replication {
     this.#winner = { instance, isFromOtherSide: engine.isFromOtherSide?.(instance) === true };
     this.#side.forgetLeaders();
     this.#endRound();
-    this.store.abandon();
+    this.table.abandon();
   }
 
   onMessage(session: Session, message: StateMessage): void {
@@ -91,7 +91,7 @@ export class Replication {
     if (message.type === 'synced') this.#onSynced(session, message);
     else if (message.type === 'sync') {
       const feed = this.#offerNewer(session, message.versions);
-      const { versions } = this.store;
+      const { versions } = this.table;
       feed.flush();
       session.send({ type: 'synced', epoch: message.epoch, versions, isReady: this.#isReady });
     } else if (message.type === 'value') {
@@ -102,7 +102,7 @@ export class Replication {
       const isFromLeader = (sessions.leader ?? session) === session;
       if (epoch > engine.epoch || (epoch === engine.epoch && !isFromLeader)) return;
       this.#feedOf(session).note(name, version);
-      this.store.merge(name, version, payload);
+      this.table.merge(name, version, payload);
     } else if (session === sessions.leader) this.#markReady();
   }
 
@@ -112,7 +112,7 @@ export class Replication {
 
   /** Sends a reply so that the caller has seen every earlier `set()` when it arrives. */
   sendAfterValues(session: Session, message: Message): void {
-    this.store.publishHeld();
+    this.table.publishHeld();
     const feed = this.#feeds.get(session);
     if (feed) feed.sendAfterValues(message);
     else session.send(message);
@@ -125,7 +125,7 @@ export class Replication {
 
   /** Hands every pending value and reply to its session. */
   flush(): void {
-    this.store.publishHeld();
+    this.table.publishHeld();
     for (const feed of this.#feeds.values()) feed.flush();
   }
 
@@ -177,7 +177,7 @@ export class Replication {
     this.#offerNewer(session, message.versions);
     if (round.wait?.pending) this.review();
     else this.sendAfterValues(session, { type: 'ready' });
-    this.store.reportOverwritten(message.versions);
+    this.table.reportOverwritten(message.versions);
   }
 
   #onRecovered(round: Round): void {
@@ -193,8 +193,8 @@ export class Replication {
     this.#ready.resolve();
     // A newcomer never had the values, and a departed winner cannot send them: ours may be the last copy.
     const hasWinnerGone = this.#winner?.instance !== this.#context.engine.leader?.instance;
-    if (this.#winner?.isFromOtherSide || hasWinnerGone) this.store.restoreIfEmpty();
-    this.store.discardAbandoned();
+    if (this.#winner?.isFromOtherSide || hasWinnerGone) this.table.restoreIfEmpty();
+    this.table.discardAbandoned();
   }
 
   /** A follower forwards a late value from an earlier term to the leader, which distributes it. */
@@ -209,7 +209,7 @@ export class Replication {
   #offerNewer(session: Session, theirs: NamedVersion[]): Feed {
     const feed = this.#feedOf(session);
     feed.reset(theirs);
-    for (const entry of this.store.entries.values()) feed.offer(entry);
+    for (const entry of this.table.entries.values()) feed.offer(entry);
     return feed;
   }
 
