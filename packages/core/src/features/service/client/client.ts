@@ -135,7 +135,7 @@ export class Client implements CallOwner {
     for (const reply of binding.staleReplies) {
       this.#calls.get(reply.callId)?.onReply(loss === 'planned' ? reply : interruptionOf(reply));
     }
-    this.#unbind(binding, loss, true);
+    this.#unbind(binding, loss, { isAccountedFor: true });
   }
 
   onReply(session: Session, reply: Reply): void {
@@ -149,12 +149,12 @@ export class Client implements CallOwner {
       staleReplies.length > 0 || (reply.epoch < engine.epoch && sessions.leader !== session);
     if (!isStale || !('payload' in reply)) call.onReply(reply);
     else if (staleReplies.push(reply) > MAX_CALLS * STREAM_WINDOW)
-      this.#unbind(binding, 'failed', false);
+      this.#unbind(binding, 'failed', { isAccountedFor: false });
   }
 
   onClose(session: Session): void {
     for (const binding of this.#bindings.values()) {
-      if (binding.session === session) this.#unbind(binding, 'failed', false);
+      if (binding.session === session) this.#unbind(binding, 'failed', { isAccountedFor: false });
     }
   }
 
@@ -215,7 +215,7 @@ export class Client implements CallOwner {
     return binding;
   }
 
-  #unbind(binding: Binding, loss: Loss, isAccountedFor: boolean): void {
+  #unbind(binding: Binding, loss: Loss, { isAccountedFor }: { isAccountedFor: boolean }): void {
     if (this.#bindings.get(binding.service) !== binding) return;
     this.#bindings.delete(binding.service);
     binding.farewell?.end();
@@ -234,7 +234,7 @@ export class Client implements CallOwner {
     void Promise.resolve(binding.farewell.pending).then(() => {
       const isPresent =
         engine.members.includes(session.member) && session.member.status === 'alive';
-      this.#unbind(binding, isPresent ? 'hung' : 'failed', false);
+      this.#unbind(binding, isPresent ? 'hung' : 'failed', { isAccountedFor: false });
     });
   }
 
