@@ -75,23 +75,22 @@ export function checkOptions(options: WebRtcOptions): CheckedOptions {
 const RTC = ['RTCPeerConnection', 'RTCSessionDescription', 'RTCIceCandidate'];
 
 const RULES: Rules<WebRtcOptions> = {
-  signaling: [
-    'string',
-    'a ws: or wss: address',
-    (value) => typeof value === 'string' && URL.canParse(value) && /^wss?:/i.test(value),
-  ],
+  signaling: {
+    type: 'string',
+    expected: 'a ws: or wss: address',
+    isMet: (value) => typeof value === 'string' && URL.canParse(value) && /^wss?:/i.test(value),
+  },
   secret: ANYTHING,
   token: FUNCTION,
-  iceServers: [
-    'array',
-    'an array of { urls } or a function',
-    (value) => typeof value === 'function' || isIceServers(value),
-  ],
-  maxLinks: [
-    'number',
-    'a positive integer',
-    (value) => Number.isSafeInteger(value) && Number(value) > 0,
-  ],
-  rtc: ['implementation', `{ ${RTC.join(', ')} }`, (value) => hasMethods(value, ...RTC)],
-  WebSocket: ['function', 'a class'],
+  iceServers: {
+    expected: 'an array of { urls } or a function',
+    isMet: (value) => typeof value === 'function' || isIceServers(value),
+  },
+  maxLinks: {
+    type: 'number',
+    expected: 'a positive integer',
+    isMet: (value) => Number.isSafeInteger(value) && Number(value) > 0,
+  },
+  rtc: { expected: `{ ${RTC.join(', ')} }`, isMet: (value) => hasMethods(value, ...RTC) },
+  WebSocket: { type: 'function', expected: 'a class' },
 };

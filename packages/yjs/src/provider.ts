@@ -234,7 +234,10 @@ export class DoyenProvider extends ObservableV2<{
 }
 
 /** Avoids `instanceof`, because an application may accidentally bundle two copies of Yjs. */
-const DOC: Rule = ['', 'a Y.Doc', (value) => hasMethods(value, 'getText', 'transact')];
+const DOC: Rule = {
+  expected: 'a Y.Doc',
+  isMet: (value) => hasMethods(value, 'getText', 'transact'),
+};
 
 function hasEnded({ state }: DoyenNode): boolean {
   return state === 'left' || state === 'failed';

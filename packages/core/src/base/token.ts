@@ -18,8 +18,8 @@ export interface FencingToken {
 export function checkToken(token: FencingToken): FencingToken {
   const { cluster, epoch, holder } = (token ?? {}) as Partial<FencingToken>;
   if (!isEpoch(epoch)) throw badToken(`epoch must be an integer, 1 to ${MAX_EPOCH}`, epoch);
-  if (!isName(cluster)) throw badToken(`cluster must be ${NAME[1]}`, cluster);
-  if (!isName(holder)) throw badToken(`holder must be ${NAME[1]}`, holder);
+  if (!isName(cluster)) throw badToken(`cluster must be ${NAME.expected}`, cluster);
+  if (!isName(holder)) throw badToken(`holder must be ${NAME.expected}`, holder);
   return { cluster, epoch, holder };
 }
 

@@ -2,15 +2,15 @@ const MAX_NAME_BYTES = 128;
 /** Small enough to add to a timestamp without losing precision. */
 const MAX_INTEGER = 2 ** 52;
 
-/**
- * Validates one option. If `isMet` fails, the error quotes `expectation`: a RangeError if the
- * value's `typeof` is `type`, otherwise a TypeError. Without `isMet`, only the type is checked.
- */
-export type Rule = readonly [
-  type: string,
-  expectation: string,
-  isMet?: (value: unknown) => boolean,
-];
+/** Validates one option. It needs `type`, `isMet` or both. */
+export interface Rule {
+  /** A valid value's `typeof`. An invalid value of this type is a RangeError, any other a TypeError. */
+  readonly type?: 'string' | 'number' | 'boolean' | 'function';
+  /** Completes an error message such as "timeoutMs must be …". */
+  readonly expected: string;
+  /** The whole check, including the type. Without it, only `type` is checked. */
+  readonly isMet?: (value: unknown) => boolean;
+}
 
 /** A rule for every option. */
 export type Rules<Options> = { readonly [Name in keyof Required<Options>]: Rule };
@@ -67,11 +67,11 @@ export function checkParts<Options>(
 
 /** Validates one argument. Throws like {@link checkOptions}. */
 export function checkValue(name: string, value: unknown, rule: Rule, operation?: string): void {
-  const [type, expectation, isMet = () => typeof value === type] = rule;
+  const { type, expected, isMet = () => typeof value === type } = rule;
   if (isMet(value)) return;
   const ErrorClass = typeof value === type ? RangeError : TypeError;
   throw new ErrorClass(
-    `${prefix(operation)}${name} must be ${expectation}, got ${formatValue(value)}`,
+    `${prefix(operation)}${name} must be ${expected}, got ${formatValue(value)}`,
   );
 }
 
@@ -111,36 +111,42 @@ export function hasMethods(value: unknown, ...names: readonly string[]): boolean
  * Accepts any object with these methods, so that applications can pass their own implementations.
  */
 export function withMethods(...names: readonly string[]): Rule {
-  const has = (value: unknown) => hasMethods(value, ...names);
-  return ['object with them', `an object with ${names.join(', ')}`, has];
+  const isMet = (value: unknown) => hasMethods(value, ...names);
+  return { expected: `an object with ${names.join(', ')}`, isMet };
 }
 
 /** Accepts integers from `low` to `high`, inclusive. */
 export function integer(low: number, high = MAX_INTEGER): Rule {
-  const is = (value: unknown) =>
+  const isMet = (value: unknown) =>
     Number.isSafeInteger(value) && Number(value) >= low && Number(value) <= high;
-  return ['number', `an integer, ${low} ${high < MAX_INTEGER ? `to ${high}` : 'or more'}`, is];
+  return {
+    type: 'number',
+    expected: `an integer, ${low} ${high < MAX_INTEGER ? `to ${high}` : 'or more'}`,
+    isMet,
+  };
 }
 
-export const OBJECT: Rule = [
-  '',
-  'an object',
-  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
-];
+export const OBJECT: Rule = {
+  expected: 'an object',
+  isMet: (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+};
 /** Duck-typed, because `instanceof` fails for a signal from another frame. */
-export const SIGNAL: Rule = ['', 'an AbortSignal', (value) => hasMethods(value, 'throwIfAborted')];
-export const FUNCTION: Rule = ['function', 'a function'];
-export const BOOLEAN: Rule = ['boolean', 'true or false'];
-export const TEXT: Rule = ['string', 'a string'];
+export const SIGNAL: Rule = {
+  expected: 'an AbortSignal',
+  isMet: (value) => hasMethods(value, 'throwIfAborted'),
+};
+export const FUNCTION: Rule = { type: 'function', expected: 'a function' };
+export const BOOLEAN: Rule = { type: 'boolean', expected: 'true or false' };
+export const TEXT: Rule = { type: 'string', expected: 'a string' };
 /** For options that are validated separately. */
-export const ANYTHING: Rule = ['', 'anything', () => true];
-export const NAME: Rule = [
-  'string',
-  `1 to ${MAX_NAME_BYTES} bytes of UTF-8 without control characters`,
-  isName,
-];
-export const DURATION: Rule = [
-  'number',
-  '0 or more milliseconds',
-  (value) => typeof value === 'number' && value >= 0,
-];
+export const ANYTHING: Rule = { expected: 'anything', isMet: () => true };
+export const NAME: Rule = {
+  type: 'string',
+  expected: `1 to ${MAX_NAME_BYTES} bytes of UTF-8 without control characters`,
+  isMet: isName,
+};
+export const DURATION: Rule = {
+  type: 'number',
+  expected: '0 or more milliseconds',
+  isMet: (value) => typeof value === 'number' && value >= 0,
+};

@@ -96,11 +96,10 @@ const LEGEND =
 const REFRESH_MS = 250;
 
 const RULES: Rules<DevtoolsOptions> = {
-  nodes: [
-    '',
-    'an array of nodes from `await join()`',
-    (value) => Array.isArray(value) && value.every((node) => hasMethods(node, 'inspect')),
-  ],
-  target: ['', 'an element', (value) => hasMethods(value, 'append')],
+  nodes: {
+    expected: 'an array of nodes from `await join()`',
+    isMet: (value) => Array.isArray(value) && value.every((node) => hasMethods(node, 'inspect')),
+  },
+  target: { expected: 'an element', isMet: (value) => hasMethods(value, 'append') },
   nameOf: FUNCTION,
 };

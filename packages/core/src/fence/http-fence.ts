@@ -121,10 +121,9 @@ function impliedVerdict({ epoch }: FencingToken, highestEpoch: number): FenceRef
   return epoch === highestEpoch ? 'conflict' : 'foreign';
 }
 
-const ADDRESS: Rule = [
-  'address',
-  'a string or URL',
-  (url) => typeof url === 'string' || url instanceof URL,
-];
+const ADDRESS: Rule = {
+  expected: 'a string or URL',
+  isMet: (url) => typeof url === 'string' || url instanceof URL,
+};
 
 const RULES: Rules<HttpFenceOptions> = { url: ADDRESS, fetch: FUNCTION };

@@ -165,5 +165,9 @@ function refusal(error: unknown): GuardAnswer {
 const RULES: Rules<GuardOptions> = {
   fence: /* @__PURE__ */ withMethods('open', 'admit', 'highestEpoch'),
   authorize: FUNCTION,
-  maxBodyBytes: ['number', '0 or more', (bound) => typeof bound === 'number' && bound >= 0],
+  maxBodyBytes: {
+    type: 'number',
+    expected: '0 or more',
+    isMet: (bound) => typeof bound === 'number' && bound >= 0,
+  },
 };

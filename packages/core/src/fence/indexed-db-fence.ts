@@ -151,11 +151,10 @@ function abort(transaction: IDBTransaction): void {
 
 const MARKS = 'doyen-fence';
 
-const STORES: Rule = [
-  'stores',
-  'an array of the names of object stores',
-  (stores) => Array.isArray(stores) && stores.every((name) => typeof name === 'string'),
-];
+const STORES: Rule = {
+  expected: 'an array of the names of object stores',
+  isMet: (stores) => Array.isArray(stores) && stores.every((name) => typeof name === 'string'),
+};
 
 const RULES: Rules<IndexedDbFenceOptions> = {
   cluster: NAME,

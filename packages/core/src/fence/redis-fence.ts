@@ -141,12 +141,11 @@ async function sha1(text: string): Promise<string> {
   return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-const LIST: Rule = ['array', 'an array', Array.isArray];
-const CLIENT: Rule = [
-  'client',
-  'an object with call or sendCommand',
-  (client) => hasMethods(client, 'call') || hasMethods(client, 'sendCommand'),
-];
+const LIST: Rule = { expected: 'an array', isMet: Array.isArray };
+const CLIENT: Rule = {
+  expected: 'an object with call or sendCommand',
+  isMet: (client) => hasMethods(client, 'call') || hasMethods(client, 'sendCommand'),
+};
 
 const RULES: Rules<RedisFenceOptions> = { cluster: NAME, client: CLIENT, key: NAME };
 

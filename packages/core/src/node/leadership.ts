@@ -424,11 +424,10 @@ export type LeadershipReport = Extract<
 const LEAD_RULES: Rules<LeadOptions> = {
   signal: SIGNAL,
   drainMs: DURATION,
-  fences: [
-    '',
-    'an array of fences',
-    (value) => Array.isArray(value) && value.every((fence) => hasMethods(fence, 'open')),
-  ],
+  fences: {
+    expected: 'an array of fences',
+    isMet: (value) => Array.isArray(value) && value.every((fence) => hasMethods(fence, 'open')),
+  },
 };
 
 const STUCK_BACKOFF_MS = 5000;

@@ -31,7 +31,7 @@ export function memory(options: MemoryOptions = {}): Transport {
 }
 
 const RULES: Rules<MemoryOptions> = {
-  network: ['MemoryNetwork', 'a MemoryNetwork', (value) => value instanceof MemoryNetwork],
+  network: { expected: 'a MemoryNetwork', isMet: (value) => value instanceof MemoryNetwork },
 };
 
 /** An isolated network for {@link memory} transports. */

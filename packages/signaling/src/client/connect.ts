@@ -16,19 +16,19 @@ export interface SignalingOptions extends ClientOptions {
 }
 
 const RULES: Rules<SignalingOptions> = {
-  url: [
-    'string',
-    'a ws: or wss: address',
-    (url) => typeof url === 'string' && URL.canParse(url) && /^wss?:/i.test(url),
-  ],
-  room: [
-    'string',
-    '22 to 64 characters of base64url',
-    (room) => typeof room === 'string' && isRoomId(room),
-  ],
+  url: {
+    type: 'string',
+    expected: 'a ws: or wss: address',
+    isMet: (url) => typeof url === 'string' && URL.canParse(url) && /^wss?:/i.test(url),
+  },
+  room: {
+    type: 'string',
+    expected: '22 to 64 characters of base64url',
+    isMet: (room) => typeof room === 'string' && isRoomId(room),
+  },
   meta: TEXT,
   token: FUNCTION,
-  WebSocket: ['function', 'a WebSocket class'],
+  WebSocket: { type: 'function', expected: 'a WebSocket class' },
   random: FUNCTION,
   signal: SIGNAL,
 };

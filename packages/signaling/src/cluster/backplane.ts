@@ -30,8 +30,8 @@ export interface BackplaneOptions {
 
 export const DEFAULT_NAMESPACE = 'default';
 
-export const NAMESPACE: Required<Rule> = [
-  'string',
-  '1 to 64 characters of A-Z a-z 0-9 _ -',
-  (name) => typeof name === 'string' && /^[A-Za-z0-9_-]{1,64}$/.test(name),
-];
+export const NAMESPACE: Required<Rule> = {
+  type: 'string',
+  expected: '1 to 64 characters of A-Z a-z 0-9 _ -',
+  isMet: (name) => typeof name === 'string' && /^[A-Za-z0-9_-]{1,64}$/.test(name),
+};

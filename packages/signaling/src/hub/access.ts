@@ -66,18 +66,17 @@ export interface AccessOptions {
 export const ACCESS: Rules<AccessOptions> = {
   authorize: FUNCTION,
   // `checkOrigins` checks each entry.
-  origins: [
-    'string',
-    "'*' or an array of 'https://host[:port]'",
-    (value) => value === '*' || Array.isArray(value),
-  ],
+  origins: {
+    type: 'string',
+    expected: "'*' or an array of 'https://host[:port]'",
+    isMet: (value) => value === '*' || Array.isArray(value),
+  },
   // `resolveLimits` checks each limit.
   limits: OBJECT,
-  iceServers: [
-    'array',
-    'an array of { urls } or a function',
-    (servers) => typeof servers === 'function' || isIceServers(servers),
-  ],
+  iceServers: {
+    expected: 'an array of { urls } or a function',
+    isMet: (servers) => typeof servers === 'function' || isIceServers(servers),
+  },
   log: FUNCTION,
   onError: FUNCTION,
 };

@@ -7,11 +7,10 @@ import { isRoomId } from '../protocol/protocol.ts';
  */
 export type Origins = readonly string[] | '*';
 
-const ORIGIN: Rule = [
-  'origin',
-  "'https://host[:port]' with no path or trailing slash",
-  (text) => typeof text === 'string' && URL.canParse(text) && new URL(text).origin === text,
-];
+const ORIGIN: Rule = {
+  expected: "'https://host[:port]' with no path or trailing slash",
+  isMet: (text) => typeof text === 'string' && URL.canParse(text) && new URL(text).origin === text,
+};
 
 /** @throws TypeError naming the first entry that is not an origin. */
 export function checkOrigins(origins: Origins | undefined, operation: string): void {

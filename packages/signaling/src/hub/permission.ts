@@ -22,27 +22,27 @@ const MAX_USER_LENGTH = 256;
 // Catches timestamps that were given in seconds by mistake.
 const MIN_TIME_MS = 10 ** 11;
 
-const NAME: Rule = [
-  'string',
-  `1 to ${MAX_USER_LENGTH} characters`,
-  (name) => typeof name === 'string' && name !== '' && name.length <= MAX_USER_LENGTH,
-];
+const NAME: Rule = {
+  type: 'string',
+  expected: `1 to ${MAX_USER_LENGTH} characters`,
+  isMet: (name) => typeof name === 'string' && name !== '' && name.length <= MAX_USER_LENGTH,
+};
 
 const PERMISSION: Rules<Permission> = {
   user: NAME,
-  expiresAt: [
-    'number',
-    'a time in ms since 1970',
-    (time) => Number.isSafeInteger(time) && Number(time) > MIN_TIME_MS,
-  ],
+  expiresAt: {
+    type: 'number',
+    expected: 'a time in ms since 1970',
+    isMet: (time) => Number.isSafeInteger(time) && Number(time) > MIN_TIME_MS,
+  },
 };
 
 const REMOVAL: Rules<Removal> = {
-  room: [
-    'string',
-    '22 to 64 characters of base64url',
-    (room) => typeof room === 'string' && isRoomId(room),
-  ],
+  room: {
+    type: 'string',
+    expected: '22 to 64 characters of base64url',
+    isMet: (room) => typeof room === 'string' && isRoomId(room),
+  },
   user: NAME,
   peer: NAME,
 };

@@ -58,21 +58,29 @@ export interface CloseOptions {
 
 const SERVER: Rules<SignalingServerOptions> = {
   ...ACCESS,
-  path: [
-    'string',
-    "'/segment' without a trailing slash",
-    (path) => typeof path === 'string' && /^(\/[A-Za-z0-9._~-]+)*$/.test(path),
-  ],
+  path: {
+    type: 'string',
+    expected: "'/segment' without a trailing slash",
+    isMet: (path) => typeof path === 'string' && /^(\/[A-Za-z0-9._~-]+)*$/.test(path),
+  },
   address: FUNCTION,
   backplane: withMethods('publish', 'subscribe'),
 };
 
 const LISTEN: Rules<ListenOptions> = {
-  port: ['number', '0 to 65535', (port) => isWhole(port, 65_535)],
-  host: ['string', 'a host name or an address', (host) => typeof host === 'string' && host !== ''],
+  port: { type: 'number', expected: '0 to 65535', isMet: (port) => isWhole(port, 65_535) },
+  host: {
+    type: 'string',
+    expected: 'a host name or an address',
+    isMet: (host) => typeof host === 'string' && host !== '',
+  },
 };
 
-const DURATION: Rule = ['number', '0 or more milliseconds', (ms) => isWhole(ms, MAX_TIMER_MS)];
+const DURATION: Rule = {
+  type: 'number',
+  expected: '0 or more milliseconds',
+  isMet: (ms) => isWhole(ms, MAX_TIMER_MS),
+};
 
 const CLOSING: Rules<CloseOptions> = { spreadMs: DURATION, waitMs: DURATION };
 
@@ -80,12 +88,12 @@ const CLOSING: Rules<CloseOptions> = { spreadMs: DURATION, waitMs: DURATION };
 export function checkServerOptions(given: SignalingServerOptions): void {
   checkOptions(SERVER, given, 'createSignalingServer()');
   checkOrigins(given.origins, 'createSignalingServer()');
-  const [, expectation, isNamespace] = NAMESPACE;
+  const { expected, isMet: isNamespace } = NAMESPACE;
   const { backplane } = given;
   // Catches a raw broker client, whose methods have the same names but different parameters.
   if (backplane !== undefined && !isNamespace(backplane.namespace))
     throw new TypeError(
-      `backplane.namespace must be ${expectation}, got ${formatValue(backplane.namespace)}. Wrap a broker client in redisBackplane() or natsBackplane()`,
+      `backplane.namespace must be ${expected}, got ${formatValue(backplane.namespace)}. Wrap a broker client in redisBackplane() or natsBackplane()`,
     );
 }
 

@@ -40,22 +40,21 @@ type Params = Readonly<Record<string, string>>;
 const MAX_ROOM_BYTES = 100;
 
 export const PROVIDER_RULES: Rules<ProviderOptions> = {
-  node: ['', 'a node', (value) => hasMethods(value, 'channel')],
-  room: [
-    'string',
-    `1 to ${MAX_ROOM_BYTES} bytes of UTF-8 without control characters`,
-    (value) => isName(value) && byteLength(value) <= MAX_ROOM_BYTES,
-  ],
-  url: ['string', 'a ws: or wss: URL without a query string', isServerUrl],
+  node: { expected: 'a node', isMet: (value) => hasMethods(value, 'channel') },
+  room: {
+    type: 'string',
+    expected: `1 to ${MAX_ROOM_BYTES} bytes of UTF-8 without control characters`,
+    isMet: (value) => isName(value) && byteLength(value) <= MAX_ROOM_BYTES,
+  },
+  url: { type: 'string', expected: 'a ws: or wss: URL without a query string', isMet: isServerUrl },
   connect: BOOLEAN,
-  awareness: ['', 'an Awareness', (value) => hasMethods(value, 'getStates')],
-  params: [
-    '',
-    'an object of strings, or a function',
-    (value) => typeof value === 'function' || isParams(value),
-  ],
+  awareness: { expected: 'an Awareness', isMet: (value) => hasMethods(value, 'getStates') },
+  params: {
+    expected: 'an object of strings, or a function',
+    isMet: (value) => typeof value === 'function' || isParams(value),
+  },
   fallback: BOOLEAN,
-  WebSocket: ['function', 'a class'],
+  WebSocket: { type: 'function', expected: 'a class' },
 };
 
 function isServerUrl(value: unknown): boolean {

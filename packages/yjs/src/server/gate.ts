@@ -316,11 +316,11 @@ function withDefaults<Request extends GateRequest>(
   return { authorize, room, scope, maxGuests, rememberMs, maxRooms };
 }
 
-const LIMIT: Rule = [
-  'number',
-  'a number, 0 or more',
-  (value) => typeof value === 'number' && value >= 0,
-];
+const LIMIT: Rule = {
+  type: 'number',
+  expected: 'a number, 0 or more',
+  isMet: (value) => typeof value === 'number' && value >= 0,
+};
 const RULES: Rules<LoginGateOptions> = {
   authorize: FUNCTION,
   room: FUNCTION,

@@ -174,7 +174,10 @@ function checkOrder(detection: Detection, low: keyof Detection, high: keyof Dete
 const RULES: Rules<JoinOptions> = {
   cluster: NAME,
   transport: /* @__PURE__ */ withMethods('start', 'send', 'close'),
-  election: ['rule', 'quorum(), or a strategy: { name of 1 to 64 bytes, compare }', isElection],
+  election: {
+    expected: 'quorum(), or a strategy: { name of 1 to 64 bytes, compare }',
+    isMet: isElection,
+  },
   detection: ANYTHING,
   id: NAME,
   startedAt: /* @__PURE__ */ integer(0),

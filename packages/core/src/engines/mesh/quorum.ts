@@ -117,23 +117,25 @@ function compareScalars(a: unknown, b: unknown): number {
 }
 
 const RULES: Rules<QuorumOptions> = {
-  voters: ['array', 'an array of ids', Array.isArray],
-  rankBy: ['strategy', 'a strategy, such as oldestNode()', (value) => hasMethods(value, 'compare')],
+  voters: { expected: 'an array of ids', isMet: Array.isArray },
+  rankBy: {
+    expected: 'a strategy, such as oldestNode()',
+    isMet: (value) => hasMethods(value, 'compare'),
+  },
   evidence: FUNCTION,
   compareEvidence: FUNCTION,
   stickyMs: /* @__PURE__ */ integer(100),
   heartbeatMs: ANYTHING,
-  electionTimeoutMs: [
-    'array',
-    'a [min, max] array',
-    (value) => Array.isArray(value) && value.length === 2,
-  ],
+  electionTimeoutMs: {
+    expected: 'a [min, max] array',
+    isMet: (value) => Array.isArray(value) && value.length === 2,
+  },
   rankStepMs: /* @__PURE__ */ integer(0),
-  backoffFactor: [
-    'number',
-    'a number from 1 to 10',
-    (value) => typeof value === 'number' && value >= 1 && value <= 10,
-  ],
+  backoffFactor: {
+    type: 'number',
+    expected: 'a number from 1 to 10',
+    isMet: (value) => typeof value === 'number' && value >= 1 && value <= 10,
+  },
   maxBackoffMs: /* @__PURE__ */ integer(1),
   preVote: BOOLEAN,
   removeAfterMs: ANYTHING,

@@ -229,7 +229,10 @@ type VersionedValue = { readonly value: unknown; readonly version: number };
 const NO_VALUE: VersionedValue = { value: null, version: -1 };
 const HANDLES = new WeakMap<ReplicaDriver, object>();
 const DEFAULT_TIMEOUT_MS = 30_000;
-const NODE: Rule = ['', 'the result of await join()', (value) => hasMethods(value, 'extend')];
+const NODE: Rule = {
+  expected: 'the result of await join()',
+  isMet: (value) => hasMethods(value, 'extend'),
+};
 const RULES: Rules<ReplicatedOptions<object, Actions<object>>> = {
   actions: OBJECT,
   version: integer(0),

@@ -65,12 +65,14 @@ export function service<M extends Methods>(
   });
 }
 
-const FACTORY: Rule = ['function', 'a function that returns the methods, or null'];
-export const METHOD_NAMES: Rule = [
-  '',
-  'an array of method names',
-  (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
-];
+const FACTORY: Rule = {
+  type: 'function',
+  expected: 'a function that returns the methods, or null',
+};
+export const METHOD_NAMES: Rule = {
+  expected: 'an array of method names',
+  isMet: (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
+};
 const RULES: Rules<ServiceOptions<Methods>> = {
   retry: METHOD_NAMES,
   signal: SIGNAL,

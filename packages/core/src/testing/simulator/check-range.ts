@@ -16,8 +16,7 @@ export function checkRange(name: string, range: readonly [number, number]): void
   checkNumber(`${name}[1]`, high, low, Number.MAX_SAFE_INTEGER);
 }
 
-const RANGE: Rule = [
-  'array',
-  'an array of two numbers',
-  (value) => Array.isArray(value) && value.length === 2,
-];
+const RANGE: Rule = {
+  expected: 'an array of two numbers',
+  isMet: (value) => Array.isArray(value) && value.length === 2,
+};

@@ -113,14 +113,18 @@ const RULES: Rules<
 };
 
 function oneOf(one: string, other: string): Rule {
-  return ['string', `'${one}' or '${other}'`, (value) => value === one || value === other];
+  return {
+    type: 'string',
+    expected: `'${one}' or '${other}'`,
+    isMet: (value) => value === one || value === other,
+  };
 }
 
-const NODES: Rule = [
-  'array',
-  'a number, or an array of ids and of { id }',
-  (value) => Array.isArray(value) && value.every((node) => typeof (node?.id ?? node) === 'string'),
-];
+const NODES: Rule = {
+  expected: 'a number, or an array of ids and of { id }',
+  isMet: (value) =>
+    Array.isArray(value) && value.every((node) => typeof (node?.id ?? node) === 'string'),
+};
 
 /** More nodes than any cluster that the protocol is meant for. */
 const MAX_NODES = 1_000;

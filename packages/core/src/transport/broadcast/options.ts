@@ -52,24 +52,23 @@ export function resolveOptions(options: TabsOptions): ResolvedOptions {
 }
 
 const RULES: Rules<TabsOptions> = {
-  name: [
-    'string',
-    '1 to 64 letters, digits, "_", "." or "-", not starting with "-"',
-    (value) => typeof value === 'string' && /^[\w.][\w.-]{0,63}$/.test(value),
-  ],
+  name: {
+    type: 'string',
+    expected: '1 to 64 letters, digits, "_", "." or "-", not starting with "-"',
+    isMet: (value) => typeof value === 'string' && /^[\w.][\w.-]{0,63}$/.test(value),
+  },
   secret: ANYTHING,
   maxLinks: /* @__PURE__ */ integer(1),
-  worker: [
-    'function',
-    'false or a function',
-    (value) => value === false || typeof value === 'function',
-  ],
+  worker: {
+    type: 'function',
+    expected: 'false or a function',
+    isMet: (value) => value === false || typeof value === 'function',
+  },
   BroadcastChannel: FUNCTION,
-  locks: [
-    'Locks',
-    'null or an object with request and query',
-    (value) => value === null || hasMethods(value, 'request', 'query'),
-  ],
+  locks: {
+    expected: 'null or an object with request and query',
+    isMet: (value) => value === null || hasMethods(value, 'request', 'query'),
+  },
 };
 
 /** Well above a realistic tab count. Each link costs a channel and a pending lock request. */

@@ -33,13 +33,13 @@ export function resolveOptions(options: WebSocketOptions): CheckedOptions {
 }
 
 const RULES: Rules<WebSocketOptions> = {
-  url: ['string', 'a ws: or wss: URL', isAddress],
+  url: { type: 'string', expected: 'a ws: or wss: URL', isMet: isAddress },
   secret: ANYTHING,
-  protocols: [
-    'string',
-    'a string, or an array of strings',
-    (value) => [value].flat().every((protocol) => typeof protocol === 'string'),
-  ],
+  protocols: {
+    type: 'string',
+    expected: 'a string, or an array of strings',
+    isMet: (value) => [value].flat().every((protocol) => typeof protocol === 'string'),
+  },
   maxLinks: /* @__PURE__ */ integer(1),
   WebSocket: FUNCTION,
 };

@@ -229,11 +229,10 @@ interface Start {
   readonly secret?: SharedSecret;
 }
 
-const SOCKET: Rule = [
-  'WebSocket',
-  'a WebSocket with send, close, addEventListener',
-  (socket) => hasMethods(socket, 'send', 'close', 'addEventListener'),
-];
+const SOCKET: Rule = {
+  expected: 'a WebSocket with send, close, addEventListener',
+  isMet: (socket) => hasMethods(socket, 'send', 'close', 'addEventListener'),
+};
 /** Twice the cost of a direct link, so that direct links are preferred. */
 const COST = 2;
 /** Gives members time to reconnect to a restarted listener before it concludes that it is alone. */

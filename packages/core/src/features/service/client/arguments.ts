@@ -34,8 +34,8 @@ export function readOptions(
 }
 
 const RULES: Rules<AnyCallOptions> = { signal: SIGNAL, timeoutMs: DURATION, resume: FUNCTION };
-const METHOD_NAME: Rule = [
-  'string',
-  'at most 128 characters',
-  (name) => String(name).length <= 128,
-];
+const METHOD_NAME: Rule = {
+  type: 'string',
+  expected: 'at most 128 characters',
+  isMet: (name) => String(name).length <= 128,
+};

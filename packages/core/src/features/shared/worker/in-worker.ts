@@ -46,5 +46,5 @@ function start(create: () => Worker, { name }: HostContext): Worker {
   }
 }
 
-const CREATE: Rule = ['function', 'a function that returns a new Worker'];
+const CREATE: Rule = { type: 'function', expected: 'a function that returns a new Worker' };
 const EXPOSE_TIMEOUT_MS = 8000;

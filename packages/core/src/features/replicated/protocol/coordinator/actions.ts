@@ -162,9 +162,9 @@ function asyncError(operation: string): DoyenError {
 
 /** A private instance ignores the application's immer settings. `toJson()` does the freezing. */
 const immer = new Immer({ autoFreeze: false });
-const DELAY: Rule = [
-  'number',
-  'from 0 to 2^50 milliseconds',
-  (value) => typeof value === 'number' && value >= 0 && value <= 2 ** 50,
-];
+const DELAY: Rule = {
+  type: 'number',
+  expected: 'from 0 to 2^50 milliseconds',
+  isMet: (value) => typeof value === 'number' && value >= 0 && value <= 2 ** 50,
+};
 const MAX_TIMERS = 10_000;
