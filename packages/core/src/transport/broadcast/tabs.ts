@@ -19,6 +19,10 @@ import { type ResolvedOptions, resolveOptions, type TabsOptions } from './option
  * travel over BroadcastChannel, and Web Locks detect a dead node within milliseconds. Frames
  * embedded in another site only reach frames in the same storage partition.
  *
+ * Use it in `combine()`, for a cluster that also spans devices. For the tabs of one browser, use
+ * `join()` from `@doyen/core/tabs`, which takes no transport. A node with this transport counts as a
+ * device, so without `quorum()`, `replicated()` keeps its state only in memory.
+ *
  * If another of the node's transports has a `secret`, only nodes with the same secrets are linked.
  *
  * Without Web Locks (in an insecure context, or Node), the transport reports `no-web-locks` and
@@ -30,7 +34,8 @@ import { type ResolvedOptions, resolveOptions, type TabsOptions } from './option
  * BroadcastChannel.
  * @throws TypeError or RangeError if an option is unknown or invalid.
  * @example
- * const node = await join({ cluster: 'orders', transport: tabs() });
+ * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example/v1' }));
+ * const node = await join({ cluster: 'orders', transport });
  */
 export function tabs(options: TabsOptions = {}): TabsTransport {
   return new ChannelTransport(resolveOptions(options));
