@@ -66,7 +66,7 @@ export async function run({ isSmoke }) {
   await runFences({ isSmoke });
 }
 
-/** Measures the model checker's speed on a smaller state space than `npm run check`. */
+/** Measures the model checker's speed on a smaller state space than `npm run model-check`. */
 async function printChecker({ isSmoke }) {
   const bounds = ['--epochs', '2', '--versions', isSmoke ? '2' : '3', '--fence'];
   const script = 'packages/core/test/checker/check.mjs';
@@ -76,7 +76,7 @@ async function printChecker({ isSmoke }) {
     quiet: true,
   });
   if (code !== 0) throw new Error(`The checker failed:\n${output}`);
-  console.log(`The checker, \`npm run check -- ${bounds.join(' ')}\`:`);
+  console.log(`The checker, \`npm run model-check -- ${bounds.join(' ')}\`:`);
   console.log(`\n\`\`\`text\n${output.slice(output.indexOf('\n\n')).trim()}\n\`\`\`\n`);
 }
 

@@ -1,6 +1,6 @@
 // Runs the bounded model checker on the voter state machine:
-//   npm run check [-- --voters 3 --epochs 3 --versions 3 --fence --loss --open-writes]
-//   npm run check -- --without votesOnce       prints the counterexample for a disabled rule
+//   npm run model-check [-- --voters 3 --epochs 3 --versions 3 --fence --loss --open-writes]
+//   npm run model-check -- --without votesOnce       prints the counterexample for a disabled rule
 // Without arguments, it reproduces RESULT.txt, which takes several minutes.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -6,7 +6,7 @@ import { type Finding, type Result, search } from './search.ts';
 import { traceOf } from './trace.ts';
 import { World } from './world.ts';
 
-// Model-checks the voter state machine. `npm run check` uses larger bounds.
+// Model-checks the voter state machine. `npm run model-check` uses larger bounds.
 
 /** Allows for a busy machine. An idle one needs a tenth of this. */
 const LIMIT_MS = 300_000;
