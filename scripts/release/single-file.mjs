@@ -4,10 +4,10 @@ import path from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../workspace.mjs';
 
-const ENTRY = `export * from './shared/index.js';
-export * from './tabs/index.js';
-export * from './service/index.js';
-export * from './replicated/index.js';
+const ENTRY = `export * from './features/shared/index.js';
+export * from './engines/tabs/index.js';
+export * from './features/service/index.js';
+export * from './features/replicated/index.js';
 export { indexedDbStore, memoryStore } from './store/index.js';
 export { createFenceStore, FencedError, httpFence, indexedDbFence } from './fence/index.js';
 `;
