@@ -5,9 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { command } from '../../../scripts/command.mjs';
 
-const start = fileURLToPath(
-  new URL('../../../test-support/job-manager/start.mjs', import.meta.url),
-);
+const start = fileURLToPath(new URL('../start.mjs', import.meta.url));
 
 // These runs mostly wait for the failure detector, so they can be concurrent.
 describe.concurrent.each([

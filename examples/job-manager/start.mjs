@@ -1,4 +1,4 @@
-// `npm run example`: installs, builds, and runs examples/job-manager through a network partition.
+// `npm run example`: installs, builds, and runs this example through a network partition.
 import { parseArgs } from 'node:util';
 import { command, forwardSignals } from '../../scripts/command.mjs';
 import { install, nodeProblem, root, tool } from '../../scripts/workspace.mjs';
@@ -22,7 +22,7 @@ async function main() {
   stopForwarding();
   endOnSignals();
   // Imported late because its dependencies may only just have been installed.
-  const { runStory } = await import('./story.mjs');
+  const { runStory } = await import('../../test-support/job-manager/story.mjs');
   if (!(await runStory(options))) process.exitCode = 1;
 }
 
