@@ -1,6 +1,5 @@
 /**
- * Peer discovery for Doyen: the signaling client and protocol. Runs wherever WebSocket is
- * available.
+ * Peer discovery for Doyen: the signaling client. Runs wherever WebSocket is available.
  *
  * @packageDocumentation
  */
@@ -17,25 +16,11 @@ export {
   StateChangeEvent,
 } from './client/events.ts';
 export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
-export type { ClientMessage, HelloMessage } from './protocol/client-messages.ts';
-export {
-  CLOSE,
-  type ErrorCode,
-  type IceServer,
-  isRoomId,
-  type LeftReason,
-  MAX_DATA_BYTES,
-  MAX_META_BYTES,
-  NON_RETRYABLE,
-  type PeerInfo,
-  PING,
-  PONG,
-  type ServerMessage,
-  SUBPROTOCOL,
-} from './protocol/protocol.ts';
+export type { ErrorCode, IceServer, LeftReason, PeerInfo } from './protocol/protocol.ts';
 export { roomIdOf } from './protocol/room-id.ts';
 
-// Shared with `@doyen/webrtc`. Kept separate so that only this export is stripped from the types.
+// Shared with `@doyen/webrtc`, which therefore depends on this exact version. Kept separate so that
+// only this export is stripped from the types.
 
 /** @internal */
 export { isIceServers } from './protocol/protocol.ts';

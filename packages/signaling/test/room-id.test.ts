@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isRoomId, roomIdOf } from '../src/index.ts';
+import { roomIdOf } from '../src/index.ts';
+import { isRoomId } from '../src/protocol/protocol.ts';
 import { sha256 } from '../src/protocol/sha256.ts';
 
 const digestOfNode = (text: string) => createHash('sha256').update(text).digest('base64url');

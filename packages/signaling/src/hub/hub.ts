@@ -1,8 +1,4 @@
-/**
- * The signaling state machine, free of I/O, for building a server on any platform.
- *
- * @packageDocumentation
- */
+// The signaling state machine. It is free of I/O, so that Node and Durable Objects can share it.
 import { byteLength } from '@doyen/core/internal';
 import {
   type ClientMessage,
@@ -32,7 +28,7 @@ import { UNSENT_RETRY_MS } from './traffic.ts';
 export type { HelloMessage } from '../protocol/client-messages.ts';
 export type { IceServer } from '../protocol/protocol.ts';
 export type { AllowedVerdict, Effect, SignalOrigin, Verdict } from './effect.ts';
-export { DEFAULT_LIMITS, resolveLimits, type SignalingLimits } from './limits.ts';
+export { resolveLimits, type SignalingLimits } from './limits.ts';
 export { LogEvent } from './log-event.ts';
 export type { Removal } from './presence.ts';
 
