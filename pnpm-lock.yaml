@@ -234,9 +234,6 @@ importers:
       '@types/react-dom':
         specifier: 19.3.0
         version: 19.3.0(@types/react@19.3.4)
-      ioredis:
-        specifier: 6.0.0
-        version: 6.0.0
       react:
         specifier: 19.3.1
         version: 19.3.1
@@ -420,7 +417,7 @@ importers:
   packages/webrtc:
     dependencies:
       '@doyen/signaling':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../signaling
       '@noble/ciphers':
         specifier: ^2.5.0
