@@ -50,8 +50,8 @@ export class Page {
     this.#tab = tab;
     tab.addEventListener('change', () => this.#drawing.soon());
     const { job } = tab.computation;
-    job.subscribe(() => {
-      this.#canvas.show(job.value);
+    job.subscribe((value) => {
+      this.#canvas.show(value);
       this.#drawing.soon();
     });
     this.#unmountDevtools?.();

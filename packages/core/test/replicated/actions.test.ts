@@ -227,6 +227,19 @@ test('R4: slow actions are spread over steps, in which callers take turns', asyn
   expect(onChange.mock.calls.length).toBeGreaterThanOrEqual(20);
 });
 
+test('subscribe() passes the value once ready and after each change, but not immediately', async () => {
+  const sim = simulateMode('devices');
+  const list = listOn(sim, 'n1');
+  const [early, late] = [vi.fn(), vi.fn()];
+  list.subscribe(early);
+  expect(early).not.toHaveBeenCalled();
+  await drive(sim, list.ready());
+  list.subscribe(late);
+  await drive(sim, list.actions.add('a'));
+  expect(early.mock.calls).toEqual([[[]], [['a']]]);
+  expect(late.mock.calls).toEqual([[['a']]]);
+});
+
 test('invalid arguments are rejected by name', async () => {
   const sim = simulateMode('devices');
   const node = sim.node('n1');
@@ -246,7 +259,7 @@ test('invalid arguments are rejected by name', async () => {
   for (const [text, ...args] of cases)
     expect(() => Reflect.apply(replicated, null, args), text).toThrow(text);
   const list = listOn(sim, 'n1');
-  expect(() => list.subscribe(1 as never)).toThrow('onChange');
+  expect(() => list.subscribe(1 as never)).toThrow('listener');
   await expect(list.ready({ signal: 1 as never })).rejects.toThrow('signal');
   await expect(list.actions.add('a', { timeoutMs: -1 })).rejects.toThrow('timeoutMs');
   await expect(list.actions.add('a', 'b' as never)).rejects.toThrow('list.add(input, options)');

@@ -44,6 +44,26 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     expect(changes).toBe(1);
   });
 
+  it('subscribe() passes each new value, and does not call the listener immediately', async () => {
+    const { sim, feed, set } = bench();
+    await sim.run(5000);
+    set('n1', 'a');
+    await sim.run(200);
+    const seen: unknown[] = [];
+    for (const id of ['n1', 'n2']) feed(id).subscribe((value) => seen.push([id, value.items]));
+    await sim.run(200);
+    expect(seen).toEqual([]);
+    set('n1', 'b');
+    await sim.run(200);
+    expect(seen).toEqual([
+      ['n1', ['b']],
+      ['n2', ['b']],
+    ]);
+    expect(() => feed('n1').subscribe(1 as never)).toThrow(
+      'subscribe(): listener must be a function',
+    );
+  });
+
   it('L9: the next leader continues from the newest value', async () => {
     const { sim, feed, set, values } = bench();
     await sim.run(5000);

@@ -60,7 +60,7 @@ import type {
  *     },
  *   },
  * });
- * seats.subscribe(() => render(seats.value));
+ * seats.subscribe((value) => render(value));
  * await seats.actions.buy('A1');
  */
 export function replicated<State extends object, A extends Actions<State>>(
@@ -160,16 +160,17 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /**
-   * Calls `onChange` when the state becomes ready and whenever `value` changes. Several actions can
-   * arrive as one change. Needs no `this`.
+   * Calls `listener` with `value` when the state becomes ready and after every change, but not
+   * immediately. Several actions can arrive as one change. Needs no `this`.
    *
    * @returns A function that unsubscribes.
+   * @throws TypeError if `listener` is not a function.
    */
-  readonly subscribe = (onChange: () => void): (() => void) => {
-    checkValue('onChange', onChange, FUNCTION, `${this.#driver.name}.subscribe()`);
-    const listener = (): void => onChange();
-    this.addEventListener('change', listener);
-    return () => this.removeEventListener('change', listener);
+  readonly subscribe = (listener: (value: Immutable<State>) => void): (() => void) => {
+    checkValue('listener', listener, FUNCTION, `${this.#driver.name}.subscribe()`);
+    const onChange = (): void => listener(this.value);
+    this.addEventListener('change', onChange);
+    return () => this.removeEventListener('change', onChange);
   };
 
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */

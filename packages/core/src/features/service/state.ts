@@ -3,6 +3,7 @@ import { abortable } from '../../base/promise.ts';
 import {
   checkOptions,
   checkValue,
+  FUNCTION,
   formatValue,
   hasMethods,
   NAME,
@@ -28,7 +29,7 @@ import type { Entry } from './state/state-table.ts';
  * @throws TypeError or RangeError for an invalid argument; RangeError above 1,024 states.
  * @example
  * const status = state(node, 'status', 'connecting');
- * status.subscribe(() => render(status.value));
+ * status.subscribe((value) => render(value));
  * void node.leadership.lead((term) => status.set(term, 'online'));
  */
 export function state<T>(node: DoyenNode, name: string, initialValue: T): SharedState<T> {
@@ -103,11 +104,22 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
     stateSync.table.set(this.#entry, { value, payload });
   }
 
-  /** Calls `onChange` after every change, and returns a function that unsubscribes. Needs no `this`. */
-  readonly subscribe = (onChange: () => void): (() => void) => {
-    const listener = (): void => onChange();
-    this.addEventListener('change', listener);
-    return () => this.removeEventListener('change', listener);
+  /**
+   * Calls `listener` with the new `value` after every change, but not immediately. Needs no `this`.
+   *
+   * @returns A function that unsubscribes.
+   * @throws TypeError if `listener` is not a function.
+   */
+  readonly subscribe = (listener: (value: T) => void): (() => void) => {
+    checkValue(
+      'listener',
+      listener,
+      FUNCTION,
+      `state(${formatValue(this.#entry.name)}).subscribe()`,
+    );
+    const onChange = (): void => listener(this.value);
+    this.addEventListener('change', onChange);
+    return () => this.removeEventListener('change', onChange);
   };
 }
 
