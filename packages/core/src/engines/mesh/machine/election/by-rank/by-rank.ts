@@ -25,9 +25,14 @@ export const byRank = (strategy: Strategy) => (view: View) => new RankElection(v
  */
 class RankElection extends Election {
   readonly #strategy: Strategy;
-  /** When the stall that put this node's leadership in doubt ended (E15). */
+  /**
+   * When the stall that put this node's leadership in doubt ended (E15). Like `#rival` and
+   * `#outbid`, it belongs to one term, and is `null` outside of one.
+   */
   #unconfirmedSince: number | null = null;
-  /** Another member whose claim competes with this leader's (E6). */
+  /**
+   * Another member's claim to this leader's epoch (E6), or a lighter side's to a higher one (E16).
+   */
   #rival: MemberRecord | null = null;
   /** The end of the current batch of roster changes, or `null` if none is pending. */
   #batchUntil: number | null = null;
@@ -37,7 +42,10 @@ class RankElection extends Election {
   /** The tiebreaker's last result, and when this leader next refreshes its weight. */
   #reading: Tiebreak | null = null;
   #weighAt = 0;
-  /** When this leader claims a higher epoch, once it has decided to. */
+  /**
+   * When this leader claims a higher epoch, once it has decided to. The decision stands even if the
+   * contest goes away, because its services may already have closed for the new term.
+   */
   #outbid: { at: number } | null = null;
 
   constructor(view: View, strategy: Strategy) {
@@ -87,8 +95,11 @@ class RankElection extends Election {
   stalled(gapMs: number): void {
     const { view, ineligibility, isInTerm } = this;
     if (isInTerm) this.#unconfirmedSince = view.now;
+    // Without a possible successor, stepping down would only restart the same work on this node.
     if (gapMs <= view.options.detection.minLeaderSuspicionMs || !others(view).some(isEligible))
       return;
+    // Each further stall restarts the wait. A page that keeps blocking would otherwise become
+    // eligible again after a fixed time, and cause another failover once elected (E8a).
     if (isInTerm || ineligibility.has('stalled'))
       markIneligible(view, ineligibility, 'stalled', STEADY_MS);
     this.relinquish('stalled');
@@ -135,11 +146,13 @@ class RankElection extends Election {
       this.#rival = record;
       wake(view);
     } else if (current.leader) {
-      // Forward the claim: the leader must move to a higher epoch, but may never meet the rival.
+      // Followers never change leaders within an epoch (E6), so only a leader can end the conflict.
+      // If the two leaders have no link to each other, neither would learn of it without this.
       post(view, current.leader.instance, asMessage(record));
     } else if (record.yielded >= epochOf(view) && record.instance > (view.claim?.instance ?? '')) {
-      // Break ties between ended claims deterministically, or members would correct each other
-      // forever.
+      // Two sides led in the same epoch, and nobody leads now, so no new claim will replace theirs.
+      // Claims are part of the roster digest: unless all members settle on the same one, they keep
+      // sending each other corrections forever (E6b).
       current.enter(record, 'vacated');
     }
   }
@@ -147,22 +160,29 @@ class RankElection extends Election {
   protected override adopt(claim: MemberRecord): void {
     const { view } = this;
     const { leader } = this.current;
-    // If the old leader is a suspect, the claim may be an ordinary failover.
+    // A suspected leader is not defended. Its last weight still counts the members that have since
+    // elected a successor, so this node could reject an ordinary failover as a lighter side's
+    // claim.
     const isLed = leader && !isSuspect(leader);
     const isMerge = isForeign(view, claim) && (isLed || losesWithoutLeader(view, claim));
     const isHeavier = () => isLed && isMerge && this.#outweighs(leader.record, claim);
-    // Recount before winning, because this leader may have lost allies since the last count.
+    // The published weight is up to a heartbeat old. Without a recount, a leader that has just lost
+    // its allies would win the merge with members that it no longer has.
     if (this.isInTerm && isHeavier()) this.#weigh(view);
     if (isHeavier()) {
-      // This side keeps its leader, which claims an epoch above both.
+      // This side keeps its leader. But epochs never decrease, so the other side can follow it only
+      // once it has claimed an epoch above both (E16b).
       observeEpoch(view, claim.claimed);
       return this.rival(claim);
     }
     const isTransferred = this.offer.to === claim.instance;
-    // A member that learned of the vacancy before the successor would start a needless election.
+    // Name the successor before stepping down. A member that heard of the vacancy first would elect
+    // itself, and there would briefly be two leaders. See `view.succession`.
     if (isTransferred || (isMerge && this.isInTerm)) broadcast(view, asMessage(claim));
     this.#endTerm(isTransferred ? 'transferred' : 'higher-epoch');
-    // A member that has yielded does not preempt, so it cannot overturn the merge (E18).
+    // Under `highestId()`, a loser with the higher id would accept the winner and then preempt it,
+    // overturning the merge. A member that has yielded does not preempt (E18). A newcomer that only
+    // led alone while it was connecting keeps that right, unless it has a tiebreaker.
     const mustYield = isMerge && this.#strategy.preempts && (this.tiebreaker || isReturning(view));
     if (isTransferred || mustYield) changeSelf(view, { yielded: epochOf(view) });
     super.adopt(claim, isMerge ? 'merged' : isLed ? claim.reason : 'elected');
@@ -176,10 +196,12 @@ class RankElection extends Election {
     this.#batch();
   }
 
-  /** Refreshes the leader's weight. The reading is frozen during a merge, or it could count both sides. */
+  /** Refreshes the leader's weight once per heartbeat. */
   #pollWeight(view: View): void {
     if (!this.isInTerm || view.now < this.#weighAt) return;
     this.#weighAt = view.now + view.intervalMs;
+    // A tiebreaker often counts `node.members`. Once the other side's members are back in the
+    // roster, a new reading would include them, and both leaders would report the whole room.
     if (unsuspected(view).every(isAlly)) this.#read();
     this.#weigh(view);
   }
@@ -193,6 +215,10 @@ class RankElection extends Election {
     this.#reading = this.tiebreaker?.() ?? null;
   }
 
+  /**
+   * Whether `a` wins a merge against `b`. The record of a member that crashed while leading still
+   * has its weight, and must not depose a live leader.
+   */
   #outweighs(a: MemberRecord, b: MemberRecord): boolean {
     if (a.sideSize === 0) return false;
     return (
@@ -204,12 +230,16 @@ class RankElection extends Election {
   #pollLead(view: View): void {
     const { leader, awaitedUntil } = this.current;
     const own = view.self.record;
+    // A new term starts out confirmed. A leader that outbid right after a stall would skip E15, and
+    // could depose a successor whose claim it has yet to read.
     if (this.isInTerm && this.#unconfirmedSince === null) this.#pollOutbid(view);
     if (!isDue(view, this.#batchUntil ?? view.now)) return;
     this.#batchUntil = null;
     if (this.isInTerm || !this.#mayLead || (leader && !this.#preempts(own, leader.record))) return;
     const isBefore = (other: Entry) => compareInQueue(other.record, own, this.#strategy) < 0;
     if (others(view).filter(isEligible).some(isBefore)) return;
+    // The former leader has named a successor whose own claim is still on its way. Filling the
+    // vacancy now would compete with it and interrupt its first calls (E13a).
     if (view.succession.epoch === epochOf(view) && !isDue(view, view.succession.until)) return;
     if (leader || isDue(view, awaitedUntil)) this.#claim(leader ? 'preempted' : 'elected');
   }
@@ -217,11 +247,16 @@ class RankElection extends Election {
   #pollOutbid(view: View): void {
     if (this.#isContested) this.#outbid ??= this.#planOutbid(view);
     if (!this.#outbid || !isDue(view, this.#outbid.at)) return;
+    // Keep `transferred`, which protects this leader from preemption (E7a). Repeating `preempted`
+    // would tell the application that the leader had preempted itself.
     const { reason } = view.self.record;
     this.#claim(reason === 'preempted' ? 'elected' : reason);
   }
 
-  /** A new term interrupts running calls. In a merge this side's members stay loyal, so it can wait (E21). */
+  /**
+   * A new term interrupts running calls, so the winner of a merge lets them finish first (E21). It
+   * can afford to, because its followers reject the lighter side's claim in the meantime.
+   */
   #planOutbid(view: View): { at: number } {
     if (!this.beforeOutbid || !this.#rival || !isForeign(view, this.#rival))
       return { at: view.now };
@@ -247,6 +282,8 @@ class RankElection extends Election {
     if (!this.#rival) return false;
     // A rival that duplicates a member's id is not in the roster.
     const rival = recordOf(view, this.#rival.instance) ?? this.#rival;
+    // A rival that is gone or has stepped down will not outbid this leader, however heavy it was.
+    // Its followers cannot switch within the epoch, so they could stay without a leader (E6a).
     const hasEnded = rival.status !== 'alive' || rival.yielded >= epochOf(view);
     return hasEnded || this.#outweighs(view.self.record, rival);
   }
@@ -259,10 +296,16 @@ class RankElection extends Election {
 
   #claim(reason: ClaimReason): void {
     const { view, isInTerm } = this;
+    // Marks a transfer or preemption, so that nobody mistakes it for a merge: a newcomer that
+    // preempts may not be an ally yet, and could lose on weight. An election gets no mark, because
+    // a member that was cut off also replaces the claim that the others still follow.
     const succeeds = isInTerm || reason === 'elected' ? 0 : claimHashOf(view);
+    // A leader that outbids may be in a merge, so it keeps its reading. See `#pollWeight()`.
     if (!isInTerm) this.#read();
     this.#endTerm('higher-epoch');
-    // Stepping down before anyone has joined must not rank a host behind its future guests (E16).
+    // Stepping down moves a member to the back of the succession queue, and that queue breaks ties
+    // between equal sides in a merge (E16). A host that froze once while still alone would
+    // therefore lose the room to its first guest, so forget that it stepped down (E16c).
     const hasMetOthers = [...view.known.keys()].some((instance) => instance !== view.self.instance);
     const yielded = hasMetOthers ? view.self.record.yielded : 0;
     const weight = weightOf(view, this.#reading, this.deviceOf);
@@ -274,6 +317,7 @@ class RankElection extends Election {
     this.#unconfirmedSince = null;
     this.#rival = null;
     this.#outbid = null;
+    // The record keeps its claim after the term. With a weight, that claim could still win a merge.
     changeSelf(this.view, WEIGHTLESS);
     emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
     this.offer.end(reason === 'transferred');
@@ -285,7 +329,8 @@ class RankElection extends Election {
     if (since === null || isInGracePeriod(view)) return;
     const asked = unsuspected(view);
     const isAnswered = asked.some((entry) => answeredAt(view, entry) >= since);
-    // A claim that arrived during the stall may still be queued.
+    // With nobody to ask, wait for the messages that queued up during the stall. One of them may be
+    // a successor's claim, and this node would act as the leader until it got that far.
     if (asked.length > 0 ? isAnswered : isDue(view, view.stall.drainedAt))
       this.#unconfirmedSince = null;
   }
@@ -296,7 +341,10 @@ class RankElection extends Election {
     this.relinquish('fenced');
   }
 
-  /** Delays the election so that further roster changes are considered together (E7). */
+  /**
+   * Delays the election so that further roster changes are considered together (E7). A later change
+   * never extends the delay, or steady churn would keep the cluster without a leader.
+   */
   #batch(delayMs = BATCH_MS): void {
     this.#batchUntil = Math.min(this.#batchUntil ?? Infinity, this.view.now + delayMs);
     wake(this.view, this.#batchUntil);

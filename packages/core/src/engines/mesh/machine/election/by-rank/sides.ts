@@ -12,6 +12,8 @@ export function weightOf(
   reading: Tiebreak | null,
   deviceOf: (instance: string) => string,
 ): Weight {
+  // Count allies, not the roster. The roster keeps suspects, and members that this leader can hear
+  // but that no longer hear it, so a leader that was cut off would seem to have the whole room.
   const side = [view.self, ...others(view).filter(isAlly)];
   const nodeCount = new Set(side.map(({ instance }) => deviceOf(instance))).size;
   return { nodeCount, createdAt: Number.MAX_SAFE_INTEGER, ...reading, sideSize: side.length };
@@ -26,7 +28,9 @@ export function compareWeights(a: Weight, b: Weight): number {
 /** Whether a claim comes from another side, as opposed to a failover or handover on this one. */
 export function isForeign(view: View, { instance, succeeds }: MemberRecord): boolean {
   if (instance === view.claim?.instance || succeeds === claimHashOf(view)) return false;
-  // A disconnected leader loses its allies one by one, so it overestimates its side for a heartbeat.
+  // A leader that is cut off loses its allies one by one, over about a heartbeat. If the
+  // successor's claim reached it in that time and counted as a merge, it could win with members
+  // that already follow the successor. So a claim by such a recent ally is an ordinary failover.
   return view.now > alliedUntil(view, instance) + view.intervalMs;
 }
 
@@ -36,10 +40,14 @@ export function isForeign(view: View, { instance, succeeds }: MemberRecord): boo
  */
 export function losesWithoutLeader(view: View, claim: MemberRecord): boolean {
   if (!view.claim || claim.status !== 'alive') return false;
-  // The former leader forwarded the winning claim when it stepped down.
+  // The former leader has already conceded: it forwarded the winning claim when it stepped down.
   if (view.succession.epoch === epochOf(view) && view.now < view.succession.until) return true;
   const splitAt = alliedUntil(view, claim.instance);
+  // The claimant was never an ally. On a tie, such as a frozen host and a newcomer that led alone,
+  // conceding could discard the host's values.
   if (splitAt === -Infinity) return claim.sideSize > sideSizeOf(view);
+  // If the leader and the claimant were lost at about the same time, this node was merely cut off
+  // during a failover. It has no history of its own to give up, so it must not report `merged`.
   const wasLedSinceSplit = alliedUntil(view, view.claim.instance) > splitAt + 2 * view.intervalMs;
   return wasLedSinceSplit && claim.sideSize >= sideSizeOf(view);
 }
