@@ -8,6 +8,7 @@ import { headerOf } from './snapshot.ts';
 export interface AcceptorState {
   /** Identifies the memory or storage that holds this state. `null` if it must not vote (R6). */
   readonly voter: string | null;
+  /** Never decreases, and is never below the ballot of the history's head. */
   readonly promised: Ballot;
   readonly history: History | null;
 }
@@ -23,9 +24,14 @@ export function emptyAcceptor(voter: string | null): AcceptorState {
  */
 export function applyRequest(state: AcceptorState, request: Request): AcceptorState {
   const { ballot } = request;
+  // A newer coordinator has recovered from what this acceptor reported. If the old one could still
+  // commit a step here, its caller would see a success that the newer one then overwrites.
   if (compareBallots(ballot, state.promised) < 0) return state;
   if (request.type === 'accept' && request.update) {
     const history = applyUpdate(state.history, request.update);
+    // A delayed update can carry a snapshot that this acceptor is already past. Storing it would
+    // take back a step that has been acknowledged, and perhaps committed on the strength of that
+    // vote.
     const isNewer = history && compareStamps(history.head, stampOf(state.history?.head)) > 0;
     if (isNewer && history.head.ballot === ballot) return { ...state, promised: ballot, history };
   }

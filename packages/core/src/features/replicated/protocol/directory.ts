@@ -65,6 +65,8 @@ export class ReplicaDirectory {
   }
 
   chooseCoordinator(leader: string): string | null {
+    // Assume that the leader has the state until it says otherwise. If not, every candidate that
+    // opens the state would stand in for one round trip, and its ballot could preempt the leader's.
     if (this.profileOf(leader) === undefined) return leader;
     const versionOf = (instance: string) => this.profileOf(instance)?.version ?? -1;
     let best = leader;
@@ -82,6 +84,8 @@ export class ReplicaDirectory {
     if (!peer) return;
     peer.missedProbes = 0;
     if (message.type === 'absent') {
+      // A state stays open until its node leaves, so an `absent` that follows a profile is
+      // outdated.
       peer.profile ??= null;
       return;
     }

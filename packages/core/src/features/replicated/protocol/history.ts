@@ -42,7 +42,9 @@ export function applyUpdate(history: History | null, update: Update): History | 
 export function updateSince({ head, previous, deltas }: History, base: Stamp): Update {
   const start = deltas.findLastIndex((delta) => isSameStamp(delta.base, base));
   if (start >= 0) return { deltas: deltas.slice(start) };
-  // Under constant load the head is never committed yet, so a slow replica also needs its predecessor.
+  // A replica publishes only committed snapshots, and under constant load the head is always in
+  // flight. One that is too slow for deltas would receive head after head and never show a value,
+  // so it also gets the committed predecessor.
   if (previous && deltas.length > 0) return { snapshot: previous, deltas: deltas.slice(-1) };
   return { snapshot: head, deltas: [] };
 }

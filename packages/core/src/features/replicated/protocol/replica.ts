@@ -30,6 +30,11 @@ export class Replica {
   /** The last snapshot that was learned to be committed, even if it could not be published. */
   #committed: Snapshot | null = null;
   #leader: string | null = null;
+  /**
+   * Set when this member's side loses a merge, until it accepts a snapshot from its new coordinator.
+   * It survives further changes of leader: if the winner crashed before overwriting this replica,
+   * the next coordinator would otherwise not know the verdict (R12).
+   */
   #isDefeated = false;
   #wasLeaderless = false;
   /** The state's clock minus the local one, as last learned from `ballot`. */
@@ -154,7 +159,11 @@ export class Replica {
     return false;
   }
 
-  /** A coordinator from another side must wait until the election has decided the merge (R12). */
+  /**
+   * Among devices, a member answers only the coordinator that it follows (R12). When a partition
+   * heals, the other side's ballot can arrive before the election has decided the merge. Answering
+   * would let that coordinator choose a fork without the verdict, and overwrite the winning side.
+   */
   #shouldAnswer(from: string, request: Request): boolean {
     if (!this.#mode.canFork || from === this.#env.self) return true;
     const isSameSide = request.type !== 'prepare' || request.leader === this.#leader;

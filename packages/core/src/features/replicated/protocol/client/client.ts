@@ -17,7 +17,10 @@ export interface Waiter {
 interface PendingCall extends Waiter {
   readonly call: Call;
   deadline: number;
-  /** The last committed action when the call was first sent, or `null` if it never was. */
+  /**
+   * The last committed action when the call was first sent, or `null` if it never was. The call can
+   * only have run after that index. Sent calls always precede unsent ones.
+   */
   sentAfterIndex: number | null;
 }
 
@@ -89,11 +92,14 @@ export class ActionClient {
     const outcomes = new Map(record?.outcomes.map((outcome) => [outcome.id, outcome]));
     for (const pending of this.#pending) {
       if (pending.sentAfterIndex === null) break;
-      // Indexes on a discarded fork say nothing about the winner's.
+      // An index on the discarded fork can be above the winner's horizon by coincidence. A call
+      // that ran there and was evicted would then look as if it had never run, and run twice.
       if (rollback) pending.sentAfterIndex = 0;
       const { call } = pending;
       const outcome = outcomes.get(call.id);
       if (!outcome) {
+        // The call may have run without leaving an outcome: either the record is past it, or the
+        // record could have been evicted since it was sent. Resending would risk a second run (R8).
         const isForgotten = record
           ? call.id <= record.id
           : pending.sentAfterIndex < snapshot.horizon;

@@ -65,6 +65,8 @@ export class Coordinator {
     }
     this.#phase.poll();
     const { head, proposedAt } = this.#phase;
+    // Only recovery can fork (R11). Without a new ballot, a room that has lost most of its voters
+    // would wait for their acknowledgments forever.
     if (mode.canFork && (!isQuorum(head.voters, replicas) || env.isDue(proposedAt + STALLED_MS)))
       this.end = 'quorum-lost';
   }
@@ -90,6 +92,8 @@ export class Coordinator {
     const phase = this.#phase;
     if (phase instanceof Recovery) return phase.onReport(report);
     if (phase.followers.has(report.instance)) return;
+    // A member of another fork can answer after recovery has ended. Making it a follower would
+    // overwrite its history, even if that should have won. A new ballot compares the two (R12).
     if (this.#context.mode.canFork && isContender(report, phase.head)) this.end = 'merging';
     else phase.addFollower(report);
   }

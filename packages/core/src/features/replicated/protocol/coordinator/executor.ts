@@ -35,6 +35,8 @@ export class Executor {
     const from = { id, instance, ...(meta !== undefined && { meta: copyMeta(meta) }) };
     const queue = this.#queues.get(instance) ?? { from, calls: [], bytes: 0 };
     let lastId = queue.calls.at(-1)?.call.id ?? findCaller(head, instance)?.id ?? 0;
+    // An earlier message was lost. The table keeps only a caller's last id, so if these calls ran
+    // first, the lost ones would later be taken for duplicates and never run.
     if (message.previousId > lastId) return;
     for (const call of message.calls) {
       if (call.id <= lastId) continue;
@@ -64,12 +66,16 @@ export class Executor {
     for (const [instance, queue] of this.#queues) {
       if (budget.isSpent) break;
       const record = findCaller(snapshot, instance);
+      // Outcomes stay in the snapshot until their caller has seen them. One that has stopped
+      // acknowledging has to wait, or its results would push other callers out of the table.
       const isBacklogged = record && sizeOf(record.outcomes) > MAX_ACTION_BYTES;
       if (isBacklogged && this.#env.members.some((member) => member.instance === instance))
         continue;
       this.#queues.delete(instance);
       const next = queue.calls.shift();
-      // The call may have run before its caller was evicted from the table (R8).
+      // A caller without a record is either new or was evicted. If it has not seen the state up to
+      // the last eviction, this may be a retransmission of a call that ran, so drop it (R8). The
+      // caller rejects such calls itself once it catches up.
       if (!next || isBacklogged || (!record && next.seenIndex < snapshot.horizon)) continue;
       queue.bytes -= sizeOf(next.call);
       if (queue.calls.length > 0) this.#queues.set(instance, queue);

@@ -57,6 +57,9 @@ export class Follower {
     const isBehind = !isSameStamp(this.#expected.stamp, stamp);
     const hasNews = isBehind || this.#expected.committed < committed;
     const isIdle = this.#inFlight.length === 0;
+    // A probe repeats the last sequence number without its update. If that update was lost, the
+    // reply has an older stamp and `onAccepted()` rewinds. If it is only slow, no copy adds to the
+    // delay.
     if (!isIdle && (!hasNews || this.#isWindowFull))
       return this.#probe.attempt() ? { sequence: this.#sequence } : null;
     // A replica whose storage has failed may be able to vote again by now.

@@ -15,12 +15,18 @@ import { Follower } from './follower.ts';
  */
 export class Proposer {
   readonly followers = new Map<string, Follower>();
-  /** The last committed step of this ballot, or 0. */
+  /**
+   * The last committed step of this ballot, or 0. Once set, it is at most one step behind the head.
+   */
   committed = 0;
   /** When the step in flight was proposed, or `Infinity` if there is none. */
   proposedAt: number;
   readonly #context: BallotContext;
   readonly #executor: Executor;
+  /**
+   * The state's clock minus the local monotonic one. Devices' wall clocks disagree, so using them
+   * would make timers fire early or late after a failover (R10).
+   */
   readonly #clockOffset: number;
   #history: History;
 
@@ -87,7 +93,11 @@ export class Proposer {
     } else if (head.timers[0]) env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
   }
 
-  /** Voters change in two steps: first both sets must agree, then only the new one (R6). */
+  /**
+   * Voters change in two steps: first both sets must agree, then only the new one (R6). In a single
+   * step, a majority of the old set and a majority of the new one could each commit without the
+   * other.
+   */
   #nextVoters(): readonly VoterSet[] {
     const { mode, ballot } = this.#context;
     const { voters } = this.head;
@@ -95,6 +105,8 @@ export class Proposer {
     if (incoming) return [incoming];
     const caughtUp = [...this.followers.values()].filter(({ stamp }) => stamp.ballot === ballot);
     const desired = mode.desiredVoters(caughtUp, current);
+    // Once proposed, the joint step blocks all actions until a quorum of the new set has accepted
+    // it. So the change waits until such a quorum is already following this ballot.
     const canChange = !isSameVoterSet(desired, current) && isQuorum([desired], votesOf(caughtUp));
     return canChange ? [current, desired] : voters;
   }

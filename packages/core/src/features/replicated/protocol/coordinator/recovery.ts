@@ -78,7 +78,12 @@ export class Recovery {
     env.send(holder.instance, { type: 'fetch', ballot, base: stampOf(this.#history?.head) });
   }
 
-  /** A recovered snapshot may never have been committed, so it is proposed again in this ballot. */
+  /**
+   * Proposes the recovered snapshot again, with this ballot's stamp. It may never have been
+   * committed, and copying it to a quorum under its old stamp would not be enough: a later recovery
+   * could still prefer a rival snapshot from a ballot in between (compare figure 8 of the Raft
+   * paper).
+   */
   #adopt(found: Snapshot, { forkVoters }: Choice): Snapshot {
     const { ballot, definition } = this.#context;
     const fork = forkVoters && { fork: ballot, voters: [forkVoters] };
@@ -86,7 +91,10 @@ export class Recovery {
     return migrate({ ...found, ...fork, ballot, step: found.step + 1, time }, definition());
   }
 
-  /** Takes the lowest reading, so that one replica's clock cannot make timers fire early (R10). */
+  /**
+   * Takes the lowest reading (R10). With the highest, one replica whose clock had jumped forward
+   * would make every timer fire at the next failover.
+   */
   #timeSince(found: Snapshot): number {
     const { env, mode } = this.#context;
     const readings = [...this.reports.values()]

@@ -50,6 +50,8 @@ export class DevicesMode implements Mode {
       ({ instance }) => !reported.includes(instance) && !this.#presence.isGone(instance),
     );
     const isAnswerExpected = missing.some(({ status }) => status === 'alive');
+    // A healthy member that has yet to answer may hold the only copy, or the stronger fork. Without
+    // this wait, a newcomer that leads would create the state again from its initial value.
     if (isAnswerExpected && !env.isDue(survey.startedAt + UNRESPONSIVE_MS)) return null;
     const isConclusive = forks.every((fork) => this.#isAccountedFor(fork, reported));
     if (!isConclusive && !env.isDue(survey.lastReportAt + PATIENCE_MS)) return null;
@@ -69,7 +71,10 @@ export class DevicesMode implements Mode {
     return hasQuorum || voters.every((id) => reported.includes(id) || this.#presence.isGone(id));
   }
 
-  /** A minority has probably been cut off, so it waits until the others return or are evicted. */
+  /**
+   * A minority has probably been cut off, so it waits until the others return or are evicted. If it
+   * forked, it would acknowledge actions during a short outage, only to roll them back afterward.
+   */
   #isOutnumbered(reported: readonly string[], suspects: readonly Member[]): boolean {
     const here = new Set(reported.map(this.#deviceOf));
     const all = new Set([...here, ...suspects.map(({ instance }) => this.#deviceOf(instance))]);

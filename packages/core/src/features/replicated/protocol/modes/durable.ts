@@ -50,7 +50,11 @@ export function quorumMode(env: Environment, voterIds: () => readonly string[]):
   };
 }
 
-/** Takes the newest snapshot once a quorum of that snapshot's own voters has promised (R3). */
+/**
+ * Takes the newest snapshot once a quorum of that snapshot's own voters has promised (R3). The
+ * election's current voters would not do: after some have been replaced or have lost their storage,
+ * a majority of them may include nobody who stored the last commit.
+ */
 function chooseWithQuorum(reports: readonly Report[], founders: VoterSet | null): Choice | null {
   const header = newestHeader(reports);
   const votes = votesOf(reports);

@@ -74,14 +74,19 @@ export function isContender(report: Report, head: Header): boolean {
 }
 
 /**
- * Members without a leader compare the sides one by one. A late one can conclude that it has lost
- * only because its allies already count toward the other side.
+ * Whether one report settles the defeat of its whole fork. Members without a leader adopt the other
+ * side's leader one by one, so a late one sees its own allies counted against it and concludes that
+ * it has lost. Trusting it would roll back a majority in favor of a returning minority.
  */
 function provesDefeat({ isDefeated, wasLeaderless }: Report): boolean {
   return isDefeated && !wasLeaderless;
 }
 
-/** Only the member that proposed the last actions can know that they were never committed. */
+/**
+ * A leader that is cut off still runs one more step, which never commits. Counting it would make
+ * its fork look as if it had work to lose, so `winnerOf()` would not take a fork that contains
+ * everything else. Only the member that proposed the step can know that it was never committed.
+ */
 function acknowledgedIndexOf(header: Header, holders: readonly Report[]): number {
   const { ballot, lineage } = header;
   const proposer = holders.find(({ instance }) => instance === ownerOf(ballot));
