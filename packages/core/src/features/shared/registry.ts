@@ -12,6 +12,7 @@ export class Family {
   /** Weak, so that unused keys cost nothing. An open resource is kept alive by its node. */
   readonly #resources = new Map<unknown, WeakRef<Resource>>();
   readonly #collected = new FinalizationRegistry((key) => {
+    // The key may have been used again since the collection, and now name a live resource.
     if (!this.#resources.get(key)?.deref()) this.#resources.delete(key);
   });
   #stack: string;

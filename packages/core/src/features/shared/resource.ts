@@ -57,6 +57,8 @@ export class Resource implements Route {
     outcome.onEnd = release;
     if (this.#participant) return this.#participant.call(invocation);
     const options = readOptions(outcome.operation, method, args);
+    // Copy the input now, as a call does once the node has joined. Otherwise the first calls would
+    // see changes that the caller makes to it afterward.
     const input = new Payloads(undefined).pack(args[0], outcome.operation, 'input')?.[0];
     const early = { ...invocation, args: [input, options] };
     this.#early.add(early);
@@ -123,6 +125,7 @@ export class Resource implements Route {
     return () => {
       if (!this.#users.delete(user)) return;
       const { keepAliveMs } = this.#definition;
+      // A longer delay, such as `Infinity`, overflows `setTimeout()` and would close immediately.
       if (this.#users.size === 0 && keepAliveMs < 2 ** 31)
         this.#closeTimer = setTimeout(() => this.close(), keepAliveMs);
     };
@@ -143,7 +146,8 @@ export class Resource implements Route {
     const message = 'Site data was cleared, so the resource is reopening. Call it again.';
     participant?.abort(new DoyenError('storage-cleared', message));
     this.#update(this.#initial);
-    // The delay lets the other tabs drop their copies of the value too.
+    // Tabs notice the clearing at slightly different times. Rejoining immediately could recover the
+    // logged-out user's value from a tab that has yet to drop it.
     setTimeout(() => lifetime.aborted || this.#join(lifetime, 0), REJOIN_MS);
   }
 
@@ -162,6 +166,7 @@ export class Resource implements Route {
       const meta = { version: this.#definition.version };
       const node = await this.#tab.join({
         cluster: clusterOf(this.name, this.#key),
+        // A candidate could win before it has heard of a tab with a higher version (H3).
         candidate: false,
         debug: this.#definition.debug,
         meta,

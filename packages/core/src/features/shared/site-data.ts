@@ -31,7 +31,8 @@ export async function joinCurrentTabs(options: JoinTabsOptions): Promise<DoyenNo
   watchStorage(reportSiteDataCleared);
   if (!wasCleared || !navigator.locks) return join(options);
   const view = openFrame();
-  // Of two tabs that cannot see each other's locks, the one whose clock started first is the stale one.
+  // Of two tabs that cannot see each other's locks, the one whose clock started first is taken for
+  // the stale one. This page is old but its locks are the frame's, so it uses the frame's clock.
   const offsetMs = performance.now() - view.performance.now();
   const browser = systemBrowser(view.navigator.locks);
   browser.now = () => performance.now() - offsetMs;

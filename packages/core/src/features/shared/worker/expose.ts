@@ -70,6 +70,8 @@ class WorkerServer {
 
   onMessage(message: PageMessage): void {
     if (this.#lifetime.signal.aborted) return;
+    // The previous turn's timer may not have fired yet. If this message then blocked, the page would
+    // blame the previous one.
     this.#acknowledge();
     if (message.type === 'open') void this.#open(message);
     else if (message.type === 'call') this.#call(message);
@@ -116,6 +118,7 @@ class WorkerServer {
     void this.#answer(id, running, async () => {
       const value = await findMethod(this.#methods, method, running.operation)(input, context);
       running.iterator = Object(value)[Symbol.asyncIterator]?.();
+      // An abort that arrived while the method was running found no iterator to close.
       if (context.signal.aborted) await running.iterator?.return?.();
       return running.iterator ? { type: 'streaming', id } : { type: 'result', id, value };
     });
@@ -132,6 +135,8 @@ class WorkerServer {
   }
 
   async #answer(id: number, running: RunningCall, run: () => Promise<ReplyMessage>): Promise<void> {
+    // The timer fires once the method has returned to the event loop. The page then sends the next
+    // call, which would otherwise wait for this one's I/O. A prompt reply ends the turn by itself.
     this.#turn = { id, timer: setTimeout(() => this.#acknowledge()) };
     try {
       const reply = await run();

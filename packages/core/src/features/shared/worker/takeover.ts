@@ -32,6 +32,7 @@ export async function takeOver(
   };
   watchStorage(() => exit('cleared'));
   channel.onmessage = ({ data }) => {
+    // A deposed leader's worker that was slow to load has missed this one's announcement.
     if (data < epoch) channel.postMessage(epoch);
     if (data > epoch) exit('superseded');
   };
@@ -60,6 +61,7 @@ function trackFiles(released: Promise<void>): () => void {
   prototype.createSyncAccessHandle &&= async function (this: unknown, ...args: unknown[]) {
     await released;
     const handle: Handle = await create.apply(this, args);
+    // The worker began to exit while the file was opening, so the cleanup has missed this handle.
     if (isClosed) handle.close();
     const ref = new WeakRef(handle);
     handles.add(ref);

@@ -39,9 +39,10 @@ export class WorkerHost extends Delegate {
   readonly #scopes = new WeakSet<CallScope>();
   /** By id, in the order sent. Only the first can be blocking. */
   readonly #turns = new Map<number, Turn>();
-  /** The turn that the next call waits for. */
+  /** The turn that the next call waits for. Until it ends, calls stay in the dispatcher's queue. */
   #gate: { id: number; passed: Deferred<void> } | null = null;
   #lastId = 0;
+  /** When the worker last finished a turn, or opened. 0 until it has opened. */
   #heardAt = 0;
   #timer: Alarm | undefined;
 
@@ -56,6 +57,7 @@ export class WorkerHost extends Delegate {
     context.signal.addEventListener('abort', () => {
       worker.terminate();
       this.#timer?.cancel();
+      // The dispatcher may be waiting at the gate, and would never start another call.
       this.#gate?.passed.resolve();
     });
   }
@@ -84,7 +86,8 @@ export class WorkerHost extends Delegate {
   }
 
   readiness(): Promise<void> | undefined {
-    // A call that is sent to a blocked worker cannot move to the next one.
+    // An idle worker may be stuck in a timer or an event handler. A call that was posted to it
+    // would count as started and be lost with it, so the worker has to answer a ping first.
     if (!this.#gate && this.#isQuiet) this.#gate = { id: this.#ping(), passed: withResolvers() };
     return this.#gate?.passed.promise;
   }
@@ -128,7 +131,9 @@ export class WorkerHost extends Delegate {
 
   #request(message: TurnMessage, operation: string): Promise<ReplyMessage> {
     const reply = withResolvers<ReplyMessage>();
-    // If earlier work is already blocking, this ping takes the blame instead of the request.
+    // The oldest unanswered turn gets the blame for a hang. Suppose that an earlier call has passed
+    // its turn and then loops after an `await`: this request would be rejected as `hung` without
+    // having run. With a ping ahead of it, `#onHung()` blames the running calls instead (H7).
     if (this.#requests.size > 0 || this.#isQuiet) this.#ping();
     this.#startTurn(message);
     this.#requests.set(message.id, { operation, reply, isCall: message.type === 'call' });
@@ -201,7 +206,12 @@ export class WorkerHost extends Delegate {
     this.#gate = null;
   }
 
-  /** A turn must be overdue twice: if this page was the one that paused, the answer arrives in between. */
+  /**
+   * Looks for a hang. A turn must be overdue on two checks in a row: if this page was the one that
+   * paused, the worker's answer is queued behind the first, and a healthy worker would be replaced.
+   * A turn's time counts from the end of the previous one, so it is not charged for waiting in
+   * line.
+   */
   #watch(): void {
     const { hangTimeoutMs } = this.#context;
     const [turn] = this.#turns.values();
@@ -225,6 +235,8 @@ export class WorkerHost extends Delegate {
     this.#worker.terminate();
     const error = new DoyenError('hung', `shared(${formatValue(name)}): ${problem}`);
     console.warn(`[doyen] ${error.message}`);
+    // The rejections above need a few microtasks to become replies. Restarting now would report the
+    // culprit as merely interrupted, and it could be retried.
     this.#timer = new Alarm(() => restart(error), 0);
   }
 
