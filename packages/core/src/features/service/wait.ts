@@ -31,7 +31,8 @@ export class Wait {
     if (timeoutMs <= 0) return this.end();
     const remainingMs = Math.max(0, this.#startedAt + timeoutMs - this.#clock.now());
     this.#cancelTimer = this.#clock.timer(() => {
-      // If this node was paused, the answers may be queued behind this timer.
+      // If this node was paused, the timer can fire ahead of answers that arrived in time. Ending
+      // now would treat those members as silent, so let the queued messages through first.
       this.#clock.timer(() => this.end(), QUEUE_DRAIN_MS);
     }, remainingMs);
   }

@@ -60,6 +60,10 @@ interface Attempt {
   readonly sentAt: number;
   /** How many items earlier attempts delivered. */
   readonly itemOffset: number;
+  /**
+   * The last thing that the leader reported. `sent` does not mean that the method has not started,
+   * because only retries get a `started` receipt.
+   */
   status: 'sent' | 'refused' | 'started' | 'streaming' | 'interrupted';
 }
 
@@ -72,7 +76,9 @@ export class Call {
   readonly #owner: CallOwner;
   readonly #createdAt: number;
   #payload: Payload;
+  /** `null` while the call is waiting, and after it has ended. */
   #attempt: Attempt | null = null;
+  /** Counts across attempts, whereas each leader counts its own items from 0. */
   #itemCount = 0;
   #lastItem: unknown;
   /** How many leaders were lost while they were running this call. */
@@ -143,6 +149,7 @@ export class Call {
         if (reply.type === 'streaming') this.#onStreaming(attempt);
       } else if (reply.type === 'item') this.#onItem(reply.payload);
       else {
+        // Otherwise `#end()` would send a `cancel` for a call that has finished.
         this.#attempt = null;
         if (reply.type === 'error') throw unpackError(payloads, reply.payload, operation);
         outcome.resolve(payloads.unpack(reply.payload, operation, 'return value'));
@@ -156,15 +163,19 @@ export class Call {
   /**
    * The destination is gone. The call either fails or goes back to waiting.
    *
-   * @param isAccountedFor - The leader reported every call that it had started.
+   * @param isAccountedFor - The leader's `closed` status has arrived. It follows a reply to every
+   * call that the leader started, so a call that is still `sent` never ran.
    */
   onLoss(loss: Loss, isAccountedFor: boolean): void {
     const attempt = this.#attempt;
     if (!attempt) return;
+    // The former leader may be alive and still have the call, which nobody is waiting for there.
     if (!isAccountedFor) this.#cancelAttempt();
     this.#attempt = null;
     this.reviewTimeout();
     if (attempt.status === 'refused' || (isAccountedFor && attempt.status === 'sent')) {
+      // Otherwise a scope whose first call was refused would stay pinned to a leader on which it
+      // has done nothing, and fail instead of moving (L13).
       if (this.init.scope) this.init.scope.startedCalls -= 1;
     } else if (!this.#isRetryable) this.#failLost(this.#explainInterruption());
     else if (this.#isPoison(attempt, loss)) {
@@ -212,14 +223,20 @@ export class Call {
     return !scope && (target.retry.includes(method) || options.resume !== undefined);
   }
 
-  /** Counts a lost leader against the call, so that one call cannot take down every leader in turn. */
+  /**
+   * Counts a lost leader against the call (L17). Without a limit, a retried method that crashes or
+   * blocks its page would take down every leader in turn.
+   */
   #isPoison({ destination, sentAt, status, itemOffset }: Attempt, loss: Loss): boolean {
-    // A retry without a receipt was only queued, perhaps behind the real culprit.
+    // A retry gets a `started` receipt before it runs. Without one it was only queued, perhaps
+    // behind the real culprit, and would otherwise be rejected along with it.
     if (loss === 'planned' || (this.#strikes > 0 && status === 'sent')) return false;
     const { outcome, options } = this.init;
     if (!outcome.isStream)
       return ++this.#strikes >= (loss === 'hung' ? MAX_HUNG_LEADERS : MAX_LOST_LEADERS);
-    // A stream outlives many leaders. Only consecutive losses right after its start are suspicious.
+    // A subscription that stays open for days sees many leaders go, and would reach any fixed
+    // limit. So only consecutive losses right after its start count. Items prove progress only with
+    // `resume`: a stream that starts over can deliver the same items and crash again.
     const hasAdvanced = options.resume && this.#itemCount > itemOffset;
     if (hasAdvanced || destination.session.heardAt >= sentAt + STREAM_PROBATION_MS)
       this.#strikes = 0;
@@ -243,7 +260,8 @@ export class Call {
   #onStreaming({ destination }: Attempt): void {
     this.init.outcome.startStream();
     this.#pull();
-    // A quiet stream would otherwise never learn that this leader survived its start.
+    // `#isPoison()` clears the strikes if the leader was heard from after the probation. A stream
+    // without items causes no traffic, so this asks for some.
     if (this.#strikes > 0) {
       this.#context.engine.host.timer(() => destination.session.probe(), STREAM_PROBATION_MS);
     }

@@ -27,9 +27,18 @@ import { Directory } from './directory.ts';
 /** The activation that currently has a service's calls. */
 interface Binding extends Destination {
   readonly service: string;
-  /** Replies that arrived after a newer leader was known. They count only if the handover was planned. */
+  /**
+   * Results, errors and items that arrived after a newer leader was known, in order (L10).
+   *
+   * A leader that was deposed without noticing can report a write that its successor never sees.
+   * But the last replies of a planned handover can arrive just as late. Only the reason in `closed`
+   * tells the two apart, so the replies wait for it.
+   */
   readonly staleReplies: Reply[];
-  /** Waits for a replaced leader to say which calls it started. */
+  /**
+   * Waits for the `closed` status once a newer epoch is known. Giving up immediately would reject
+   * calls that the former leader is about to answer, or to report as never started.
+   */
   farewell: Wait | null;
 }
 
@@ -49,6 +58,7 @@ export class Client implements CallOwner {
   readonly #calls = new Map<number, Call>();
   /** The pending calls that have not been sent, in the same order. */
   #waiting = new Set<Call>();
+  /** By service. Every sent call's `destination` is the binding of its service. */
   readonly #bindings = new Map<string, Binding>();
   #lastId = 0;
   #isSendScheduled = false;
@@ -143,8 +153,11 @@ export class Client implements CallOwner {
     const call = this.#calls.get(reply.callId);
     const binding = call?.destination && this.#bindings.get(call.init.target.service);
     if (!call || binding?.session !== session) return;
+    // A retry keeps its call id, so a late reply to an earlier attempt would pass for its answer.
     if (reply.epoch !== binding.epoch || reply.activation !== binding.activation) return;
     const { staleReplies } = binding;
+    // A leader that succeeds itself, as the winner of a merge does, has not been replaced. Once one
+    // reply is held, all later ones are too, or a stream's items could overtake each other.
     const isStale =
       staleReplies.length > 0 || (reply.epoch < engine.epoch && sessions.leader !== session);
     if (!isStale || !('payload' in reply)) call.onReply(reply);
@@ -188,7 +201,9 @@ export class Client implements CallOwner {
     const { sessions, payloads } = this.#context;
     const { leader } = sessions;
     if (!leader) return;
-    // A call that was sent to a hung leader may have run. One that waits for a probe can still move.
+    // A call that is sent to a hung or crashed leader may have run, as far as this node can tell,
+    // and must reject with `leader-lost`. So a quiet leader has to answer a probe first. If it
+    // never does, the call is still unsent and moves to the next leader (L3).
     const { isQuiet } = leader;
     for (const call of this.#waiting) {
       const { target, operation } = call.init;
@@ -215,11 +230,13 @@ export class Client implements CallOwner {
     return binding;
   }
 
+  /** Decides the fate of every call at an activation. See `Call.onLoss()`. */
   #unbind(binding: Binding, loss: Loss, { isAccountedFor }: { isAccountedFor: boolean }): void {
     if (this.#bindings.get(binding.service) !== binding) return;
     this.#bindings.delete(binding.service);
     binding.farewell?.end();
     for (const call of this.#callsAt(binding)) call.onLoss(loss, isAccountedFor);
+    // Appending the returned calls would put them behind calls that were made later (L2).
     this.#waiting = new Set(this.#callsAt(undefined));
     this.scheduleSend();
   }
@@ -232,6 +249,8 @@ export class Client implements CallOwner {
       this.#callsAt(binding).length > 0 ? timeoutMs() : 0,
     );
     void Promise.resolve(binding.farewell.pending).then(() => {
+      // A leader that was replaced, is still an unsuspected member and says nothing is most likely
+      // a blocked tab. One of its calls may be the cause, so those get fewer retries (L17).
       const isPresent =
         engine.members.includes(session.member) && session.member.status === 'alive';
       this.#unbind(binding, isPresent ? 'hung' : 'failed', { isAccountedFor: false });

@@ -34,7 +34,10 @@ export class Directory {
       statuses.set(status.service, status);
   }
 
-  /** The status of a service in the current epoch. */
+  /**
+   * The status of a service in the current epoch. A session outlives terms, so a reelected leader's
+   * listing can still hold a status from its earlier term.
+   */
   statusOf(leader: Session, service: string): StatusMessage | undefined {
     const status = this.#listingOf(leader).statuses.get(service);
     return status?.epoch === this.#context.engine.epoch ? status : undefined;

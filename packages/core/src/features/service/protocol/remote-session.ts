@@ -51,12 +51,14 @@ export interface SessionEvents {
 }
 
 /**
- * Go-Back-N ARQ over the engine's channel. This is the only mechanism that orders, deduplicates and
- * repairs calls, stream items and state values.
+ * Go-Back-N ARQ over the engine's channel. It orders, deduplicates and repairs calls, stream items
+ * and `state()` values, so the code above it handles only one failure: the session closes. Other
+ * traffic has its own repair: `Redelivery` resends channel messages when `combine()` switches
+ * routes, and `replicated()` resends whatever a replica still lacks.
  *
- * It departs from the textbook protocol in one way: a timeout sends an empty poll instead of data. The
- * channel loses packets but never reorders them, so a gap proves a loss, and a slow link is never
- * burdened with needless copies.
+ * It departs from the textbook protocol in one way: a timeout sends an empty poll instead of data.
+ * The channel loses packets but never reorders them, so a gap proves a loss, and a slow link is
+ * never burdened with needless copies.
  */
 export class RemoteSession implements Session {
   member: Member;
@@ -71,13 +73,14 @@ export class RemoteSession implements Session {
   #outbox: Outgoing[] = [];
   #outboxBytes = 0;
   #acked = 0;
-  /** How much of the outbox has been transmitted in this round. */
+  /** The prefix of the outbox that has been transmitted in this round. Going back resets it. */
   #sentCount = 0;
   #sentBytes = 0;
   #round = 0;
   /** The engine dropped a packet, so only polls are sent until the member answers. */
   #isBlocked = false;
 
+  /** How many messages have been delivered, which is the sequence number of the next one. */
   #received = 0;
   #peerTime = 0;
   /** When this node sent the latest packet that the member is known to have received. */
@@ -101,7 +104,9 @@ export class RemoteSession implements Session {
 
   get isQuiet(): boolean {
     const now = this.#engine.host.now();
-    // After a long sleep, packets that were queued all along must not pass for recent ones.
+    // A node that wakes from a long sleep reads packets that were queued all along, so `heardAt`
+    // looks fresh. The member may have evicted it and closed the session since, and a call sent now
+    // would reject with `leader-lost`. The echo of this node's own clock shows their real age.
     return now - this.heardAt > QUIET_MS || now - this.#echoedTime > STALE_ECHO_MS;
   }
 
@@ -156,7 +161,8 @@ export class RemoteSession implements Session {
     this.#isBlocked = false;
     this.#unansweredPolls = 0;
     this.#onAck(packet.ack);
-    // One loss causes a nack for every later packet. Only the first of a round counts.
+    // One loss causes a nack for every later packet, and going back for each would resend the
+    // window many times over. Going back starts a new round, so the remaining nacks are ignored.
     if (packet.nack?.round === this.#round) this.#goBack(packet.nack.isUnreadable);
     if (packet.seq > this.#received) {
       this.#nack = { round: packet.round, isUnreadable: this.#hasSeenUnreadable };
@@ -217,6 +223,8 @@ export class RemoteSession implements Session {
     const messages = this.#takeBatch();
     // Only the last packet of a burst polls, so that the answer covers the whole burst.
     const isLast = !this.#canSendData;
+    // A receiver with nothing to say acknowledges only when polled. Without this, a long stream
+    // would fill the window and then stall until the poll timer fires.
     const isWindowLow = messages.length > 0 && this.#sentBytes >= WINDOW_BYTES / 2;
     const packet: Packet = {
       generation: this.generation,

@@ -25,11 +25,18 @@ export class Sessions {
   readonly #listener: SessionsListener;
   /** By member instance. */
   readonly #remote = new Map<string, RemoteSession>();
-  /** The next generation for members whose session has closed, so that old packets cannot be replayed. */
+  /**
+   * The next generation for members whose session has closed. The member may not have noticed, and
+   * keep retransmitting. A new session of the same generation would take those packets for new ones
+   * and run their calls again.
+   */
   readonly #nextGenerations = new Map<string, number>();
   /** The next generation for all members that no longer fit into `#nextGenerations`. */
   #minGeneration = 0;
-  /** Each member's first packet from an epoch that this node has yet to hear of. */
+  /**
+   * Each member's first packet from an epoch that this node has yet to hear of. Later ones are
+   * dropped, and the session recovers them like any other loss.
+   */
   readonly #early = new Map<RemoteSession, Packet>();
 
   constructor(engine: Engine, listener: SessionsListener) {
@@ -110,12 +117,16 @@ export class Sessions {
 
   #onPacket(from: Member, packet: Packet): void {
     let session = this.#remoteWith(from);
+    // If a member that was absent starts using services, everything sent to it so far has been
+    // discarded. Restarting the session makes this node send its catalog and `sync` again.
     if (packet.generation > session.generation) session = this.#restart(session, packet.generation);
     else if (session.isAbsent) session = this.#restart(session, session.generation);
-    // The answer carries the newer generation, which makes the sender restart too.
+    // The sender is still in a session that this node has closed. The answer carries the newer
+    // generation, which makes it restart too, instead of retransmitting forever.
     if (packet.generation < session.generation) return session.acknowledge();
-    // Messages are never handled by a node that knows less than their sender did. So a former leader
-    // has stepped down by the time it hears from anyone who follows its successor.
+    // A packet can overtake the news of an election. A deposed leader would then run a
+    // retransmitted call whose caller has moved on to the successor, and a follower would drop the
+    // new leader's first values as coming from a future epoch. So the packet waits for the news.
     if (packet.epoch > this.#engine.epoch) {
       if (!this.#early.has(session)) this.#early.set(session, packet);
       return;

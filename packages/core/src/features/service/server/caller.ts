@@ -66,6 +66,8 @@ export class Caller implements ExecutionOwner {
   }
 
   enqueue(request: CallRequest, activation: Activation | null | undefined): void {
+    // Even if the service is open again, the call must not run. The caller takes the `closed` of
+    // the activation that it addressed as proof that the call never started, and sends it again.
     if (activation?.id !== request.activation || activation.epoch !== request.epoch) {
       return this.reply(request, { type: 'refused' });
     }
@@ -102,10 +104,14 @@ export class Caller implements ExecutionOwner {
   start(execution: Execution): void {
     this.#queue.delete(execution);
     if (execution.request.isRetry) {
-      // The receipt has to leave now, in case the method never returns.
+      // If the method blocks forever, a batched receipt would never leave. The caller would
+      // conclude that the call was only queued, and pass it on to hang one leader after another
+      // (L17).
       this.reply(execution.request, { type: 'started' });
       this.session.flush();
     }
+    // Flushing the local session delivers synchronously, so a `cancel` may just have ended the
+    // call.
     if (execution.status === 'queued') void execution.run(this.#scopeOf(execution));
   }
 
@@ -118,6 +124,8 @@ export class Caller implements ExecutionOwner {
   reply({ callId, epoch, activation }: CallRequest, body: ReplyBody): void {
     const reply = { callId, epoch, activation, ...body };
     const hasRun = this.#executions.has(callId) && 'payload' in body;
+    // A `set()` by the method may still be waiting in the caller's feed. If the reply overtook it,
+    // the caller would read the old value after awaiting the call (L16).
     if (hasRun) this.#stateSync.sendAfterValues(this.session, reply);
     else this.session.send(reply);
   }
@@ -138,6 +146,8 @@ export class Caller implements ExecutionOwner {
     const isAffected = (work: Work) => !activation || work.activation === activation;
     for (const execution of this.#executions.values()) {
       if (!isAffected(execution)) continue;
+      // At-most-once rests on this reply: after `closed`, the caller resends every call that it has
+      // heard nothing about (L3).
       if (execution.status !== 'queued') this.reply(execution.request, { type: 'interrupted' });
       execution.abort(reason);
     }

@@ -39,6 +39,8 @@ export class Dispatcher {
     let hasUnsentReplies = false;
     // A caller that is added again goes to the back of the set, and is visited again.
     for (const caller of this.#turns) {
+      // Every wait starts the checks over, because the call may have been canceled or the term may
+      // have ended in the meantime.
       for (let execution = caller.next; execution; execution = caller.next) {
         const { activation, request } = execution;
         const pause = this.#policy.readiness() ?? activation.readiness() ?? this.#yieldIfDue();
@@ -71,7 +73,10 @@ export class Dispatcher {
     });
   }
 
-  /** Sends the replies of finished methods before a method starts that might block. */
+  /**
+   * Sends the replies of finished methods before a method starts that might block (L19). Otherwise,
+   * if it hung the leader, calls that had already succeeded would reject with `leader-lost`.
+   */
   async #flushReplies(): Promise<void> {
     for (let tick = 0; tick < SETTLE_MICROTASKS; tick += 1) await undefined;
     this.#context.sessions.flush();

@@ -60,6 +60,9 @@ export class Execution {
       if (fencedEpoch && !this.#hasEnded) engine.fenced(fencedEpoch);
       outcome = { type: 'error', payload: packError(payloads, error, this.#operation) };
     }
+    // The method may have blocked for so long that another member has taken over. `keepAlive()` makes
+    // the engine notice the stall, and the reply then waits for the verdict. Otherwise a deposed
+    // leader would report a success to a caller that has not heard of the new one yet.
     engine.keepAlive();
     for (let wait = this.#confirmation(); wait; wait = this.#confirmation()) await wait;
     this.finish(outcome);
@@ -125,6 +128,7 @@ export class Execution {
    */
   async #stream(iterator: AsyncIterator<unknown>): Promise<void> {
     const { engine, payloads } = this.#context;
+    // The call ended before the method returned its iterator, so `abort()` could not close it.
     if (this.#hasEnded) return this.#stopMethod(undefined);
     this.status = 'streaming';
     this.#owner.reply(this.request, { type: 'streaming' });

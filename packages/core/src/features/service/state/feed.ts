@@ -12,7 +12,7 @@ export class Feed {
   /** The versions that the member has, or is about to receive. */
   readonly #known = new Map<string, Version>();
   readonly #dirty = new Set<Entry>();
-  /** Messages that must not overtake the dirty values. */
+  /** Messages that must not overtake the dirty values. Empty whenever `#dirty` is. */
   readonly #deferred: Message[] = [];
   #inFlight = 0;
 

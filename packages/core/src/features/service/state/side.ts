@@ -8,9 +8,15 @@ import type { Session } from '../protocol/session.ts';
  */
 export class Side {
   readonly #context: Context;
-  /** Current and former leaders that have stayed reachable. Their last values may trail a handover. */
+  /**
+   * Current and former leaders that have stayed reachable. A value set just before a handover can
+   * arrive after the next term has begun, and its old label would otherwise get it dropped (L9).
+   */
   readonly #leaders = new Set<string>();
-  /** Lags behind the engine, which moves to the winner's term before the store hears of the merge. */
+  /**
+   * Lags behind the engine, which moves to the winner's term before the table hears of the merge. A
+   * losing value that was sent in between would otherwise carry the winner's label and be accepted.
+   */
   #followed: Origin = { epoch: 0, leader: '' };
 
   constructor(context: Context) {

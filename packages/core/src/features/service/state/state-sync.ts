@@ -51,7 +51,11 @@ export class StateSync {
     return this.#ready.promise;
   }
 
-  /** Leader work waits for this. Without any known state, it waits only in case the work declares one. */
+  /**
+   * Leader work waits for this. A new leader that knows no states waits too, because a factory may
+   * call `state()` and would read the placeholder. That wait is the brief one, or a blocked tab
+   * would hold up an application that uses only services.
+   */
   get recovery(): Promise<void> | undefined {
     if (this.table.entries.size > 0) return this.#round?.wait?.pending;
     return this.#isReady ? undefined : this.#round?.briefWait?.pending;
@@ -90,6 +94,8 @@ export class StateSync {
     this.#side.advance();
     if (message.type === 'synced') this.#onSynced(session, message);
     else if (message.type === 'sync') {
+      // The values must leave before `synced`, even if an update is in flight. Otherwise the new
+      // leader would end its recovery and start its work without them (L15).
       const feed = this.#offerNewer(session, message.versions);
       const { versions } = this.table;
       feed.flush();
@@ -98,7 +104,8 @@ export class StateSync {
       if (!this.#side.includes(session, message)) return;
       const { name, version, payload } = message;
       const [epoch] = version;
-      // Anyone may pass on a value from an earlier term. Only the leader speaks for the current one.
+      // Anyone may pass on a value from an earlier term, but only the leader speaks for the current
+      // one. Otherwise a follower could send a version that outranks all of the leader's updates.
       const isFromLeader = (sessions.leader ?? session) === session;
       if (epoch > engine.epoch || (epoch === engine.epoch && !isFromLeader)) return;
       this.#feedOf(session).note(name, version);
@@ -191,7 +198,9 @@ export class StateSync {
   #markReady(): void {
     this.#isReady = true;
     this.#ready.resolve();
-    // A newcomer never had the values, and a departed winner cannot send them: ours may be the last copy.
+    // The loser of a merge normally drops its values (E20), but they may be the last copy. A lone
+    // host can lose to two newcomers that never had any, and a winner can crash before it has sent
+    // its own. Either would reset every state to its initial value, so take them back.
     const hasWinnerGone = this.#winner?.instance !== this.#context.engine.leader?.instance;
     if (this.#winner?.isFromOtherSide || hasWinnerGone) this.table.restoreIfEmpty();
     this.table.discardAbandoned();

@@ -71,6 +71,8 @@ export class StateTable {
   publishHeld(): void {
     const { tenure, instance } = this.#context;
     for (const entry of this.#held) {
+      // A leader that wakes from a pause may have been replaced. Members accept late values from
+      // former leaders, so its write could spread although its term was already over (L14).
       if (!tenure.epoch || tenure.confirmation()) return;
       const { held, published } = entry;
       this.#held.delete(entry);
@@ -90,7 +92,10 @@ export class StateTable {
     }
   }
 
-  /** Withdraws every value from replication after a lost merge, whatever its version (E20). */
+  /**
+   * Withdraws every value from replication after a lost merge (E20). The losing side has often held
+   * an election, so its versions have the higher epoch and would overwrite the winner's.
+   */
   abandon(): void {
     for (const entry of this.entries.values()) {
       entry.abandoned = entry.published ?? entry.abandoned;
