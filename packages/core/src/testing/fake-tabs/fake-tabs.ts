@@ -1,7 +1,6 @@
 import { checkValue, FUNCTION, formatValue } from '../../base/validation.ts';
 import { testDouble } from '../../engines/tabs/join.ts';
 import type { Definition } from '../../features/shared/definition.ts';
-import { environment } from '../../features/shared/environment.ts';
 import { registry } from '../../features/shared/registry.ts';
 import type { Resource } from '../../features/shared/resource.ts';
 import { FakeBrowser, FakePage } from './fake-browser.ts';
@@ -30,7 +29,6 @@ export function fakeTabs(): FakeTabs {
   const browser = new FakeBrowser();
   const page = new FakePage(browser);
   const cleanups = [
-    override(environment, { isBrowser: () => true, join: page.join }),
     override(testDouble, { join: page.join }),
     () => {
       page.close();
