@@ -1,4 +1,12 @@
 import type { Member } from '../../base/member.ts';
+import {
+  hasFields,
+  isAnything,
+  isBoolean,
+  isNumber,
+  isString,
+  messageGuard,
+} from '../../base/schema.ts';
 
 /** A tab as it describes itself to the others. */
 export type TabRecord = Omit<Member, 'link'>;
@@ -42,44 +50,30 @@ export type Message =
    */
   | { readonly type: 'bye' | 'take' | 'keep' };
 
-/** One sample of each kind: a message must have the same fields, of the same types. */
-const SAMPLES = new Map<unknown, object>(
-  Object.entries<object>({
-    here: {
-      record: {
-        id: '',
-        instance: '',
-        incarnation: 0,
-        startedAt: 0,
-        status: '',
-        visibility: '',
-        candidate: true,
-      },
-      epoch: 0,
-      leads: true,
-      hangTimeoutMs: 0,
-    },
-    data: { channel: '', epoch: 0, data: {} },
-    ack: { bytes: 0 },
-    ping: { at: 0 },
-    pong: { at: 0 },
-    heartbeat: {},
-    bye: {},
-    take: {},
-    keep: {},
-  } satisfies Record<Message['type'], object>),
-);
-
 /** Other code of the same origin may have put anything on the channel. */
-export function isMessage(value: unknown): value is Message {
-  const sample = SAMPLES.get(Object(value).type);
-  return sample !== undefined && isLike(value, sample);
-}
-
-/** Whether a value has all fields of the sample, with the same types. Never throws. */
-function isLike(value: unknown, sample: object): boolean {
-  return Object.entries(sample).every(([key, part]) => {
-    const field = Object(value)[key];
-    return typeof field === typeof part && (typeof part !== 'object' || isLike(field, part));
-  });
-}
+export const isMessage = messageGuard<Message>({
+  here: {
+    record: hasFields<TabRecord>({
+      id: isString,
+      instance: isString,
+      incarnation: isNumber,
+      startedAt: isNumber,
+      status: isString,
+      visibility: isString,
+      candidate: isBoolean,
+      meta: isAnything,
+    }),
+    epoch: isNumber,
+    leads: isBoolean,
+    hangTimeoutMs: isNumber,
+    page: isAnything,
+  },
+  data: { channel: isString, epoch: isNumber, data: (data) => typeof data === 'object' },
+  ack: { bytes: isNumber },
+  ping: { at: isNumber },
+  pong: { at: isNumber },
+  heartbeat: {},
+  bye: {},
+  take: {},
+  keep: {},
+});

@@ -1,6 +1,6 @@
 import { randomKey } from '../../platform/random-key.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
-import { type LinkMessage, type OpenMessage, parseLinkMessage } from './message.ts';
+import { isLinkMessage, type LinkMessage, type OpenMessage } from './message.ts';
 
 export interface LinkHost {
   /** This node's ID. */
@@ -89,11 +89,11 @@ export class Link {
     if (this.isClosed) return;
     this.#receivedAtMs = performance.now();
     if (data instanceof Uint8Array) return this.#payload(data);
-    const message = parseLinkMessage(data);
-    if (message?.type === 'open') this.#opened(message);
-    else if (message?.type === 'ack') this.#acked(message.bytes);
-    else if (message?.type === 'close') this.#down('closed');
-    else if (message?.type === 'drained' && message.attempt === this.#attempt) this.#gone();
+    if (!isLinkMessage(data)) return;
+    if (data.type === 'open') this.#opened(data);
+    else if (data.type === 'ack') this.#acked(data.bytes);
+    else if (data.type === 'close') this.#down('closed');
+    else if (data.type === 'drained' && data.attempt === this.#attempt) this.#gone();
   }
 
   #opened({ attempt, id, isHeld, isUp }: OpenMessage): void {

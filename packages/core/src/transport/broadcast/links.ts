@@ -1,7 +1,7 @@
 import { hold, LockNames, type Locks, whenFree } from '../../platform/locks.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { Link, type LinkHost } from './link.ts';
-import { type HereMessage, parseHere } from './message.ts';
+import { type HereMessage, isHere } from './message.ts';
 
 export interface LinksOptions {
   /** The prefix for channel and lock names. */
@@ -166,9 +166,9 @@ export class Links implements LinkHost {
     }, ANSWER_MS);
   }
 
-  #onAnnouncement(data: unknown): void {
-    const here = this.#isClosed ? null : parseHere(data);
-    if (!here || (here.to !== undefined && here.to !== this.#seat)) return;
+  #onAnnouncement(here: unknown): void {
+    if (this.#isClosed || !isHere(here)) return;
+    if (here.to !== undefined && here.to !== this.#seat) return;
     if (!this.#links.has(here.seat)) this.#addLink(here.seat, here.isHeld);
     else if (here.to === undefined) this.announce(here.seat);
   }

@@ -1,3 +1,5 @@
+import { isBoolean, messageGuard } from '../../base/schema.ts';
+
 /** Announces a node on the cluster-wide channel. */
 export interface HereMessage {
   readonly type: 'here';
@@ -28,26 +30,17 @@ export interface OpenMessage {
   readonly isUp: boolean;
 }
 
-/** Returns `null` for unrecognized data, since any same-origin script can post to the channel. */
-export function parseHere(data: unknown): HereMessage | null {
-  const { type, seat, isHeld, to } = fieldsOf(data);
-  if (type !== 'here' || !isName(seat) || typeof isHeld !== 'boolean') return null;
-  return to === undefined || isName(to) ? { type, seat, isHeld, to } : null;
-}
+/** Any same-origin script can post to the channel. */
+export const isHere = messageGuard<HereMessage>({
+  here: { seat: isName, isHeld: isBoolean, to: (to) => to === undefined || isName(to) },
+});
 
-export function parseLinkMessage(data: unknown): LinkMessage | null {
-  const { type, attempt, id, isHeld, isUp, bytes } = fieldsOf(data);
-  if (type === 'close') return { type };
-  if (type === 'ack') return Number.isSafeInteger(bytes) ? { type, bytes: Number(bytes) } : null;
-  if (!isName(attempt)) return null;
-  if (type === 'drained') return { type, attempt };
-  if (type !== 'open' || !isName(id)) return null;
-  return { type, attempt, id, isHeld: isHeld === true, isUp: isUp === true };
-}
-
-function fieldsOf(data: unknown): Readonly<Record<string, unknown>> {
-  return typeof data === 'object' && data !== null ? (data as Record<string, unknown>) : {};
-}
+export const isLinkMessage = messageGuard<LinkMessage>({
+  open: { attempt: isName, id: isName, isHeld: isBoolean, isUp: isBoolean },
+  ack: { bytes: Number.isSafeInteger },
+  close: {},
+  drained: { attempt: isName },
+});
 
 /** IDs and instances are at most 128 bytes, and a seat adds a number to an instance. */
 function isName(value: unknown): value is string {

@@ -1,3 +1,4 @@
+import { type Check, isAnything, isBoolean, messageGuard } from '../../../base/schema.ts';
 import type { Payload } from './payload.ts';
 
 /** Everything that two members tell each other. A session delivers these once and in order. */
@@ -90,20 +91,8 @@ export const MAX_CALLS = 10_000;
 /** Services per node, and states per cluster. */
 export const MAX_NAMES = 1024;
 
-/** Validates remote input. Payloads are checked when they are unpacked. */
-export function isMessage(value: unknown): value is Message {
-  const message = Object(value);
-  const { type } = message;
-  if (typeof type !== 'string' || !Object.hasOwn(SCHEMAS, type)) return false;
-  const schema: Record<string, Check> = SCHEMAS[type as Message['type']];
-  return Object.keys(schema).every((field) => schema[field]?.(message[field]));
-}
-
-type Check = (value: unknown) => boolean;
-
 export const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 const isName: Check = (value) => typeof value === 'string' && value.length <= 128;
-const isBoolean: Check = (value) => typeof value === 'boolean';
 const isVersion: Check = (value) =>
   Array.isArray(value) && isCount(value[0]) && isCount(value[1]) && isName(value[2]);
 const isNamedList =
@@ -115,12 +104,19 @@ const isNamedList =
 
 const ATTEMPT = { callId: isCount, epoch: isCount, activation: isCount };
 const STATUS = { service: isName, epoch: isCount };
+/** A payload is checked when it is unpacked. */
+const PAYLOAD = { payload: isAnything };
 
-/** The compiler ensures that every field of every message has a check. */
-const SCHEMAS: {
-  [M in Message as M['type']]: Record<Exclude<keyof M, 'type' | 'payload'>, Check>;
-} = {
-  call: { ...ATTEMPT, service: isName, method: isName, scopeId: isCount, isRetry: isBoolean },
+/** Validates remote input. */
+export const isMessage = messageGuard<Message>({
+  call: {
+    ...ATTEMPT,
+    ...PAYLOAD,
+    service: isName,
+    method: isName,
+    scopeId: isCount,
+    isRetry: isBoolean,
+  },
   pull: { callId: isCount, requested: isCount },
   cancel: { callId: isCount },
   release: { scopeId: isCount },
@@ -128,16 +124,16 @@ const SCHEMAS: {
   refused: ATTEMPT,
   interrupted: ATTEMPT,
   streaming: ATTEMPT,
-  item: ATTEMPT,
-  result: ATTEMPT,
-  error: ATTEMPT,
+  item: { ...ATTEMPT, ...PAYLOAD },
+  result: { ...ATTEMPT, ...PAYLOAD },
+  error: { ...ATTEMPT, ...PAYLOAD },
   opening: STATUS,
   opened: { ...STATUS, activation: isCount },
-  failed: STATUS,
+  failed: { ...STATUS, ...PAYLOAD },
   closed: { ...STATUS, activation: isCount, reason: isName },
   catalog: { services: isNamedList(isCount) },
   sync: { epoch: isCount, versions: isNamedList(isVersion) },
   synced: { epoch: isCount, versions: isNamedList(isVersion), isReady: isBoolean },
-  value: { name: isName, version: isVersion, epoch: isCount, leader: isName },
+  value: { ...PAYLOAD, name: isName, version: isVersion, epoch: isCount, leader: isName },
   ready: {},
-};
+});
