@@ -6,14 +6,10 @@ import {
   printEvictionsOf,
   printFailover,
   printHeal,
-  printReproduction,
   printTraffic,
 } from './membership/tables.mjs';
 
-/**
- * Compares detection time, false evictions and traffic with four well-known failure detectors on
- * the same simulated network.
- */
+/** Measures failover, traffic, partition recovery and false evictions on a simulated network. */
 export async function run({ isSmoke, isFull = false, isSmall = false, seeds = null }) {
   const plan = planOf({ isSmoke, isFull, isSmall });
   const pool = new Pool();
@@ -22,7 +18,6 @@ export async function run({ isSmoke, isFull = false, isSmall = false, seeds = nu
   try {
     if (seeds !== null) return await printEvictionsOf(pool, plan.evictions, seeds);
     console.log('Seeds count from 1 in every row. Latency 20–60 ms one way.\n');
-    await printReproduction(pool, plan.reproduction);
     const violations = [];
     const failover = await printFailover(pool, plan.failover, violations);
     const traffic = await printTraffic(pool, plan.traffic, violations);

@@ -1,12 +1,15 @@
 import { oldestNode } from '../../packages/core/dist/index.js';
 import { SimulationError, simulate } from '../../packages/core/dist/testing/index.js';
 
+/** The one-way latency in every experiment. */
+const LATENCY_MS = [20, 60];
+
 /** Adapts Doyen's simulator to the interface that the experiments use. */
 export class DoyenCluster {
   #sim;
 
-  constructor({ seed, nodes, latencyMs }) {
-    this.#sim = simulate({ seed, nodes, latencyMs, election: () => oldestNode() });
+  constructor({ seed, nodes }) {
+    this.#sim = simulate({ seed, nodes, latencyMs: LATENCY_MS, election: () => oldestNode() });
   }
 
   static isViolation(error) {

@@ -1,9 +1,8 @@
 import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
 import { DoyenCluster } from './doyen-cluster.mjs';
-import { startCluster } from './protocols.mjs';
 import { silence } from './silence.mjs';
 
-/** Doyen's default `suspicionMs`, used to classify every protocol's evictions. */
+/** The default `suspicionMs`. */
 const WINDOW_MS = 20_000;
 const STALL_MS = [1000, 60_000];
 const STALL_GAP_MEAN_MS = 180_000;
@@ -15,8 +14,8 @@ const THROTTLES_MS = [0, 0, 0, 0, 1000, 1000, 1000, 1000, 1000, 60_000];
 const EPISODE_MS = 30_000;
 
 /** Stalls members at random and classifies evictions by how long the member was silent. */
-export async function evictions({ protocol, nodes, seed, hours }) {
-  const cluster = startCluster({ protocol, seed, nodes });
+export async function evictions({ nodes, seed, hours }) {
+  const cluster = new DoyenCluster({ seed, nodes });
   const forMs = hours * 3_600_000;
   const stalls = planStalls(cluster.ids, seed, forMs);
   let violation = null;

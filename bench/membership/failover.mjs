@@ -1,8 +1,8 @@
 import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
-import { startCluster } from './protocols.mjs';
+import { DoyenCluster } from './doyen-cluster.mjs';
 
 const SETTLE_MS = 20_000;
-/** Longer than the slowest baseline needs at the sizes measured. */
+/** Far longer than any failover at the sizes measured. */
 const WATCH_MS = 90_000;
 const STEP_MS = 1000;
 const LOSS = 0.01;
@@ -11,8 +11,8 @@ const LOSS = 0.01;
  * Crashes the leader at a random time and measures how long each survivor takes to drop it and to
  * see a successor. Repeats `crashes` times, letting the cluster settle in between.
  */
-export async function failover({ protocol, nodes, seed, crashes = 1 }) {
-  const cluster = startCluster({ protocol, seed, nodes });
+export async function failover({ nodes, seed, crashes = 1 }) {
+  const cluster = new DoyenCluster({ seed, nodes });
   const random = seededRandom(seed, 1_000_003);
   cluster.net.loss(LOSS);
   const runs = [];
@@ -24,7 +24,7 @@ export async function failover({ protocol, nodes, seed, crashes = 1 }) {
   return runs;
 }
 
-/** Waits for agreement, which packet loss alone occasionally breaks in some baselines. */
+/** Waits for agreement on a leader. */
 async function agree(cluster) {
   for (let waited = 0; waited < WATCH_MS; waited += STEP_MS) {
     const leader = cluster.leader(cluster.running[0]);

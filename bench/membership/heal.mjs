@@ -1,5 +1,5 @@
 import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
-import { startCluster } from './protocols.mjs';
+import { DoyenCluster } from './doyen-cluster.mjs';
 
 const SETTLE_MS = 30_000;
 const LOSS = 0.01;
@@ -9,8 +9,8 @@ const STABLE_MS = 10_000;
 const LIMIT_MS = 120_000;
 
 /** Partitions the cluster into random halves and measures convergence after the heal. */
-export async function heal({ protocol, nodes, seed, partitionMs }) {
-  const cluster = startCluster({ protocol, seed, nodes });
+export async function heal({ nodes, seed, partitionMs }) {
+  const cluster = new DoyenCluster({ seed, nodes });
   cluster.net.loss(LOSS);
   await cluster.run(SETTLE_MS);
   const random = seededRandom(seed, 1_000_007);

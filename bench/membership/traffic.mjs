@@ -1,14 +1,13 @@
 import { seededRandom } from '../../packages/core/dist/testing/simulator/sim-random.js';
 import { DoyenCluster } from './doyen-cluster.mjs';
-import { startCluster } from './protocols.mjs';
 
 const SETTLE_MS = 40_000;
 const LOSS = 0.01;
 const CRASHED_SHARE = 0.1;
 
 /** Measures per-node send rates while idle and after 10% of the members crash together. */
-export async function traffic({ protocol, nodes, seed, forMs }) {
-  const cluster = startCluster({ protocol, seed, nodes });
+export async function traffic({ nodes, seed, forMs }) {
+  const cluster = new DoyenCluster({ seed, nodes });
   cluster.net.loss(LOSS);
   await cluster.run(SETTLE_MS);
   const idle = await measure(cluster, forMs);

@@ -3,10 +3,9 @@ import { DoyenCluster } from './doyen-cluster.mjs';
 import { evictions } from './evictions.mjs';
 import { failover } from './failover.mjs';
 import { heal } from './heal.mjs';
-import { reproduce } from './reproduction.mjs';
 import { traffic } from './traffic.mjs';
 
-const EXPERIMENTS = { failover, evictions, traffic, heal, reproduce };
+const EXPERIMENTS = { failover, evictions, traffic, heal };
 
 parentPort.on('message', async ({ experiment, ...job }) => {
   try {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { quantile } from '../../statistics.mjs';
-import { decode, encode } from '../baselines/wire.mjs';
 import { silence } from '../silence.mjs';
 
 describe('a member’s actual silence', () => {
@@ -34,16 +33,5 @@ describe('quantile()', () => {
     const values = Array.from({ length: 200 }, (_, at) => at);
     expect(quantile(values, 0.99)).toBe(197);
     expect(quantile(values, 0.5)).toBe(99);
-  });
-});
-
-describe('baseline messages', () => {
-  it('round-trip', () => {
-    const message = [0, 127, 128, 2 ** 32 - 1, 'n200', 'n1>n2', ''];
-    expect(decode(encode(message))).toEqual(message);
-  });
-
-  it('use one byte per small number and a one-byte prefix per ID', () => {
-    expect(encode([5, 'n12'])).toHaveLength(5);
   });
 });
