@@ -1,5 +1,6 @@
 import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
 import { PROJECTS } from './scripts/suites.mjs';
+import { SCHEDULES } from './test-support/fault-schedules/schedule-count.ts';
 
 /** These projects test the built packages, so they do not inherit the settings below. */
 const END_TO_END = ['examples', 'pack'];
@@ -9,6 +10,7 @@ const OVERRIDES: Record<string, TestUserConfig> = {
   // More workers than a small machine has cores, because many tests wait for sockets and processes.
   unit: { maxWorkers: 3 },
   isolated: { maxWorkers: 1, setupFiles: ['packages/yjs/test/setup.ts'] },
+  fuzz: { testTimeout: 60_000 * SCHEDULES },
   examples: SERIAL,
   pack: SERIAL,
 };

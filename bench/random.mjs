@@ -8,30 +8,3 @@ export function generator(seed) {
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   };
 }
-
-/** Seeded random choices. */
-export class Dice {
-  #next;
-
-  constructor(seed) {
-    this.#next = generator(seed);
-  }
-
-  /** Returns an integer in [0, `count`). */
-  below(count) {
-    return Math.floor(this.#next() * count);
-  }
-
-  pick(list) {
-    return list[this.below(list.length)];
-  }
-
-  /** Returns `true` with probability 1 / `count`. */
-  once(count) {
-    return this.below(count) === 0;
-  }
-
-  bytes(length) {
-    return Uint8Array.from({ length }, () => this.below(256));
-  }
-}

@@ -23,7 +23,6 @@ const PARTS = [
   'shared',
   'replicated',
   'signaling',
-  'hostile',
   'secret',
 ];
 const BUILD_LIMIT_MS = 120_000;

@@ -104,6 +104,11 @@ export const PROJECTS = [
     include: ['packages/core/test/replicated/schedules.test.ts'],
   },
   {
+    name: 'fuzz',
+    description: 'mutated messages for the mesh, the signaling hub and private rooms',
+    include: ['**/fuzz/*.test.ts'],
+  },
+  {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
     include: [

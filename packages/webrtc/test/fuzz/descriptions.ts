@@ -1,5 +1,7 @@
+import type { Dice } from '../../../../test-support/fuzz/dice.ts';
+
 /** Returns a browser-like SDP description with random values. */
-export function description(dice) {
+export function description(dice: Dice) {
   return [
     'v=0',
     `o=- ${dice.below(2 ** 52)} 2 IN IP4 127.0.0.1`,
@@ -21,7 +23,7 @@ export function description(dice) {
   ].join('\r\n');
 }
 
-export function candidate(dice) {
+export function candidate(dice: Dice) {
   const port = 1024 + dice.below(60_000);
   return {
     candidate: `candidate:${dice.below(2 ** 32)} 1 udp 2122194687 192.0.2.2 ${port} typ host ufrag o3P4`,
@@ -30,7 +32,7 @@ export function candidate(dice) {
   };
 }
 
-function fingerprint(dice) {
+function fingerprint(dice: Dice) {
   const hex = Buffer.from(dice.bytes(32)).toString('hex').toUpperCase();
-  return hex.match(/../g).join(':');
+  return hex.replace(/..(?!$)/g, '$&:');
 }

@@ -1,46 +1,51 @@
-import { encode } from '../../packages/core/dist/engines/mesh/machine/wire/message.js';
+import type { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { encode, type Message } from '../../src/engines/mesh/machine/wire/message.ts';
+import type { MemberRecord } from '../../src/engines/mesh/machine/wire/record.ts';
 
 /** How many unconnected nodes the peers gossip about. */
 const UNCONNECTED_NODES = 100;
 const METAS = ['', '{}', '"ü🙂"', JSON.stringify({ name: 'a'.repeat(200) })];
 
+/** The compiler rejects a missing type or field. */
+type Makers = { [Type in Message['type']]: (peer: number) => Omit<Message<Type>, 'type'> };
+
 /** Generates valid mesh messages of every type. */
 export class Conversation {
-  #dice;
+  readonly #dice: Dice;
   /** The peers' instance IDs. */
-  #peers;
+  readonly #peers: string[];
   #sequence = 0;
   /** The index of the newest unconnected node. */
   #newest = UNCONNECTED_NODES;
   /** The machine's epoch. Peers name epochs near it, because the machine ignores all others. */
   epoch = 1;
 
-  constructor(dice, peers) {
+  constructor(dice: Dice, peers: number) {
     this.#dice = dice;
     this.#peers = Array.from({ length: peers }, (_, peer) => `peer-${peer}.0`);
   }
 
   /** Restarts a peer, usually with a new ID, because an instance that has left is ignored. */
-  restart(peer) {
+  restart(peer: number): void {
     const number = ++this.#sequence;
     this.#peers[peer] = `peer-${this.#dice.once(4) ? peer : number}.${number}`;
   }
 
-  hello(peer) {
-    const self = { ...this.#record(this.#peers[peer]), status: 'alive' };
+  hello(peer: number): Message<'hello'> {
+    const self: MemberRecord = { ...this.#record(String(this.#peers[peer])), status: 'alive' };
     const records = [self, ...this.#records(5)];
     return { type: 'hello', fingerprint: 'oldest-node', known: true, self, records };
   }
 
-  message(peer) {
+  message(peer: number): Message {
     return this.messageOf(this.#dice.pick(this.types), peer);
   }
 
-  messageOf(type, peer) {
-    return { type, ...this.#makers[type](peer) };
+  messageOf(type: Message['type'], peer: number): Message {
+    return { type, ...this.#makers[type](peer) } as Message;
   }
 
-  #makers = {
+  readonly #makers: Makers = {
     hello: (peer) => this.hello(peer),
     ping: () => this.#ping(),
     pong: () => ({ ...this.#ping(), claim: this.#dice.below(2 ** 28) }),
@@ -61,18 +66,18 @@ export class Conversation {
   };
 
   /** Ordered by the codec's type codes. */
-  types = Object.keys(this.#makers);
+  readonly types = Object.keys(this.#makers) as Message['type'][];
 
   #ping() {
     return { sequence: this.#dice.below(10_000), digest: this.#dice.below(2 ** 28) };
   }
 
-  #leave(peer) {
-    return { ...this.#record(this.#peers[peer]), status: 'left' };
+  #leave(peer: number): MemberRecord {
+    return { ...this.#record(String(this.#peers[peer])), status: 'left' };
   }
 
   /** A relayed message, usually addressed to this node. */
-  #relay(peer) {
+  #relay(peer: number): Omit<Message<'relay'>, 'type'> {
     return {
       origin: this.#anyName(),
       target: this.#dice.once(4) ? this.#anyName() : 'me-1',
@@ -82,7 +87,7 @@ export class Conversation {
     };
   }
 
-  #records(most) {
+  #records(most: number): MemberRecord[] {
     return Array.from({ length: this.#dice.below(most) }, () => this.#anyRecord());
   }
 
@@ -90,10 +95,10 @@ export class Conversation {
     return this.#record(this.#anyName());
   }
 
-  #record(name) {
+  #record(name: string): MemberRecord {
     const dice = this.#dice;
     return {
-      id: name === 'me-1' ? 'me' : name.split('.')[0],
+      id: name === 'me-1' ? 'me' : name.replace(/\..*/, ''),
       instance: name,
       birth: 1 + dice.below(1_000),
       incarnation: 1 + dice.below(50),

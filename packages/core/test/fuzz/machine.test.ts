@@ -1,8 +1,13 @@
-import { byRank } from '../../packages/core/dist/engines/mesh/machine/election/by-rank/by-rank.js';
-import { oldestNode } from '../../packages/core/dist/engines/mesh/machine/election/strategy.js';
-import { Machine } from '../../packages/core/dist/engines/mesh/machine/machine.js';
-import { decode, encode } from '../../packages/core/dist/engines/mesh/machine/wire/message.js';
-import { Conversation } from './conversation.mjs';
+import { test } from 'vitest';
+import type { Target } from '../../../../test-support/fuzz/attacker.ts';
+import type { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { fuzz } from '../../../../test-support/fuzz/fuzz.ts';
+import type { Effect } from '../../src/engines/mesh/machine/effect.ts';
+import { byRank } from '../../src/engines/mesh/machine/election/by-rank/by-rank.ts';
+import { oldestNode } from '../../src/engines/mesh/machine/election/strategy.ts';
+import { Machine } from '../../src/engines/mesh/machine/machine.ts';
+import { decode, encode, type Message } from '../../src/engines/mesh/machine/wire/message.ts';
+import { Conversation } from './conversation.ts';
 
 const PEERS = 8;
 const [VERSION] = encode({ type: 'transfer', epoch: 1 });
@@ -15,27 +20,21 @@ const MESSAGE_MS = 2;
 const EVICTED_MS = 60_000;
 
 /** A mesh node with eight hostile peers, in virtual time. */
-export class MachineTarget {
-  name = 'mesh codec and state machine';
-  #dice;
-  #talk;
-  #machine;
+class MachineTarget implements Target<Message> {
+  readonly types: readonly string[];
+  readonly #dice: Dice;
+  readonly #talk: Conversation;
+  #machine!: Machine;
   #now = 0;
   #peer = 0;
   /** Peers whose links the machine has rejected and now ignores. */
-  #refused = new Set();
-  #failures = 0;
-  #maxAnswers = 0;
+  readonly #refused = new Set<number>();
 
-  constructor(dice) {
+  constructor(dice: Dice) {
     this.#dice = dice;
     this.#talk = new Conversation(dice, PEERS);
+    this.types = this.#talk.types;
     this.#start();
-  }
-
-  get note() {
-    const failed = `failed ${this.#failures} times on ID conflicts`;
-    return `the node ${failed}; one message made it send ${this.#maxAnswers} at most`;
   }
 
   make() {
@@ -45,65 +44,62 @@ export class MachineTarget {
   }
 
   /** Uses the same type, because the codec would not encode another type's fields. */
-  another({ type }) {
+  another({ type }: Message) {
     return this.#talk.messageOf(type, this.#dice.below(PEERS));
   }
 
-  encode(message) {
+  encode(message: Message) {
     return encode(message);
   }
 
   /** Returns the message type if it decodes without a protocol violation, or `null`. */
-  receive(bytes) {
+  receive(bytes: Uint8Array): string | null {
     this.#pass(MESSAGE_MS);
-    if (this.#machine.state === 'failed') {
-      this.#failures += 1;
-      this.#start();
-    }
+    if (this.#machine.state === 'failed') this.#start();
     if (this.#dice.once(this.#refused.has(this.#peer) ? 5 : 2_000)) this.#link(this.#peer);
     this.#machine.input(this.#now, (it) => it.receive(String(this.#peer), bytes));
     const effects = this.#effects();
-    const isViolation = ({ type }) => type === 'violation';
-    const answers = effects.filter(({ type }) => type === 'send').length;
-    this.#maxAnswers = Math.max(this.#maxAnswers, answers);
     // Before a peer's hello is accepted, other versions are dropped without a violation.
     if (bytes[0] !== VERSION) return null;
-    return effects.some(isViolation) ? null : this.#talk.types[bytes[1]];
+    return effects.some(({ type }) => type === 'violation')
+      ? null
+      : (this.types[Number(bytes[1])] ?? null);
   }
 
   /** Drops all links and waits for the machine to evict every member. */
   rest() {
     for (let peer = 0; peer < PEERS; peer += 1)
-      this.#machine.input(this.#now, (it) => it.linkDown(String(peer), 'lost'));
+      this.#machine.input(this.#now, (it) => it.linkDown(String(peer), 'failed'));
     for (const end = this.#now + EVICTED_MS; this.#now < end; ) this.#pass(1_000);
     for (let peer = 0; peer < PEERS; peer += 1) this.#link(peer);
   }
 
   /** Drains the machine's effects, answering pings so that the peers are not evicted. */
-  #effects() {
+  #effects(): readonly Effect[] {
     const effects = this.#machine.drain();
-    for (const { type, peer, bytes } of effects) {
-      if (type !== 'send') continue;
+    for (const effect of effects) {
+      if (effect.type !== 'send') continue;
+      const { peer, bytes } = effect;
       if (bytes[1] === RECORDS && isRefusal(bytes)) this.#refused.add(Number(peer));
       if (bytes[1] !== PING) continue;
-      const pong = encode({ ...decode(bytes), type: 'pong', claim: 0 });
+      const pong = encode({ ...(decode(bytes) as Message<'ping'>), type: 'pong', claim: 0 });
       this.#machine.input(this.#now, (it) => it.receive(peer, pong));
     }
     return effects;
   }
 
   /** Reconnects a peer over a new link. */
-  #link(peer) {
+  #link(peer: number): void {
     const key = String(peer);
     this.#talk.restart(peer);
     this.#refused.delete(peer);
-    this.#machine.input(this.#now, (it) => it.linkDown(key, 'lost'));
+    this.#machine.input(this.#now, (it) => it.linkDown(key, 'failed'));
     this.#machine.input(this.#now, (it) => it.linkUp(key));
     this.#machine.input(this.#now, (it) => it.receive(key, encode(this.#talk.hello(peer))));
     this.#effects();
   }
 
-  #pass(ms) {
+  #pass(ms: number): void {
     this.#now += ms;
     if (this.#now < this.#machine.nextDeadline()) return;
     this.#machine.advance(this.#now);
@@ -114,6 +110,7 @@ export class MachineTarget {
   #start() {
     const strategy = oldestNode();
     this.#machine = new Machine({
+      cluster: 'fuzz',
       id: 'me',
       instance: 'me-1',
       startedAt: 1_000,
@@ -131,6 +128,9 @@ export class MachineTarget {
 }
 
 /** Whether a `records` message says that another instance has replaced the receiver. */
-function isRefusal(bytes) {
-  return decode(bytes).records.some(({ status }) => status === 'replaced');
+function isRefusal(bytes: Uint8Array): boolean {
+  return (decode(bytes) as Message<'records'>).records.some(({ status }) => status === 'replaced');
 }
+
+test('the mesh codec and machine neither throw nor leak under hostile messages', () =>
+  fuzz((dice) => new MachineTarget(dice), 20_000));

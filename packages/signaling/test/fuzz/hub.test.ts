@@ -1,5 +1,10 @@
 import { createHash } from 'node:crypto';
-import { Hub, resolveLimits } from '../../packages/signaling/dist/hub/hub.js';
+import { test } from 'vitest';
+import type { Target } from '../../../../test-support/fuzz/attacker.ts';
+import type { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { fuzz } from '../../../../test-support/fuzz/fuzz.ts';
+import type { Effect, Verdict } from '../../src/hub/effect.ts';
+import { Hub, resolveLimits } from '../../src/hub/hub.ts';
 
 const SEATS = 256;
 const ROOMS = 32;
@@ -14,21 +19,29 @@ const SWEEP_MS = 1_000;
 const FORGOTTEN_MS = 1_000_000;
 const TEXTS = ['', 'x', 'ü🙂', '\ud83d', '"\\\u0000', 'a'.repeat(900)];
 
+/** A client slot. */
+interface Seat {
+  socket?: number | undefined;
+  isIn?: boolean;
+  peer?: string;
+  resume?: string;
+}
+
 /** A signaling hub with fake sockets, in virtual time. */
-export class HubTarget {
-  name = 'signaling hub';
-  #dice;
-  #hub;
+class HubTarget implements Target<object> {
+  readonly types = ['hello', 'signal', 'ping', 'pong', 'bye'];
+  readonly #dice: Dice;
+  readonly #hub: Hub<number>;
   #now = 0;
   #sweptAt = 0;
   #sockets = 0;
   #ids = 0;
-  /** Client slots of the form `{ socket, peer, resume }`. The index determines the room. */
-  #seats = Array.from({ length: SEATS }, () => ({}));
-  #seatOf = new Map();
-  #speaker = this.#seats[0];
+  /** The index determines the room. */
+  #seats = emptySeats();
+  readonly #seatOf = new Map<number, Seat>();
+  #speaker: Seat = {};
 
-  constructor(dice) {
+  constructor(dice: Dice) {
     this.#dice = dice;
     this.#hub = new Hub({
       limits: resolveLimits({ maxBadMessages: BAD_MESSAGES }),
@@ -41,7 +54,7 @@ export class HubTarget {
   make() {
     const dice = this.#dice;
     const at = dice.below(1 + dice.below(SEATS));
-    this.#speaker = this.#seats[at];
+    this.#speaker = this.#seats[at] as Seat;
     if (this.#speaker.socket === undefined) this.#open(this.#speaker, at % ROOMS);
     const text = dice.pick(TEXTS);
     if (!this.#speaker.isIn) {
@@ -51,7 +64,7 @@ export class HubTarget {
     if (dice.once(50)) return { type: 'bye' };
     if (dice.once(5)) return { type: dice.pick(['ping', 'pong']) };
     const other = this.#seats[(at + ROOMS * dice.below(SEATS / ROOMS)) % SEATS];
-    return { type: 'signal', to: other.peer ?? 'nobody', data: text, ref: `${dice.below(10)}` };
+    return { type: 'signal', to: other?.peer ?? 'nobody', data: text, ref: `${dice.below(10)}` };
   }
 
   /** Returns a valid message from another client, which becomes the sender. */
@@ -59,12 +72,12 @@ export class HubTarget {
     return this.make();
   }
 
-  encode(message) {
+  encode(message: object) {
     return Buffer.from(JSON.stringify(message));
   }
 
   /** Returns the message type if the hub accepted it, or `null`. */
-  receive(bytes) {
+  receive(bytes: Uint8Array): string | null {
     this.#pass(MESSAGE_MS);
     const { socket } = this.#speaker;
     if (socket === undefined) return null;
@@ -74,7 +87,9 @@ export class HubTarget {
     const isRefused = effects.some(
       (effect) =>
         effect.socket === socket &&
-        (effect.type === 'close' ? effect.code !== 1000 : effect.text?.startsWith(ERROR)),
+        (effect.type === 'close'
+          ? effect.code !== 1000
+          : effect.type === 'send' && effect.text.startsWith(ERROR)),
     );
     if (isRefused) return null;
     if (this.#dice.once(500)) this.#drop(socket);
@@ -84,13 +99,13 @@ export class HubTarget {
   /** Disconnects every client and waits for the hub's records to expire. */
   rest() {
     for (const socket of [...this.#seatOf.keys()]) this.#drop(socket);
-    for (const seat of this.#seats) for (const field of Object.keys(seat)) delete seat[field];
+    this.#seats = emptySeats();
     this.#pass(FORGOTTEN_MS);
     this.#pass(SWEEP_MS);
     if (!this.#hub.isEmpty) throw new Error(`left: ${JSON.stringify(this.#hub.metrics())}`);
   }
 
-  #open(seat, room) {
+  #open(seat: Seat, room: number): void {
     const socket = ++this.#sockets;
     seat.socket = socket;
     seat.isIn = false;
@@ -101,40 +116,41 @@ export class HubTarget {
     this.#run(this.#hub.open(socket, { room: name, address, now: this.#now }));
   }
 
-  #drop(socket) {
+  #drop(socket: number): void {
     const code = this.#dice.pick([1000, 1001, 1006]);
     this.#run(this.#hub.close(socket, code, this.#now));
     this.#closed(socket);
   }
 
-  #pass(ms) {
+  #pass(ms: number): void {
     this.#now += ms;
     if (this.#now < this.#sweptAt + SWEEP_MS) return;
     this.#sweptAt = this.#now;
     this.#run(this.#hub.sweep(this.#now));
   }
 
-  #run(effects) {
-    for (const { type, socket, text } of effects) {
+  #run(effects: readonly Effect<number>[]): void {
+    for (const effect of effects) {
+      const { type, socket } = effect;
       if (type === 'close') this.#closed(socket);
       else if (type === 'authorize') {
         this.#run(this.#hub.authorized(socket, this.#verdict(), this.#now));
-      } else if (text.startsWith(READY)) {
-        const { peer, resume } = JSON.parse(text);
-        Object.assign(this.#seatOf.get(socket), { peer, resume, isIn: true });
+      } else if (effect.text.startsWith(READY)) {
+        const { peer, resume } = JSON.parse(effect.text);
+        Object.assign(this.#seatOf.get(socket) as Seat, { peer, resume, isIn: true });
       }
     }
   }
 
   /** Simulates `authorize`: rejects some clients and assigns users to others. */
-  #verdict() {
+  #verdict(): Verdict {
     const dice = this.#dice;
     if (dice.once(20)) return { isAllowed: false };
     const user = `user-${dice.below(USERS) + Math.floor(this.#now / 1_000)}`;
     return { isAllowed: true, ...(dice.once(2) && { user, validMs: 1 + dice.below(60_000) }) };
   }
 
-  #closed(socket) {
+  #closed(socket: number): void {
     const seat = this.#seatOf.get(socket);
     if (seat?.socket === socket) seat.socket = undefined;
     this.#seatOf.delete(socket);
@@ -143,3 +159,10 @@ export class HubTarget {
 
 const ERROR = '{"type":"error"';
 const READY = '{"type":"ready"';
+
+function emptySeats(): Seat[] {
+  return Array.from({ length: SEATS }, () => ({}));
+}
+
+test('the hub neither throws nor leaks under hostile messages', () =>
+  fuzz((dice) => new HubTarget(dice), 20_000));
