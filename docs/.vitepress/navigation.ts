@@ -17,7 +17,7 @@ function decisions(): DefaultTheme.SidebarItem[] {
 }
 
 export const nav: DefaultTheme.NavItem[] = [
-  { text: 'Guide', link: '/guide/getting-started', activeMatch: '^/guide/' },
+  { text: 'Guide', link: '/guide/leader-election', activeMatch: '^/guide/' },
   { text: 'API', link: '/reference/api/', activeMatch: '^/reference/api/' },
   { text: 'Errors', link: '/reference/errors' },
   { text: 'Internals', link: '/internals/SPEC', activeMatch: '^/internals/' },
@@ -31,31 +31,34 @@ const reference = group('Reference', 'reference', {
 
 export const sidebar: DefaultTheme.Sidebar = {
   '/guide/': [
-    group('Introduction', 'guide', {
-      'getting-started': 'Getting started',
-      'choosing-an-api': 'Choosing an API',
-      guarantees: 'Guarantees',
-      comparison: 'Comparison',
+    group('Elect a leader', 'guide', {
+      'leader-election': 'Leader election',
+      devices: 'Connecting devices',
     }),
-    group('Across tabs', 'guide', {
+    group('Share across tabs', 'guide', {
+      'getting-started': 'Getting started with shared()',
       websocket: 'One WebSocket',
       database: 'One database',
       'token-refresh': 'Token refresh',
-      services: 'Services',
     }),
-    group('Across devices', 'guide', {
-      devices: 'Connecting devices',
+    group('Build a room', 'guide', {
       coordinator: 'Multiplayer coordinator',
       yjs: 'Yjs',
       signaling: 'Signaling and TURN',
-      'edge-workers': 'Edge workers',
-      'quorums-and-fencing': 'Quorums and fencing',
     }),
     group('In your app', 'guide', {
+      'choosing-an-api': 'Choosing an API',
       frameworks: 'React, Next.js, Svelte and Vue',
       lifecycle: 'Logout, hot reload and deploys',
       testing: 'Testing',
       troubleshooting: 'Troubleshooting',
+    }),
+    group('Going further', 'guide', {
+      services: 'Services',
+      'quorums-and-fencing': 'Quorums and fencing',
+      'edge-workers': 'Edge workers',
+      guarantees: 'Guarantees',
+      comparison: 'Comparison',
     }),
     reference,
   ],
