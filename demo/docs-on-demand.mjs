@@ -1,19 +1,29 @@
 import { BASE, buildPreview, servePreview } from '../docs/tools/preview.mjs';
 
 const HEAD = `<!doctype html><html lang="en"><title>Doyen documentation</title>
-<meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
+<meta name="viewport" content="width=device-width">`;
+const NOTICE = `${HEAD}<meta name="color-scheme" content="light dark">
 <style>main { max-width: 32rem; margin: 25vh auto; padding: 1rem; font: 1rem/1.5 system-ui }</style>`;
-const BUILDING = `${HEAD}<main><h1>Building the documentation</h1>
-<p>This takes up to a minute. The site will open here when it is ready.</p>
+const UNTIL_BUILT = `while ((await fetch(location.href, { method: 'HEAD' })).status === 202)
+  await new Promise((resolve) => setTimeout(resolve, 500));`;
+const BUILDING = `${NOTICE}<main><h1>Building the reference</h1>
+<p>This can take a few minutes, and the page will open here when it is ready.
+You can <a href="${BASE}">read the guides</a> in the meantime.</p>
 <progress aria-label="Building"></progress></main>
-<script type="module">
-  while ((await fetch(location.href)).status === 202) await new Promise((r) => setTimeout(r, 500));
-  location.reload();
-</script>`;
-const FAILED = `${HEAD}<main><h1>The documentation could not be built</h1>
+<script type="module">${UNTIL_BUILT} location.reload();</script>`;
+// Reloading would interrupt the reader, whose next click opens the built site anyway.
+const BANNER = `${HEAD}<p role="status" style="padding: 8px 24px; background: var(--vp-c-brand-soft); text-align: center">
+Search, diagrams, the live election and the API reference are still being built.</p>
+<script type="module">${UNTIL_BUILT}
+document.querySelector('[role=status]').textContent = 'The build has finished. Reload this page to see the result.';</script>`;
+const FAILED = `${NOTICE}<main><h1>The documentation could not be built</h1>
 <p>Fix the error shown in the terminal, then run <code>npm start</code> again.</p></main>`;
+const HEADERS = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' };
 
-/** Serves the documentation. Builds it on the first request, so that the demo starts quickly. */
+/**
+ * Serves the documentation. Builds it on the first request, so that the demo starts quickly. Until
+ * the build ends, it responds with status 202 and a plain version of the page, if there is one.
+ */
 export class DocsOnDemand {
   #stop = new AbortController();
   #build;
@@ -22,6 +32,8 @@ export class DocsOnDemand {
   #starting;
   /** @type {import('vite').PreviewServer | undefined} */
   #site;
+  /** @type {Promise<(pathname: string) => string | undefined> | undefined} */
+  #plainPages;
 
   constructor(build = buildPreview) {
     this.#build = build;
@@ -36,11 +48,26 @@ export class DocsOnDemand {
   handle(request, response) {
     if (!request.url?.startsWith(BASE)) return false;
     this.#starting ??= this.#start();
-    const headers = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' };
     if (this.#site) this.#site.middlewares(request, response);
-    else if (this.#hasFailed) response.writeHead(500, headers).end(FAILED);
-    else response.writeHead(202, headers).end(BUILDING);
+    else if (this.#hasFailed) response.writeHead(500, HEADERS).end(FAILED);
+    else if (request.method === 'HEAD') response.writeHead(202, HEADERS).end();
+    else void this.#standIn(request.url).then((html) => response.writeHead(202, HEADERS).end(html));
     return true;
+  }
+
+  /** @param {string} url */
+  async #standIn(url) {
+    try {
+      // Imported lazily, because loading VitePress would delay the demo's start.
+      this.#plainPages ??= import('../docs/tools/plain-pages.mjs').then(({ loadPlainPages }) =>
+        loadPlainPages(),
+      );
+      const page = (await this.#plainPages)(url.replace(/\?.*/, ''));
+      if (page) return BANNER + page;
+    } catch (error) {
+      console.error(`Cannot show ${url} before the documentation is built:`, error);
+    }
+    return BUILDING;
   }
 
   async #start() {

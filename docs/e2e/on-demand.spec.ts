@@ -1,17 +1,13 @@
 import { EventEmitter, once } from 'node:events';
+import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, test } from '@playwright/test';
+import { test as base, expect } from '@playwright/test';
 import { DocsOnDemand } from '../../demo/docs-on-demand.mjs';
 
-for (const [outcome, heading] of [
-  ['done', 'Limits'],
-  ['error', 'could not be built'],
-] as const) {
-  test(`the demo builds the site once, on demand, and shows the outcome: ${outcome}`, async ({
-    page,
-  }) => {
-    // The global setup has already produced the files.
+/** The build ends when a test emits `done` or `error`. The global setup has already produced its files. */
+const test = base.extend<{ demo: { origin: string; build: EventEmitter } }>({
+  demo: async ({ page }, use) => {
     const build = new EventEmitter();
     const docs = new DocsOnDemand(async (signal) => {
       await once(build, 'done', { signal });
@@ -20,19 +16,64 @@ for (const [outcome, heading] of [
       (request, response) => docs.handle(request, response) || response.end(),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    try {
-      await page.goto(origin);
-      expect(build.listenerCount('done')).toBe(0);
-      await page.goto(`${origin}/docs/reference/LIMITS.html`);
-      await page.reload();
-      await expect(page.locator('h1')).toContainText('Building');
-      expect(build.listenerCount('done')).toBe(1);
-      build.emit(outcome, new Error('a deliberately failed build'));
-      await expect(page.locator('h1')).toContainText(heading);
-    } finally {
-      server.close().closeAllConnections();
-      await docs.close();
-    }
+    await use({ origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, build });
+    await page.close();
+    server.close().closeAllConnections();
+    await docs.close();
+  },
+});
+
+for (const [outcome, heading] of [
+  ['done', 'API reference'],
+  ['error', 'could not be built'],
+] as const) {
+  test(`the demo builds the site once, on demand, and a link to the reference shows the outcome: ${outcome}`, async ({
+    page,
+    demo: { origin, build },
+  }) => {
+    await page.goto(origin);
+    expect(build.listenerCount('done')).toBe(0);
+    await page.goto(`${origin}/docs/`);
+    await page.getByRole('link', { name: 'API', exact: true }).click();
+    await expect(page.locator('h1')).toContainText('Building');
+    await page.reload();
+    expect(build.listenerCount('done')).toBe(1);
+    build.emit(outcome, new Error('a deliberately failed build'));
+    await expect(page.locator('h1')).toContainText(heading);
   });
 }
+
+test('a reader follows the guides during the build, and continues on the built site', async ({
+  page,
+  demo: { origin, build },
+}) => {
+  await page.goto(`${origin}/docs/`);
+  await page.getByRole('link', { name: 'Get started', exact: true }).click();
+  await expect(page.locator('h1')).toContainText('Leader election');
+
+  await page.getByRole('navigation').getByRole('link', { name: 'One WebSocket' }).click();
+  const group = page.locator('.vp-code-group').first();
+  await group.getByText('server.ts', { exact: true }).click();
+  await expect(group.locator('pre:visible')).toContainText('class ChatServer');
+
+  await page.getByRole('navigation').getByRole('link', { name: 'Guarantees' }).click();
+  await expect(page.getByText('The node determines the mode')).toBeVisible();
+
+  build.emit('done');
+  await expect(page.getByRole('status')).toContainText('finished');
+  await page.getByRole('navigation').getByRole('link', { name: 'Leader election' }).click();
+  await expect(page.getByRole('button', { name: 'Search' })).toBeVisible();
+});
+
+test('during the build, every guide is served, but no generated page or other file', async ({
+  demo: { origin },
+}) => {
+  const read = async (page: string) => (await fetch(`${origin}/docs/${page}`)).text();
+  for (const file of readdirSync(new URL('../guide', import.meta.url))) {
+    const html = await read(`guide/${file.replace(/md$/, 'html')}?from=demo`);
+    expect(html, file).toContain('<h1 id=');
+    expect(html, file).not.toMatch(/@include|snippet path not found/);
+  }
+  for (const page of ['reference/errors.html', 'package.json', '..%2FREADME.html'])
+    expect(await read(page), page).toContain('<h1>Building');
+});
