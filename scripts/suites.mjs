@@ -37,6 +37,28 @@ export const PROJECTS = [
     include: ['packages/yjs/test/**/*.test.ts', 'packages/signaling/test/**/hub-evicted.test.ts'],
   },
   {
+    name: 'simulations',
+    description: 'random fault schedules, large clusters and long replicated() runs',
+    include: [
+      'packages/core/test/service/random/*.test.ts',
+      'packages/core/test/sim/{random-faults-*,regressions}.test.ts',
+      'packages/core/test/rules/{forgotten,large-clusters,storms}.test.ts',
+      'packages/core/test/replicated/{costs,durability,limits}.test.ts',
+      'scripts/test/sim.test.ts',
+    ],
+  },
+  {
+    name: 'real-time',
+    description: 'tests that wait for real timeouts, processes or the disk',
+    include: [
+      'packages/core/test/store/{file-journal,file-process}.test.ts',
+      'packages/core/test/replicated/file-store.test.ts',
+      'packages/core/test/service/websocket.test.ts',
+      'packages/signaling/test/hosts/{durable-room,node}.test.ts',
+      'packages/webrtc/test/{links,repair}.test.ts',
+    ],
+  },
+  {
     name: 'browser',
     description: 'the remaining Chromium tests: storage, WebRTC, Yjs and React',
     programs: [chromium],
@@ -96,7 +118,7 @@ export const PROJECTS = [
   {
     name: 'model-check',
     description: 'exhaustive state search of the quorum election',
-    include: ['packages/core/test/checker/checker.test.ts'],
+    include: ['packages/core/test/checker/{checker,relevance}.test.ts'],
   },
   {
     name: 'replication',

@@ -10,7 +10,7 @@ import { playwrightTally, summaryLine, Tally, vitestTally } from './tally.mjs';
 import { install, nodeProblem, root, tool } from './workspace.mjs';
 
 const USAGE = 'Usage: npm test [-- --all | -- SUITE...]';
-/** Only guards against hangs. The longest suite is `unit` with CI's extra schedules. */
+/** Only guards against hangs. The longest suite is `simulations` with CI's extra schedules. */
 const SUITE_TIMEOUT_MS = 45 * 60_000;
 
 const reports = mkdtempSync(path.join(tmpdir(), 'doyen-test-'));
