@@ -10,5 +10,5 @@ transportContract({
   },
   setup: openRoom,
   teardown: (room) => room.close(),
-  capabilities: { maxBytes: 16 * 1024 * 1024, timeoutMs: 30_000, quietMs: 200 },
+  capabilities: { maxBytes: 16 * 1024 * 1024, eventTimeoutMs: 30_000, quietMs: 200 },
 });

@@ -21,3 +21,11 @@ describe('memory transport', () => {
     expect(() => memory(options as MemoryOptions)).toThrow(`memory(): ${message}`);
   });
 });
+
+it('transportContract() lists the valid capabilities', () => {
+  const setup = () => ({ transport: () => memory() });
+  const capabilities = { maxBytes: 65_536, timeoutMs: 1 };
+  expect(() => transportContract({ suite: { describe, it }, setup, capabilities })).toThrow(
+    'unknown option "timeoutMs". Valid options: maxBytes, eventTimeoutMs, quietMs.',
+  );
+});

@@ -1,3 +1,4 @@
+import { checkRequired, DURATION, integer, type Rules } from '../../base/validation.ts';
 import type { Lane, Transport } from '../../transport/transport.ts';
 import { type ContractSuite, check, equal, globalSuite, same } from './contract-suite.ts';
 import { Recorder } from './recorder.ts';
@@ -28,8 +29,8 @@ export interface TransportHarness {
 export interface TransportCapabilities {
   /** Largest message that the transport carries, at least 64 KiB. */
   readonly maxBytes: number;
-  /** How long a link may take to come up, or a message to arrive. @defaultValue 5000 */
-  readonly timeoutMs?: number;
+  /** How long a link may take to come up, or a message to arrive, in milliseconds. @defaultValue 5000 */
+  readonly eventTimeoutMs?: number;
   /** How long to wait before concluding that no more events will arrive. @defaultValue 50 */
   readonly quietMs?: number;
 }
@@ -40,6 +41,7 @@ export interface TransportCapabilities {
  *
  * @param options - How to create transports, and their limits.
  * @throws TypeError if `suite` is omitted and there are no global `describe` and `it`.
+ * @throws TypeError or RangeError if a capability is unknown or invalid.
  * @example
  * transportContract({
  *   suite: { describe, it },
@@ -50,8 +52,9 @@ export interface TransportCapabilities {
 export function transportContract<B extends TransportHarness>(
   options: TransportContractOptions<B>,
 ): void {
+  checkRequired(CAPABILITY_RULES, options.capabilities, ['maxBytes'], 'transportContract()');
   const { describe, it } = options.suite ?? globalSuite('transportContract');
-  const timeoutMs = (options.capabilities.timeoutMs ?? 5_000) * 4;
+  const timeoutMs = (options.capabilities.eventTimeoutMs ?? 5_000) * 4;
   const rule = (title: string, body: (network: TestNetwork) => Promise<void>) => {
     it(title, () => withNetwork(options, body), timeoutMs);
   };
@@ -63,6 +66,12 @@ export function transportContract<B extends TransportHarness>(
     abortTests(rule);
   });
 }
+
+const CAPABILITY_RULES: Rules<TransportCapabilities> = {
+  maxBytes: /* @__PURE__ */ integer(1),
+  eventTimeoutMs: DURATION,
+  quietMs: DURATION,
+};
 
 type Test = (title: string, body: (network: TestNetwork) => Promise<void>) => void;
 
@@ -315,7 +324,7 @@ class TestNetwork {
   }
 
   until(endpoint: Endpoint, what: string, met: () => boolean): Promise<void> {
-    return endpoint.recorder.until(what, met, this.capabilities.timeoutMs ?? 5_000);
+    return endpoint.recorder.until(what, met, this.capabilities.eventTimeoutMs ?? 5_000);
   }
 
   /** Waits for a fixed time, which is the only way to observe that nothing happens. */
