@@ -56,6 +56,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     group('Going further', 'guide', {
       services: 'Services',
       'quorums-and-fencing': 'Quorums and fencing',
+      'custom-transport': 'Custom transports',
       'edge-workers': 'Edge workers',
       guarantees: 'Guarantees',
       comparison: 'Comparison',

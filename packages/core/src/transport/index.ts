@@ -1,5 +1,6 @@
 /**
- * Building blocks for custom transports: priority lanes, framing and reconnect backoff.
+ * Building blocks for custom transports: priority lanes, framing and reconnect backoff. The guide
+ * "Custom transports" has a complete example.
  *
  * @packageDocumentation
  */
