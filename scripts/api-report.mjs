@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor';
+import { checkInternalApi } from './release/internal-api.mjs';
 import { root } from './workspace.mjs';
 
 const isUpdate = process.argv.includes('--update');
@@ -32,6 +33,7 @@ for (const config of configs) {
 if (process.exitCode && !isUpdate) {
   console.error('If the API change is intended, run `npm run api:update` and commit the reports.');
 }
+checkInternalApi();
 
 function checkObsoleteReports(folder) {
   for (const name of readdirSync(folder).filter((file) => file.endsWith('.api.md'))) {
@@ -49,7 +51,7 @@ function configsOf(folder) {
   const packageJsonFullPath = path.join(folder, 'package.json');
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8'));
   return Object.entries(exports)
-    .filter(([entry, { types }]) => types && !entry.startsWith('./internal'))
+    .filter(([, { types }]) => types)
     .map(([entry, { types }]) =>
       ExtractorConfig.prepare({
         packageJsonFullPath,

@@ -2,8 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { root, tool } from '../workspace.mjs';
+import { checkInternalApi, recordInternalApi } from './internal-api.mjs';
 import { folders, pendingChangesets, runNode } from './packages.mjs';
 
+checkInternalApi();
 const entries = pendingChangesets().map(summaryOf).filter(Boolean).map(listItem);
 
 // Changesets bumps the major version when a peer dependency leaves its range, which would turn
@@ -16,6 +18,7 @@ try {
 }
 
 const { version } = JSON.parse(readFileSync(path.join(folders[0], 'package.json'), 'utf8'));
+recordInternalApi();
 replace('packages/signaling/docker/Dockerfile', /(?<=@doyen\/signaling@)\S+/, version);
 replace('CHANGELOG.md', ' (unreleased)', '');
 if (entries.length > 0)

@@ -1,6 +1,6 @@
 /**
- * Helpers shared with the other `@doyen` packages. This is not a public API: anything here can change
- * in any release.
+ * Helpers shared with the other `@doyen` packages. This is not a public API. It stays compatible
+ * only within the caret range that those packages accept, so that a patch release cannot break them.
  *
  * @packageDocumentation
  */
