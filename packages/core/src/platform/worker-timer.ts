@@ -1,3 +1,4 @@
+import { checkValue, FUNCTION } from '../base/validation.ts';
 import { MAX_TIMER_MS } from './host.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
@@ -6,10 +7,35 @@ export type TimerWorker = Pick<Worker, 'postMessage' | 'terminate' | 'onmessage'
 
 /**
  * The source of the timer worker, which answers `[id, ms]` with `id` after `ms` milliseconds. Serve it
- * as a file if your Content Security Policy does not allow `blob:` workers.
+ * as a file for {@link setTimerWorker}.
  */
 export const WORKER_SCRIPT =
   'onmessage = ({ data: [id, ms] }) => setTimeout(() => postMessage(id), ms);';
+
+/**
+ * Chooses how this page starts the worker that keeps timers accurate while it is hidden. Use it if
+ * your Content Security Policy does not allow the default, a worker from a `blob:` URL.
+ *
+ * It applies to `shared()`, both `join()` functions, every transport and the signaling client. Call it
+ * before using any of them, because those that already exist keep the previous setting.
+ *
+ * @param createWorker - Returns a new worker that runs {@link WORKER_SCRIPT}. It is called each time the
+ * page is hidden. If the worker fails, nodes emit a `no-worker-timers` fault. With `false`, there is no
+ * worker and no fault, and a hidden page uses the browser's throttled timers.
+ * @throws TypeError if `createWorker` is neither a function nor `false`.
+ * @example
+ * setTimerWorker(() => new Worker('/doyen-timers.js'));
+ */
+export function setTimerWorker(createWorker: (() => TimerWorker) | false): void {
+  if (createWorker !== false)
+    checkValue('createWorker', createWorker, FUNCTION, 'setTimerWorker()');
+  pageThread = createWorker ? new TimerThread(createWorker) : null;
+  alarmTimers = undefined;
+}
+
+/** The policy belongs to the page, and so does the worker. `null` if disabled, `undefined` until needed. */
+let pageThread: TimerThread | null | undefined;
+let alarmTimers: WorkerTimer | undefined;
 
 type WorkerFactory = () => TimerWorker;
 
@@ -23,7 +49,7 @@ interface Timer {
  *
  * Browsers throttle a hidden page's timers to once a second, and later to once a minute, but leave
  * workers alone. While the page is hidden, each timer is therefore also set in a worker, and whichever
- * fires first wins. All instances with the same factory share one worker.
+ * fires first wins. All instances share one worker.
  */
 export class WorkerTimer {
   readonly #timers = new Map<number, Timer>();
@@ -32,12 +58,10 @@ export class WorkerTimer {
   #thread: TimerThread | null;
   #watching: AbortController | undefined;
 
-  /**
-   * @param createWorker - May throw. `false` disables the worker.
-   * @param onBlocked - Called once if the worker cannot be started.
-   */
-  constructor(createWorker: WorkerFactory | false, onBlocked?: (message: string) => void) {
-    this.#thread = createWorker ? threadOf(createWorker) : null;
+  /** @param onBlocked - Called once if the worker cannot be started. */
+  constructor(onBlocked?: (message: string) => void) {
+    if (pageThread === undefined) pageThread = new TimerThread(blobWorker);
+    this.#thread = pageThread;
     this.#client = {
       onTimeout: (id) => this.#timers.get(id)?.fire(),
       onBlocked: (reason) => {
@@ -90,14 +114,12 @@ export class WorkerTimer {
   }
 }
 
-let alarmTimers: WorkerTimer | undefined;
-
 /** A single {@link WorkerTimer} timeout, for code that has no node to report a blocked worker to. */
 export class Alarm {
   readonly cancel: () => void;
 
   constructor(callback: () => void, delayMs: number) {
-    alarmTimers ??= new WorkerTimer(blobWorker);
+    alarmTimers ??= new WorkerTimer();
     this.cancel = alarmTimers.set(callback, delayMs);
   }
 }
@@ -167,13 +189,5 @@ class TimerThread {
   }
 }
 
-const threads = new WeakMap<WorkerFactory, TimerThread>();
-
-function threadOf(createWorker: WorkerFactory): TimerThread {
-  const thread = threads.get(createWorker) ?? new TimerThread(createWorker);
-  threads.set(createWorker, thread);
-  return thread;
-}
-
 const BLOCKED_ADVICE =
-  'Timers will be throttled while the page is hidden. Allow "worker-src blob:" in the Content Security Policy.';
+  'Timers will be throttled while the page is hidden. Allow "worker-src blob:" in the Content Security Policy, or serve the script yourself and call setTimerWorker() first.';

@@ -20,10 +20,10 @@ function problemOf(options: unknown): string {
 
 it('errors name the invalid option', () => {
   expect(problemOf(undefined)).toBe('none');
-  expect(problemOf({ name: 'my-app.v2', maxLinks: 3, worker: false, locks: null })).toBe('none');
+  expect(problemOf({ name: 'my-app.v2', maxLinks: 3, locks: null })).toBe('none');
   expect(problemOf(null)).toBe('TypeError: tabs(): options must be an object, got null');
   expect(problemOf({ nam: 'x' })).toBe(
-    'TypeError: tabs(): unknown option "nam". Valid options: name, secret, maxLinks, worker, BroadcastChannel, locks.',
+    'TypeError: tabs(): unknown option "nam". Valid options: name, secret, maxLinks, BroadcastChannel, locks.',
   );
   expect(problemOf({ name: 7 })).toMatch(
     /^TypeError: tabs\(\): name must be 1 to 64 letters.*, got 7$/,
@@ -36,9 +36,6 @@ it('errors name the invalid option', () => {
       /^RangeError: tabs\(\): maxLinks must be an integer, 1 or more/,
     );
   }
-  expect(problemOf({ worker: true })).toMatch(
-    /^TypeError: tabs\(\): worker must be false or a function/,
-  );
   expect(problemOf({ BroadcastChannel: {} })).toMatch(
     /^TypeError: tabs\(\): BroadcastChannel must be/,
   );

@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type TimerWorker, WorkerTimer } from '../../src/platform/worker-timer.ts';
+import {
+  Alarm,
+  blobWorker,
+  setTimerWorker,
+  type TimerWorker,
+  WorkerTimer,
+} from '../../src/platform/worker-timer.ts';
 
 /** A fake worker that replies on demand. */
 class HandWorker implements TimerWorker {
@@ -38,13 +44,12 @@ describe('timers of a hidden page', () => {
     vi.stubGlobal('document', page);
     page.visibilityState = 'hidden';
     for (const list of [workers, problems, fired]) list.length = 0;
-    timers = new WorkerTimer(
-      () => make(),
-      (why) => problems.push(why),
-    );
+    setTimerWorker(make);
+    timers = new WorkerTimer((why) => problems.push(why));
   });
 
   afterEach(() => {
+    setTimerWorker(blobWorker);
     vi.useRealTimers();
     vi.unstubAllGlobals();
   });
@@ -107,23 +112,37 @@ describe('timers of a hidden page', () => {
     expect(problems[0]).toContain('blocked by the policy of the page');
     vi.advanceTimersByTime(100);
     expect(fired).toEqual(['one', 'two']);
-    const refused = new WorkerTimer(
-      () => {
-        throw new DOMException('denied', 'SecurityError');
-      },
-      (why) => problems.push(why),
-    );
+    setTimerWorker(() => {
+      throw new DOMException('denied', 'SecurityError');
+    });
+    const refused = new WorkerTimer((why) => problems.push(why));
     refused.set(() => fired.push('three'), 100);
     vi.advanceTimersByTime(100);
     expect(fired).toEqual(['one', 'two', 'three']);
     expect(problems[1]).toContain('SecurityError: denied');
   });
 
-  it('B3: worker: false creates no worker and reports no problem', () => {
-    const plain = new WorkerTimer(false, (why) => problems.push(why));
+  it('B3b: setTimerWorker(false) creates no worker and reports no problem', () => {
+    setTimerWorker(false);
+    const plain = new WorkerTimer((why) => problems.push(why));
     plain.set(() => fired.push('one'), 100);
     vi.advanceTimersByTime(100);
     expect([fired, problems, workers]).toEqual([['one'], [], []]);
+  });
+
+  it('B3b: alarms use the chosen worker, even after an earlier one was blocked', () => {
+    new Alarm(() => fired.push('blocked'), 100);
+    workers[0]?.fail('blocked by the policy of the page');
+    setTimerWorker(make);
+    new Alarm(() => fired.push('chosen'), 100);
+    workers[1]?.answer(0);
+    expect(fired).toEqual(['chosen']);
+  });
+
+  it('setTimerWorker() rejects a URL', () => {
+    expect(() => setTimerWorker('/timers.js' as never)).toThrow(
+      'setTimerWorker(): createWorker must be a function',
+    );
   });
 
   it('B3: close() terminates the worker, and timers still fire', () => {
@@ -136,7 +155,7 @@ describe('timers of a hidden page', () => {
   });
 
   it('B3: instances share one worker, which ends when the last of them closes', () => {
-    const [one, two] = [new WorkerTimer(make), new WorkerTimer(make)];
+    const [one, two] = [new WorkerTimer(), new WorkerTimer()];
     one.set(() => fired.push('one'), 100);
     two.set(() => fired.push('two'), 100);
     workers[0]?.answer(1);

@@ -1,7 +1,7 @@
 import { MAX_TIMER_MS } from '../../platform/host.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { isPageHidden, watchPage } from '../../platform/page-lifecycle.ts';
-import { blobWorker, WorkerTimer } from '../../platform/worker-timer.ts';
+import { WorkerTimer } from '../../platform/worker-timer.ts';
 import type { Browser, PageEvent, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
 
@@ -32,7 +32,7 @@ function watchTab(
   signal: AbortSignal,
   onBlocked: (message: string) => void,
 ): void {
-  const timers = new WorkerTimer(blobWorker, onBlocked);
+  const timers = new WorkerTimer(onBlocked);
   let cancelTick: (() => void) | undefined;
   const scheduleTick = (): void => {
     cancelTick?.();

@@ -7,7 +7,6 @@ import {
   type Rules,
 } from '../../base/validation.ts';
 import type { Locks } from '../../platform/locks.ts';
-import type { TimerWorker } from '../../platform/worker-timer.ts';
 import { checkSecret } from '../secret.ts';
 
 /** Options for `tabs()`. */
@@ -29,13 +28,6 @@ export interface TabsOptions {
    * reaches further members through relays. @defaultValue 64
    */
   readonly maxLinks?: number;
-  /**
-   * Creates the worker that keeps timers accurate in hidden pages. It must run {@link
-   * WORKER_SCRIPT}. Use this if your Content Security Policy lacks `worker-src blob:`. With
-   * `false`, hidden pages use the browser's throttled timers.
-   * @defaultValue a worker created from a `blob:` URL
-   */
-  readonly worker?: false | (() => TimerWorker);
   /** @defaultValue `globalThis.BroadcastChannel` */
   readonly BroadcastChannel?: typeof BroadcastChannel;
   /** The lock manager, or `null` to run without Web Locks. @defaultValue `navigator.locks` */
@@ -59,11 +51,6 @@ const RULES: Rules<TabsOptions> = {
   },
   secret: ANYTHING,
   maxLinks: /* @__PURE__ */ integer(1),
-  worker: {
-    type: 'function',
-    expected: 'false or a function',
-    isMet: (value) => value === false || typeof value === 'function',
-  },
   BroadcastChannel: FUNCTION,
   locks: {
     expected: 'null or an object with request and query',

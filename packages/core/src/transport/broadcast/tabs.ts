@@ -1,7 +1,7 @@
 import { DoyenError } from '../../base/error.ts';
 import type { FaultCode } from '../../base/fault.ts';
 import { watchPage } from '../../platform/page-lifecycle.ts';
-import { blobWorker, WorkerTimer } from '../../platform/worker-timer.ts';
+import { WorkerTimer } from '../../platform/worker-timer.ts';
 import { declareSecret, loadSecret } from '../declare-secret.ts';
 import { RoomScope } from '../room-scope.ts';
 import type {
@@ -60,8 +60,7 @@ class ChannelTransport implements TabsTransport {
 
   constructor(options: ResolvedOptions) {
     this.#options = options;
-    const { worker = blobWorker } = options;
-    this.#timers = new WorkerTimer(worker, (why) => this.#fault('no-worker-timers', why));
+    this.#timers = new WorkerTimer((why) => this.#fault('no-worker-timers', why));
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {

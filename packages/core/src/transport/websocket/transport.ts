@@ -1,7 +1,7 @@
 import { DoyenError } from '../../base/error.ts';
 import { checkValue, hasMethods, type Rule } from '../../base/validation.ts';
 import { Backoff } from '../../platform/backoff.ts';
-import { blobWorker, WorkerTimer } from '../../platform/worker-timer.ts';
+import { WorkerTimer } from '../../platform/worker-timer.ts';
 import { declareSecret } from '../declare-secret.ts';
 import type { SharedSecret } from '../proof.ts';
 import type {
@@ -62,9 +62,7 @@ class SocketTransport implements WebSocketTransport {
 
   constructor(options: CheckedOptions) {
     this.#options = options;
-    this.#timers = new WorkerTimer(blobWorker, (why) =>
-      this.#start?.handler.fault('no-worker-timers', why),
-    );
+    this.#timers = new WorkerTimer((why) => this.#start?.handler.fault('no-worker-timers', why));
   }
 
   start(handler: TransportHandler, own: TransportStartOptions): void {
