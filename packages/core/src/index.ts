@@ -10,6 +10,7 @@ export type { Member, Tiebreak } from './base/member.ts';
 export type {
   ChangeReason,
   FailureCode,
+  HandoverReason,
   LeaveReason,
   NodeState,
   TermEndReason,
@@ -50,6 +51,7 @@ export type {
   InspectedCall,
   InspectedChange,
   InspectedFault,
+  InspectedHandover,
   InspectedMember,
   InspectedReplica,
   InspectedService,

@@ -177,7 +177,7 @@ export class DoyenProvider extends ObservableV2<{
   override destroy(): void {
     if (this.#isDestroyed) return;
     this.#isDestroyed = true;
-    this.#session.close(() => openRooms.get(this.node)?.has(this.room) ?? false);
+    this.#session.close();
     this.#controller.abort();
     this.doc.off('destroy', this.#destroy);
     if (!this.#options.awareness) this.awareness.destroy();

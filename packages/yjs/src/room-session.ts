@@ -34,7 +34,8 @@ export class RoomSession {
   readonly #replica: Replica;
   readonly #presence: Presence;
   readonly #upstream: LeaderConnection<ChangeCounts> | null;
-  readonly #handover: Handover;
+  /** Without a server, it does not matter who leads. */
+  readonly #handover: Handover | null;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
   #ticker: ReturnType<typeof setInterval> | undefined;
@@ -57,7 +58,7 @@ export class RoomSession {
     });
     this.#presence = new Presence({ ...common, awareness });
     this.#upstream = this.#createUpstream();
-    this.#handover = new Handover(node);
+    this.#handover = this.#upstream && new Handover(node, this.#room);
   }
 
   /** Idempotent, like `disconnect()`. */
@@ -68,6 +69,7 @@ export class RoomSession {
     this.#absentTicks = 0;
     this.#ticker = setInterval(() => this.#tick(), TICK_MS);
     this.#room.connect();
+    this.#handover?.reset();
     this.#presence.open();
     this.#replica.begin();
     const upstream = this.#upstream;
@@ -91,18 +93,15 @@ export class RoomSession {
     // Close the uplink before removing remote cursors, or the server would think their users left.
     connection.abort(new DoyenError('left', 'the document was disconnected'));
     this.#presence.close();
+    this.#handover?.review();
   }
 
-  /** @param isOpenAgain - Checks whether the application has reopened the room on this node. */
-  close(isOpenAgain: () => boolean): void {
+  close(): void {
     const others = [...this.#room.participants.keys()];
     this.disconnect();
     this.#replica.close();
     this.#room.close();
-    if (!this.#upstream) return;
-    // A closed room receives no more messages, so this is the last chance to hand over. Skip it if
-    // the application reopens the room synchronously.
-    queueMicrotask(() => isOpenAgain() || this.#handover.offer(others));
+    this.#handover?.close(others);
   }
 
   get isConnected(): boolean {
@@ -154,6 +153,7 @@ export class RoomSession {
         const isDiscovering = message.type === 'summary' && message.wantsAnswer;
         if (!isDiscovering) this.#replica.discover(participant.id);
         this.#presence.welcome(participant);
+        this.#handover?.review();
         // A reply to discovery starts with `presence`. If anything else comes first, it was lost.
         if (!isDiscovering && message.type !== 'presence') {
           this.#room.send(participant.id, { type: 'renew' });
@@ -183,7 +183,7 @@ export class RoomSession {
         changed();
       },
       behind: () => this.#replica.behind(),
-      declined: (memberId) => this.#upstream && this.#handover.offer([memberId]),
+      declined: (memberId) => this.#handover?.offer([memberId]),
       fault,
     };
   }

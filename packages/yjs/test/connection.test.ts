@@ -280,15 +280,21 @@ describe('a disconnected leader', () => {
     expect(cluster.wires.urls.at(-1)).toContain('token=2');
   });
 
-  test('Y10: immediately hands back leadership received through preferVisible', async () => {
+  test('Y10: does not get leadership back through preferVisible until it reconnects', async () => {
     const cluster = await start({ engine: 'tabs', nodes: 2, preferVisible: { afterMs: 1_000 } });
     const away = leaderOf(cluster);
     const [hidden] = cluster.followers as [Tab];
     cluster.sim.hide(hidden.id);
+    const { leadership } = cluster.sim.node(hidden.id);
+    const terms: string[] = [];
+    leadership.addEventListener('change', ({ leader }) => leader && terms.push(leader.id));
     cluster.act(away.id, ({ provider }) => provider.disconnect());
     await cluster.sim.run(120_000);
     expect(hidden.faults).toEqual([]);
-    expect(cluster.leader).toBe(hidden);
+    expect(terms).toEqual([hidden.id]);
+    cluster.act(away.id, ({ provider }) => provider.connect());
+    await cluster.sim.run(5_000);
+    expect(terms).toEqual([hidden.id, away.id]);
   });
 
   test('Y10: stays leader if there is no other candidate, and followers report a fault', async () => {

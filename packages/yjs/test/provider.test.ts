@@ -213,7 +213,7 @@ describe('teardown', () => {
       expect(provider.status).toBe('disconnected');
       await cluster.sim.run(100);
       // Compare the difference, because the simulator adds its own listeners.
-      expect(doubled - listeners(cluster, id)).toBe(9);
+      expect(doubled - listeners(cluster, id)).toBe(10);
       const { _observers } = doc as unknown as { _observers: Map<string, Set<unknown>> };
       expect([...(_observers.get('update') ?? [])]).toEqual([]);
     }

@@ -15,6 +15,8 @@
  *   Return a stable value or `null`.
  * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one. Make it
  *   return when `term.signal` aborts.
+ * - `feature-failed`: a part of Doyen threw while leadership was changing, and was skipped. Report the
+ *   `cause` as a bug.
  *
  * Storage (after a `storage-*` fault, a voter becomes an observer):
  * - `storage-failed`: the store threw or timed out. Repair it and restart the node.
@@ -72,6 +74,7 @@ export type FaultCode =
   | 'epoch-out-of-reach'
   | 'tiebreaker-failed'
   | 'work-stuck'
+  | 'feature-failed'
   | 'storage-failed'
   | 'storage-corrupt'
   | 'storage-conflict'

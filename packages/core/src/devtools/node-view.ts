@@ -16,6 +16,7 @@ export class NodeView {
   readonly #replicas = new Table('Replicated states', ['State', 'Runs on', 'Actions']);
   readonly #calls = new Table('Pending calls', ['Call', 'Status', 'Age']);
   readonly #changes = new Table('Leadership changes', ['Time', 'Change', 'Reason']);
+  readonly #handovers = new Table('Automatic handovers', ['Time', 'Reason', 'Outcome']);
   readonly #faults = new Table('Faults', ['Time', 'Fault']);
   readonly #channel: BroadcastChannel;
   /** The term whose leader this panel has asked to hand over. */
@@ -31,6 +32,7 @@ export class NodeView {
       this.#replicas,
       this.#calls,
       this.#changes,
+      this.#handovers,
       this.#faults,
     ];
     this.root = element(
@@ -85,9 +87,15 @@ export class NodeView {
       leader === null ? 'no leader' : `${this.#nameOf(leader)} leads epoch ${epoch}`,
       reason,
     ]);
+    const handoverRows = inspection.handovers.map(({ at, reason, target, outcome, error }) => [
+      timeOf(at),
+      reason,
+      `to ${this.#nameOf(target)}: ${outcome}${error ? ` (${error})` : ''}`,
+    ]);
     const faultRows = faults.map(({ at, code, message }) => [timeOf(at), `${code}: ${message}`]);
     this.#calls.show(callRows, MAX_ROWS);
     this.#changes.show(changeRows.reverse(), MAX_ROWS);
+    this.#handovers.show(handoverRows.reverse(), MAX_ROWS);
     this.#faults.show(faultRows.reverse(), MAX_ROWS);
   }
 

@@ -10,10 +10,15 @@ import {
   TypedEventTarget,
 } from './event.ts';
 
-/** The channel that carries all traffic between extensions. */
-export const EXTENSION_CHANNEL = 'doyen/rpc';
+/** The channel that carries all calls and `state()` values. */
+export const SERVICE_CHANNEL = 'doyen/rpc';
 /** The channel that carries all replicated states. */
 export const REPLICATION_CHANNEL = 'doyen/replicated';
+
+/** Whether a channel belongs to a feature, even on a node that has not added it. */
+export function isReserved(channel: string): boolean {
+  return channel === SERVICE_CHANNEL || channel === REPLICATION_CHANNEL;
+}
 
 /** Events of a {@link Channel}. */
 export interface ChannelEventMap {
@@ -118,7 +123,7 @@ export class Channels {
   /** Creates a sender that stamps its messages with `epoch`. 0 means unstamped. */
   sender(name: string, epoch: number): ChannelSender {
     checkValue('name', name, NAME, 'channel()');
-    if (name === EXTENSION_CHANNEL || name === REPLICATION_CHANNEL) {
+    if (isReserved(name)) {
       throw new RangeError(
         `channel(): the name ${formatValue(name)} is reserved. Choose another one.`,
       );

@@ -38,7 +38,8 @@ export interface Engine {
   readonly host: Clock & { wallNow(): number };
   /**
    * The time until which this node expects to lead without further messages. 0 if it is not the
-   * leader, or has just stalled long enough to have been replaced.
+   * leader, or has just stalled long enough to have been replaced. If it returns 0 during a term,
+   * `termconfirm` or `termend` follows.
    */
   validUntil(): number;
   /** The URL path of a member's page. Present only among tabs. */
@@ -117,6 +118,8 @@ export type EngineListener = (event: EngineEvent) => void;
  */
 export type EngineEvent =
   | ClusterEvent
+  /** This node's term was in doubt, and is valid again. */
+  | { readonly type: 'termconfirm' }
   /** A message arrived that the platform could not deserialize. */
   | { readonly type: 'unreadable'; readonly from: Member }
   /** `introductionsDueAt` may have changed. */

@@ -1,6 +1,6 @@
 import type { FaultCode } from '../base/fault.ts';
 import type { Member } from '../base/member.ts';
-import type { ChangeReason, NodeState } from '../base/reasons.ts';
+import type { ChangeReason, HandoverReason, NodeState } from '../base/reasons.ts';
 
 /** A node's view of its cluster, returned by `node.inspect()`. Plain JSON. */
 export interface Inspection {
@@ -21,6 +21,8 @@ export interface Inspection {
   readonly replicas: readonly InspectedReplica[];
   /** The last 20 leadership changes, oldest first. */
   readonly changes: readonly InspectedChange[];
+  /** The last 20 automatic handovers that this node attempted or had to forgo, oldest first. */
+  readonly handovers: readonly InspectedHandover[];
   /** The last 20 faults, oldest first. */
   readonly faults: readonly InspectedFault[];
 }
@@ -75,6 +77,19 @@ export interface InspectedChange {
   readonly leader: string | null;
   readonly epoch: number;
   readonly reason: ChangeReason;
+}
+
+/** An automatic handover in an {@link Inspection}. */
+export interface InspectedHandover {
+  /** Wall-clock time of the outcome, in milliseconds. */
+  readonly at: number;
+  readonly reason: HandoverReason;
+  /** The id of the member that was to take over. */
+  readonly target: string;
+  /** `vetoed`: something that works on this node would not work there. Listed once per reason and term. */
+  readonly outcome: 'succeeded' | 'failed' | 'vetoed';
+  /** The message of the transfer's error, if the outcome is `failed`. */
+  readonly error: string | null;
 }
 
 /** A fault in an {@link Inspection}. */

@@ -4,6 +4,7 @@ import type { FaultEvent } from './event.ts';
 import type {
   InspectedChange,
   InspectedFault,
+  InspectedHandover,
   InspectedMember,
   Inspection,
   ServiceInspection,
@@ -15,6 +16,7 @@ export class Inspector {
   readonly log: ((message: string) => void) | undefined;
   readonly #engine: Engine;
   readonly #changes: InspectedChange[] = [];
+  readonly #handovers: InspectedHandover[] = [];
   readonly #faults: InspectedFault[] = [];
 
   constructor(engine: Engine, label: string, debug = false) {
@@ -32,6 +34,12 @@ export class Inspector {
     if (message) this.log?.(message);
   }
 
+  onHandover(handover: Omit<InspectedHandover, 'at'>): void {
+    remember(this.#handovers, { at: Date.now(), ...handover });
+    const { target, reason, outcome, error } = handover;
+    this.log?.(`handover to ${target} (${reason}) ${outcome}${error ? `: ${error}` : ''}`);
+  }
+
   onFault({ code, message }: FaultEvent): void {
     remember(this.#faults, { at: Date.now(), code, message });
     this.log?.(`fault ${code}: ${message}`);
@@ -45,6 +53,7 @@ export class Inspector {
       leader: leader && this.#inspectMember(leader),
       members: members.map((member) => this.#inspectMember(member)),
       changes: [...this.#changes],
+      handovers: [...this.#handovers],
       faults: [...this.#faults],
     };
   }

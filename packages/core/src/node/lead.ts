@@ -1,5 +1,5 @@
 import { fencedEpochOf } from '../base/error.ts';
-import { abortable, type Deferred, pause, withResolvers } from '../base/promise.ts';
+import { abortable, type Deferred, withResolvers } from '../base/promise.ts';
 import type { Engine } from './engine.ts';
 import type { FencingToken, LeadTerm, Term } from './term.ts';
 
@@ -32,18 +32,20 @@ export interface LeadContext extends Required<Omit<LeadOptions, 'signal'>> {
   readonly work: Work;
   readonly engine: Engine;
   /** Work does not start until this returns `undefined`. */
-  recovery(): Promise<void> | undefined;
+  readiness(): Promise<unknown> | undefined;
   /** Called if the work is still running `drainMs` after its term ended. */
   overran(epoch: number): void;
   /** Called when the work has settled and can run again. */
   settled(epoch: number, end: WorkEnd): void;
 }
 
-/**
- * How a term's work ended: 0 if it returned or stopped with its term, `null` if it threw, or the
- * fence's highest epoch if a fence rejected it (X2).
- */
-export type WorkEnd = number | null;
+/** How a term's work ended. */
+export type WorkEnd =
+  /** It returned, or stopped because its term had ended. */
+  | { readonly type: 'finished' }
+  | { readonly type: 'threw' }
+  /** A fence that has seen `highestEpoch` rejected it (X2). */
+  | { readonly type: 'fenced'; readonly highestEpoch: number };
 
 /** One `lead()` call: runs its work once in each term, one run at a time. */
 export class Lead {
@@ -116,12 +118,12 @@ export class Lead {
     const drain = withResolvers<void>();
     this.#term = term;
     this.#drain = drain;
-    let end: WorkEnd = 0;
+    let end: WorkEnd = { type: 'finished' };
     try {
       await this.#work(term);
     } catch (error) {
       end = classifyError(error, term.signal);
-      if (end === null) {
+      if (end.type === 'threw') {
         this.#isEnding = true;
         // An earlier abort reason takes precedence.
         this.#rejection ??= { error };
@@ -136,20 +138,17 @@ export class Lead {
 
   /** Starts the work once older terms are fenced off and this one is valid (Q7, X2). */
   async #work(term: LeadTerm): Promise<void> {
-    const { engine, fences, recovery, work } = this.#context;
+    const { fences, readiness, work } = this.#context;
     if (fences.length > 0) {
       const opened = Promise.all(fences.map((fence) => fence.open(term.token)));
       // A fence may never respond, so stop waiting when the term ends.
       await abortable(opened, term.signal);
     }
-    for (let pending = recovery(); pending; pending = recovery()) {
+    for (let pending = readiness(); pending; pending = readiness()) {
       await abortable(pending, term.signal);
     }
-    while (!term.isHeld()) {
-      await term.confirm().catch(() => undefined);
-      // `confirm()` can fail immediately, so retrying without a delay would starve the event loop.
-      if (!term.isHeld()) await abortable(pause(engine.host, RETRY_MS), term.signal);
-    }
+    // The term may have ended after a promise above resolved, but before this function resumed.
+    term.signal.throwIfAborted();
     await work(term);
   }
 }
@@ -159,17 +158,16 @@ interface Rejection {
   readonly error: unknown;
 }
 
-/** About two frames: the longest that work waits after its term becomes valid again. */
-const RETRY_MS = 33;
-
 function classifyError(error: unknown, { aborted, reason }: AbortSignal): WorkEnd {
   try {
     const { cause, code } = Object(error);
     // Some platform APIs wrap the signal's reason in an AbortError.
-    if (aborted && (error === reason || cause === reason)) return 0;
-    return aborted && code === 'leadership-lost' ? 0 : fencedEpochOf(error);
+    if (aborted && (error === reason || cause === reason || code === 'leadership-lost'))
+      return { type: 'finished' };
+    const highestEpoch = fencedEpochOf(error);
+    return highestEpoch ? { type: 'fenced', highestEpoch } : { type: 'threw' };
   } catch {
     // The work threw a value that cannot be read, such as a revoked proxy.
-    return null;
+    return { type: 'threw' };
   }
 }

@@ -20,8 +20,10 @@ import {
   ReportEvent,
   TypedEventTarget,
 } from './event.ts';
-import type { Extension, ExtensionHost } from './extension.ts';
+import type { ReportFault } from './feature.ts';
+import type { Features } from './features.ts';
 import { Lead, type LeadOptions, type Work, type WorkEnd } from './lead.ts';
+import type { Tenure } from './tenure.ts';
 import { type FencingToken, LeadTerm } from './term.ts';
 
 /** Events of a {@link Leadership}. */
@@ -32,11 +34,22 @@ export interface LeadershipEventMap {
   overrun: OverrunEvent;
 }
 
+/** The parts of a node that its {@link Leadership} works with. */
+export interface LeadershipInit {
+  readonly engine: Engine;
+  readonly channels: Channels;
+  readonly features: Features;
+  readonly tenure: Tenure;
+  readonly origin: Omit<FencingToken, 'epoch'>;
+  readonly fault: ReportFault;
+  readonly reviewHandover: () => void;
+}
+
 /** Observes the leader election, and runs work while this node is the leader. */
 export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   readonly #engine: Engine;
-  readonly #channels: Channels;
-  readonly #origin: Omit<FencingToken, 'epoch'>;
+  readonly #features: Features;
+  readonly #node: LeadershipInit;
   readonly #leads = new Set<Lead>();
   readonly #waiters = new Set<Deferred<Member>>();
   /** The epoch of this node's term. 0 if it has none or is stepping down. */
@@ -44,29 +57,28 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   /** Resolves when the current attempt to step down has succeeded or failed. */
   #stepDown: Promise<void> | null = null;
   #closed: DoyenError | null = null;
-  readonly #fault: ExtensionHost['fault'];
-  #extension: Extension | undefined;
   #isRetired = false;
   #isDrainingCalls = false;
   /** The latest candidacy that was asked for. It reaches the engine once running calls have drained. */
   #wantsCandidacy = true;
-  /** Nodes that are all stuck must not pass leadership around, so each resignation doubles this. */
-  #stuckBackoffMs = STUCK_BACKOFF_MS;
-  #cancelStuckBackoff: (() => void) | null = null;
   #stuckReportedEpoch = 0;
 
   /** @internal */
-  constructor(
-    engine: Engine,
-    channels: Channels,
-    origin: Omit<FencingToken, 'epoch'>,
-    fault: ExtensionHost['fault'],
-  ) {
+  constructor(node: LeadershipInit) {
     super();
-    this.#fault = fault;
+    const { engine, features } = node;
+    this.#node = node;
     this.#engine = engine;
-    this.#channels = channels;
-    this.#origin = origin;
+    this.#features = features;
+    // Without another candidate it keeps leading, because its services and other work are still useful.
+    features.add({
+      propose: () =>
+        this.#isStuck ? { reason: 'work-stuck', targets: engine.members } : undefined,
+    });
+    features.onChange = () => {
+      if (this.#termEpoch && !this.#isRetired) features.start();
+      node.reviewHandover();
+    };
   }
 
   /** The current leader, or `null` if there is none, such as during failover. */
@@ -120,7 +132,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     checkValue('isCandidate', isCandidate, BOOLEAN, 'setCandidacy()');
     this.#wantsCandidacy = isCandidate;
     const apply = (): void => this.#engine.setCandidacy(this.#wantsCandidacy);
-    if (isCandidate || !this.#extension) apply();
+    if (isCandidate || !this.#features.canDrain) apply();
     else if (this.#stepDown) void this.#stepDown.then(apply);
     else if (!this.#termEpoch) apply();
     else void this.#stepDownWith('resigned', apply, []).then(apply);
@@ -155,7 +167,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    * - If it throws anything but `term.signal.reason`, the node resigns and the call rejects.
    * - A `FencedError` is the exception: the node steps down, and reruns the work if reelected.
    * - Runs never overlap. If one outlasts its term by `drainMs`, an `overrun` event fires. A node
-   *   reelected in the meantime emits a `work-stuck` fault and yields to another candidate.
+   *   reelected in the meantime emits a `work-stuck` fault and hands over to another candidate.
    * - If the node uses `state()`, work starts after the newest values have been recovered.
    *
    * @param work - Receives the term. It should stop when `term.signal` aborts.
@@ -179,7 +191,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
       drainMs,
       fences,
       engine: this.#engine,
-      recovery: () => this.#extension?.recovery,
+      readiness: () => this.#features.recovery() ?? this.#node.tenure.confirmation(),
       overran: (epoch) => {
         this.dispatchEvent(new ReportEvent({ type: 'overrun', epoch }));
         this.#reviewStuckWork();
@@ -224,7 +236,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    * reruns its work.
    */
   transfer(memberId: string): Promise<void> {
-    return this.#unlessLate(this.#transfer(memberId));
+    return this.#unlessLate(this.transferAndWait(memberId));
   }
 
   /** @internal Handles the engine's term and leader events. */
@@ -242,59 +254,39 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /** @internal */
-  attach(extension: Extension): void {
-    this.#extension = extension;
-    if (this.#termEpoch && !this.#isRetired) extension.start();
-  }
-
-  /** @internal */
   createTerm(epoch: number): LeadTerm {
-    const token = { ...this.#origin, epoch };
-    return new LeadTerm({ engine: this.#engine, channels: this.#channels, token });
+    const token = { ...this.#node.origin, epoch };
+    return new LeadTerm({ engine: this.#engine, channels: this.#node.channels, token });
   }
 
   /** @internal Ends all leader work before the node leaves. Returns a promise while messages are in flight. */
-  retire(): Promise<void> | undefined {
-    if (!this.#extension || !this.#holds(this.epoch)) return undefined;
+  retire(): Promise<unknown> | undefined {
+    if (!this.#features.canDrain || !this.#holds(this.epoch)) return undefined;
     this.#isRetired = true;
     const error = termEndedError(this.epoch, 'left');
     this.#endTerm(error);
-    this.#extension.stop(error);
-    return this.#extension.flush();
+    this.#features.stop(error);
+    return this.#features.flush();
   }
 
-  /**
-   * A leader whose work cannot start yields to another candidate. If there is none it keeps
-   * leading, because its services and other work are still useful.
-   */
+  /** Whether work from an earlier term keeps a `lead()` call from running in this one (L18). */
+  get #isStuck(): boolean {
+    return [...this.#leads].some((lead) => lead.isStuck);
+  }
+
   #reviewStuckWork(): void {
-    const isStuck = [...this.#leads].some((lead) => lead.isStuck);
-    if (!isStuck) this.#stuckBackoffMs = STUCK_BACKOFF_MS;
-    if (!isStuck || !this.#termEpoch) return;
-    if (this.#termEpoch > this.#stuckReportedEpoch) {
-      this.#stuckReportedEpoch = this.#termEpoch;
-      this.#fault(
-        'work-stuck',
-        `A lead() callback cannot run in term ${this.#termEpoch} because its previous run has not settled. Make it return when term.signal aborts.`,
-      );
-    }
-    if (this.#cancelStuckBackoff) return;
-    const engine = this.#engine;
-    this.#cancelStuckBackoff = engine.host.timer(() => {
-      this.#cancelStuckBackoff = null;
-      this.#reviewStuckWork();
-    }, this.#stuckBackoffMs);
-    const canTakeOver = ({ id, link, candidate }: Member) =>
-      link !== 'self' && candidate && engine.responseTimeoutMs(id) > 0;
-    if (!engine.members.some(canTakeOver)) return;
-    this.#stuckBackoffMs = Math.min(2 * this.#stuckBackoffMs, MAX_STUCK_BACKOFF_MS);
-    void this.resign();
+    this.#node.reviewHandover();
+    if (!this.#isStuck || this.#termEpoch <= this.#stuckReportedEpoch) return;
+    this.#stuckReportedEpoch = this.#termEpoch;
+    this.#node.fault(
+      'work-stuck',
+      `A lead() callback cannot run in term ${this.#termEpoch} because its previous run has not settled. Make it return when term.signal aborts.`,
+    );
   }
 
   /** @internal The node has left, or failed with `error`. */
   close(error: DoyenError | null): void {
     this.#closed = error ?? leftError();
-    this.#cancelStuckBackoff?.();
     for (const waiter of this.#waiters) waiter.reject(this.#closed);
     for (const lead of this.#leads) lead.stop(this.#closed, error !== null);
   }
@@ -303,7 +295,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   #begin(): void {
     const epoch = this.#termEpoch;
     if (!epoch || this.#isRetired) return;
-    this.#extension?.start();
+    this.#features.start();
     for (const lead of this.#leads) {
       // Earlier work may have ended the term synchronously.
       if (this.#termEpoch === epoch) lead.begin(this.createTerm(epoch));
@@ -319,9 +311,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   #settled(epoch: number, end: WorkEnd): void {
     // A late failure from an earlier term must not end the current one.
     if (this.#holds(epoch)) {
-      if (end === null) void this.resign();
+      if (end.type === 'threw') void this.resign();
       // A fence has seen a newer leader, so this term ends.
-      else if (end > 0) this.#engine.fenced(end);
+      else if (end.type === 'fenced') this.#engine.fenced(end.highestEpoch);
     }
     this.#begin();
     this.#reviewStuckWork();
@@ -344,7 +336,8 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     if (this.#termEpoch) await this.#stepDownWith('resigned', () => this.#engine.resign());
   }
 
-  async #transfer(memberId: string): Promise<void> {
+  /** @internal Like `transfer()`, but always waits for the outcome. */
+  async transferAndWait(memberId: string): Promise<void> {
     while (this.#stepDown) await this.#stepDown;
     if (!this.#termEpoch)
       throw new DoyenError('not-leader', 'transfer(): this node is not the leader.');
@@ -392,13 +385,13 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     this.#stepDown = promise;
     const error = termEndedError(epoch, reason);
     this.#termEpoch = 0;
-    const calls = this.#extension?.drain(error);
+    const calls = this.#features.drain(error);
     this.#endTerm(error);
     this.#isDrainingCalls = calls !== undefined;
     try {
       if (calls || work.length > 0) await Promise.all([calls, ...work]);
       this.#isDrainingCalls = false;
-      const flushed = this.#holds(epoch) && this.#extension?.flush();
+      const flushed = this.#holds(epoch) && this.#features.flush();
       if (flushed) await flushed;
       return this.#holds(epoch) ? await act() : undefined;
     } finally {
@@ -407,6 +400,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
       // After a failed transfer this node keeps the term and restarts its work.
       if (this.#holds(epoch) && !this.#isRetired) this.#termEpoch = epoch;
       this.#begin();
+      this.#reviewStuckWork();
     }
   }
 }
@@ -430,8 +424,6 @@ const LEAD_RULES: Rules<LeadOptions> = {
   },
 };
 
-const STUCK_BACKOFF_MS = 5000;
-const MAX_STUCK_BACKOFF_MS = 300_000;
 // Most work has stopped by then.
 const LATE_MS = 500;
 // Long enough to finish a write, short enough that resigning does not cause an outage.

@@ -5,8 +5,8 @@ import type { Member } from '../base/member.ts';
 import { abortable, withResolvers } from '../base/promise.ts';
 import type { NodeState } from '../base/reasons.ts';
 import { checkOptions, SIGNAL } from '../base/validation.ts';
-import { type Channel, Channels, EXTENSION_CHANNEL, REPLICATION_CHANNEL } from './channel.ts';
-import { type Engine, type EngineEvent, type EngineListener, hasEnded } from './engine.ts';
+import { type Channel, Channels, isReserved } from './channel.ts';
+import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
 import {
   type DroppedEvent,
   type FaultEvent,
@@ -18,12 +18,15 @@ import {
   TypedEventTarget,
   type ViolationEvent,
 } from './event.ts';
-import { type Extension, type ExtensionHost, isBounce } from './extension.ts';
 import { FaultWarnings } from './fault-warnings.ts';
+import { type FeatureHost, isBounce, type ReportFault } from './feature.ts';
+import { Features } from './features.ts';
+import { HandoverPolicy } from './handover.ts';
 import type { Inspection } from './inspection.ts';
 import { Inspector } from './inspector.ts';
 import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';
+import { Tenure } from './tenure.ts';
 
 /** Events of a {@link DoyenNode}. Nothing is replayed for late listeners: read the state. */
 export interface NodeEventMap {
@@ -68,16 +71,17 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly cluster: string;
   /** Observes the leader election, and runs work while this node is the leader. */
   readonly leadership: Leadership;
-  /** @internal Set by the first `replicated()` call. Receives every engine event. */
-  replication: EngineListener | undefined;
-  /** @internal Set by the first `replicated()` call. */
-  inspectReplicas: (() => Inspection['replicas']) | undefined;
+  /** @internal */
+  readonly features: Features;
+  /** @internal */
+  readonly featureHost: FeatureHost;
   readonly #engine: Engine;
   readonly #channels: Channels;
   readonly #inspector: Inspector;
   readonly #ready = withResolvers<void>();
   readonly #warnings = new FaultWarnings();
-  #extension: Extension | undefined;
+  readonly #tenure: Tenure;
+  readonly #handover: HandoverPolicy;
   #leaving: Promise<void> | undefined;
 
   /**
@@ -92,12 +96,29 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     this.#engine = engine;
     this.#inspector = new Inspector(engine, `${cluster} ${id}`, debug);
     this.#channels = new Channels(engine);
-    this.leadership = new Leadership(
+    this.#tenure = new Tenure(engine);
+    this.features = new Features(engine.host, this.#fault);
+    this.leadership = new Leadership({
       engine,
-      this.#channels,
-      { cluster, holder: instance },
-      this.#fault,
+      channels: this.#channels,
+      features: this.features,
+      tenure: this.#tenure,
+      origin: { cluster, holder: instance },
+      fault: this.#fault,
+      reviewHandover: () => this.#handover.review(),
+    });
+    this.#handover = new HandoverPolicy(engine, this.leadership, this.features, (handover) =>
+      this.#inspector.onHandover(handover),
     );
+    this.featureHost = {
+      engine,
+      instance,
+      tenure: this.#tenure,
+      handover: this.#handover,
+      createTerm: (epoch) => this.leadership.createTerm(epoch),
+      fault: this.#fault,
+      log: this.#inspector.log,
+    };
     // Avoid an unhandled rejection if the application never calls `ready()`.
     this.#ready.promise.catch(() => undefined);
     engine.start((event) => this.#handle(event));
@@ -165,7 +186,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
 
   /**
    * Takes a snapshot for debugging: the leader, members, services, pending calls, and recent
-   * leadership changes and faults. It sends no messages, and also works after the node has left.
+   * leadership changes, handovers and faults. It sends no messages, and also works after the node has left.
    *
    * @returns Plain JSON, without call inputs, state values or member metadata.
    * @example
@@ -177,35 +198,16 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       cluster: this.cluster,
       id: this.id,
       ...this.#inspector.inspect(),
-      ...(this.#extension?.inspect() ?? { services: [], pendingCalls: [] }),
-      replicas: this.inspectReplicas?.() ?? [],
+      services: [],
+      pendingCalls: [],
+      replicas: [],
+      ...this.features.inspect(),
     };
   }
 
   /** @internal */
   get engine(): Engine {
     return this.#engine;
-  }
-
-  /** @internal Whether a service that works here is known to fail on `member`. */
-  wouldFailOn(member: Member): boolean {
-    return this.#extension?.wouldFailOn(member) ?? false;
-  }
-
-  /** @internal Returns the node's extension, creating it on first use. */
-  extend<T extends Extension>(create: (host: ExtensionHost) => T): T {
-    if (!this.#extension) {
-      this.#extension = create({
-        engine: this.#engine,
-        instance: this.instance,
-        createTerm: (epoch) => this.leadership.createTerm(epoch),
-        transfer: (memberId) => this.leadership.transfer(memberId),
-        fault: this.#fault,
-        log: this.#inspector.log,
-      });
-      this.leadership.attach(this.#extension);
-    }
-    return this.#extension as T;
   }
 
   /**
@@ -251,7 +253,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return this.leave();
   }
 
-  readonly #fault: ExtensionHost['fault'] = (code, message, cause) => {
+  readonly #fault: ReportFault = (code, message, cause) => {
     this.dispatchEvent(new ReportEvent({ type: 'fault', code, message, cause }));
   };
 
@@ -259,10 +261,12 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     this.#inspector.onEvent(event);
     // Term signals abort before anything else can observe the end of the term.
     if (event.type === 'termend') this.leadership.handle(event);
-    this.#extension?.onEvent(event);
-    this.replication?.(event);
+    this.#tenure.onEvent(event);
+    this.features.onEvent(event);
+    this.#handover.onEvent(event);
     switch (event.type) {
       case 'termend':
+      case 'termconfirm':
       case 'unreadable':
       case 'introduced':
         return;
@@ -285,12 +289,9 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
 
   #onMessage(message: EngineEvent & { readonly type: 'message' }): void {
     const { channel, from, data } = message;
-    if (channel !== EXTENSION_CHANNEL && channel !== REPLICATION_CHANNEL) {
+    if (!isReserved(channel)) {
       if (!this.#channels.deliver(message)) this.#dropped(message);
-      return;
-    }
-    const receiver = channel === EXTENSION_CHANNEL ? this.#extension : this.replication;
-    if (!receiver && !isBounce(data)) {
+    } else if (!this.features.find(channel) && !isBounce(data)) {
       this.#engine.send({ channel, to: from.id, data: new Uint8Array(), epoch: 0 });
     }
   }

@@ -1,6 +1,7 @@
 import type { Member } from '../base/member.ts';
 import { checkParts, integer, type Rules } from '../base/validation.ts';
-import type { DoyenNode } from './node.ts';
+import type { Engine } from './engine.ts';
+import type { Feature } from './feature.ts';
 
 /** The `preferVisible` option of `join()`. */
 export interface PreferVisible {
@@ -17,34 +18,35 @@ export function checkPreferVisible(given: PreferVisible | undefined): void {
  * longest-visible member, once that one has been visible for `afterMs` too. Requiring both keeps
  * leadership from flapping while the user switches tabs.
  */
-export function preferVisible(node: DoyenNode, { afterMs }: PreferVisible): void {
-  const { engine } = node;
+export function preferVisible(engine: Engine, { afterMs }: PreferVisible): Feature {
   let observations = new Map<string, Observation>();
-  let triedAt = -Infinity;
-  let cancel = (): void => undefined;
-  const review = (): void => {
-    cancel();
+  const update = (): Observation[] => {
     const now = engine.host.now();
     observations = new Map(
-      node.members.map((member) => [member.instance, observe(member, observations, now)]),
+      engine.members.map((member) => [member.instance, observe(member, observations, now)]),
     );
-    const own = observations.get(node.instance);
-    if (!node.leadership.isSelf || own?.member.visibility !== 'hidden') return;
-    const best = longestVisible(
-      [...observations.values()].filter(({ member }) => !node.wouldFailOn(member)),
-    );
-    if (!best) return;
-    const dueAt = Math.max(own.since + afterMs, best.since + afterMs, triedAt + RETRY_MS);
-    if (now >= dueAt) {
-      triedAt = now;
-      // If the handover fails, this node keeps leading.
-      node.leadership.transfer(best.member.id).catch(() => undefined);
-    }
-    cancel = engine.host.timer(review, now < dueAt ? dueAt - now : RETRY_MS);
+    return [...observations.values()];
   };
-  for (const type of MEMBER_EVENTS) node.addEventListener(type, review);
-  node.leadership.addEventListener('change', review);
-  review();
+  return {
+    // Followers keep track too, or a new leader would start counting `afterMs` from zero.
+    onEvent: (event) => void ('member' in event && update()),
+    propose() {
+      const all = update();
+      const own = all.find(({ member }) => member.link === 'self');
+      if (own?.member.visibility !== 'hidden') return undefined;
+      const visible = all
+        .filter(({ member }) => member.visibility === 'visible')
+        .sort((a, b) => a.since - b.since);
+      const dueAt = ({ since }: Observation) => Math.max(own.since, since) + afterMs;
+      const now = engine.host.now();
+      const waiting = visible.find((each) => dueAt(each) > now);
+      return {
+        reason: 'hidden',
+        targets: visible.filter((each) => dueAt(each) <= now).map(({ member }) => member),
+        ...(waiting && { reviewAt: dueAt(waiting) }),
+      };
+    },
+  };
 }
 
 /** A member, and when its visibility last changed. */
@@ -63,20 +65,4 @@ function observe(
   return { member, since: isSame ? last.since : now };
 }
 
-function longestVisible(observations: readonly Observation[]): Observation | undefined {
-  return observations
-    .filter(({ member }) => member.visibility === 'visible')
-    .filter(({ member }) => member.candidate && member.status === 'alive')
-    .sort((a, b) => a.since - b.since)[0];
-}
-
 const RULES: Rules<PreferVisible> = { afterMs: /* @__PURE__ */ integer(0) };
-const MEMBER_EVENTS = [
-  'memberjoin',
-  'memberupdate',
-  'membersuspect',
-  'memberalive',
-  'memberleave',
-] as const;
-/** Even a failed handover interrupts the leader's work, so retries are infrequent. */
-const RETRY_MS = 30_000;

@@ -105,11 +105,10 @@ export class LeadTerm implements Term {
   isValid(ms = 0): boolean {
     checkValue('ms', ms, DURATION, 'term.isValid()');
     const { engine } = this.#context;
-    return this.isHeld() && engine.validUntil() - engine.host.now() >= ms;
+    return this.#isHeld && engine.validUntil() - engine.host.now() >= ms;
   }
 
-  /** Whether this node currently holds the term. Work does not start until it does. */
-  isHeld(): boolean {
+  get #isHeld(): boolean {
     const { engine } = this.#context;
     return !this.signal.aborted && engine.epoch === this.epoch && engine.validUntil() > 0;
   }

@@ -518,13 +518,11 @@ describe('a term', () => {
     expect(code(await refused)).toBe('leadership-lost');
   });
 
-  it('Q7: pending work does not starve the event loop when rounds fail immediately', async () => {
+  it('Q7: work waits for an unconfirmed term, and starts with the input that confirms it', async () => {
     const { host, input, leadership, script } = scriptedEngine();
     let rounds = 0;
     script.reactions['requestConfirmation'] = () => {
       rounds += 1;
-      // Break out of a busy loop so that the test fails instead of hanging.
-      script.election.isInTerm = rounds >= 1000;
     };
     const log: string[] = [];
     void leadership.lead(untilAborted(log));
@@ -535,9 +533,12 @@ describe('a term', () => {
     await settle();
     expect(rounds).toBe(1);
     await host.pass(1000);
-    expect(rounds).toBeLessThan(50);
-    script.isLeading = true;
-    await host.pass(100);
+    expect([rounds, log]).toEqual([1, []]);
+    input((s) => {
+      s.isLeading = true;
+    });
+    // No time passes, so the work cannot have been started by polling.
+    await settle();
     expect(log).toEqual(['begin 1']);
   });
 

@@ -1,7 +1,9 @@
 import { MeshEngine } from '../../src/engines/mesh/mesh-engine.ts';
 import { resolveOptions } from '../../src/engines/mesh/options.ts';
 import { Channels } from '../../src/node/channel.ts';
+import { Features } from '../../src/node/features.ts';
 import { Leadership } from '../../src/node/leadership.ts';
+import { Tenure } from '../../src/node/tenure.ts';
 import type { SendResult, Transport, TransportHandler } from '../../src/transport/transport.ts';
 import { ScriptedMachine } from './scripted-machine.ts';
 import { VirtualHost } from './virtual-host.ts';
@@ -47,10 +49,19 @@ export function scriptedEngine(): ScriptedEngine {
   const options = { ...resolveOptions({ cluster: 'c', transport }), id: 'me', instance: 'me-1' };
   const engine = new MeshEngine(options, host, script.machine);
   const channels = new Channels(engine);
-  const leadership = new Leadership(engine, channels, { cluster: 'c', holder: 'me-1' }, (code) =>
-    log.push(`fault ${code}`),
-  );
+  const fault = (code: string) => log.push(`fault ${code}`);
+  const tenure = new Tenure(engine);
+  const leadership = new Leadership({
+    engine,
+    channels,
+    tenure,
+    fault,
+    features: new Features(host, fault),
+    origin: { cluster: 'c', holder: 'me-1' },
+    reviewHandover: () => undefined,
+  });
   engine.start((event) => {
+    tenure.onEvent(event);
     if (event.type === 'termstart' || event.type === 'termend') return leadership.handle(event);
     log.push(event.type === 'fault' ? `fault ${event.code}` : `event ${event.type}`);
     if (event.type === 'change') leadership.handle(event);

@@ -143,7 +143,7 @@ test.each([
     .mockReturnValue(value as never);
   onTestFinished(() => members.mockRestore());
   for (const from of visitors)
-    node.replication?.({ type: 'message', channel: REPLICATION_CHANNEL, from, data } as never);
+    node.features.onEvent({ type: 'message', channel: REPLICATION_CHANNEL, from, data } as never);
   await sim.runUntil(() => leader.value.length > others);
   members.mockRestore();
   await sim.run(3000);
@@ -163,7 +163,7 @@ test.each([
     sim.leave('n2');
     await sim.runUntil(() => node.members.length === 1);
     for (const instance of range(count).map(String))
-      node.replication?.({ type: 'memberleave', member: { instance }, reason: 'left' } as never);
+      node.features.onEvent({ type: 'memberleave', member: { instance }, reason: 'left' } as never);
     const startedAt = sim.now;
     await drive(sim, listOn(sim, 'n1').actions.add('a'));
     expect(sim.now - startedAt).toBeCloseTo(ms, -3);

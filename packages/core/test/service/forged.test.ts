@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { state } from '../../src/features/service/index.ts';
 import { Payloads } from '../../src/features/service/protocol/payload.ts';
-import { EXTENSION_CHANNEL } from '../../src/node/channel.ts';
+import { SERVICE_CHANNEL } from '../../src/node/channel.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {
   type CallContext,
@@ -76,7 +76,7 @@ function hijack(sim: Simulation, from: string, to: string) {
       ...header,
     };
     send({
-      channel: EXTENSION_CHANNEL,
+      channel: SERVICE_CHANNEL,
       to,
       data: engine.codec?.encode(packet, '') ?? packet,
       epoch: 0,

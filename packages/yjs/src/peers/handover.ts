@@ -1,39 +1,74 @@
-import type { DoyenNode } from '@doyen/core';
+import type { Channel, DoyenNode, Member } from '@doyen/core';
+import { type Advisor, adviseHandover, type Proposal } from '@doyen/core/internal';
+import type { Room } from './room.ts';
 
-/**
- * Transfers leadership away from a disconnected provider, so the room can reach the server (Y10).
- */
-export class Handover {
+/** Advises the node's handover policy to keep leadership with a connected provider (Y10). */
+export class Handover implements Advisor {
+  /** Prompts the policy, after the participants have changed. */
+  readonly review: () => void;
   readonly #node: DoyenNode;
-  /** Timestamps of the most recent attempts, oldest first. */
-  #triedAt: readonly number[] = [];
+  readonly #room: Room;
+  readonly #lifetime = new AbortController();
+  /**
+   * The ids of the members that were seen to be connected in this term. A disconnected provider tracks
+   * no participants, so this is all that it knows.
+   */
+  readonly #connected = new Set<string>();
+  #isClosed = false;
 
-  constructor(node: DoyenNode) {
+  constructor(node: DoyenNode, room: Room) {
     this.#node = node;
+    this.#room = room;
+    const { signal } = this.#lifetime;
+    this.review = adviseHandover(node, this, signal);
+    // A closed provider for this room may still be asking for a handover that is no longer needed.
+    LIFETIMES.get(room.channel)?.abort();
+    LIFETIMES.set(room.channel, this.#lifetime);
+    node.leadership.addEventListener('change', () => this.#onLeaderChange(), { signal });
   }
 
-  /** If this node is the leader, transfers leadership to one of these members. Rate limited. */
+  /** Notes members that could connect the room in this provider's place. */
   offer(memberIds: readonly string[]): void {
-    const { leadership, members } = this.#node;
-    const now = performance.now();
-    const first = this.#triedAt.at(-MAX_HANDOVERS);
-    if (!leadership.isSelf || (first !== undefined && now - first < WINDOW_MS)) return;
-    const able = members.filter(
-      ({ id, candidate, status }) => memberIds.includes(id) && candidate && status === 'alive',
-    );
+    if (!this.#room.isLeader) return;
+    for (const id of memberIds) this.#connected.add(id);
+    this.review();
+  }
+
+  /** The provider has connected, so it learns about the other members afresh. */
+  reset(): void {
+    this.#connected.clear();
+    this.review();
+  }
+
+  /**
+   * A closed room hears from nobody, so this is the last chance to find a successor. The advice stands
+   * until the term ends, which lets the policy retry a failed transfer.
+   */
+  close(participantIds: readonly string[]): void {
+    this.#isClosed = true;
+    this.offer(participantIds);
+    if (this.#connected.size === 0) this.#lifetime.abort();
+  }
+
+  propose(): Proposal | undefined {
+    if (this.#room.isConnected) return undefined;
     // With `preferVisible`, a hidden member would just pass leadership on to a visible one.
-    const member = able.find(({ visibility }) => visibility === 'visible') ?? able[0];
-    if (!member) return;
-    this.#triedAt = [...this.#triedAt, now].slice(-MAX_HANDOVERS);
-    // If the transfer fails, this node stays leader and retries when a member contacts it again.
-    leadership.transfer(member.id).catch((error: unknown) => error);
+    const rank = ({ visibility }: Member) => (visibility === 'visible' ? 0 : 1);
+    const targets = this.#node.members
+      .filter(({ id }) => this.#connected.has(id))
+      .sort((a, b) => rank(a) - rank(b));
+    return { reason: 'provider-disconnected', targets };
+  }
+
+  canMoveTo({ id, instance }: Member): boolean {
+    return !this.#room.isConnected || this.#room.participants.get(id)?.instance === instance;
+  }
+
+  #onLeaderChange(): void {
+    this.#connected.clear();
+    if (this.#isClosed) this.#lifetime.abort();
   }
 }
 
-/**
- * A handover interrupts all leader work. Without a limit, two nodes connected to different rooms
- * would trade leadership forever. The limit allows for `preferVisible`, which may return leadership
- * to a disconnected node once immediately and then every 30 s.
- */
-const MAX_HANDOVERS = 3;
-const WINDOW_MS = 30_000;
+/** By the room's channel, which is the same object for a node and a room name. */
+const LIFETIMES = new WeakMap<Channel, AbortController>();

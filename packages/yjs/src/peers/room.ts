@@ -46,10 +46,10 @@ export interface RoomListener {
 /** Tracks a room's participants and carries messages between them. */
 export class Room {
   readonly participants = new Map<string, Participant>();
+  readonly channel: Channel;
   /** A random ID that changes each time this node connects. */
   session = 0;
   readonly #node: DoyenNode;
-  readonly #channel: Channel;
   readonly #listener: RoomListener;
   readonly #closed = new AbortController();
   /** Aborts when this node disconnects; `null` while it is disconnected. */
@@ -61,10 +61,10 @@ export class Room {
     readonly listener: RoomListener;
   }) {
     this.#node = parts.node;
-    this.#channel = parts.node.channel(CHANNEL_PREFIX + parts.name);
+    this.channel = parts.node.channel(CHANNEL_PREFIX + parts.name);
     this.#listener = parts.listener;
     const { signal } = this.#closed;
-    this.#channel.addEventListener('message', (event) => this.#receive(event), { signal });
+    this.channel.addEventListener('message', (event) => this.#receive(event), { signal });
   }
 
   connect(): void {
@@ -109,6 +109,10 @@ export class Room {
     }
   }
 
+  get isConnected(): boolean {
+    return this.#connection !== null;
+  }
+
   get isLeader(): boolean {
     return this.#node.leadership.current?.instance === this.#node.instance;
   }
@@ -130,12 +134,12 @@ export class Room {
     const listener = this.#listener;
     const known = (act: (participant: Participant) => void) => (event: { readonly from: Member }) =>
       this.#with(event.from, act);
-    this.#channel.addEventListener(
+    this.channel.addEventListener(
       'gap',
       known((from) => listener.missed(from)),
       options,
     );
-    this.#channel.addEventListener(
+    this.channel.addEventListener(
       'dropped',
       known((from) => listener.missed(from)),
       options,
@@ -195,7 +199,7 @@ export class Room {
 
   #post(memberId: string, bytes: Uint8Array): void {
     if (bytes.length > MAX_MESSAGE_BYTES) return this.#tooLarge(memberId, bytes.length);
-    if (this.#channel.send(memberId, bytes) === 'sent') return;
+    if (this.channel.send(memberId, bytes) === 'sent') return;
     const participant = this.participants.get(memberId);
     if (!participant || participant.isBehind) return;
     participant.isBehind = true;

@@ -37,7 +37,7 @@ export function createNode(options: ResolvedOptions, host: Host, topology?: Topo
   const named = { id: instance.slice(-ID_LENGTH), ...options, instance };
   const engine = new MeshEngine(named, host, createMachine(named, host), topology);
   const node = new MeshNode({ ...named, engine });
-  if (options.preferVisible) preferVisible(node, options.preferVisible);
+  if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
   recover(options, node, engine);
   return node;
 }

@@ -45,6 +45,7 @@ export class MeshEngine implements Engine {
   readonly #options: NamedOptions;
   readonly #closed = withResolvers<void>();
   #listener!: EngineListener;
+  #isAwaitingConfirmation = false;
   #transferDone: (isDone: boolean) => void = () => undefined;
 
   constructor(options: NamedOptions, host: Host, machine: Machine, topology?: Topology) {
@@ -160,7 +161,10 @@ export class MeshEngine implements Engine {
   }
 
   validUntil(): number {
-    return this.driver.machine.validUntil(this.host.now());
+    const { machine } = this.driver;
+    const until = machine.validUntil(this.host.now());
+    if (until === 0 && machine.election.isInTerm) void this.#awaitConfirmation();
+    return until;
   }
 
   rtt(memberId: string): number | undefined {
@@ -193,6 +197,20 @@ export class MeshEngine implements Engine {
     else if (event.type === 'voterschange') this.voters.dispatchEvent(new Event('change'));
     else this.#listener(event);
     if (event.type === 'statechange' && hasEnded(event.state)) void this.#close();
+  }
+
+  /**
+   * A term falls into doubt merely because time passes, so there is no input at which to notice it.
+   * Watching starts once a caller has seen the doubt, which spares every other input the check.
+   */
+  async #awaitConfirmation(): Promise<void> {
+    if (this.#isAwaitingConfirmation) return;
+    this.#isAwaitingConfirmation = true;
+    const { machine } = this.driver;
+    do await this.driver.nextInput;
+    while (machine.election.isInTerm && machine.validUntil(this.host.now()) === 0);
+    this.#isAwaitingConfirmation = false;
+    if (machine.election.isInTerm) this.#listener({ type: 'termconfirm' });
   }
 
   async #close(): Promise<void> {

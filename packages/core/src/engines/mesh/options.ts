@@ -74,7 +74,7 @@ export interface JoinOptions {
   readonly candidate?: boolean;
   /**
    * Makes this node, once it leads and has been hidden for `afterMs`, hand over to a member that
-   * has been visible for at least as long. A failed handover is retried after 30 s.
+   * has been visible for at least as long.
    * @defaultValue disabled
    */
   readonly preferVisible?: { readonly afterMs: number };

@@ -205,6 +205,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.onDiscoveryComplete();
   }
 
+  onTermConfirm(): void {
+    this.emit({ type: 'termconfirm' });
+  }
+
   onTermEnd(epoch: number, reason: TermEndReason): void {
     // Abort the term's signals before any other tab or listener learns that it has ended.
     this.#listener({ type: 'termend', epoch, reason });

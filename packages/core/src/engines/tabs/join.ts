@@ -74,7 +74,7 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
   engine.hasMinEpoch = !minEpoch;
   const node = new DoyenNode({ cluster, id, instance, engine, signal, debug: options.debug });
   if (minEpoch) void awaitMinEpoch(engine, readMinEpoch(minEpoch, { host: engine.host, signal }));
-  if (options.preferVisible) preferVisible(node, options.preferVisible);
+  if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
   return node;
 }
 

@@ -14,6 +14,8 @@ export interface LeaderLockListener {
   /** This tab was paused long enough that its view of the others is stale. */
   onStall(): void;
   onTermStart(epoch: number): void;
+  /** The term has survived a stall. */
+  onTermConfirm(): void;
   onTermEnd(epoch: number, reason: TermEndReason): void;
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
@@ -130,8 +132,11 @@ export class LeaderLock {
     if (this.epoch !== epoch) return false;
     const holder = (name: string) => held.find((lock) => lock.name === name)?.clientId;
     const isHeld = holder(`${this.#root}leader`) === (holder(this.#tab.ownLock) ?? null);
-    if (isHeld) this.#isInDoubt = false;
-    else this.#lost('stalled');
+    if (!isHeld) this.#lost('stalled');
+    else if (this.#isInDoubt) {
+      this.#isInDoubt = false;
+      this.#tab.onTermConfirm();
+    }
     return isHeld;
   }
 

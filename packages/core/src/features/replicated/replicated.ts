@@ -232,7 +232,7 @@ const HANDLES = new WeakMap<ReplicaDriver, object>();
 const DEFAULT_TIMEOUT_MS = 30_000;
 const NODE: Rule = {
   expected: 'the result of await join()',
-  isMet: (value) => hasMethods(value, 'extend'),
+  isMet: (value) => hasMethods(value, 'channel', 'inspect'),
 };
 const RULES: Rules<ReplicatedOptions<object, Actions<object>>> = {
   actions: OBJECT,

@@ -1,13 +1,11 @@
-import type { ExtensionHost } from '../../node/extension.ts';
+import type { FeatureHost } from '../../node/feature.ts';
 import type { Payloads } from './protocol/payload.ts';
 import type { Sessions } from './protocol/sessions.ts';
-import type { Tenure } from './tenure.ts';
 
 /** What the client, the server and the state store of one node share. */
-export interface Context extends ExtensionHost {
+export interface Context extends FeatureHost {
   readonly sessions: Sessions;
   readonly payloads: Payloads;
-  readonly tenure: Tenure;
 }
 
 /** Formats a duration for an error message. */

@@ -2,9 +2,9 @@ import { DoyenError, termEndedError } from '../../base/error.ts';
 import type { Member } from '../../base/member.ts';
 import type { Failure } from '../../base/reasons.ts';
 import { formatValue, hasMethods } from '../../base/validation.ts';
-import { EXTENSION_CHANNEL } from '../../node/channel.ts';
+import { SERVICE_CHANNEL } from '../../node/channel.ts';
 import { type EngineEvent, hasEnded } from '../../node/engine.ts';
-import type { Extension, ExtensionHost } from '../../node/extension.ts';
+import type { Feature, FeatureHost, Proposal } from '../../node/feature.ts';
 import type { ServiceInspection } from '../../node/inspection.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
@@ -16,12 +16,14 @@ import type { Session } from './protocol/session.ts';
 import { Sessions } from './protocol/sessions.ts';
 import { Server } from './server/server.ts';
 import { StateSync } from './state/state-sync.ts';
-import { Tenure } from './tenure.ts';
 import { Wait } from './wait.ts';
 
 /** Returns a node's endpoint, attaching it on first use. */
 export function endpointOf(node: DoyenNode, operation: string): Endpoint {
-  if (hasMethods(node, 'extend')) return node.extend((host) => new Endpoint(host));
+  if (hasMethods(node, 'channel', 'inspect')) {
+    const known = node.features.find(SERVICE_CHANNEL) as Endpoint | undefined;
+    return known ?? node.features.add(new Endpoint(node.featureHost));
+  }
   const problem = hasMethods(node, 'then')
     ? 'a promise. Write `await join(…)`.'
     : formatValue(node);
@@ -29,7 +31,8 @@ export function endpointOf(node: DoyenNode, operation: string): Endpoint {
 }
 
 /** Connects one node's client, server and state store to its lifecycle and to the other members. */
-export class Endpoint implements Extension {
+export class Endpoint implements Feature {
+  readonly channel = SERVICE_CHANNEL;
   readonly client: Client;
   readonly server: Server;
   readonly stateSync: StateSync;
@@ -41,7 +44,7 @@ export class Endpoint implements Extension {
   #drainReason: DoyenError | null = null;
   #isClosed = false;
 
-  constructor(host: ExtensionHost) {
+  constructor(host: FeatureHost) {
     const { engine } = host;
     const sessions = new Sessions(engine, {
       onMessage: (session, message) => this.#onMessage(session, message),
@@ -58,7 +61,7 @@ export class Endpoint implements Extension {
       },
     });
     this.payloads = new Payloads(engine.codec);
-    this.#context = { ...host, sessions, payloads: this.payloads, tenure: new Tenure(engine) };
+    this.#context = { ...host, sessions, payloads: this.payloads };
     this.stateSync = new StateSync(this.#context);
     this.client = new Client(this.#context);
     this.server = new Server(this.#context, this.stateSync);
@@ -71,7 +74,7 @@ export class Endpoint implements Extension {
     return this.#context.engine.host;
   }
 
-  get recovery(): Promise<void> | undefined {
+  recovery(): Promise<void> | undefined {
     return this.stateSync.recovery;
   }
 
@@ -84,15 +87,13 @@ export class Endpoint implements Extension {
 
   onEvent(event: EngineEvent): void {
     if (this.#isClosed) return;
-    const { sessions, tenure } = this.#context;
+    const { sessions } = this.#context;
     switch (event.type) {
       case 'message':
-        if (event.channel === EXTENSION_CHANNEL) sessions.receive(event.from, event.data);
-        return;
+        return sessions.receive(event.from, event.data);
       case 'unreadable':
         return sessions.onUnreadable(event.from);
       case 'termstart':
-        tenure.epoch = event.epoch;
         return sessions.forgetAbsent();
       case 'termend':
         return this.#onTermEnd(termEndedError(event.epoch, event.reason));
@@ -125,8 +126,12 @@ export class Endpoint implements Extension {
     return this.client.inspect(this.server.names);
   }
 
-  wouldFailOn(member: Member): boolean {
-    return this.server.placement.wouldFailOn(this.#context.sessions.with(member));
+  propose(): Proposal | undefined {
+    return this.server.placement.propose();
+  }
+
+  canMoveTo(member: Member): boolean {
+    return this.server.placement.canMoveTo(member);
   }
 
   drain(reason: DoyenError): Promise<void> | undefined {
@@ -168,7 +173,6 @@ export class Endpoint implements Extension {
 
   /** Everything here is synchronous, because a page that freezes or closes may not run again. */
   #onTermEnd(reason: DoyenError): void {
-    this.#context.tenure.end();
     this.stop(reason);
     this.stateSync.table.discardHeld();
     this.stateSync.flush();

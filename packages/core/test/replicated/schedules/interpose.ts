@@ -2,7 +2,7 @@
 
 import type { Message } from '../../../src/features/replicated/protocol/messages.ts';
 import { REPLICATION_CHANNEL } from '../../../src/node/channel.ts';
-import type { EngineListener } from '../../../src/node/engine.ts';
+import type { Feature } from '../../../src/node/feature.ts';
 import { type JournalDisk, MemoryJournals } from '../../../src/store/memory-journal.ts';
 import type { SimNode } from '../../../src/testing/index.ts';
 import type { World } from './world.ts';
@@ -71,7 +71,7 @@ function interceptMessages(world: World, node: SimNode): void {
 function withLyingElection(world: World, node: SimNode): SimNode {
   const { engine, id } = node;
   const { topology } = engine;
-  let listener: EngineListener | undefined;
+  let feature: Feature | undefined;
   let leader = engine.leader;
   let voters: readonly string[] | null = null;
   const chooseLeader = () => {
@@ -92,11 +92,16 @@ function withLyingElection(world: World, node: SimNode): SimNode {
         ? world.sim.ids.filter(() => world.chance(0.5))
         : (world.script?.voters ?? null);
     if (leader?.instance !== previous?.instance)
-      listener?.({ type: 'change', leader, previous, epoch: 0, reason: 'elected' });
+      feature?.onEvent?.({ type: 'change', leader, previous, epoch: 0, reason: 'elected' });
     world.later(node, world.between(20, 900), lie);
   };
   world.later(node, 1, lie);
-  node.replication = (event) => event.type === 'change' || listener?.(event);
+  node.features.add({
+    channel: REPLICATION_CHANNEL,
+    onEvent: (event) => event.type === 'change' || feature?.onEvent?.(event),
+    propose: () => feature?.propose?.(),
+    inspect: () => feature?.inspect?.() ?? {},
+  });
   return override(node, {
     engine: override(engine, {
       validUntil: () => Infinity,
@@ -105,9 +110,13 @@ function withLyingElection(world: World, node: SimNode): SimNode {
           ? { ...topology, voterIds: () => voters ?? topology.voterIds() }
           : topology,
     }),
-    set replication(value: EngineListener) {
-      listener = value;
-    },
+    features: override(node.features, {
+      find: () => feature,
+      add(added) {
+        feature = added;
+        return added;
+      },
+    }),
   });
 }
 

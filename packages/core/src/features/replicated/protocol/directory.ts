@@ -19,6 +19,8 @@ interface Peer {
  * then stands in (R17). Members that disagree about the coordinator can only delay each other.
  */
 export class ReplicaDirectory {
+  /** Increases whenever a profile may have changed, including this member's. */
+  changeCount = 0;
   readonly #env: Environment;
   readonly #peers = new Map<string, Peer>();
   #members: readonly Member[] = [];
@@ -61,6 +63,7 @@ export class ReplicaDirectory {
     if (version === this.#version) return;
     this.#version = version;
     this.#revision += 1;
+    this.changeCount += 1;
     for (const peer of this.#peers.values()) peer.greeting = new Retry(this.#env);
   }
 
@@ -83,6 +86,7 @@ export class ReplicaDirectory {
     const peer = this.#peers.get(from);
     if (!peer) return;
     peer.missedProbes = 0;
+    this.changeCount += 1;
     if (message.type === 'absent') {
       // A state stays open until its node leaves, so an `absent` that follows a profile is
       // outdated.

@@ -30,8 +30,6 @@ export interface Environment {
   store(request: Request): void;
   /** Shows a committed value to the application. */
   publish(value: Json, rollback: Rollback | null): void;
-  /** Asks the election to make another member the leader. */
-  handOver(instance: string): void;
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 

@@ -46,7 +46,6 @@ export class Replica {
   #nackRetry: Retry;
   /** Why this member cannot coordinate. */
   #disqualification: DoyenError | null = null;
-  #handedOverTo: string | null = null;
 
   constructor(env: Environment, directory: ReplicaDirectory, mode: Mode, definition: Definition) {
     this.#env = env;
@@ -72,6 +71,16 @@ export class Replica {
     if (error?.code !== 'outdated-version') return error;
     // Old code can still call a newer member.
     return this.#leader && !this.#chosenCoordinator && this.#directory.isComplete ? error : null;
+  }
+
+  /** Whether another member has migrated the state beyond this member's code (R14). */
+  get isOutdated(): boolean {
+    return this.#disqualification?.code === 'outdated-version';
+  }
+
+  /** The version of the state that this member's code understands. */
+  get version(): number {
+    return this.#definition.version;
   }
 
   /** Replaces the application's code, as a hot reload does. */
@@ -153,10 +162,8 @@ export class Replica {
   get #shouldCoordinate(): boolean {
     const env = this.#env;
     if (this.#chosenCoordinator !== env.self) return false;
-    if (this.#leader !== env.self || env.hasValidTerm) return true;
-    // No event announces that a term has been confirmed after a pause.
-    env.wakeAt(env.now() + TERM_CHECK_MS);
-    return false;
+    // The replica is polled again when a term is confirmed.
+    return this.#leader !== env.self || env.hasValidTerm;
   }
 
   /**
@@ -197,12 +204,6 @@ export class Replica {
     // An idle coordinator would never find out that this member has promised another one (R1).
     if (ownerOf(promised) !== coordinator && this.#nackRetry.attempt())
       env.send(coordinator, { type: 'nack', ballot: promised });
-    // `lead()` work should run on the code that understands the state (R14).
-    const isOutdated = this.#disqualification?.code === 'outdated-version';
-    if (isOutdated && this.#leader === env.self && this.#handedOverTo !== coordinator) {
-      this.#handedOverTo = coordinator;
-      env.handOver(coordinator);
-    }
   }
 
   /** Publishes the newest snapshot that is known to be committed (R4). */
@@ -263,4 +264,3 @@ export class Replica {
 }
 
 const BALLOT_BACKOFF_MS = 100;
-const TERM_CHECK_MS = 25;

@@ -3,7 +3,6 @@ import type { FaultCode } from '../../../base/fault.ts';
 import type { Journal } from '../../../base/journal.ts';
 import type { Member } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
-import { ReportEvent } from '../../../node/event.ts';
 import type { InspectedReplica } from '../../../node/inspection.ts';
 import type { DoyenNode } from '../../../node/node.ts';
 import type { Topology } from '../../../node/topology.ts';
@@ -44,6 +43,8 @@ export class ReplicaDriver implements Environment {
   readonly #node: DoyenNode;
   readonly #ownStorage: Storage;
   readonly #sharedStorage: Storage | null;
+  /** The directory's `changeCount` when the handover policy was last prompted. */
+  #reviewedChanges = 0;
 
   /** @param departed - Instances that are known to have left or crashed. */
   constructor(node: DoyenNode, definition: Definition, departed: ReadonlySet<string>) {
@@ -68,6 +69,7 @@ export class ReplicaDriver implements Environment {
       this.replica.poll();
       const { failure } = this.replica;
       if (failure) this.listener?.onFailure(failure);
+      this.#reviewHandover();
     });
   }
 
@@ -93,6 +95,22 @@ export class ReplicaDriver implements Environment {
         reportViolation(this.#node, from, error);
       }
     });
+  }
+
+  /** The members whose code is newer than this one's, newest first. */
+  get upgradedMembers(): Member[] {
+    const versionOf = ({ instance }: Member) => this.directory.profileOf(instance)?.version ?? -1;
+    return this.members
+      .filter((member) => versionOf(member) > this.replica.version)
+      .sort((a, b) => versionOf(b) - versionOf(a));
+  }
+
+  /** Whether this member's code can run the state and that of `member` cannot, or may not. */
+  isAheadOf({ instance }: Member): boolean {
+    const profile = this.directory.profileOf(instance);
+    // A member that has not opened the state has no work that depends on it.
+    if (profile === null || this.replica.isOutdated) return false;
+    return (profile?.version ?? -1) < this.replica.version;
   }
 
   inspect(): InspectedReplica {
@@ -151,14 +169,15 @@ export class ReplicaDriver implements Environment {
     this.listener?.onPublish(value, rollback);
   }
 
-  handOver(instance: string): void {
-    const member = this.#findMember(instance);
-    // If the transfer fails, that member still runs the actions.
-    if (member) this.#node.leadership.transfer(member.id).catch(() => undefined);
+  fault(code: FaultCode, message: string, cause?: unknown): void {
+    this.#node.featureHost.fault(code, message, cause);
   }
 
-  fault(code: FaultCode, message: string, cause?: unknown): void {
-    this.#node.dispatchEvent(new ReportEvent({ type: 'fault', code, message, cause }));
+  /** A poll follows every action, so the policy is prompted only if a member's profile has changed. */
+  #reviewHandover(): void {
+    if (this.#reviewedChanges === this.directory.changeCount) return;
+    this.#reviewedChanges = this.directory.changeCount;
+    this.#node.featureHost.handover.review();
   }
 
   // Setup

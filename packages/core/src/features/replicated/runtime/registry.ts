@@ -1,11 +1,12 @@
 import { DoyenError } from '../../../base/error.ts';
 import type { Member } from '../../../base/member.ts';
 import { pause } from '../../../base/promise.ts';
-import type { Failure } from '../../../base/reasons.ts';
+import type { Failure, HandoverReason } from '../../../base/reasons.ts';
 import { formatValue } from '../../../base/validation.ts';
 import { REPLICATION_CHANNEL } from '../../../node/channel.ts';
 import { type EngineEvent, hasEnded } from '../../../node/engine.ts';
-import { isBounce } from '../../../node/extension.ts';
+import { type Feature, isBounce, type Proposal } from '../../../node/feature.ts';
+import type { Inspection } from '../../../node/inspection.ts';
 import { leftError } from '../../../node/leadership.ts';
 import type { DoyenNode } from '../../../node/node.ts';
 import type { Definition } from '../protocol/definition.ts';
@@ -15,13 +16,13 @@ import { decodePacket, sendPacket } from './network.ts';
 
 /** Opens a state on a node or, if it is already open, replaces its definition. */
 export function openState(node: DoyenNode, definition: Definition): ReplicaDriver {
-  const registry = REGISTRIES.get(node) ?? new Registry(node);
-  REGISTRIES.set(node, registry);
-  return registry.open(definition);
+  const known = node.features.find(REPLICATION_CHANNEL) as Registry | undefined;
+  return (known ?? node.features.add(new Registry(node))).open(definition);
 }
 
 /** Routes a node's events to its replicated states. */
-class Registry {
+class Registry implements Feature {
+  readonly channel = REPLICATION_CHANNEL;
   readonly #node: DoyenNode;
   readonly #drivers = new Map<string, ReplicaDriver>();
   readonly #departed = new Set<string>();
@@ -30,8 +31,6 @@ class Registry {
   constructor(node: DoyenNode) {
     this.#node = node;
     this.#device = identifyDevice(node);
-    node.replication = (event) => this.#onEvent(event);
-    node.inspectReplicas = () => [...this.#drivers.values()].map((driver) => driver.inspect());
     const { topology } = node.engine;
     if (topology.kind === 'devices') topology.countDevices((instance) => this.#deviceOf(instance));
     if (topology.kind === 'quorum') topology.afterRemoval((id) => this.#awaitRemoval(id));
@@ -55,11 +54,28 @@ class Registry {
     return driver;
   }
 
-  #onEvent(event: EngineEvent): void {
-    if (event.type === 'message') {
-      if (event.channel === REPLICATION_CHANNEL) this.#onPacket(event.from, event.data);
-      return;
-    }
+  /** `lead()` work should run on the code that understands the state (R14). */
+  propose(): Proposal | undefined {
+    const outdated = [...this.#drivers.values()].filter(({ replica }) => replica.isOutdated);
+    const targets = outdated.flatMap(({ upgradedMembers }) => upgradedMembers);
+    return outdated.length > 0 ? { reason: 'outdated-version', targets } : undefined;
+  }
+
+  /**
+   * Actions keep running under an outdated leader, because another member stands in (R17). So if a new
+   * release breaks a service, leadership may return to the old code, where both work.
+   */
+  canMoveTo(member: Member, reason: HandoverReason): boolean {
+    if (OUTAGES.includes(reason)) return true;
+    return ![...this.#drivers.values()].some((driver) => driver.isAheadOf(member));
+  }
+
+  inspect(): Pick<Inspection, 'replicas'> {
+    return { replicas: [...this.#drivers.values()].map((driver) => driver.inspect()) };
+  }
+
+  onEvent(event: EngineEvent): void {
+    if (event.type === 'message') return this.#onPacket(event.from, event.data);
     if (event.type === 'statechange' && hasEnded(event.state)) return this.#close(event.error);
     if (event.type === 'memberjoin') this.#departed.delete(event.member.instance);
     if (event.type === 'memberleave' && event.reason !== 'evicted') this.#onDeparture(event.member);
@@ -126,7 +142,11 @@ class Registry {
   }
 }
 
-const REGISTRIES = new WeakMap<DoyenNode, Registry>();
+const OUTAGES: readonly HandoverReason[] = [
+  'service-failed',
+  'service-missing',
+  'provider-disconnected',
+];
 const MAX_REPLICATED_STATES = 256;
 const MAX_DEPARTED_MEMBERS = 1024;
 const REMOVAL_MS = 10_000;

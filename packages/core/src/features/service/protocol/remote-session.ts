@@ -1,5 +1,5 @@
 import type { Member } from '../../../base/member.ts';
-import { EXTENSION_CHANNEL } from '../../../node/channel.ts';
+import { SERVICE_CHANNEL } from '../../../node/channel.ts';
 import type { Engine } from '../../../node/engine.ts';
 import { isCount, isMessage, type Message } from './messages.ts';
 import type { Session } from './session.ts';
@@ -244,7 +244,7 @@ export class RemoteSession implements Session {
     const data = codec ? codec.encode(packet, 'packet') : packet;
     const to = this.member.id;
     // A dropped packet may still arrive over another route, so it counts as sent until a nack says otherwise.
-    if (this.#engine.send({ channel: EXTENSION_CHANNEL, to, data, epoch: 0 }) === 'dropped') {
+    if (this.#engine.send({ channel: SERVICE_CHANNEL, to, data, epoch: 0 }) === 'dropped') {
       this.#isBlocked = true;
     }
   }

@@ -1,6 +1,6 @@
 import type { Member } from '../../../base/member.ts';
 import { type Engine, hasEnded } from '../../../node/engine.ts';
-import { isBounce } from '../../../node/extension.ts';
+import { isBounce } from '../../../node/feature.ts';
 import type { Message } from './messages.ts';
 import { isPacket, type Packet, RemoteSession } from './remote-session.ts';
 import { LocalSession, type Session } from './session.ts';

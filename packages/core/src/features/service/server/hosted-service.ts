@@ -35,9 +35,7 @@ export class HostedService {
   /** Consecutive factory failures, across terms. */
   failures = 0;
   /** When the factory first failed in this term, unless it has succeeded since. */
-  failingSince: number | null = null;
-  /** How often this node has handed over since the factory last succeeded. */
-  handovers = 0;
+  #failingSince: number | null = null;
   /** Whether the latest failure was a timeout. */
   hasTimedOut = false;
   readonly #context: Context;
@@ -63,7 +61,12 @@ export class HostedService {
 
   /** Whether the factory has failed and is waiting for its next attempt. */
   get isBackingOff(): boolean {
-    return this.failingSince !== null && this.#term?.signal.aborted === true;
+    return this.#failingSince !== null && this.#term?.signal.aborted === true;
+  }
+
+  /** How long the factory has been failing in this term. */
+  get failingMs(): number {
+    return this.#failingSince === null ? 0 : this.#context.engine.host.now() - this.#failingSince;
   }
 
   start(): void {
@@ -76,7 +79,7 @@ export class HostedService {
     this.#cancelRetry?.();
     this.#term = null;
     this.status = null;
-    this.failingSince = null;
+    this.#failingSince = null;
     this.#deactivate(term, reason);
     term.end(reason);
   }
@@ -177,8 +180,7 @@ export class HostedService {
     });
     if (this.failures === 0) return;
     this.failures = 0;
-    this.handovers = 0;
-    this.failingSince = null;
+    this.#failingSince = null;
     this.#owner.onCatalogChange();
   }
 
@@ -190,7 +192,7 @@ export class HostedService {
     if (!this.hasTimedOut)
       this.#error = packError(payloads, error, `the factory of ${formatValue(this.name)}`);
     this.failures += 1;
-    this.failingSince ??= engine.host.now();
+    this.#failingSince ??= engine.host.now();
     this.#retry(term, error, summary, backoffMs);
     this.#owner.onCatalogChange();
   }

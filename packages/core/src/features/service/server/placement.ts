@@ -1,19 +1,18 @@
+import type { Member } from '../../../base/member.ts';
+import type { Proposal } from '../../../node/feature.ts';
 import type { Context } from '../context.ts';
-import type { CatalogMessage } from '../protocol/messages.ts';
+import { type CatalogMessage, MAX_NAMES } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
 import type { HostedService } from './hosted-service.ts';
 
-/**
- * Moves leadership away from a node whose factory fails (L6).
- *
- * A handover reopens every service, so the target must be able to run everything that works here.
- * Members on which the factory has already failed get another turn only at growing intervals.
- */
+/** Advises the handover policy on where this node's services can run (L6). */
 export class Placement {
   readonly #context: Context;
   readonly #services: ReadonlyMap<string, HostedService>;
-  /** Each member's services and their consecutive failures, as reported in this term. */
+  /** Each member's services and their consecutive failures, with the epoch in which it reported them. */
   readonly #catalogs = new WeakMap<Session, { epoch: number; failures: Map<string, number> }>();
+  /** Services that this node has stopped providing, and that other members may still need. */
+  readonly #missing = new Set<string>();
 
   constructor(context: Context, services: ReadonlyMap<string, HostedService>) {
     this.#context = context;
@@ -24,86 +23,90 @@ export class Placement {
     this.#catalogs.set(session, { epoch: this.#context.engine.epoch, failures: new Map(services) });
   }
 
-  /** Hands over if another member may do better. Otherwise lets calls to failing services reject. */
+  /** From now on, prefers a leader that provides `name` whenever this node does not. */
+  addMissing(name: string): void {
+    const [oldest] = this.#missing.add(name);
+    if (oldest && this.#missing.size > MAX_NAMES) this.#missing.delete(oldest);
+    this.#context.handover.review();
+  }
+
+  /** Lets calls to a failing service reject, unless a handover is likely to save them. */
   review(): void {
+    const { engine, handover } = this.#context;
     for (const service of this.#services.values()) {
-      if (!service.isBackingOff) continue;
-      const target = this.#findTarget(service);
-      if (target) return this.#handOver(service, target);
-      if (!this.#isAwaitingCatalogs(service)) service.rejectCalls();
+      if (!service.isBackingOff || this.#isAwaitingCatalogs(service)) continue;
+      const canHelp = (member: Member) =>
+        this.#failuresOn(member, service.name) === 0 && handover.isViable(member, 'service-failed');
+      if (!engine.members.some(canHelp)) service.rejectCalls();
     }
+    handover.review();
   }
 
-  /** Hands over to a member that can run `name` in addition to every service here, if there is one. */
-  handOverMissing(name: string): void {
-    const names = [name, ...this.#services.keys()];
-    const target = this.#candidates.find((session) =>
-      names.every((each) => this.#failuresOf(session)?.get(each) === 0),
+  propose(): Proposal | undefined {
+    const failing = [...this.#services.values()].filter(({ failures }) => failures > 0);
+    const targets = failing.flatMap((service) => this.#targetsFor(service));
+    if (targets.length > 0) return { reason: 'service-failed', targets };
+    const missing = [...this.#missing].filter((name) => !this.#services.has(name));
+    const providers = this.#context.engine.members.filter((member) =>
+      missing.some((name) => this.#failuresOn(member, name) === 0),
     );
-    if (target) this.#context.transfer(target.member.id).catch(() => undefined);
+    if (providers.length > 0) return { reason: 'service-missing', targets: providers };
+    return failing.length > 0 ? { reason: 'service-failed', targets } : undefined;
   }
 
-  /** Whether a member has reported a failure of a service that works here. */
-  wouldFailOn(session: Session): boolean {
-    const theirs = this.#catalogs.get(session)?.failures;
-    return [...this.#services.values()].some(
-      ({ name, failures }) => failures === 0 && theirs?.get(name),
+  /** A handover reopens every service, so the target must be able to run all that work here. */
+  canMoveTo(member: Member): boolean {
+    return [...this.#services.values()].every(
+      ({ name, failures }) => failures > 0 || this.#failuresOn(member, name) === 0,
     );
   }
 
-  get #candidates(): Session[] {
+  /**
+   * Members on which the factory has not failed come first. The others get another turn only after it
+   * has kept failing here, or a factory that fails everywhere would interrupt the other services
+   * on every attempt.
+   */
+  #targetsFor(service: HostedService): Member[] {
+    // An attempt that is under way may still succeed.
+    if (!service.isBackingOff) return [];
+    const failuresOn = (member: Member) => this.#failuresOn(member, service.name) ?? Infinity;
+    const isTurnOver = service.hasTimedOut || service.failingMs >= TURN_MS;
+    return this.#context.engine.members
+      .filter((member) => failuresOn(member) < (isTurnOver ? Infinity : 1))
+      .sort((a, b) => failuresOn(a) - failuresOn(b));
+  }
+
+  /** `undefined` if the member does not define the service, or has not said so yet. */
+  #failuresOn(member: Member, name: string): number | undefined {
+    return member.link === 'self' ? undefined : this.#catalogOf(member)?.get(name);
+  }
+
+  /**
+   * Members report only to their leader. A catalog from an earlier term would miss the failures since,
+   * and send leadership straight back to the member that has just given it up.
+   */
+  #catalogOf(member: Member): Map<string, number> | undefined {
     const { engine, sessions } = this.#context;
-    return sessions.peers.filter(
-      ({ member, isAbsent }) =>
-        member.candidate && !isAbsent && engine.responseTimeoutMs(member.id) > 0,
-    );
+    const catalog = this.#catalogs.get(sessions.with(member));
+    return catalog?.epoch === engine.epoch ? catalog.failures : undefined;
   }
 
-  #failuresOf(session: Session): Map<string, number> | undefined {
-    const catalog = this.#catalogs.get(session);
-    return catalog?.epoch === this.#context.engine.epoch ? catalog.failures : undefined;
-  }
-
-  #failingMs({ failingSince }: HostedService): number {
-    return this.#context.engine.host.now() - (failingSince ?? Infinity);
-  }
-
-  /** A new leader may not have heard yet of the member that could take over. */
+  /**
+   * A factory can fail before a new leader has heard from anyone. Rejecting calls at that point would
+   * report an error that a handover is about to fix.
+   */
   #isAwaitingCatalogs(service: HostedService): boolean {
-    const { engine } = this.#context;
-    if (this.#failingMs(service) >= CATALOG_WAIT_MS) return false;
-    const isDiscovering = engine.introductionsDueAt > engine.host.now();
-    return isDiscovering || this.#candidates.some((session) => !this.#failuresOf(session));
-  }
-
-  #findTarget(failing: HostedService): Session | undefined {
-    const working = [...this.#services.values()].filter(({ failures }) => failures === 0);
-    const turnMs = Math.min(TURN_MS * 2 ** failing.handovers, MAX_TURN_MS);
-    // Timeouts double, so they space out the turns by themselves.
-    const isTurnOver = failing.hasTimedOut || this.#failingMs(failing) >= turnMs;
-    let fewestFailures = isTurnOver ? Infinity : 1;
-    let target: Session | undefined;
-    for (const session of this.#candidates) {
-      const theirs = this.#failuresOf(session);
-      const failures = theirs?.get(failing.name) ?? Infinity;
-      if (failures < fewestFailures && working.every(({ name }) => theirs?.get(name) === 0)) {
-        fewestFailures = failures;
-        target = session;
-      }
-    }
-    return target;
-  }
-
-  #handOver(service: HostedService, target: Session): void {
-    service.handovers += 1;
-    // If the target does not take over, this keeps it from being chosen again right away.
-    const theirs = this.#failuresOf(target);
-    theirs?.set(service.name, (theirs.get(service.name) ?? 0) + 1);
-    this.#context.transfer(target.member.id).catch(() => undefined);
+    const { engine, sessions } = this.#context;
+    if (service.failingMs >= CATALOG_WAIT_MS) return false;
+    const isExpected = ({ member, isAbsent }: Session) =>
+      member.candidate && !isAbsent && engine.responseTimeoutMs(member.id) > 0;
+    return (
+      engine.introductionsDueAt > engine.host.now() ||
+      sessions.peers.some((session) => isExpected(session) && !this.#catalogOf(session.member))
+    );
   }
 }
 
 const CATALOG_WAIT_MS = 1000;
 /** How long a leader retries by itself before a member that has also failed gets another turn. */
 const TURN_MS = 30_000;
-const MAX_TURN_MS = 600_000;

@@ -79,7 +79,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
   }
 
   handOverMissing(name: string): void {
-    if (this.#isServing && !this.#services.has(name)) this.placement.handOverMissing(name);
+    if (this.#isServing) this.placement.addMissing(name);
   }
 
   /** Interrupts a service and runs its factory again, without counting a failure. */
@@ -89,6 +89,8 @@ export class Server implements ServiceOwner, DispatchPolicy {
   }
 
   start(): void {
+    // After a failed handover, calls that were waiting for it have to be reconsidered.
+    if (!this.#isServing) this.review();
     this.#isServing = true;
     for (const service of this.#services.values()) service.start();
   }

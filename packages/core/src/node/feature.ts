@@ -1,0 +1,83 @@
+import type { DoyenError } from '../base/error.ts';
+import type { FaultCode } from '../base/fault.ts';
+import type { Member } from '../base/member.ts';
+import type { HandoverReason } from '../base/reasons.ts';
+import type { Engine, EngineEvent } from './engine.ts';
+import type { Inspection } from './inspection.ts';
+import type { Tenure } from './tenure.ts';
+import type { LeadTerm } from './term.ts';
+
+/**
+ * The hooks through which anything that depends on the leader takes part in a node's lifecycle.
+ * Features are added on first use, so an application bundles only those that it imports.
+ */
+export interface Feature extends Advisor {
+  /** The reserved channel whose messages this feature receives. */
+  readonly channel?: string;
+  /** Receives engine events before the application's listeners do. */
+  onEvent?(event: EngineEvent): void;
+  /** This node leads: it was elected, or its handover failed. May be called repeatedly. */
+  start?(): void;
+  /** Returns a promise while `lead()` work must not start yet. */
+  recovery?(): Promise<void> | undefined;
+  /** A planned handover begins. Returns a promise, which must be bounded, while work is finishing. */
+  drain?(reason: DoyenError): Promise<void> | undefined;
+  /** The node is leaving, so running work is interrupted immediately. */
+  stop?(reason: DoyenError): void;
+  /** Sends everything that is buffered. Returns a bounded promise while acknowledgments are outstanding. */
+  flush?(): Promise<void> | undefined;
+  inspect?(): Partial<Inspection>;
+}
+
+/**
+ * A feature's say in where leadership goes. It never transfers leadership itself: the handover policy
+ * asks these questions on the leader, and decides. Neither may have side effects on the node.
+ */
+export interface Advisor {
+  /**
+   * Says why another member should lead, or returns `undefined` if this one will do. A problem that
+   * persists should be proposed even without targets, or the policy takes it as solved and resets its
+   * backoff.
+   */
+  propose?(): Proposal | undefined;
+  /** Whether everything of this feature that works here would work on `member`. `false` is a veto. */
+  canMoveTo?(member: Member, reason: HandoverReason): boolean;
+}
+
+/** A request for a handover. */
+export interface Proposal {
+  readonly reason: HandoverReason;
+  /** Members that would do better, best first. The policy skips those that cannot lead. */
+  readonly targets: readonly Member[];
+  /** When to ask again because more members will qualify by then, on the engine's clock. */
+  readonly reviewAt?: number;
+}
+
+/** What a {@link Feature} may use of its node. */
+export interface FeatureHost {
+  readonly engine: Engine;
+  readonly instance: string;
+  readonly tenure: Tenure;
+  readonly handover: {
+    /** Call this when the result of `propose()` or `canMoveTo()` may have changed. */
+    review(): void;
+    /** Whether a proposal of this member can be expected to succeed. */
+    isViable(member: Member, reason: HandoverReason): boolean;
+  };
+  /** Creates a handle for this node's term, with a signal that the caller controls. */
+  createTerm(epoch: number): LeadTerm;
+  readonly fault: ReportFault;
+  /** Writes to the debug log, if it is enabled. */
+  readonly log: ((message: string) => void) | undefined;
+}
+
+/** Emits a `fault` event on the node. */
+export type ReportFault = (code: FaultCode, message: string, cause?: unknown) => void;
+
+/**
+ * A node that lacks a channel's feature answers each packet with an empty message, much like ICMP's
+ * "port unreachable", so that the sender does not wait for it.
+ */
+export function isBounce(data: unknown): boolean {
+  return ArrayBuffer.isView(data) && data.byteLength === 0;
+}

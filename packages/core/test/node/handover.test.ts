@@ -1,0 +1,137 @@
+import { describe, expect, it } from 'vitest';
+import { replicated } from '../../src/features/replicated/index.ts';
+import { service } from '../../src/features/service/index.ts';
+import type { Feature } from '../../src/node/feature.ts';
+import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
+import { ENGINES, faultsOf, settle } from '../service/simulated-service.ts';
+
+const MINUTE = 60_000;
+const leaderOf = (sim: Simulation) => sim.running.find((id) => sim.node(id).leadership.isSelf);
+const openState = (sim: Simulation, id: string, version: number) =>
+  replicated(sim.node(id), 'list', [] as string[], {
+    version,
+    actions: { add: (list, item: string) => list.push(item) },
+  });
+const handoversOf = (sim: Simulation, id: string) =>
+  sim
+    .node(id)
+    .inspect()
+    .handovers.map(({ reason, target, outcome }) => `${reason} ${target} ${outcome}`);
+
+/** Counts the terms that start, on any node, during the next `ms`. */
+async function termsWithin(sim: Simulation, ms: number): Promise<number> {
+  let count = 0;
+  for (const id of sim.ids) {
+    sim.node(id).leadership.addEventListener('change', ({ leader }) => {
+      if (leader?.id === id) count += 1;
+    });
+  }
+  await sim.run(ms);
+  return count;
+}
+
+/** A feature that always wants every other member to lead. */
+function restless(sim: Simulation, id: string): Feature {
+  return { propose: () => ({ reason: 'work-stuck', targets: sim.node(id).members }) };
+}
+
+describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
+  async function start(options: Partial<SimulateOptions> = {}): Promise<Simulation> {
+    const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false, ...options });
+    await sim.run(5000);
+    expect(leaderOf(sim)).toBe('n1');
+    return sim;
+  }
+
+  it('A2: a failing service beside an outdated state settles where both work', async () => {
+    const sim = await start();
+    const db = service(sim.node('n1'), 'db', () => ({ who: () => 'n1' }));
+    service(sim.node('n2'), 'db', () => Promise.reject(new Error('broken release')));
+    openState(sim, 'n1', 0);
+    const list = openState(sim, 'n2', 1);
+    expect(await termsWithin(sim, 20 * MINUTE)).toBe(2);
+    expect(await settle(sim, db.who())).toBe('n1');
+    expect(await settle(sim, list.actions.add('a'))).toBe(1);
+  });
+
+  it('A2: preferVisible does not move leadership to outdated code', async () => {
+    const sim = await start({ preferVisible: { afterMs: 1000 } });
+    openState(sim, 'n1', 1);
+    openState(sim, 'n2', 0);
+    sim.hide('n1');
+    expect(await termsWithin(sim, 10 * MINUTE)).toBe(0);
+  });
+
+  it('A2: preferVisible waits until the visible member has the working services', async () => {
+    const sim = await start({ preferVisible: { afterMs: 1000 } });
+    service(sim.node('n1'), 'db', () => ({}));
+    sim.hide('n1');
+    expect(await termsWithin(sim, MINUTE)).toBe(0);
+    service(sim.node('n2'), 'db', () => ({}));
+    expect(await termsWithin(sim, 2000)).toBe(1);
+  });
+
+  it('R14: leadership returns to the upgraded member each time it wakes up', async () => {
+    const sim = await start({ nodes: 3 });
+    for (const id of sim.ids) openState(sim, id, id === 'n3' ? 1 : 0);
+    await sim.run(10_000);
+    for (let nap = 0; nap < 3; nap++) {
+      expect(leaderOf(sim)).toBe('n3');
+      sim.pause('n3');
+      await sim.run(10_000);
+      sim.resume('n3');
+      await sim.run(30_000);
+    }
+    expect(leaderOf(sim)).toBe('n3');
+  });
+
+  it('A3, A4: a failed transfer is recorded, and retried with another target', async () => {
+    const sim = await start({ nodes: 3 });
+    sim.pause('n2');
+    sim.node('n1').features.add(restless(sim, 'n1'));
+    await sim.runUntil(() => leaderOf(sim) === 'n3', { withinMs: 12_000 });
+    await sim.run(1000);
+    expect(handoversOf(sim, 'n1')).toEqual(['work-stuck n2 failed', 'work-stuck n3 succeeded']);
+    expect(sim.node('n1').inspect().handovers[0]?.error).toContain('"n2" did not take over');
+  });
+
+  it('A3: members that all want to hand over do so less and less often', async () => {
+    const sim = await start();
+    for (const id of sim.ids) sim.node(id).features.add(restless(sim, id));
+    expect(await termsWithin(sim, 30 * MINUTE)).toBeLessThanOrEqual(18);
+    expect(await termsWithin(sim, 30 * MINUTE)).toBeLessThanOrEqual(3);
+    expect(leaderOf(sim)).toBeDefined();
+  });
+
+  it('A1, A2: a feature that vetoes every member keeps the leader in place', async () => {
+    const sim = await start();
+    sim.node('n1').features.add({ canMoveTo: () => false });
+    sim.node('n1').features.add(restless(sim, 'n1'));
+    expect(await termsWithin(sim, 10 * MINUTE)).toBe(0);
+    expect(leaderOf(sim)).toBe('n1');
+    expect(handoversOf(sim, 'n1')).toEqual(['work-stuck n2 vetoed']);
+    // The application has the last word.
+    await settle(sim, sim.node('n1').leadership.transfer('n2'));
+    expect(leaderOf(sim)).toBe('n2');
+  });
+
+  it.each([
+    ['propose', 'n2'],
+    ['canMoveTo', 'n1'],
+    ['start', 'n2'],
+    ['drain', 'n2'],
+    ['flush', 'n2'],
+  ])('A5: a feature whose %s() throws is reported, and %s leads', async (hook, leader) => {
+    const sim = await start();
+    const { features } = sim.node('n1');
+    features.add({
+      [hook]: () => {
+        throw new Error('bug');
+      },
+    });
+    features.add(restless(sim, 'n1'));
+    expect(await termsWithin(sim, 10 * MINUTE)).toBe(leader === 'n1' ? 0 : 1);
+    expect(leaderOf(sim)).toBe(leader);
+    expect(faultsOf(sim, 'n1')).toEqual(['feature-failed']);
+  });
+});
