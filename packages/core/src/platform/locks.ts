@@ -52,13 +52,20 @@ export async function hold(
   }
 }
 
-/**
- * Calls `free` when a lock's holder releases it or dies, unless `signal` aborts. If the request is
- * rejected, failure detection falls back to heartbeats.
- */
+/** Calls `free` when a lock's holder releases it or dies, unless `signal` aborts. */
 export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: () => void): void {
-  const options = { mode: 'shared', signal } as const;
-  locks.request(name, options, async () => free()).catch(() => undefined);
+  const onGranted = async (): Promise<void> => {
+    try {
+      free();
+    } catch (error) {
+      // Left to reject the request, it would be dropped below like an abort.
+      queueMicrotask(() => {
+        throw error;
+      });
+    }
+  };
+  // Aborting rejects the request. After any other rejection, heartbeats still detect a failure.
+  locks.request(name, { mode: 'shared', signal }, onGranted).catch(() => undefined);
 }
 
 /** These locks are uncontended, so they are normally granted within milliseconds. */

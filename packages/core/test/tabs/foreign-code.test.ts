@@ -83,3 +83,19 @@ it('B1: a leader whose channels all fail keeps leading and reports about two fau
   expect(new Set(codes)).toEqual(new Set(['channel-failed']));
   expect(codes.length).toBeLessThanOrEqual(21);
 });
+
+it('B1: a tab that cannot query its locks to answer a probe reports a fault and rejoins', async () => {
+  const harness = new BrowserHarness();
+  const page = harness.page('one');
+  const node = createTabsNode({ cluster: 'c', id: 'one' }, page);
+  const faults: string[] = [];
+  node.addEventListener('fault', ({ message }) => faults.push(message));
+  await harness.run(3_000);
+  const { held = [] } = harness.browser.manager.snapshot();
+  const [seat] = held.flatMap(({ name = '' }) => name.split('/alive/').slice(1));
+  vi.spyOn(page.locks, 'query').mockRejectedValueOnce(new Error('broken'));
+  harness.page('other').openChannel('doyen/c/all').postMessage([1, 'other', seat, 0]);
+  await harness.run(3_000);
+  expect(faults).toEqual([expect.stringContaining('broken')]);
+  expect(node.leadership.current?.id).toBe('one');
+});

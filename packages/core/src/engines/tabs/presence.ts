@@ -3,6 +3,7 @@ import type { SendResult } from '../../base/link.ts';
 import type { Member } from '../../base/member.ts';
 import type { FailureCode } from '../../base/reasons.ts';
 import type { EngineEvent, OutgoingMessage } from '../../node/engine.ts';
+import { whenFree } from '../../platform/locks.ts';
 import type { Browser, TabChannel } from './browser.ts';
 import {
   type DataMessage,
@@ -245,7 +246,7 @@ export class Presence {
     // Other code of the same origin may have put anything on the channel.
     const [version, seat, probedSeat, ageMs] = Array.isArray(hello) ? hello : [];
     if (typeof seat !== 'string' || (probedSeat && probedSeat !== this.#seat)) return;
-    if (probedSeat) void this.#onProbe(seat, ageMs).catch(() => undefined);
+    if (probedSeat) this.#onProbe(seat, ageMs).catch((error) => this.#lost('lock-stolen', error));
     else if (version === VERSION) this.#connect(seat);
     else if (!this.#incompatible.has(seat)) this.#watchIncompatible(seat);
   }
@@ -254,9 +255,7 @@ export class Presence {
   #watchIncompatible(seat: string): void {
     const watch = new AbortController();
     this.#incompatible.set(seat, watch);
-    this.#browser.locks
-      .request(this.#lockOf(seat), { mode: 'shared', signal: watch.signal }, () => watch.abort())
-      .catch(() => undefined);
+    whenFree(this.#browser.locks, this.#lockOf(seat), watch.signal, () => watch.abort());
     this.#broadcastHello();
     if (this.#incompatible.size > 1) return;
     this.#listener.fault(
@@ -316,12 +315,10 @@ export class Presence {
   }
 
   #awaitEnd(peer: Peer): void {
-    const lockOptions = { mode: 'shared', signal: peer.watch.signal } as const;
-    const free = (): void => {
+    whenFree(this.#browser.locks, this.#lockOf(peer.seat), peer.watch.signal, () => {
       if (!peer.here) this.#broadcastHello(peer.seat);
       this.#removePeer(peer, 'gone');
-    };
-    this.#browser.locks.request(this.#lockOf(peer.seat), lockOptions, free).catch(() => undefined);
+    });
   }
 
   #onMessage(peer: Peer, message: Message): void {
