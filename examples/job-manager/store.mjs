@@ -37,6 +37,7 @@ function parsed(body) {
   try {
     return JSON.parse(new TextDecoder().decode(body));
   } catch {
+    // The caller rejects the request as invalid.
     return undefined;
   }
 }

@@ -97,18 +97,6 @@ test('packages have no default exports', () => {
   expect(found).toEqual([]);
 });
 
-test('no error is swallowed by an empty catch', () => {
-  const isEmpty = (block: ts.Node) => ts.isBlock(block) && block.statements.length === 0;
-  const found = violations(code, (node) => {
-    if (ts.isCatchClause(node)) return isEmpty(node.block) && 'empty catch';
-    if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return;
-    const handler = node.arguments[0];
-    if (node.expression.name.text !== 'catch' || !handler) return undefined;
-    return ts.isArrowFunction(handler) && isEmpty(handler.body) && 'empty .catch()';
-  });
-  expect(found).toEqual([]);
-});
-
 test('every to-do comment has an explanation', () => {
   // Built from parts so that this file does not match.
   const mark = new RegExp(

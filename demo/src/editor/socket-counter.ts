@@ -58,7 +58,8 @@ async function fetchCounts(url: string): Promise<SocketCounts | null> {
     const { sockets, leaders, guests } = (await response.json()) as Partial<SocketCounts>;
     const isCount = [sockets, leaders, guests].every((value) => Number.isInteger(value));
     return isCount ? ({ sockets, leaders, guests } as SocketCounts) : null;
-  } catch (_noAnswer) {
+  } catch {
+    // An unreachable server is expected here, and means that there are no counts to show.
     return null;
   }
 }

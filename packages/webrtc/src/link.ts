@@ -256,6 +256,7 @@ function attempt(act: () => void): boolean {
     act();
     return true;
   } catch {
+    // Reporting it here too would end the link twice.
     return false;
   }
 }

@@ -34,6 +34,7 @@ export class PrivateRoom implements Room {
       const cipher = xchacha20poly1305(this.#key, bytes.subarray(0, NONCE_BYTES));
       return new TextDecoder().decode(cipher.decrypt(bytes.subarray(NONCE_BYTES)));
     } catch {
+      // The sender has another secret, or the text was changed on its way.
       return null;
     }
   }

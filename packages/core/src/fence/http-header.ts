@@ -44,6 +44,7 @@ function decode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
+    // The error from `checkToken()` names the field, which a URIError would not.
     return '';
   }
 }

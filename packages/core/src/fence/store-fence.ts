@@ -70,6 +70,7 @@ class StoreFence implements FunctionFence {
       return this.#read();
     });
     this.#nextRead = reading;
+    // The caller gets the failure, which must not fail the next read too.
     this.#lastRead = reading.catch(() => undefined);
     return reading;
   }
@@ -102,6 +103,7 @@ function tryParse(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
+    // Invalid JSON is reported like any other damaged record.
     return undefined;
   }
 }

@@ -63,6 +63,7 @@ class MediumStore implements Store {
     const turn = this.#last.then(act).finally(() => {
       this.#waitingCount -= 1;
     });
+    // The caller gets the failure below, which must not fail the next operation too.
     this.#last = turn.catch(() => undefined);
     return turn.catch((cause: unknown) => {
       if (cause instanceof DoyenError) throw cause;

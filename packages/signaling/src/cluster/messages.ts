@@ -41,6 +41,7 @@ const who = v.custom<Removal>((value) => {
     checkRemoval(value);
     return true;
   } catch {
+    // The schema then rejects the whole message.
     return false;
   }
 });

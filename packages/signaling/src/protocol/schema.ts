@@ -15,6 +15,7 @@ export function parseJson(json: string): unknown {
   try {
     return JSON.parse(json);
   } catch {
+    // No schema accepts `undefined`, so the caller treats it as an invalid message.
     return undefined;
   }
 }

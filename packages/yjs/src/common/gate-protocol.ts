@@ -46,7 +46,8 @@ export function decodeRefusal(reason: string): Refusal | undefined {
   let value: Record<string, unknown> | null;
   try {
     value = JSON.parse(reason);
-  } catch (_notJson) {
+  } catch {
+    // Another server may use the same close code with a plain-text reason.
     return undefined;
   }
   const { verdict, high: highestEpoch, isHeld, forgetMs } = value ?? {};

@@ -49,7 +49,8 @@ export function roomOf({ url = '/' }: GateRequest): string {
 function isToken(token: FencingToken): boolean {
   try {
     judge(null, token);
-  } catch (_badToken) {
+  } catch {
+    // `judge()` throws for a malformed token, and the gate then refuses the request.
     return false;
   }
   return isPlausibleEpoch(token.epoch, Date.now());

@@ -34,6 +34,7 @@ export class EpochStorage {
       // Each write waits for the previous one, whose record it replaces.
       const bytes = new TextEncoder().encode(String(epoch));
       const written = this.#writing.then(() => this.#record.write(bytes));
+      // A failure is reported below, and must not fail the next write too.
       this.#writing = written.catch(() => undefined);
       await written;
     } catch (error) {

@@ -126,6 +126,7 @@ export class LeaderLock {
   async confirm(): Promise<boolean> {
     const epoch = this.epoch;
     if (epoch === 0) return false;
+    // A failed query proves nothing, so it counts as a lost lock and ends the term.
     const { held = [] } = await this.#browser.locks.query().catch((): LockManagerSnapshot => ({}));
     // After a stall, the result may be stale.
     if (this.detectStall()) return this.confirm();

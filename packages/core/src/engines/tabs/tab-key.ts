@@ -46,6 +46,7 @@ async function claimKey(name: string): Promise<string> {
  * is not granted within `waitMs`.
  */
 async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolean> {
+  // It rejects if a duplicated tab holds the lock. The caller then picks another key or throws.
   const take = () => hold(locks, lock, () => undefined, waitMs).catch(() => null);
   let release = await take();
   if (!release) return false;

@@ -314,6 +314,7 @@ async function restart(harness: FenceHarness): Promise<void> {
 
 /** Returns the rejection reason, or `undefined` if the promise resolves. */
 function rejectionOf(promise: Promise<unknown>): Promise<unknown> {
+  // The caller asserts on the error.
   return promise.then(
     () => undefined,
     (error: unknown) => error,

@@ -91,6 +91,7 @@ function readGreeting(data: unknown): Greeting | null {
     if (v !== VERSION || ![id, instance, nonce ?? cluster].every(isName)) return null;
     return { cluster, id, instance, nonce };
   } catch {
+    // Text that is not JSON fails the handshake like any other invalid greeting.
     return null;
   }
 }

@@ -48,6 +48,7 @@ function isAddress(value: unknown): boolean {
   try {
     return typeof value === 'string' && /^wss?:$/.test(new URL(value).protocol);
   } catch {
+    // The error for the option quotes the value that is not a URL.
     return false;
   }
 }

@@ -46,6 +46,7 @@ export function attempt(act: () => void): boolean {
     act();
     return true;
   } catch {
+    // The socket is closing or has closed, so its `close` event follows.
     return false;
   }
 }

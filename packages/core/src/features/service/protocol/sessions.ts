@@ -189,6 +189,7 @@ export class Sessions {
     try {
       return this.#engine.codec ? this.#engine.codec.decode(data as Uint8Array) : data;
     } catch {
+      // Bytes that do not decode are ignored, like any other value that is not a packet.
       return undefined;
     }
   }

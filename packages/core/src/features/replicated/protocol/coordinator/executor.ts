@@ -164,6 +164,7 @@ function copyMeta(meta: unknown): Json {
   try {
     return toJson(meta, { operation: 'call.from', label: 'meta', maxBytes: MAX_ACTION_BYTES });
   } catch {
+    // The action still runs, and sees a caller without metadata.
     return null;
   }
 }
