@@ -74,6 +74,12 @@ const rules = [
     '(base|node|platform|engines/tabs|features/service)/',
   ]),
   {
+    name: 'shared-uses-services-through-the-handle',
+    from: { path: `${CORE}features/shared/` },
+    // The worker bridge also needs `delegate.ts`, which has no access to a node.
+    to: { path: `${CORE}features/service/`, pathNot: '/service/(index|handle|delegate)\\.ts$' },
+  },
+  {
     name: 'tabs-use-mesh-only-as-fallback',
     // The entry point also re-exports the `tabs()` transport.
     from: { path: `${CORE}engines/tabs/`, pathNot: '/(without-locks|index)\\.ts$' },

@@ -11,7 +11,7 @@ export const tables = shared(
     keyed: true,
     initial: { items: [], rows: [] },
     retry: ['add', 'change', 'remove', 'clear', 'insert', 'insertIfMissing'],
-    hangTimeoutMs: 10_000,
+    workerHangTimeoutMs: 10_000,
   },
 );
 

@@ -15,7 +15,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  *
  * Services:
  * - `leader-lost`: the leader was lost during a call, which may have run. Retry if idempotent.
- * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`.
+ * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`, or
+ *   `openTimeoutMs` if the message names a factory.
  * - `method-not-found`: the leader's service lacks the method. Check for mixed app versions.
  * - `service-not-found`: the leader has not defined the service. Define it on every candidate.
  * - `service-closed`: the `signal` passed to `service()` aborted. Call `service()` again.
@@ -26,7 +27,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  *
  * Shared resources:
  * - `resource-failed`: the factory threw or called `fail()`. Check the `cause`; it is retried.
- * - `hung`: the factory or a worker exceeded `hangTimeoutMs`. Fix the loop or raise the timeout.
+ * - `hung`: a worker blocked for `workerHangTimeoutMs`. Fix the loop or raise the timeout.
  * - `worker-failed`: the worker did not load or never called `expose()`. Check its URL and the CSP.
  * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
  *

@@ -150,3 +150,8 @@ export const DURATION: Rule = {
   expected: '0 or more milliseconds',
   isMet: (value) => typeof value === 'number' && value >= 0,
 };
+
+/** Formats a duration for an error message. */
+export function formatDuration(ms: number): string {
+  return ms < 1000 ? `${ms} ms` : `${ms / 1000} s`;
+}

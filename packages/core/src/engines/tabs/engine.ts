@@ -419,8 +419,6 @@ function mayLead({ candidate, status }: Member): boolean {
   return candidate && status === 'alive';
 }
 
-/** A leader that is silent for this long counts as hung. */
-export const DEFAULT_HANG_TIMEOUT_MS = 3000;
 /**
  * After this much silence, watch the leader's liveness lock: it may have closed with no successor.
  */

@@ -5,7 +5,6 @@ import {
   BOOLEAN,
   checkRequired,
   FUNCTION,
-  integer,
   NAME,
   type Rules,
   SIGNAL,
@@ -15,8 +14,8 @@ import { readMinEpoch } from '../../node/min-epoch.ts';
 import { DoyenNode } from '../../node/node.ts';
 import { checkPreferVisible, preferVisible } from '../../node/prefer-visible.ts';
 import type { Browser } from './browser.ts';
-import { DEFAULT_HANG_TIMEOUT_MS, TabsEngine } from './engine.ts';
-import type { JoinTabsOptions } from './options.ts';
+import { TabsEngine } from './engine.ts';
+import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT, type JoinTabsOptions } from './options.ts';
 import { systemBrowser } from './system-browser.ts';
 
 /** Set by `fakeTabs()`. */
@@ -98,7 +97,7 @@ const RULES: Rules<JoinTabsOptions> = {
   id: NAME,
   meta: ANYTHING,
   candidate: BOOLEAN,
-  hangTimeoutMs: /* @__PURE__ */ integer(1000),
+  hangTimeoutMs: HANG_TIMEOUT,
   preferVisible: ANYTHING,
   minEpoch: FUNCTION,
   signal: SIGNAL,

@@ -1,3 +1,5 @@
+import { integer, type Rule } from '../../base/validation.ts';
+
 /** Options for `join()` from `@doyen/core/tabs`. */
 export interface JoinTabsOptions {
   /** Name of the cluster: 1 to 128 bytes of UTF-8 without control characters. */
@@ -45,3 +47,7 @@ export interface JoinTabsOptions {
    */
   readonly debug?: boolean;
 }
+
+/** A leader that is silent for this long counts as hung. */
+export const DEFAULT_HANG_TIMEOUT_MS = 3000;
+export const HANG_TIMEOUT: Rule = /* @__PURE__ */ integer(1000);

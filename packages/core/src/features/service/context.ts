@@ -7,8 +7,3 @@ export interface Context extends FeatureHost {
   readonly sessions: Sessions;
   readonly payloads: Payloads;
 }
-
-/** Formats a duration for an error message. */
-export function formatDuration(ms: number): string {
-  return ms < 1000 ? `${ms} ms` : `${ms / 1000} s`;
-}

@@ -20,10 +20,14 @@ import { Wait } from './wait.ts';
 
 /** Returns a node's endpoint, attaching it on first use. */
 export function endpointOf(node: DoyenNode, operation: string): Endpoint {
-  if (hasMethods(node, 'channel', 'inspect')) {
-    const known = node.features.find(SERVICE_CHANNEL) as Endpoint | undefined;
-    return known ?? node.features.add(new Endpoint(node.featureHost));
-  }
+  checkNode(node, operation);
+  const known = node.features.find(SERVICE_CHANNEL) as Endpoint | undefined;
+  return known ?? node.features.add(new Endpoint(node.featureHost));
+}
+
+/** @throws TypeError if `node` is not a node. */
+export function checkNode(node: unknown, operation: string): void {
+  if (hasMethods(node, 'channel', 'inspect')) return;
   const problem = hasMethods(node, 'then')
     ? 'a promise. Write `await join(…)`.'
     : formatValue(node);
@@ -68,10 +72,6 @@ export class Endpoint implements Feature {
     engine.beforeOutbid?.(() => this.server.drain(termEndedError(engine.epoch, 'higher-epoch')));
     if (hasEnded(engine.state)) this.#close();
     else this.#review();
-  }
-
-  get clock(): Context['engine']['host'] {
-    return this.#context.engine.host;
   }
 
   recovery(): Promise<void> | undefined {
@@ -201,6 +201,7 @@ export class Endpoint implements Feature {
       case 'opened':
       case 'failed':
       case 'closed':
+        this.server.onStatus(message);
         return this.client.onStatus(session, message);
       case 'sync':
       case 'synced':

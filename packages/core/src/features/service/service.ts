@@ -10,8 +10,8 @@ import {
   SIGNAL,
 } from '../../base/validation.ts';
 import type { DoyenNode } from '../../node/node.ts';
-import type { Target } from './client/call.ts';
-import { endpointOf } from './endpoint.ts';
+import { checkNode } from './endpoint.ts';
+import { DEFAULT_OPEN_TIMEOUT_MS, METHOD_NAMES, ServiceHandle } from './handle.ts';
 import { createProxy } from './proxy.ts';
 import type { Methods, Service, ServiceFactory, ServiceOptions } from './types.ts';
 
@@ -42,42 +42,32 @@ export function service<M extends Methods>(
   factory: ServiceFactory<M> | null,
   options: ServiceOptions<NoInfer<M>> = {},
 ): Service<M> {
-  const { client, server } = endpointOf(node, 'service()');
+  checkNode(node, 'service()');
   checkValue('name', name, NAME, 'service()');
   if (factory !== null) checkValue('factory', factory, FACTORY, 'service()');
   checkOptions(RULES, options, 'service()');
-  const { retry = [], signal, openTimeoutMs = OPEN_TIMEOUT_MS } = options;
-  const target: Target = { service: name, retry: [...retry], closed: null };
-  const hosted =
-    factory && !signal?.aborted ? server.define({ name, factory, openTimeoutMs }) : null;
+  const { retry = [], signal, openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS } = options;
+  const handle = new ServiceHandle(node, {
+    name,
+    factory: signal?.aborted ? null : factory,
+    retry: [...retry],
+    openTimeoutMs,
+  });
   const close = (): void => {
     const message = `Service ${formatValue(name)} was closed by its signal. Call service() again to reopen it.`;
-    const error = new DoyenError('service-closed', message, { cause: signal?.reason });
-    client.closeTarget(target, error);
-    if (hosted) server.undefine(hosted, error);
+    handle.close(new DoyenError('service-closed', message, { cause: signal?.reason }));
   };
   if (signal?.aborted) close();
   else signal?.addEventListener('abort', close, { once: true });
-  return createProxy({
-    name,
-    call: (invocation) => client.call(target, invocation),
-    openScope: (scope) => () => client.closeScope(scope),
-  });
+  return createProxy(handle);
 }
 
 const FACTORY: Rule = {
   type: 'function',
   expected: 'a function that returns the methods, or null',
 };
-export const METHOD_NAMES: Rule = {
-  expected: 'an array of method names',
-  isMet: (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
-};
 const RULES: Rules<ServiceOptions<Methods>> = {
   retry: METHOD_NAMES,
   signal: SIGNAL,
   openTimeoutMs: DURATION,
 };
-
-/** Leaves another member time to open the service before a waiting call times out. */
-const OPEN_TIMEOUT_MS = 25_000;

@@ -9,7 +9,9 @@ export interface Definition {
   readonly retry: readonly string[];
   readonly version: number;
   readonly keepAliveMs: number;
+  readonly openTimeoutMs: number;
   readonly hangTimeoutMs: number;
+  readonly workerHangTimeoutMs: number;
   readonly debug: boolean;
 }
 
@@ -17,7 +19,8 @@ export interface Definition {
 export interface HostContext extends Context<unknown> {
   readonly name: string;
   readonly cluster: string;
-  readonly hangTimeoutMs: number;
+  readonly openTimeoutMs: number;
+  readonly workerHangTimeoutMs: number;
   /** Runs the factory again without a backoff. Calls that have not started wait for it. */
   readonly restart: (reason: DoyenError) => void;
 }

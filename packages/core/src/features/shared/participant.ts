@@ -5,22 +5,19 @@ import type { FaultEvent } from '../../node/event.ts';
 import { FaultWarnings } from '../../node/fault-warnings.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
-import type { Scope } from '../service/client/call.ts';
-import { formatDuration } from '../service/context.ts';
-import { type Endpoint, endpointOf } from '../service/endpoint.ts';
-import type { StatusMessage } from '../service/protocol/messages.ts';
-import { unpackError } from '../service/protocol/remote-error.ts';
-import type { Invocation } from '../service/proxy.ts';
-import type { HostedService } from '../service/server/hosted-service.ts';
-import { type SharedState, state } from '../service/state.ts';
+import {
+  type Invocation,
+  type Scope,
+  ServiceHandle,
+  type ServiceStatus,
+} from '../service/handle.ts';
+import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
 import type { Snapshot } from './types.ts';
 
 /** What each tab says about itself. */
 interface Meta {
   readonly version: number;
-  /** How often the factory has missed its deadline. Shared, so that the next tab allows more time. */
-  readonly overruns: number;
 }
 
 /** One tab's part in a resource: a service, a state, and candidacy that follows the version. */
@@ -29,16 +26,14 @@ export class Participant {
   readonly #definition: Definition;
   readonly #key: string;
   readonly #onChange: (snapshot: Snapshot<unknown>) => void;
-  readonly #endpoint: Endpoint;
-  readonly #service: HostedService;
+  readonly #service: ServiceHandle;
   readonly #state: SharedState<unknown>;
   readonly #warnings = new FaultWarnings();
   #hasValue = false;
   #isCandidate = false;
   #highestVersionSeen = 0;
   #isClosing = false;
-  #overruns = 0;
-  #failure: { status: StatusMessage; error: DoyenError } | undefined;
+  #failure: { status: ServiceStatus; error: DoyenError } | undefined;
 
   /** @param node - A node that joined with `candidate: false`. */
   constructor(
@@ -53,11 +48,20 @@ export class Participant {
     this.#key = key;
     this.#onChange = onChange;
     this.#state = state(node, name, initial);
-    this.#endpoint = endpointOf(node, 'shared()');
-    const factory = (term: Term) => this.#open(term);
-    this.#service = this.#endpoint.server.define({ name, factory, openTimeoutMs: Infinity });
+    // Engine events arrive in bursts, and changing candidacy in the middle of one would act on half of it.
     const review = (): void => queueMicrotask(() => this.#review());
-    this.#endpoint.client.onStatusChange = review;
+    this.#service = new ServiceHandle(node, {
+      name,
+      factory: (term) => this.#open(term),
+      get retry() {
+        return definition.retry;
+      },
+      get openTimeoutMs() {
+        return definition.openTimeoutMs;
+      },
+      mayRecover: () => this.#isAwaitingTurn,
+      onStatusChange: review,
+    });
     this.#state.subscribe(() => this.#notify());
     for (const type of NODE_EVENTS) node.addEventListener(type, review);
     node.addEventListener('fault', (fault) => this.#warn(fault));
@@ -71,20 +75,17 @@ export class Participant {
   }
 
   call(invocation: Invocation): void {
-    const { name: service, retry } = this.#definition;
-    const mayRecover = () => this.#isAwaitingTurn;
-    this.#endpoint.client.call({ service, retry, mayRecover, closed: null }, invocation);
+    this.#service.call(invocation);
   }
 
   closeScope(scope: Scope): void {
-    this.#endpoint.client.closeScope(scope);
+    this.#service.closeScope(scope);
   }
 
   /** The definition has changed. Withdrawing briefly lets running calls finish on the old code. */
   reload(): void {
     this.#failure = undefined;
-    this.#service.failures = 0;
-    this.#endpoint.server.onCatalogChange();
+    this.#service.reload();
     this.#setCandidacy(false);
     this.#announce();
     this.#review();
@@ -99,7 +100,7 @@ export class Participant {
   /** Leaves without a handover, and rejects this tab's pending calls. */
   abort(error: DoyenError): void {
     this.#isClosing = true;
-    this.#endpoint.client.close(error);
+    this.#service.close(error);
     void this.node.engine.leave();
   }
 
@@ -107,50 +108,44 @@ export class Participant {
     return this.node.leadership.current?.link === 'self';
   }
 
+  /** Frozen tabs do not count, or a newer tab that the browser has frozen would leave the rest leaderless. */
   get #isBehind(): boolean {
     const awake = this.node.members.filter(({ status }) => status === 'alive');
-    return this.#definition.version < highest(awake, 'version');
+    return this.#definition.version < highestVersionOf(awake);
   }
 
-  /** A leader whose factory fails hands over to an eligible tab that has not failed yet. */
+  /**
+   * A leader whose factory fails hands over to an eligible tab that has not failed yet. It reports the
+   * failure early if it has not heard of this tab, which would otherwise show an error and then recover.
+   */
   get #isAwaitingTurn(): boolean {
-    return this.#service.failures === 0 && !this.#isBehind;
+    return !this.#service.hasFailedHere && !this.#isBehind;
   }
 
   #review(): void {
     const { node } = this;
     if (node.state === 'left' || node.state === 'failed') return;
-    this.#highestVersionSeen = Math.max(this.#highestVersionSeen, highest(node.members, 'version'));
-    this.#overruns = Math.max(this.#overruns, highest(node.members, 'overruns'));
+    this.#highestVersionSeen = Math.max(this.#highestVersionSeen, highestVersionOf(node.members));
     // Until the other tabs have introduced themselves, one of them may have a higher version.
     this.#setCandidacy(node.state !== 'joining' && !this.#isBehind && !this.#isClosing);
+    // A leader that left immediately would interrupt the other tabs' running calls (H4).
     if (this.#isClosing && !this.#isLeader) void node.leave();
     this.#notify();
   }
 
   #notify(): void {
     if (this.#isClosing) return;
-    const { client, payloads } = this.#endpoint;
-    const { name } = this.#definition;
-    const status = client.statusOf(name);
+    const { status } = this.#service;
     // The error stays while the factory is retried, so that the status does not flicker.
-    if (status?.type === 'opened') this.#failure = undefined;
-    else if (
-      status?.type === 'failed' &&
-      status !== this.#failure?.status &&
-      !this.#isAwaitingTurn
-    ) {
-      this.#failure = {
-        status,
-        error: resourceError(name, unpackError(payloads, status.payload, name)),
-      };
-    }
+    if (status.type === 'opened') this.#failure = undefined;
+    else if (status.type === 'failed' && status !== this.#failure?.status && !this.#isAwaitingTurn)
+      this.#failure = { status, error: resourceError(this.#definition.name, status.error) };
     const common = {
       value: this.#state.value,
       isLeader: this.#isLeader,
       isOutdated: this.#definition.version < this.#highestVersionSeen,
     };
-    const isReady = status?.type === 'opened' && this.#hasValue;
+    const isReady = status.type === 'opened' && this.#hasValue;
     this.#onChange(
       this.#failure
         ? { ...common, status: 'error', error: this.#failure.error }
@@ -180,18 +175,17 @@ export class Participant {
   #announce(): void {
     this.node.setMeta({
       version: this.#definition.version,
-      overruns: this.#overruns,
     } satisfies Meta);
   }
 
   async #open(term: Term): Promise<object> {
-    const { name, factory, hangTimeoutMs } = this.#definition;
+    const { name, factory, openTimeoutMs, workerHangTimeoutMs } = this.#definition;
     const { signal, epoch } = term;
+    // Each callback checks this run's signal. A socket of an earlier run reports its close late, and
+    // would otherwise take down the run that replaced it.
     const fail = (error: unknown): void => {
       if (!signal.aborted) this.#service.fail(resourceError(name, error));
     };
-    const cancelDeadline = this.#startDeadline(fail);
-    signal.addEventListener('abort', cancelDeadline);
     try {
       const methods = await factory({
         key: this.#key,
@@ -204,31 +198,16 @@ export class Participant {
         fail,
         name,
         cluster: this.node.cluster,
-        hangTimeoutMs,
+        openTimeoutMs,
+        workerHangTimeoutMs,
         restart: (reason) => {
-          if (!signal.aborted) this.#endpoint.server.restart(this.#service, reason);
+          if (!signal.aborted) this.#service.restart(reason);
         },
       });
-      // No tab may become ready before it has the value that the factory published.
-      this.#endpoint.stateSync.flush();
       return Object(methods);
     } catch (error) {
       throw resourceError(name, error);
-    } finally {
-      cancelDeadline();
     }
-  }
-
-  #startDeadline(fail: (error: DoyenError) => void): () => void {
-    const { name, hangTimeoutMs } = this.#definition;
-    const overruns = this.#overruns;
-    const limitMs = hangTimeoutMs * 2 ** overruns;
-    return this.#endpoint.clock.timer(() => {
-      this.#overruns = overruns + 1;
-      this.#announce();
-      const message = `shared(${formatValue(name)}): the factory did not resolve within ${formatDuration(limitMs)}. The next attempt gets twice as long. Raise hangTimeoutMs if it is always this slow.`;
-      fail(new DoyenError('hung', message));
-    }, limitMs);
   }
 }
 
@@ -240,8 +219,8 @@ export function resourceError(name: string, cause: unknown): DoyenError {
   return new DoyenError('resource-failed', message, { cause });
 }
 
-function highest(members: readonly Member[], field: keyof Meta): number {
-  return Math.max(0, ...members.map(({ meta }) => Object(meta)[field]).filter(Number.isFinite));
+function highestVersionOf(members: readonly Member[]): number {
+  return Math.max(0, ...members.map(({ meta }) => Object(meta).version).filter(Number.isFinite));
 }
 
 const NODE_EVENTS = [

@@ -1,9 +1,12 @@
 import { DoyenError } from '../../base/error.ts';
 import { trackSharedNode } from '../../node/shared-nodes.ts';
-import { readOptions } from '../service/client/arguments.ts';
-import type { Scope } from '../service/client/call.ts';
-import { Payloads } from '../service/protocol/payload.ts';
-import { createProxy, type Invocation, type Route } from '../service/proxy.ts';
+import {
+  copyArguments,
+  createProxy,
+  type Invocation,
+  type Route,
+  type Scope,
+} from '../service/handle.ts';
 import { clusterOf, type Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { Participant, resourceError } from './participant.ts';
@@ -56,11 +59,7 @@ export class Resource implements Route {
     const release = this.#retain();
     outcome.onEnd = release;
     if (this.#participant) return this.#participant.call(invocation);
-    const options = readOptions(outcome.operation, method, args);
-    // Copy the input now, as a call does once the node has joined. Otherwise the first calls would
-    // see changes that the caller makes to it afterward.
-    const input = new Payloads(undefined).pack(args[0], outcome.operation, 'input')?.[0];
-    const early = { ...invocation, args: [input, options] };
+    const early = { ...invocation, args: copyArguments(outcome.operation, method, args) };
     this.#early.add(early);
     outcome.onEnd = () => {
       this.#early.delete(early);
@@ -168,6 +167,7 @@ export class Resource implements Route {
         cluster: clusterOf(this.name, this.#key),
         // A candidate could win before it has heard of a tab with a higher version (H3).
         candidate: false,
+        hangTimeoutMs: this.#definition.hangTimeoutMs,
         debug: this.#definition.debug,
         meta,
       });

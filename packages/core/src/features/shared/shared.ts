@@ -10,7 +10,8 @@ import {
   NAME,
   type Rules,
 } from '../../base/validation.ts';
-import { METHOD_NAMES } from '../service/service.ts';
+import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT } from '../../engines/tabs/options.ts';
+import { DEFAULT_OPEN_TIMEOUT_MS, METHOD_NAMES } from '../service/handle.ts';
 import type { Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { Family, registry } from './registry.ts';
@@ -71,7 +72,9 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     retry = [],
     version = 0,
     keepAliveMs = 1000,
-    hangTimeoutMs = 20_000,
+    openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS,
+    hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS,
+    workerHangTimeoutMs = 20_000,
     debug = false,
   }: AnyOptions = options;
   const definition = {
@@ -81,7 +84,9 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     retry,
     version,
     keepAliveMs,
+    openTimeoutMs,
     hangTimeoutMs,
+    workerHangTimeoutMs,
     debug,
   } as Definition;
   const stack = new Error().stack ?? '';
@@ -114,6 +119,8 @@ const RULES: Rules<AnyOptions> = {
   retry: METHOD_NAMES,
   version: /* @__PURE__ */ integer(0),
   keepAliveMs: DURATION,
-  hangTimeoutMs: /* @__PURE__ */ integer(1),
+  openTimeoutMs: DURATION,
+  hangTimeoutMs: HANG_TIMEOUT,
+  workerHangTimeoutMs: /* @__PURE__ */ integer(1),
   debug: BOOLEAN,
 };

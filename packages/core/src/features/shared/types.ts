@@ -1,5 +1,5 @@
 import type { DoyenError } from '../../base/error.ts';
-import type { CallContext, Service } from '../service/types.ts';
+import type { CallContext, Service } from '../service/index.ts';
 
 /** What a factory receives each time its tab becomes the leader. */
 export interface Context<Value = undefined> {
@@ -67,11 +67,20 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
    */
   readonly keepAliveMs?: number;
   /**
-   * How long a worker may block, and how long the factory may take, in milliseconds. The factory's
-   * deadline doubles after each overrun. A blocked page is always replaced after 3 s.
-   * @defaultValue 20000
+   * How long the factory may take before it counts as failed, in milliseconds. Doubles after each timeout.
+   * @defaultValue 25000
+   */
+  readonly openTimeoutMs?: number;
+  /**
+   * How long the leading page may block before another tab replaces it, in milliseconds. At least 1000.
+   * @defaultValue 3000
    */
   readonly hangTimeoutMs?: number;
+  /**
+   * With `inWorker()`, how long the worker may block before it is replaced, in milliseconds.
+   * @defaultValue 20000
+   */
+  readonly workerHangTimeoutMs?: number;
   /**
    * Logs leadership changes, members, service statuses, calls and faults with `console.info`.
    * @defaultValue false

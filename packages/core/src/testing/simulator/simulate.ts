@@ -1,6 +1,6 @@
 import { BOOLEAN, checkOptions, checkValue, DURATION, FUNCTION } from '../../base/validation.ts';
 import { DEFAULTS } from '../../engines/mesh/options.ts';
-import { DEFAULT_HANG_TIMEOUT_MS } from '../../engines/tabs/engine.ts';
+import { DEFAULT_HANG_TIMEOUT_MS } from '../../engines/tabs/options.ts';
 import type { Hint } from '../../transport/transport.ts';
 import { checkNumber } from './check-range.ts';
 import { allCheckers, type Checker, type Observation } from './checkers.ts';

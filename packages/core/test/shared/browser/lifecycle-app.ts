@@ -10,6 +10,7 @@ import {
 export interface Setup {
   readonly version?: number;
   readonly keepAliveMs?: number;
+  readonly openTimeoutMs?: number;
   readonly hangTimeoutMs?: number;
   readonly openMs?: number;
   readonly isBroken?: boolean;

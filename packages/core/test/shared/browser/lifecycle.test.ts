@@ -197,16 +197,26 @@ describe('failures', () => {
   });
 
   it('H8: a factory that misses its deadline gets twice as long, also in the next tab', async () => {
-    const setup = { hangTimeoutMs: 400, openMs: 600 };
+    const setup = { openTimeoutMs: 400, openMs: 600 };
     const a = await subscribe('a', setup);
     await shows(a, { status: 'ready' });
     expect(await a.evaluate(() => counter.snapshots.map(({ error }) => error?.code))).toContain(
-      'hung',
+      'timeout',
     );
     const b = await subscribe('b', setup);
     await a.close();
     await shows(b, { status: 'ready', isLeader: true });
     expect(await logOf(b)).toEqual(['open ann']);
+  });
+
+  it('H8: a blocked page keeps leading for as long as hangTimeoutMs allows', async () => {
+    const setup = { hangTimeoutMs: 60_000 };
+    const [a, b] = [await subscribe('a', setup), await subscribe('b', setup)];
+    await shows(b, { status: 'ready' });
+    await a.evaluate(() => {
+      for (const end = performance.now() + 5000; performance.now() < end; );
+    });
+    expect([await who(b), await logOf(b)]).toEqual(['a', []]);
   });
 
   it.each(['closed', 'crashed', 'hung'])('a %s leader is replaced', async (fate) => {

@@ -7,6 +7,7 @@ import {
   type Rules,
   SIGNAL,
 } from '../../../base/validation.ts';
+import { cloneValue } from '../delegate.ts';
 import type { StreamOptions } from '../types.ts';
 
 export type AnyCallOptions = StreamOptions<unknown, unknown>;
@@ -33,6 +34,23 @@ export function readOptions(
   return { ...(options as AnyCallOptions) };
 }
 
+/**
+ * Validates and copies a call's arguments now, as sending it would. Otherwise a call that has to wait
+ * for its node would see changes that the caller makes to its input afterward.
+ */
+export function copyArguments(
+  operation: string,
+  method: string,
+  args: readonly unknown[],
+): unknown[] {
+  const options = readOptions(operation, method, args);
+  return [cloneValue(args[0], operation, 'input'), options];
+}
+
+export const METHOD_NAMES: Rule = {
+  expected: 'an array of method names',
+  isMet: (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
+};
 const RULES: Rules<AnyCallOptions> = { signal: SIGNAL, timeoutMs: DURATION, resume: FUNCTION };
 const METHOD_NAME: Rule = {
   type: 'string',

@@ -1,6 +1,7 @@
 import { DoyenError } from '../../../base/error.ts';
+import { formatDuration } from '../../../base/validation.ts';
 import type { InspectedCall } from '../../../node/inspection.ts';
-import { type Context, formatDuration } from '../context.ts';
+import type { Context } from '../context.ts';
 import { type Reply, STREAM_WINDOW } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
 import { unpackError } from '../protocol/remote-error.ts';
@@ -8,12 +9,13 @@ import type { Session } from '../protocol/session.ts';
 import type { AnyCallOptions } from './arguments.ts';
 import type { Outcome } from './outcome.ts';
 
-/** One handle that `service()` returned. */
+/** One handle of a service. */
 export interface Target {
   readonly service: string;
-  readonly retry: readonly string[];
+  /** Whether a method is idempotent. */
+  isRetried(method: string): boolean;
   /** While this returns `true`, calls wait although the leader's factory has failed. */
-  readonly mayRecover?: () => boolean;
+  readonly mayRecover: (() => boolean) | undefined;
   closed: DoyenError | null;
 }
 
@@ -220,7 +222,7 @@ export class Call {
 
   get #isRetryable(): boolean {
     const { scope, target, method, options } = this.init;
-    return !scope && (target.retry.includes(method) || options.resume !== undefined);
+    return !scope && (target.isRetried(method) || options.resume !== undefined);
   }
 
   /**

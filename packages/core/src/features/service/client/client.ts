@@ -49,8 +49,6 @@ interface Binding extends Destination {
  * the fate of every call at the previous one is decided, which preserves their order (L2).
  */
 export class Client implements CallOwner {
-  /** Called when a leader has announced the status of a service. */
-  onStatusChange: (() => void) | undefined;
   readonly #context: Context;
   readonly #directory: Directory;
   readonly #aborts = new AbortWatcher();
@@ -60,6 +58,7 @@ export class Client implements CallOwner {
   #waiting = new Set<Call>();
   /** By service. Every sent call's `destination` is the binding of its service. */
   readonly #bindings = new Map<string, Binding>();
+  readonly #statusListeners = new Set<() => void>();
   #lastId = 0;
   #isSendScheduled = false;
   #cancelRecheck: (() => void) | null = null;
@@ -90,6 +89,12 @@ export class Client implements CallOwner {
     this.#waiting.add(call);
     this.#aborts.add(call);
     this.scheduleSend();
+  }
+
+  /** Calls `listener` whenever a leader announces a status, until the returned function is called. */
+  watchStatuses(listener: () => void): () => void {
+    this.#statusListeners.add(listener);
+    return () => this.#statusListeners.delete(listener);
   }
 
   closeScope(scope: Scope): void {
@@ -136,7 +141,7 @@ export class Client implements CallOwner {
   onStatus(session: Session, status: StatusMessage): void {
     this.#context.log?.(`service ${status.service} ${status.type} in epoch ${status.epoch}`);
     this.#directory.onStatus(session, status);
-    this.onStatusChange?.();
+    for (const listener of this.#statusListeners) listener();
     this.scheduleSend();
     const binding = this.#bindings.get(status.service);
     if (status.type !== 'closed' || binding?.session !== session) return;
@@ -210,7 +215,8 @@ export class Client implements CallOwner {
       const status = this.#directory.statusOf(leader, target.service);
       if (this.#directory.isMissing(leader, target.service)) this.#failIfStillMissing(call);
       else call.missingSince = null;
-      if (status?.type === 'failed' && !target.mayRecover?.())
+      // After a timeout, calls wait for the next attempt, which gets more time.
+      if (status?.type === 'failed' && !status.isTimeout && !target.mayRecover?.())
         call.fail(unpackError(payloads, status.payload, operation));
       const binding = status?.type === 'opened' && this.#bind(leader, status);
       if (!binding) continue;

@@ -77,7 +77,7 @@ export class Directory {
       return `${subject} has no service ${formatValue(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
     }
     const type = this.statusOf(leader, service)?.type;
-    if (type === 'opening') {
+    if (type === 'opening' || type === 'failed') {
       return `${subject} is still opening the service. Raise timeoutMs, or check why the factory has not resolved.`;
     }
     return `${subject} is ${type === 'closed' ? 'handing over' : 'not responding'}. Raise timeoutMs to wait for a failover.`;

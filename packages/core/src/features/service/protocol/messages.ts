@@ -49,14 +49,20 @@ export type ReplyBody =
   | { type: 'item' | 'result' | 'error'; payload: Payload };
 
 /** The status of a service, from the leader to every member. */
-export type StatusMessage = { service: string; epoch: number } & (
+export type StatusMessage = StatusBody & {
+  service: string;
+  epoch: number;
+  /** How often the factory has timed out on any leader. Each timeout doubles the deadline. */
+  timeouts: number;
+};
+
+export type StatusBody =
   | { type: 'opening' }
   | { type: 'opened'; activation: number }
   /** The factory failed, and no other member can take over. The payload is its error. */
-  | { type: 'failed'; payload: Payload }
+  | { type: 'failed'; payload: Payload; isTimeout: boolean }
   /** Ends an activation. Calls that have been neither answered nor interrupted never started. */
-  | { type: 'closed'; activation: number; reason: string }
-);
+  | { type: 'closed'; activation: number; reason: string };
 
 /** The services that the sender defines, each with its number of consecutive factory failures. */
 export interface CatalogMessage {
@@ -103,7 +109,7 @@ const isNamedList =
     [...list].every((entry) => Array.isArray(entry) && isName(entry[0]) && check(entry[1]));
 
 const ATTEMPT = { callId: isCount, epoch: isCount, activation: isCount };
-const STATUS = { service: isName, epoch: isCount };
+const STATUS = { service: isName, epoch: isCount, timeouts: isCount };
 /** A payload is checked when it is unpacked. */
 const PAYLOAD = { payload: isAnything };
 
@@ -129,7 +135,7 @@ export const isMessage = messageGuard<Message>({
   error: { ...ATTEMPT, ...PAYLOAD },
   opening: STATUS,
   opened: { ...STATUS, activation: isCount },
-  failed: { ...STATUS, ...PAYLOAD },
+  failed: { ...STATUS, ...PAYLOAD, isTimeout: isBoolean },
   closed: { ...STATUS, activation: isCount, reason: isName },
   catalog: { services: isNamedList(isCount) },
   sync: { epoch: isCount, versions: isNamedList(isVersion) },

@@ -1,14 +1,5 @@
-import { DoyenError } from '../../../base/error.ts';
-import type { CallContext, Methods } from '../types.ts';
-
-export type Method = (input: unknown, call: CallContext) => unknown;
-
-/** A factory returns this in place of methods when they run elsewhere, such as in a worker. */
-export abstract class Delegate {
-  abstract method(name: string): Method;
-  /** Returns a promise while the next call has to wait. */
-  abstract readiness(): Promise<void> | undefined;
-}
+import { Delegate, findMethod, type Method } from '../delegate.ts';
+import type { Methods } from '../types.ts';
 
 /** The result of one successful run of a service's factory. */
 export class Activation {
@@ -46,28 +37,6 @@ export class Activation {
     const penalty = ms > QUICK_MS ? Math.ceil(ms) + QUICK_RUNS : 0;
     this.#probation.set(name, Math.max(remaining - 1, penalty));
   }
-}
-
-/** @throws DoyenError `method-not-found` */
-export function findMethod(methods: Methods, name: string, operation: string): Method {
-  const isHidden = name.startsWith('_') || name in Object.prototype;
-  const method = isHidden ? undefined : readWithoutGetters(methods, name);
-  if (typeof method === 'function') {
-    return (input, call) => Reflect.apply(method, methods, [input, call]);
-  }
-  throw new DoyenError(
-    'method-not-found',
-    `${operation} is not a method of the leader's service. Check that the factory returns it, and that the leader runs the same version of the app. Getters and names that start with "_" cannot be called.`,
-  );
-}
-
-function readWithoutGetters(methods: Methods, name: string): unknown {
-  for (let object = methods; object; object = Object.getPrototypeOf(object)) {
-    const descriptor = Object.getOwnPropertyDescriptor(object, name);
-    if (descriptor) return object === Function.prototype ? undefined : descriptor.value;
-  }
-  // Only a Proxy can have a method without a descriptor.
-  return Reflect.get(methods, name);
 }
 
 const QUICK_MS = 5;

@@ -1,9 +1,9 @@
 import { DoyenError, fencedEpochOf } from '../../../base/error.ts';
 import { abortable } from '../../../base/promise.ts';
-import { formatValue } from '../../../base/validation.ts';
+import { formatDuration, formatValue } from '../../../base/validation.ts';
 import type { LeadTerm } from '../../../node/term.ts';
-import { type Context, formatDuration } from '../context.ts';
-import type { StatusMessage } from '../protocol/messages.ts';
+import type { Context } from '../context.ts';
+import type { StatusBody, StatusMessage } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
 import { packError } from '../protocol/remote-error.ts';
 import type { Methods, ServiceFactory } from '../types.ts';
@@ -12,7 +12,7 @@ import { Activation } from './activation.ts';
 export interface ServiceDefinition {
   readonly name: string;
   readonly factory: ServiceFactory<Methods>;
-  readonly openTimeoutMs: number;
+  openTimeoutMs(): number;
 }
 
 export interface ServiceOwner {
@@ -32,16 +32,15 @@ export class HostedService {
   activation: Activation | null = null;
   /** What members are told. `null` while this node is not serving. */
   status: StatusMessage | null = null;
-  /** Consecutive factory failures, across terms. */
-  failures = 0;
+  #failures = 0;
   /** When the factory first failed in this term, unless it has succeeded since. */
   #failingSince: number | null = null;
-  /** Whether the latest failure was a timeout. */
-  hasTimedOut = false;
+  #hasTimedOut = false;
+  /** How often the factory has timed out, here or on another leader. */
+  #timeouts = 0;
   readonly #context: Context;
   readonly #owner: ServiceOwner;
-  readonly #factory: ServiceFactory<Methods>;
-  #openTimeoutMs: number;
+  readonly #definition: ServiceDefinition;
   /** The term handle of the latest factory run. */
   #term: LeadTerm | null = null;
   /** What the factory threw, until the next attempt. */
@@ -55,8 +54,17 @@ export class HostedService {
     this.#context = context;
     this.#owner = owner;
     this.name = definition.name;
-    this.#factory = definition.factory;
-    this.#openTimeoutMs = definition.openTimeoutMs;
+    this.#definition = definition;
+  }
+
+  /** Consecutive factory failures, across terms. */
+  get failures(): number {
+    return this.#failures;
+  }
+
+  /** Whether the latest failure was a timeout. */
+  get hasTimedOut(): boolean {
+    return this.#hasTimedOut;
   }
 
   /** Whether the factory has failed and is waiting for its next attempt. */
@@ -93,34 +101,51 @@ export class HostedService {
     if (!term || term.signal.aborted) return;
     const wasOpen = this.activation !== null;
     this.#deactivate(term, error);
-    this.#setStatus({ type: 'opening', service: this.name, epoch: term.epoch });
+    this.#setStatus(term.epoch, { type: 'opening' });
     if (!wasOpen) return this.#onFailed(term, error);
     this.#breaks += 1;
     if (this.#breaks <= MAX_BREAKS) return this.#retry(term, error, 'stopped', RETRY_MS);
     // Opening reset the count, but the backoff has to keep growing.
-    this.failures = this.#lastOpened.failures;
+    this.#failures = this.#lastOpened.failures;
     this.#onFailed(term, error, 'keeps stopping');
+  }
+
+  forgetFailures(): void {
+    this.#failures = 0;
+    this.#owner.onCatalogChange();
+  }
+
+  /**
+   * Adopts a leader's count of timeouts. If each member started from `openTimeoutMs`, a slow migration
+   * would have to time out once on every one of them before any got more time.
+   */
+  noteTimeouts(timeouts: number): void {
+    this.#timeouts = Math.min(Math.max(this.#timeouts, timeouts), MAX_DOUBLINGS);
   }
 
   /** No other member can help, so callers get the factory's error instead of waiting. */
   rejectCalls(): void {
     if (this.status?.type !== 'opening' || !this.#error) return;
-    this.#setStatus({ ...this.status, type: 'failed', payload: this.#error });
+    this.#setStatus(this.status.epoch, {
+      type: 'failed',
+      payload: this.#error,
+      isTimeout: this.#hasTimedOut,
+    });
   }
 
   #deactivate({ epoch }: LeadTerm, reason: DoyenError): void {
-    const { activation, name: service } = this;
+    const { activation } = this;
     this.activation = null;
     const openMs = this.#context.engine.host.now() - this.#lastOpened.at;
     if (activation && openMs >= STABLE_MS) this.#breaks = 0;
     if (activation) this.#owner.interrupt(activation, reason);
-    this.#owner.broadcast({
-      type: 'closed',
-      service,
-      epoch,
-      activation: activation?.id ?? 0,
-      reason: reason.code,
-    });
+    this.#owner.broadcast(
+      this.#describe(epoch, {
+        type: 'closed',
+        activation: activation?.id ?? 0,
+        reason: reason.code,
+      }),
+    );
   }
 
   async #open(): Promise<void> {
@@ -128,7 +153,7 @@ export class HostedService {
     const term = this.#context.createTerm(epoch);
     this.#term = term;
     this.#error = null;
-    this.#setStatus({ type: 'opening', service: this.name, epoch });
+    this.#setStatus(epoch, { type: 'opening' });
     try {
       // Always asynchronous, so that the factory can refer to the result of `service()`.
       do await abortable(Promise.resolve(this.#owner.readiness()), term.signal);
@@ -154,13 +179,14 @@ export class HostedService {
         `${subject} has not resolved after ${formatDuration(SLOW_MS)}. Calls are waiting for it.`,
       );
     }, SLOW_MS);
+    const timeoutMs = this.#definition.openTimeoutMs() * 2 ** this.#timeouts;
     const cancelTimeout = engine.host.timer(() => {
-      const message = `${subject} did not resolve within ${formatDuration(this.#openTimeoutMs)}. Raise openTimeoutMs if it needs longer.`;
-      this.#openTimeoutMs *= 2;
+      const message = `${subject} did not resolve within ${formatDuration(timeoutMs)}. The next attempt gets twice as long. Raise openTimeoutMs if it is always this slow.`;
+      this.noteTimeouts(this.#timeouts + 1);
       term.end(new DoyenError('timeout', message));
-    }, this.#openTimeoutMs);
+    }, timeoutMs);
     try {
-      const methods = await abortable(Promise.resolve(this.#factory(term)), term.signal);
+      const methods = await abortable(Promise.resolve(this.#definition.factory(term)), term.signal);
       // A factory that only holds a resource need not return anything.
       return Object(methods);
     } finally {
@@ -171,27 +197,20 @@ export class HostedService {
 
   #onOpened(activation: Activation): void {
     this.activation = activation;
-    this.#lastOpened = { at: this.#context.engine.host.now(), failures: this.failures };
-    this.#setStatus({
-      type: 'opened',
-      service: this.name,
-      epoch: activation.epoch,
-      activation: activation.id,
-    });
-    if (this.failures === 0) return;
-    this.failures = 0;
+    this.#lastOpened = { at: this.#context.engine.host.now(), failures: this.#failures };
+    this.#setStatus(activation.epoch, { type: 'opened', activation: activation.id });
+    if (this.#failures === 0) return;
+    this.#failures = 0;
     this.#failingSince = null;
     this.#owner.onCatalogChange();
   }
 
   #onFailed(term: LeadTerm, error: unknown, summary = 'failed to open'): void {
     const { engine, payloads } = this.#context;
-    const backoffMs = Math.min(RETRY_MS * 2 ** this.failures, MAX_RETRY_MS);
-    this.hasTimedOut = term.signal.aborted;
-    // After a timeout, calls keep waiting for the next attempt. They have timeouts of their own.
-    if (!this.hasTimedOut)
-      this.#error = packError(payloads, error, `the factory of ${formatValue(this.name)}`);
-    this.failures += 1;
+    const backoffMs = Math.min(RETRY_MS * 2 ** this.#failures, MAX_RETRY_MS);
+    this.#hasTimedOut = term.signal.aborted;
+    this.#error = packError(payloads, error, `the factory of ${formatValue(this.name)}`);
+    this.#failures += 1;
     this.#failingSince ??= engine.host.now();
     this.#retry(term, error, summary, backoffMs);
     this.#owner.onCatalogChange();
@@ -209,12 +228,18 @@ export class HostedService {
     );
   }
 
-  #setStatus(status: StatusMessage): void {
-    this.status = status;
-    this.#owner.broadcast(status);
+  #setStatus(epoch: number, body: StatusBody): void {
+    this.status = this.#describe(epoch, body);
+    this.#owner.broadcast(this.status);
+  }
+
+  #describe(epoch: number, body: StatusBody): StatusMessage {
+    return { ...body, service: this.name, epoch, timeouts: this.#timeouts };
   }
 }
 
+/** Keeps the deadline finite: about seven hours by default. */
+const MAX_DOUBLINGS = 10;
 const SLOW_MS = 10_000;
 const STABLE_MS = 30_000;
 const MAX_BREAKS = 2;

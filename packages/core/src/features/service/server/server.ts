@@ -141,6 +141,10 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.review();
   }
 
+  onStatus({ service, timeouts }: StatusMessage): void {
+    this.#services.get(service)?.noteTimeouts(timeouts);
+  }
+
   onActivity(session: Session): void {
     const caller = this.#callers.get(session);
     if (!caller) return;
@@ -178,6 +182,8 @@ export class Server implements ServiceOwner, DispatchPolicy {
 
   broadcast(status: StatusMessage): void {
     const { sessions } = this.#context;
+    // Otherwise a member could see the service open before it has the values that the factory set.
+    if (status.type === 'opened') this.#stateSync.flush();
     for (const session of [sessions.local, ...sessions.peers]) session.send(status);
   }
 

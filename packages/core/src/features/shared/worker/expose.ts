@@ -1,9 +1,7 @@
 import { DoyenError } from '../../../base/error.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
-import { Payloads } from '../../service/protocol/payload.ts';
-import { packError } from '../../service/protocol/remote-error.ts';
-import { findMethod } from '../../service/server/activation.ts';
-import type { CallScope } from '../../service/types.ts';
+import { cloneValue, findMethod, toPostedError } from '../../service/delegate.ts';
+import type { CallScope } from '../../service/index.ts';
 import type { Factory, FactoryResult } from '../types.ts';
 import type {
   CallMessage,
@@ -55,7 +53,6 @@ interface RunningCall {
 
 class WorkerServer {
   readonly #factory: Factory<unknown, unknown>;
-  readonly #payloads = new Payloads(undefined);
   readonly #lifetime = new AbortController();
   readonly #calls = new Map<number, RunningCall>();
   readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
@@ -83,8 +80,7 @@ class WorkerServer {
 
   async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
     const { signal } = this.#lifetime;
-    const fail = (error: unknown) =>
-      post({ type: 'fail', error: packError(this.#payloads, error, name) });
+    const fail = (error: unknown) => post({ type: 'fail', error: toPostedError(error, name) });
     const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
     this.#name = name;
     try {
@@ -143,7 +139,7 @@ class WorkerServer {
       this.#postValue(reply, running.operation);
       if (reply.type === 'result') this.#calls.delete(running.id);
     } catch (error) {
-      post({ type: 'error', id, error: packError(this.#payloads, error, running.operation) });
+      post({ type: 'error', id, error: toPostedError(error, running.operation) });
       if (running.iterator) this.#abort(running.id);
       this.#calls.delete(running.id);
     }
@@ -190,7 +186,7 @@ class WorkerServer {
       post(message);
     } catch (error) {
       // This fails too, with an error that names the offending property.
-      if ('value' in message) this.#payloads.pack(message.value, operation, 'value');
+      if ('value' in message) cloneValue(message.value, operation, 'value');
       throw error;
     }
   }

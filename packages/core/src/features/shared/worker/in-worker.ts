@@ -8,7 +8,7 @@ import { WorkerHost } from './worker-host.ts';
  * synchronous work neither blocks the page nor costs it the leadership.
  *
  * Only the leading tab starts the worker, and terminates it when it stops leading. A worker that
- * blocks for `hangTimeoutMs` is replaced, and the call that blocked it rejects with `hung`.
+ * blocks for `workerHangTimeoutMs` is replaced, and the call that blocked it rejects with `hung`.
  *
  * @param create - Starts a worker whose script calls `expose()`.
  * @returns A factory of the exposed type. It fails with `worker-failed` if the worker cannot start.
@@ -28,7 +28,7 @@ export function inWorker<Exposed extends (context: never) => unknown>(
   const factory = async (context: HostContext): Promise<WorkerHost> => {
     const host = new WorkerHost(start(create, context), context);
     // A slow download looks the same as a missing `expose()`, so each attempt allows more time.
-    await host.open(Math.min(EXPOSE_TIMEOUT_MS * 2 ** failedStarts++, 0.9 * context.hangTimeoutMs));
+    await host.open(Math.min(EXPOSE_TIMEOUT_MS * 2 ** failedStarts++, 0.9 * context.openTimeoutMs));
     failedStarts = 0;
     return host;
   };

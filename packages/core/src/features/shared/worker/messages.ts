@@ -1,5 +1,5 @@
-import type { Payload } from '../../service/protocol/payload.ts';
-import type { CallContext } from '../../service/types.ts';
+import type { PostedError } from '../../service/delegate.ts';
+import type { CallContext } from '../../service/index.ts';
 
 export interface OpenMessage {
   type: 'open';
@@ -32,7 +32,7 @@ export type PageMessage =
 export type ReplyMessage = { id: number } & (
   | { type: 'result' | 'item'; value: unknown }
   | { type: 'streaming' }
-  | { type: 'error'; error: Payload }
+  | { type: 'error'; error: PostedError }
 );
 
 /** From the worker to its page. */
@@ -45,7 +45,7 @@ export type WorkerMessage =
   /** The event loop got past a `ping`, or past a `call` or `next` that has no reply yet. */
   | { type: 'pong'; id: number }
   | { type: 'publish'; value: unknown }
-  | { type: 'fail'; error: Payload };
+  | { type: 'fail'; error: PostedError };
 
 /** Keeps these messages apart from others that the application or a library exchanges with the worker. */
 export interface Envelope<Message> {

@@ -1,12 +1,9 @@
 import { DoyenError } from '../../../base/error.ts';
 import { abortable, type Deferred, withResolvers } from '../../../base/promise.ts';
-import { formatValue } from '../../../base/validation.ts';
+import { formatDuration, formatValue } from '../../../base/validation.ts';
 import { Alarm } from '../../../platform/worker-timer.ts';
-import { formatDuration } from '../../service/context.ts';
-import { Payloads } from '../../service/protocol/payload.ts';
-import { unpackError } from '../../service/protocol/remote-error.ts';
-import { Delegate, type Method } from '../../service/server/activation.ts';
-import type { CallContext, CallScope } from '../../service/types.ts';
+import { Delegate, fromPostedError, type Method } from '../../service/delegate.ts';
+import type { CallContext, CallScope } from '../../service/index.ts';
 import type { HostContext } from '../definition.ts';
 import { reportSiteDataCleared } from '../site-data.ts';
 import type { Envelope, PageMessage, ReplyMessage, WorkerMessage } from './messages.ts';
@@ -33,7 +30,6 @@ interface Request {
 export class WorkerHost extends Delegate {
   readonly #worker: Worker;
   readonly #context: HostContext;
-  readonly #payloads = new Payloads(undefined);
   readonly #opened = withResolvers<void>();
   readonly #requests = new Map<number, Request>();
   readonly #scopes = new WeakSet<CallScope>();
@@ -152,7 +148,7 @@ export class WorkerHost extends Delegate {
       case 'publish':
         return publish(message.value);
       case 'fail':
-        return fail(unpackError(this.#payloads, message.error, name));
+        return fail(fromPostedError(message.error, name));
       case 'superseded':
         return this.#onSuperseded();
       case 'cleared':
@@ -168,7 +164,7 @@ export class WorkerHost extends Delegate {
     const request = this.#requests.get(message.id);
     this.#requests.delete(message.id);
     if (message.type !== 'error') request?.reply.resolve(message);
-    else request?.reply.reject(unpackError(this.#payloads, message.error, request.operation));
+    else request?.reply.reject(fromPostedError(message.error, request.operation));
     this.#endTurn(message.id);
   }
 
@@ -213,20 +209,21 @@ export class WorkerHost extends Delegate {
    * line.
    */
   #watch(): void {
-    const { hangTimeoutMs } = this.#context;
+    const { workerHangTimeoutMs } = this.#context;
     const [turn] = this.#turns.values();
     if (turn?.isOverdue) return this.#onHung(turn);
     if (turn)
-      turn.isOverdue = performance.now() - Math.max(turn.sentAt, this.#heardAt) >= hangTimeoutMs;
+      turn.isOverdue =
+        performance.now() - Math.max(turn.sentAt, this.#heardAt) >= workerHangTimeoutMs;
     else this.#ping();
-    const delayMs = turn?.isOverdue ? QUIET_MS : Math.min(WATCH_MS, hangTimeoutMs / 4);
+    const delayMs = turn?.isOverdue ? QUIET_MS : Math.min(WATCH_MS, workerHangTimeoutMs / 4);
     this.#timer = new Alarm(() => this.#watch(), delayMs);
   }
 
   /** The culprit gets an error as its answer, so `retry` does not pass it on to the next worker. */
   #onHung(turn: Turn): void {
-    const { hangTimeoutMs, restart, name } = this.#context;
-    const problem = `the worker blocked for ${formatDuration(hangTimeoutMs)} and was replaced. Look for an endless loop, or raise hangTimeoutMs.`;
+    const { workerHangTimeoutMs, restart, name } = this.#context;
+    const problem = `the worker blocked for ${formatDuration(workerHangTimeoutMs)} and was replaced. Look for an endless loop, or raise workerHangTimeoutMs.`;
     for (const [id, { operation, isCall, reply }] of this.#requests) {
       // If the worker blocked after an `await`, any running call may be the cause.
       if (turn.type === 'ping' ? isCall && !this.#turns.has(id) : this.#turns.get(id) === turn)

@@ -9,7 +9,7 @@ const db = shared('db', fromScript('/database.js'), {
   keyed: true,
   initial: 0,
   retry: ['loop', 'loopLater', 'previous'],
-  ...(hangTimeoutMs && { hangTimeoutMs: Number(hangTimeoutMs) }),
+  ...(hangTimeoutMs && { workerHangTimeoutMs: Number(hangTimeoutMs) }),
 })(key);
 if (key) db.subscribe(() => undefined);
 
@@ -35,8 +35,8 @@ const page = {
     return { items, error: await settle(read()) };
   },
 
-  async tryScript(url: string, hangTimeoutMs = 20_000) {
-    const { api, subscribe } = shared(url, fromScript(url), { initial: 0, hangTimeoutMs });
+  async tryScript(url: string, openTimeoutMs = 20_000) {
+    const { api, subscribe } = shared(url, fromScript(url), { initial: 0, openTimeoutMs });
     const code = new Promise((resolve) => subscribe(({ error }) => error && resolve(error.code)));
     return { call: await settle(api.echo(1)), snapshotCode: await code };
   },

@@ -1,0 +1,59 @@
+// What it takes to run a service's methods somewhere else, such as in a worker. None of it touches a
+// node, so a worker's bundle stays small.
+
+import { DoyenError } from '../../base/error.ts';
+import type { Payload } from './protocol/payload.ts';
+import { Payloads } from './protocol/payload.ts';
+import { packError, unpackError } from './protocol/remote-error.ts';
+import type { CallContext, Methods } from './types.ts';
+
+export type Method = (input: unknown, call: CallContext) => unknown;
+
+/** A factory returns this in place of methods when they run elsewhere. */
+export abstract class Delegate {
+  abstract method(name: string): Method;
+  /** Returns a promise while the next call has to wait. */
+  abstract readiness(): Promise<void> | undefined;
+}
+
+/** A thrown value in a form that survives `postMessage()` with its class and fields. */
+export type PostedError = Payload;
+
+/** Never throws. */
+export function toPostedError(error: unknown, operation: string): PostedError {
+  return packError(CLONES, error, operation);
+}
+
+/** Never throws. */
+export function fromPostedError(posted: PostedError, operation: string): unknown {
+  return unpackError(CLONES, posted, operation);
+}
+
+/** @throws TypeError that names the part of `value` that cannot be cloned. */
+export function cloneValue(value: unknown, operation: string, path: string): unknown {
+  return CLONES.unpack(CLONES.pack(value, operation, path), operation, path);
+}
+
+/** @throws DoyenError `method-not-found` */
+export function findMethod(methods: Methods, name: string, operation: string): Method {
+  const isHidden = name.startsWith('_') || name in Object.prototype;
+  const method = isHidden ? undefined : readWithoutGetters(methods, name);
+  if (typeof method === 'function') {
+    return (input, call) => Reflect.apply(method, methods, [input, call]);
+  }
+  throw new DoyenError(
+    'method-not-found',
+    `${operation} is not a method of the leader's service. Check that the factory returns it, and that the leader runs the same version of the app. Getters and names that start with "_" cannot be called.`,
+  );
+}
+
+function readWithoutGetters(methods: Methods, name: string): unknown {
+  for (let object = methods; object; object = Object.getPrototypeOf(object)) {
+    const descriptor = Object.getOwnPropertyDescriptor(object, name);
+    if (descriptor) return object === Function.prototype ? undefined : descriptor.value;
+  }
+  // Only a Proxy can have a method without a descriptor.
+  return Reflect.get(methods, name);
+}
+
+const CLONES = /* @__PURE__ */ new Payloads(undefined);

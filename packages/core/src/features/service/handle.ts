@@ -1,0 +1,114 @@
+import type { DoyenError } from '../../base/error.ts';
+import type { DoyenNode } from '../../node/node.ts';
+import type { Scope, Target } from './client/call.ts';
+import { type Endpoint, endpointOf } from './endpoint.ts';
+import type { StatusMessage } from './protocol/messages.ts';
+import { unpackError } from './protocol/remote-error.ts';
+import type { Invocation, Route } from './proxy.ts';
+import type { HostedService } from './server/hosted-service.ts';
+import type { Methods, ServiceFactory } from './types.ts';
+
+// `shared()` creates its proxy before it has a node, and queues calls until it has a handle.
+export { copyArguments, METHOD_NAMES } from './client/arguments.ts';
+export type { Scope } from './client/call.ts';
+export { createProxy, type Invocation, type Route } from './proxy.ts';
+
+/** The options of a {@link ServiceHandle}. They are read on each use, so a hot reload can change them. */
+export interface ServiceConfig {
+  readonly name: string;
+  /** `null` on a node that only calls the service. */
+  readonly factory: ServiceFactory<Methods> | null;
+  readonly retry: readonly string[];
+  readonly openTimeoutMs: number;
+  /** While this returns `true`, calls wait although the leader's factory has failed. */
+  readonly mayRecover?: () => boolean;
+  /** Called when a leader has announced something about the service. */
+  readonly onStatusChange?: () => void;
+}
+
+/** The state of a service on the current leader. `waiting` includes having no leader. */
+export type ServiceStatus =
+  | { readonly type: 'waiting' | 'opened' }
+  | { readonly type: 'failed'; readonly error: unknown };
+
+/** Leaves another member time to open the service before a waiting call times out. */
+export const DEFAULT_OPEN_TIMEOUT_MS = 25_000;
+
+/** One node's use of one service. Both `service()` and `shared()` are built on it. */
+export class ServiceHandle implements Route {
+  readonly name: string;
+  readonly #endpoint: Endpoint;
+  readonly #target: Target;
+  readonly #hosted: HostedService | null;
+  readonly #unwatch: (() => void) | undefined;
+  #failure: { message: StatusMessage; status: ServiceStatus } | undefined;
+
+  /** @throws RangeError if the node already defines the service, or has too many. */
+  constructor(node: DoyenNode, config: ServiceConfig) {
+    const { name, factory, onStatusChange } = config;
+    this.name = name;
+    this.#endpoint = endpointOf(node, 'service()');
+    this.#target = {
+      service: name,
+      isRetried: (method) => config.retry.includes(method),
+      mayRecover: config.mayRecover,
+      closed: null,
+    };
+    this.#hosted =
+      factory &&
+      this.#endpoint.server.define({ name, factory, openTimeoutMs: () => config.openTimeoutMs });
+    this.#unwatch = onStatusChange && this.#endpoint.client.watchStatuses(onStatusChange);
+  }
+
+  call(invocation: Invocation): void {
+    this.#endpoint.client.call(this.#target, invocation);
+  }
+
+  openScope(scope: Scope): () => void {
+    return () => this.closeScope(scope);
+  }
+
+  closeScope(scope: Scope): void {
+    this.#endpoint.client.closeScope(scope);
+  }
+
+  /** Reports that what the factory opened on this node has broken (H6). */
+  fail(error: DoyenError): void {
+    this.#hosted?.fail(error);
+  }
+
+  /** Interrupts the service and runs its factory again, without counting a failure. */
+  restart(reason: DoyenError): void {
+    if (this.#hosted) this.#endpoint.server.restart(this.#hosted, reason);
+  }
+
+  /** The factory has been replaced, so its earlier failures say nothing about this node any more. */
+  reload(): void {
+    this.#hosted?.forgetFailures();
+  }
+
+  /** Rejects this handle's pending and future calls, and closes the service on this node. */
+  close(error: DoyenError): void {
+    this.#unwatch?.();
+    this.#endpoint.client.closeTarget(this.#target, error);
+    if (this.#hosted) this.#endpoint.server.undefine(this.#hosted, error);
+  }
+
+  /** A `failed` status is the same object until the factory fails again. */
+  get status(): ServiceStatus {
+    const { client, payloads } = this.#endpoint;
+    const message = client.statusOf(this.name);
+    if (message?.type !== 'failed')
+      return { type: message?.type === 'opened' ? 'opened' : 'waiting' };
+    if (this.#failure?.message !== message) {
+      const error = unpackError(payloads, message.payload, this.name);
+      this.#failure = { message, status: { type: 'failed', error } };
+    }
+    return this.#failure.status;
+  }
+
+  /** Whether the factory's latest run on this node has failed. */
+  get hasFailedHere(): boolean {
+    return (this.#hosted?.failures ?? 0) > 0;
+  }
+}
