@@ -46,6 +46,20 @@ it('a follower requests a handover, which needs a panel in the leading tab', asy
   await shows(first, 'have this panel mounted');
 });
 
+it('A4: the panel shows why a leader handed over by itself', async () => {
+  const first = await open();
+  await shows(first, 'This tab is the leader.');
+  const second = await open();
+  await first.evaluate(() => {
+    const [node] = app.sharedNodes();
+    node?.features.add({ propose: () => ({ reason: 'hidden', targets: node.members }) });
+  });
+  await shows(second, 'This tab is the leader.');
+  await shows(first, 'Automatic handovers');
+  const id = await second.evaluate(() => app.sharedNodes()[0]?.id);
+  await shows(first, `hidden to ${id}: succeeded`);
+});
+
 it('the panel sorts resources by name and key', async () => {
   const tab = await open();
   await tab.evaluate(() => app.unsubscribe());
