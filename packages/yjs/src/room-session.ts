@@ -74,13 +74,15 @@ export class RoomSession {
     this.#replica.begin();
     const upstream = this.#upstream;
     if (!upstream) return;
-    const { leadership } = this.#context.options.node;
-    // Sending the first messages may have revealed that the node has ended. If so, `lead()`
-    // rejects.
+    const { node } = this.#context.options;
     const { signal } = connection;
-    const leading = leadership.lead((term) => upstream.run(term), { signal });
-    // It also rejects on disconnect or leave. The provider already handles all of these.
-    leading.catch((error: unknown) => error);
+    const leading = node.leadership.lead((term) => upstream.run(term), { signal });
+    leading.catch((cause: unknown) => {
+      // `lead()` also rejects on disconnect, and if the node has ended. `status` reports both.
+      if (signal.aborted || node.state === 'left' || node.state === 'failed') return;
+      const message = `The server connection stopped after an unexpected error, and this member will not open it again: ${String(cause)}. Call disconnect() and connect() to retry.`;
+      this.#context.fault({ code: 'connect-failed', message, cause });
+    });
   }
 
   disconnect(): void {

@@ -1,7 +1,8 @@
 import { join, MemoryNetwork, memory } from '@doyen/core';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import * as Y from 'yjs';
 import { type DoyenProvider, doyenProvider, type ProviderOptions } from '../src/index.ts';
+import { LeaderConnection } from '../src/upstream/leader-connection.ts';
 import { ProviderCluster, type ProviderClusterOptions, type Tab } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 
@@ -360,4 +361,14 @@ describe('connection events', () => {
     });
     expect(events).toEqual(['error', true]);
   });
+});
+
+test('an unexpected error in the server connection is reported, and another tab connects', async () => {
+  const cause = new Error('bug');
+  const run = vi.spyOn(LeaderConnection.prototype, 'run').mockRejectedValueOnce(cause);
+  undo.push(() => run.mockRestore());
+  const cluster = await start();
+  expect(cluster.running.flatMap(({ faults }) => faults)).toMatchObject([
+    { code: 'connect-failed', cause },
+  ]);
 });

@@ -24,7 +24,8 @@ export type ProviderFaultCode =
   | 'refused'
   /**
    * The server is unreachable or rejects the handshake, or `params()` does not settle. Check `url`
-   * and `params`. Emitted once per outage, after five failures in a row or a 10 s wait.
+   * and `params`. Emitted once per outage, after five failures in a row or a 10 s wait. Also emitted
+   * if an unexpected error, in `cause`, stops this member from connecting.
    */
   | 'connect-failed'
   /** The socket opens, but syncing never starts. Check that the server speaks y-websocket. */
