@@ -39,7 +39,7 @@ export interface Advisor {
    * persists should be proposed even without targets, or the policy takes it as solved and resets its
    * backoff.
    */
-  propose?(): Proposal | undefined;
+  propose?(): Proposal | readonly Proposal[] | undefined;
   /** Whether everything of this feature that works here would work on `member`. `false` is a veto. */
   canMoveTo?(member: Member, reason: HandoverReason): boolean;
 }

@@ -80,7 +80,7 @@ export class Features {
   }
 
   proposals(): Proposal[] {
-    return this.#collect((feature) => feature.propose?.());
+    return this.#collect((feature) => feature.propose?.()).flat();
   }
 
   /** A feature that throws counts as a veto, because nothing says that it would work elsewhere. */

@@ -9,12 +9,6 @@ import type { Leadership } from './leadership.ts';
 /** Receives each decision of the policy. */
 export type HandoverListener = (handover: Omit<InspectedHandover, 'at'>) => void;
 
-/** This node's handovers to one member, since it last had nothing to propose. */
-interface Attempts {
-  readonly count: number;
-  readonly hasFailed: boolean;
-}
-
 /**
  * The only code that transfers leadership automatically (A1).
  *
@@ -27,8 +21,11 @@ export class HandoverPolicy {
   readonly #leadership: Leadership;
   readonly #features: Features;
   readonly #record: HandoverListener;
-  /** By the target's instance. */
-  readonly #attempts = new Map<string, Attempts>();
+  /**
+   * Kept apart by reason. Otherwise one problem that nobody can solve, such as a room that is offline
+   * on every member, would keep all attempts from being forgotten, and delay each handover by minutes.
+   */
+  readonly #attempts = new Map<HandoverReason, Attempts>();
   /** The reasons whose veto has been recorded in this term. */
   readonly #vetoed = new Set<HandoverReason>();
   /** When the term or the latest attempt began, whichever is later. */
@@ -58,8 +55,10 @@ export class HandoverPolicy {
       this.#vetoed.clear();
     }
     // If leadership returns because the target closed or went to sleep, it has not bounced.
-    if (event.type === 'memberleave' || event.type === 'membersuspect')
-      this.#attempts.delete(event.member.instance);
+    for (const attempts of this.#attempts.values()) {
+      if (event.type === 'memberleave') attempts.remove(event.member);
+      else if (event.type === 'membersuspect') attempts.reset(event.member);
+    }
     this.review();
   }
 
@@ -74,7 +73,7 @@ export class HandoverPolicy {
   }
 
   isViable(member: Member, reason: HandoverReason): boolean {
-    const hasFailed = this.#attempts.get(member.instance)?.hasFailed;
+    const hasFailed = this.#attempts.get(reason)?.hasFailed(member);
     return !hasFailed && this.#canLead(member) && this.#features.canMoveTo(member, reason);
   }
 
@@ -83,61 +82,111 @@ export class HandoverPolicy {
     // `isSelf` is also false while the term is unconfirmed or being handed over. Both end in a review.
     if (this.#isTransferring || !this.#leadership.isSelf) return;
     const proposals = this.#features.proposals();
-    if (proposals.length === 0) return this.#attempts.clear();
+    for (const reason of this.#attempts.keys()) {
+      if (!proposals.some((proposal) => proposal.reason === reason)) this.#attempts.delete(reason);
+    }
+    if (proposals.length === 0) return;
     const { host } = this.#engine;
     const now = host.now();
-    const dueAt = this.#backoffFrom + this.#backoffMs;
     // No event announces that a blocked tab has started to respond again.
     let wakeAt = now + RECHECK_MS;
     for (const proposal of proposals) {
-      const target = this.#chooseTarget(proposal);
-      if (target && now >= dueAt) return void this.#transfer(target, proposal.reason);
-      wakeAt = Math.min(wakeAt, target ? dueAt : (proposal.reviewAt ?? Infinity));
+      const { reason, reviewAt = Infinity } = proposal;
+      const attempts = this.#attemptsFor(reason);
+      const targets = attempts.rank(this.#allowedTargets(proposal));
+      const [target] = targets;
+      const dueAt = target ? this.#backoffFrom + attempts.backoffMs(target) : Infinity;
+      if (target && now >= dueAt) {
+        attempts.add(target, targets);
+        return void this.#transfer(target, reason);
+      }
+      wakeAt = Math.min(wakeAt, dueAt, reviewAt);
     }
     this.#cancelTimer = host.timer(() => this.#decide(), Math.max(0, wakeAt - now));
   }
 
-  #chooseTarget({ reason, targets }: Proposal): Member | undefined {
+  #allowedTargets({ reason, targets }: Proposal): Member[] {
     const able = targets.filter((member) => this.#canLead(member));
     const allowed = able.filter((member) => this.#features.canMoveTo(member, reason));
     if (able[0] && allowed.length === 0 && !this.#vetoed.has(reason)) {
       this.#vetoed.add(reason);
       this.#record({ reason, target: able[0].id, outcome: 'vetoed', error: null });
     }
-    // The sort is stable, so the feature's order decides among members that were tried equally often.
-    return allowed.sort((a, b) => this.#countOf(a) - this.#countOf(b))[0];
+    return allowed;
   }
 
   async #transfer(target: Member, reason: HandoverReason): Promise<void> {
-    const { id, instance } = target;
-    const count = this.#countOf(target) + 1;
-    this.#attempts.set(instance, { count, hasFailed: false });
+    const { id } = target;
     this.#backoffFrom = this.#engine.host.now();
     this.#isTransferring = true;
     try {
       await this.#leadership.transferAndWait(id);
       this.#record({ reason, target: id, outcome: 'succeeded', error: null });
     } catch (error) {
-      // A target that has left in the meantime must not be remembered forever.
-      if (this.#attempts.has(instance)) this.#attempts.set(instance, { count, hasFailed: true });
+      this.#attemptsFor(reason).fail(target);
       this.#record({ reason, target: id, outcome: 'failed', error: (error as Error).message });
     }
     this.#isTransferring = false;
     this.review();
   }
 
-  get #backoffMs(): number {
-    let attempts = 0;
-    for (const { count } of this.#attempts.values()) attempts += count;
-    return attempts && Math.min(BACKOFF_MS * 2 ** (attempts - 1), MAX_BACKOFF_MS);
-  }
-
-  #countOf({ instance }: Member): number {
-    return this.#attempts.get(instance)?.count ?? 0;
+  #attemptsFor(reason: HandoverReason): Attempts {
+    const attempts = this.#attempts.get(reason) ?? new Attempts();
+    this.#attempts.set(reason, attempts);
+    return attempts;
   }
 
   #canLead({ id, link, candidate }: Member): boolean {
     return link !== 'self' && candidate && this.#engine.responseTimeoutMs(id) > 0;
+  }
+}
+
+/** This node's handovers for one reason, since it last led without that reason. */
+class Attempts {
+  /** By instance, for every member that was a possible target at the time of an attempt. */
+  readonly #targets = new Map<string, { count: number; hasFailed: boolean }>();
+
+  /** The sort is stable, so the feature's order decides among members that were tried equally often. */
+  rank(members: Member[]): Member[] {
+    const countOf = ({ instance }: Member) => this.#targets.get(instance)?.count ?? -1;
+    return members.sort((a, b) => countOf(a) - countOf(b));
+  }
+
+  /**
+   * Earlier attempts say nothing about a member that was not available for them. A tab that opens
+   * with the fix for a broken service would otherwise wait up to ten minutes for its turn.
+   */
+  backoffMs({ instance }: Member): number {
+    if (!this.#targets.has(instance)) return 0;
+    let total = 0;
+    for (const { count } of this.#targets.values()) total += count;
+    return total && Math.min(BACKOFF_MS * 2 ** (total - 1), MAX_BACKOFF_MS);
+  }
+
+  /** Notes the alternatives too, or every member would hand over to every other without a pause. */
+  add(target: Member, alternatives: readonly Member[]): void {
+    for (const { instance } of alternatives) {
+      if (!this.#targets.has(instance)) this.#targets.set(instance, { count: 0, hasFailed: false });
+    }
+    const count = (this.#targets.get(target.instance)?.count ?? 0) + 1;
+    this.#targets.set(target.instance, { count, hasFailed: false });
+  }
+
+  fail({ instance }: Member): void {
+    const target = this.#targets.get(instance);
+    if (target?.count) target.hasFailed = true;
+  }
+
+  hasFailed({ instance }: Member): boolean {
+    return this.#targets.get(instance)?.hasFailed === true;
+  }
+
+  reset({ instance }: Member): void {
+    if (this.#targets.has(instance)) this.#targets.set(instance, { count: 0, hasFailed: false });
+  }
+
+  remove({ instance }: Member): void {
+    this.#targets.delete(instance);
   }
 }
 

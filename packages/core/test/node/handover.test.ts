@@ -103,6 +103,34 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
     expect(leaderOf(sim)).toBeDefined();
   });
 
+  it('A3b: a service that failed everywhere for long moves to a newcomer immediately', async () => {
+    const sim = await start();
+    const broken = () => Promise.reject(new Error('broken release'));
+    for (const id of sim.ids) service(sim.node(id), 'db', broken);
+    await sim.run(30 * MINUTE);
+    await sim.runUntil(() => leaderOf(sim) === 'n1', { withinMs: 11 * MINUTE });
+    await sim.runUntil(() => leaderOf(sim) === 'n2', { withinMs: 11 * MINUTE });
+    const db = service(sim.add('n3'), 'db', () => ({ who: () => 'n3' }));
+    await sim.run(5000);
+    expect(leaderOf(sim)).toBe('n3');
+    expect(await settle(sim, db.who())).toBe('n3');
+  });
+
+  it('A3a: a problem that no handover can solve does not slow down the others', async () => {
+    const sim = await start({ preferVisible: { afterMs: 1000 } });
+    for (const id of sim.ids) {
+      const propose = () => ({ reason: 'provider-disconnected', targets: [] }) as const;
+      sim.node(id).features.add({ propose });
+    }
+    for (let turn = 0; turn < 10; turn++) {
+      const [from, to] = turn % 2 ? (['n2', 'n1'] as const) : (['n1', 'n2'] as const);
+      sim.hide(from);
+      sim.show(to);
+      await sim.run(4000);
+      expect(leaderOf(sim)).toBe(to);
+    }
+  });
+
   it('A1, A2: a feature that vetoes every member keeps the leader in place', async () => {
     const sim = await start();
     sim.node('n1').features.add({ canMoveTo: () => false });

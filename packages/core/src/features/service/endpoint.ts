@@ -126,7 +126,7 @@ export class Endpoint implements Feature {
     return this.client.inspect(this.server.names);
   }
 
-  propose(): Proposal | undefined {
+  propose(): Proposal[] {
     return this.server.placement.propose();
   }
 

@@ -42,16 +42,17 @@ export class Placement {
     handover.review();
   }
 
-  propose(): Proposal | undefined {
+  propose(): Proposal[] {
     const failing = [...this.#services.values()].filter(({ failures }) => failures > 0);
     const targets = failing.flatMap((service) => this.#targetsFor(service));
-    if (targets.length > 0) return { reason: 'service-failed', targets };
     const missing = [...this.#missing].filter((name) => !this.#services.has(name));
     const providers = this.#context.engine.members.filter((member) =>
       missing.some((name) => this.#failuresOn(member, name) === 0),
     );
-    if (providers.length > 0) return { reason: 'service-missing', targets: providers };
-    return failing.length > 0 ? { reason: 'service-failed', targets } : undefined;
+    const proposals: Proposal[] = [];
+    if (failing.length > 0) proposals.push({ reason: 'service-failed', targets });
+    if (missing.length > 0) proposals.push({ reason: 'service-missing', targets: providers });
+    return proposals;
   }
 
   /** A handover reopens every service, so the target must be able to run all that work here. */
