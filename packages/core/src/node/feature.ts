@@ -67,6 +67,8 @@ export interface FeatureHost {
   /** Creates a handle for this node's term, with a signal that the caller controls. */
   createTerm(epoch: number): LeadTerm;
   readonly fault: ReportFault;
+  /** Emits a `violation` event on the node. */
+  violation(peer: string, rule: string, detail: string): void;
   /** Writes to the debug log, if it is enabled. */
   readonly log: ((message: string) => void) | undefined;
 }

@@ -117,6 +117,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       handover: this.#handover,
       createTerm: (epoch) => this.leadership.createTerm(epoch),
       fault: this.#fault,
+      violation: (peer, rule, detail) =>
+        this.dispatchEvent(new ReportEvent({ type: 'violation', peer, rule, detail })),
       log: this.#inspector.log,
     };
     // Avoid an unhandled rejection if the application never calls `ready()`.

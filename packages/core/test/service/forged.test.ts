@@ -179,6 +179,21 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
     expect(await settle(sim, db('n3').write())).toBe('n3 at n1');
   });
 
+  it('M11a: data that is not a packet is reported as a violation', async () => {
+    const { sim, db } = await start();
+    const reports: string[] = [];
+    sim.node('n1').addEventListener('violation', ({ peer, rule }) => {
+      reports.push(`${peer} ${rule}`);
+    });
+    const { engine } = sim.node('n2');
+    for (const data of [new Uint8Array([255, 255]), engine.codec?.encode({}, '') ?? {}]) {
+      engine.send({ channel: SERVICE_CHANNEL, to: 'n1', data, epoch: 0 });
+    }
+    await sim.run(500);
+    expect(reports).toEqual(['n2 M11a', 'n2 M11a']);
+    expect(await settle(sim, db('n2').write())).toBe('n2 at n1');
+  });
+
   it("L10: a call runs only in its epoch, and under its sender's identity", async () => {
     const { sim, started } = await start();
     const send = hijack(sim, 'n2', 'n1');

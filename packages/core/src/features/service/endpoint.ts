@@ -57,6 +57,8 @@ export class Endpoint implements Feature {
         this.server.onClose(session);
         this.stateSync.onClose(session);
       },
+      onMalformed: ({ id }, problem) =>
+        host.violation(id, 'M11a', `invalid service packet: ${problem}`),
       onReset: () => this.#review(),
       onActivity: (session) => {
         this.client.scheduleSend();

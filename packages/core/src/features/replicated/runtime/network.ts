@@ -1,6 +1,5 @@
 import type { Member } from '../../../base/member.ts';
 import { REPLICATION_CHANNEL } from '../../../node/channel.ts';
-import { ReportEvent } from '../../../node/event.ts';
 import type { DoyenNode } from '../../../node/node.ts';
 import type { Message } from '../protocol/messages.ts';
 import { parsePacket } from '../protocol/schema.ts';
@@ -23,7 +22,7 @@ export function decodePacket(node: DoyenNode, from: Member, data: Uint8Array) {
 export function reportViolation(node: DoyenNode, instance: string, error: unknown): void {
   const peer = node.members.find((member) => member.instance === instance)?.id ?? instance;
   const detail = `invalid replication message: ${String(error).slice(0, 200)}`;
-  node.dispatchEvent(new ReportEvent({ type: 'violation', peer, rule: 'R18', detail }));
+  node.featureHost.violation(peer, 'R18', detail);
 }
 
 const encoder = new TextEncoder();

@@ -13,6 +13,8 @@ export interface SessionsListener {
   onReset(): void;
   /** A packet was processed, which may have relieved backpressure or answered a probe. */
   onActivity(session: Session): void;
+  /** Data arrived that is not a packet, and was ignored. */
+  onMalformed(from: Member, problem: string): void;
 }
 
 /**
@@ -71,8 +73,14 @@ export class Sessions {
 
   receive(from: Member, data: unknown): void {
     if (isBounce(data)) return this.#onBounce(from);
-    const packet = this.#decode(data);
+    let packet = data;
+    try {
+      if (this.#engine.codec) packet = this.#engine.codec.decode(data as Uint8Array);
+    } catch (error) {
+      return this.#listener.onMalformed(from, String(error).slice(0, 200));
+    }
     if (isPacket(packet)) this.#onPacket(from, packet);
+    else this.#listener.onMalformed(from, 'its header is malformed');
   }
 
   onUnreadable(from: Member): void {
@@ -183,15 +191,6 @@ export class Sessions {
     session.close();
     this.#early.delete(session);
     this.#listener.onClose(session);
-  }
-
-  #decode(data: unknown): unknown {
-    try {
-      return this.#engine.codec ? this.#engine.codec.decode(data as Uint8Array) : data;
-    } catch {
-      // Bytes that do not decode are ignored, like any other value that is not a packet.
-      return undefined;
-    }
   }
 }
 
