@@ -7,6 +7,7 @@ import type { ProviderFault } from './common/fault.ts';
 import { PROVIDER_RULES, type ProviderOptions } from './common/options.ts';
 import type { Status } from './common/status.ts';
 import { RoomSession } from './room-session.ts';
+import { type Endpoint, yWebsocketEndpoint } from './upstream/endpoint.ts';
 
 /** Events emitted by {@link DoyenProvider}. The names match y-websocket's where it has them. */
 export interface ProviderEvents {
@@ -19,7 +20,7 @@ export interface ProviderEvents {
   'connection-close'(event: CloseEvent | null, provider: DoyenProvider): void;
   /** This node's server socket reported an error. */
   'connection-error'(event: Event, provider: DoyenProvider): void;
-  /** A nonfatal problem occurred. */
+  /** A nonfatal problem occurred. Every member emits `refused`, `connect-failed` and `sync-failed`. */
   fault(fault: ProviderFault): void;
 }
 
@@ -39,28 +40,39 @@ export interface ProviderEvents {
  * await provider.whenSynced();
  */
 export function doyenProvider(doc: Y.Doc, options: ProviderOptions): DoyenProvider {
-  checkValue('doc', doc, DOC, 'doyenProvider()');
-  checkRequired(PROVIDER_RULES, options, ['node', 'room'], 'doyenProvider()');
-  const { node, room, url, WebSocket = globalThis.WebSocket } = options;
-  if (url !== undefined && typeof WebSocket !== 'function') {
+  const caller = 'doyenProvider()';
+  checkRequired(PROVIDER_RULES, options, ['node', 'room'], caller);
+  const endpoint = options.url === undefined ? null : yWebsocketEndpoint(options.url, options);
+  return openProvider(doc, options, { endpoint, caller });
+}
+
+/** @internal Creates a provider from options that are valid. `caller` is named in errors. */
+export function openProvider(
+  doc: Y.Doc,
+  options: ProviderOptions,
+  { endpoint, caller }: { readonly endpoint: Endpoint | null; readonly caller: string },
+): DoyenProvider {
+  checkValue('doc', doc, DOC, caller);
+  const { node, room, WebSocket = globalThis.WebSocket } = options;
+  if (endpoint && typeof WebSocket !== 'function') {
     throw new DoyenError(
       'unsupported',
-      'doyenProvider(): this runtime has no WebSocket. Pass a class as the WebSocket option.',
+      `${caller}: this runtime has no WebSocket. Pass a class as the WebSocket option.`,
     );
   }
   if (hasEnded(node))
-    throw new DoyenError('left', 'doyenProvider(): the node has left. Join again first.');
+    throw new DoyenError('left', `${caller}: the node has left. Join again first.`);
   const rooms = openRooms.get(node) ?? new Set();
   if (rooms.has(room)) {
     throw new TypeError(
-      `doyenProvider(): room "${room}" is already open on this node. Destroy its provider first.`,
+      `${caller}: room "${room}" is already open on this node. Destroy its provider first.`,
     );
   }
   openRooms.set(node, rooms.add(room));
-  return new DoyenProvider(doc, options);
+  return new DoyenProvider(doc, options, endpoint);
 }
 
-/** A document's connection to its room. Create one with {@link doyenProvider}. */
+/** A document's connection to its room. Create one with {@link doyenProvider} or `hocuspocusProvider()`. */
 export class DoyenProvider extends ObservableV2<{
   [Name in keyof ProviderEvents]: ProviderEvents[Name];
 }> {
@@ -77,7 +89,7 @@ export class DoyenProvider extends ObservableV2<{
   #isDestroyed = false;
 
   /** @internal Use `doyenProvider()`. */
-  constructor(doc: Y.Doc, options: ProviderOptions) {
+  constructor(doc: Y.Doc, options: ProviderOptions, endpoint: Endpoint | null) {
     super();
     const { node, room } = options;
     this.doc = doc;
@@ -87,6 +99,7 @@ export class DoyenProvider extends ObservableV2<{
     this.awareness = options.awareness ?? new Awareness(doc);
     this.#session = new RoomSession({
       options,
+      endpoint,
       doc,
       awareness: this.awareness,
       origin: this,
@@ -117,6 +130,33 @@ export class DoyenProvider extends ObservableV2<{
   disconnect(): void {
     this.#session.disconnect();
     this.#refresh();
+  }
+
+  /**
+   * Makes the leader retry its server connection now, with fresh credentials. Call it on any member
+   * after the user has logged in. A leader that the server has refused also hands leadership to this
+   * member if it can, in case only this member has the new credentials.
+   *
+   * Does nothing while the connection works, without a server, or after `disconnect()`.
+   */
+  reconnect(): void {
+    this.#session.reconnect();
+  }
+
+  /**
+   * The latest `refused`, `connect-failed` or `sync-failed` fault of the current leader, or `null` once
+   * it is connected.
+   */
+  get connectionFault(): ProviderFault | null {
+    return this.#session.leaderServer?.failure?.fault ?? null;
+  }
+
+  /**
+   * Whether Hocuspocus accepted the connection as read-only, so that edits stay `unsynced`. Always
+   * `false` unless `status` is `connected`, and with y-websocket, which does not say.
+   */
+  get isReadOnly(): boolean {
+    return this.#session.leaderServer?.isReadOnly ?? false;
   }
 
   /** Whether `connect()` was called last, rather than `disconnect()` or `destroy()`. */

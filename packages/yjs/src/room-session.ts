@@ -8,10 +8,13 @@ import { Handover } from './peers/handover.ts';
 import { Presence } from './peers/presence.ts';
 import { type ChangeCounts, Replica } from './peers/replica.ts';
 import { Room, type RoomListener } from './peers/room.ts';
+import type { Endpoint } from './upstream/endpoint.ts';
 import { LeaderConnection, type LeaderConnectionListener } from './upstream/leader-connection.ts';
 
 export interface RoomSessionContext {
   readonly options: ProviderOptions;
+  /** `null` if members sync only with each other. */
+  readonly endpoint: Endpoint | null;
   readonly doc: Y.Doc;
   readonly awareness: Awareness;
   /** The Yjs transaction origin for updates received from members. */
@@ -41,6 +44,10 @@ export class RoomSession {
   #ticker: ReturnType<typeof setInterval> | undefined;
   /** The number of ticks for which the leader has not been a participant. */
   #absentTicks = 0;
+  /** Identifies the last fault that was emitted on a remote leader's behalf. */
+  #relayedFault = '';
+  /** `reconnect()` was called before the leader was known, as it is on a new provider. */
+  #isReconnectPending = false;
 
   constructor(context: RoomSessionContext) {
     this.#context = context;
@@ -89,6 +96,7 @@ export class RoomSession {
     const connection = this.#connection;
     if (!connection) return;
     this.#connection = null;
+    this.#isReconnectPending = false;
     clearInterval(this.#ticker);
     this.#replica.flush();
     this.#room.disconnect();
@@ -96,6 +104,14 @@ export class RoomSession {
     connection.abort(new DoyenError('left', 'the document was disconnected'));
     this.#presence.close();
     this.#handover?.review();
+  }
+
+  reconnect(): void {
+    if (!this.#connection || !this.#upstream) return;
+    const { leader, isLeader } = this.#room;
+    this.#isReconnectPending = !isLeader && !leader;
+    if (isLeader) this.#upstream.reconnect();
+    else if (leader) this.#room.send(leader.id, { type: 'reconnect' });
   }
 
   close(): void {
@@ -110,14 +126,18 @@ export class RoomSession {
     return this.#connection !== null;
   }
 
+  /** The state of the shared connection, if this node takes part in it. */
+  get leaderServer(): ServerState | undefined {
+    if (!this.#connection || !this.#upstream) return undefined;
+    return this.#room.isLeader ? this.#upstream.server : this.#room.leader?.server;
+  }
+
   get status(): Status {
-    const { leader, isLeader } = this.#room;
     if (!this.#connection) return 'disconnected';
     if (!this.#upstream) {
       return this.#context.options.node.state === 'joined' ? 'connected' : 'connecting';
     }
-    if (isLeader) return this.#upstream.server.status;
-    return leader?.server.status ?? 'connecting';
+    return this.leaderServer?.status ?? 'connecting';
   }
 
   get isSynced(): boolean {
@@ -137,12 +157,11 @@ export class RoomSession {
   }
 
   #createUpstream(): LeaderConnection<ChangeCounts> | null {
-    const { options, doc, awareness } = this.#context;
-    const { url } = options;
-    if (url === undefined) return null;
+    const { options, endpoint, doc, awareness } = this.#context;
+    if (!endpoint) return null;
     const listener = this.#upstreamListener();
     return new LeaderConnection({
-      target: { ...options, url },
+      target: { ...options, endpoint },
       content: { doc, awareness },
       listener,
     });
@@ -164,6 +183,8 @@ export class RoomSession {
       received: (participant, message) => {
         this.#replica.received(participant, message);
         this.#presence.received(participant, message);
+        if (message.type === 'reconnect') this.#handleReconnect(participant.id);
+        if (message.type === 'summary') this.#followLeader();
       },
       gone: (participant) => {
         this.#presence.gone(participant);
@@ -182,6 +203,9 @@ export class RoomSession {
       leaderChanged: () => {
         this.#absentTicks = 0;
         this.#replica.leaderChanged();
+        // A new term makes its own attempt, with fresh credentials.
+        if (this.#room.isLeader) this.#isReconnectPending = false;
+        this.#followLeader();
         changed();
       },
       behind: () => this.#replica.behind(),
@@ -196,6 +220,7 @@ export class RoomSession {
       socketClosed,
       socketFailed,
       changed: () => {
+        if (this.#server.isSynced) this.#handover?.prefer(null);
         if (this.#room.isLeader) this.#replica.broadcastSummary();
         changed();
       },
@@ -204,6 +229,26 @@ export class RoomSession {
       confirmed: (changeCounts) => this.#replica.confirm(changeCounts),
       fault,
     };
+  }
+
+  /** Tokens never travel between members, so the connection moves to the one that has a new one (Y15). */
+  #handleReconnect(memberId: string): void {
+    const isRefused = this.#server.failure?.fault.code === 'refused';
+    this.#upstream?.reconnect();
+    if (isRefused) this.#handover?.prefer(memberId);
+  }
+
+  /** Emits a remote leader's connection fault once (Y14), and passes on a pending `reconnect()`. */
+  #followLeader(): void {
+    const { leader } = this.#room;
+    if (!leader || !this.#upstream) return;
+    if (this.#isReconnectPending) this.reconnect();
+    const { failure } = leader.server;
+    if (!failure) return;
+    const key = [leader.instance, leader.session, this.#room.session, failure.serial].join();
+    if (key === this.#relayedFault) return;
+    this.#relayedFault = key;
+    this.#context.fault({ ...failure.fault, member: leader.id });
   }
 
   #tick(): void {

@@ -56,8 +56,29 @@ describe('room messages', () => {
     },
   );
 
+  test('Y5, Y14: a summary carries a fault whole, and without its cause', () => {
+    const fault = { code: 'refused', message: 'Déjà vu.', closeCode: 4401 } as const;
+    const summaryWith = (more: object): RoomMessage => ({
+      type: 'summary',
+      wantsAnswer: false,
+      isWaiting: false,
+      server: {
+        status: 'disconnected',
+        isSynced: false,
+        failure: { serial: 3, fault: { ...fault, ...more } },
+      },
+      participants: 1,
+      changes: 0,
+      digest: 0,
+    });
+    const bytes = encodeMessage(summaryWith({ cause: 'private' }), 1);
+    expect(decodeMessage(bytes).message).toEqual(summaryWith({}));
+    expect(() => decodeMessage(bytes.slice(0, -1))).toThrow();
+    expect(() => decodeMessage(Uint8Array.of(...bytes, 0))).toThrow();
+  });
+
   test('Y5: unknown types, flags and counts are refused', () => {
-    expect(() => decodeMessage(Uint8Array.of(9, 0, 0, 0, 0))).toThrow('unknown message type');
+    expect(() => decodeMessage(Uint8Array.of(10, 0, 0, 0, 0))).toThrow('unknown message type');
     expect(() => decodeMessage(Uint8Array.of(0, 0, 0, 0, 0, 0b11000, 1, 0, 0, 0, 0, 0))).toThrow();
     expect(() => decodeMessage(Uint8Array.of(1, 0, 0, 0, 0, 2))).toThrow();
     expect(() => decodeMessage(Uint8Array.of(3, 0, 0, 0, 0, 1, 2))).toThrow();

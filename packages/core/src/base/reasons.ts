@@ -68,7 +68,7 @@ export type Failure = { readonly code: FailureCode; readonly message: string };
  * Why a leader wants to hand over automatically:
  * - `service-failed`: a service's factory fails here.
  * - `service-missing`: this node has stopped providing a service that others still provide.
- * - `provider-disconnected`: its Yjs provider is disconnected, so edits cannot reach the server.
+ * - `provider-disconnected`: its Yjs provider is disconnected or refused, so edits cannot reach the server.
  * - `outdated-version`: another member has migrated a replicated state to a newer version.
  * - `work-stuck`: its `lead()` work from an earlier term has not settled.
  * - `hidden`: its page is hidden, and `preferVisible` is set.

@@ -17,18 +17,22 @@ export type ProviderFaultCode =
    */
   | 'fenced'
   /**
-   * The server closed the connection with a final `closeCode`. Check the credentials in `params`.
-   * The leader retries in 30 s, or sooner after 4401 and 4403 if `params` is a function.
-   * If `closeCode` is 0, `params()` or the `WebSocket` constructor threw; see `cause`.
+   * The server denied access or closed the connection with a final `closeCode`. Renew the credentials
+   * in `params` or `token`, then call `reconnect()`. Otherwise the leader retries in 30 s, or sooner
+   * after 4401 and 4403 if that option is a function. If `closeCode` is 0, the function or the
+   * `WebSocket` constructor threw; see `cause` on the leader.
    */
   | 'refused'
   /**
-   * The server is unreachable or rejects the handshake, or `params()` does not settle. Check `url`
-   * and `params`. Emitted once per outage, after five failures in a row or a 10 s wait. Also emitted
-   * if an unexpected error, in `cause`, stops this member from connecting.
+   * The server is unreachable or rejects the handshake, or `params()` or `token()` does not settle.
+   * Check those options and `url`. Emitted once per outage, after five failures in a row or a 10 s wait.
+   * Also emitted, only on this member, if an unexpected error in `cause` stops it from connecting.
    */
   | 'connect-failed'
-  /** The socket opens, but syncing never starts. Check that the server speaks y-websocket. */
+  /**
+   * The socket opens, but syncing never starts. Use `doyenProvider()` with a y-websocket server, and
+   * `hocuspocusProvider()` with Hocuspocus.
+   */
   | 'sync-failed';
 
 /** A nonfatal problem. The provider keeps running. */
@@ -41,5 +45,14 @@ export interface ProviderFault {
   readonly highestEpoch?: number;
   /** For `fenced` and `refused`: the WebSocket close code. */
   readonly closeCode?: number;
+  /** The underlying error. Only the member on which it was thrown has it. */
   readonly cause?: unknown;
+}
+
+/** The faults that every member emits (Y14). The index is the wire value, so never reorder this list. */
+export const CONNECTION_FAULT_CODES = ['refused', 'connect-failed', 'sync-failed'] as const;
+
+/** Why the leader has no working server connection. */
+export interface ConnectionFault extends ProviderFault {
+  readonly code: (typeof CONNECTION_FAULT_CODES)[number];
 }

@@ -14,6 +14,8 @@ export class Handover implements Advisor {
    * no participants, so this is all that it knows.
    */
   readonly #connected = new Set<string>();
+  /** The id of the member whose credentials should replace this leader's refused ones (Y15). */
+  #preferred: string | null = null;
   #isClosed = false;
 
   constructor(node: DoyenNode, room: Room) {
@@ -34,6 +36,13 @@ export class Handover implements Advisor {
     this.review();
   }
 
+  /** Asks for a handover to this member during the current term. `null` withdraws the request. */
+  prefer(memberId: string | null): void {
+    if (memberId === this.#preferred) return;
+    this.#preferred = memberId;
+    this.review();
+  }
+
   /** The provider has connected, so it learns about the other members afresh. */
   reset(): void {
     this.#connected.clear();
@@ -51,7 +60,10 @@ export class Handover implements Advisor {
   }
 
   propose(): Proposal | undefined {
-    if (this.#room.isConnected) return undefined;
+    if (this.#room.isConnected) {
+      const targets = this.#node.members.filter(({ id }) => id === this.#preferred);
+      return targets.length > 0 ? { reason: 'provider-disconnected', targets } : undefined;
+    }
     // With `preferVisible`, a hidden member would just pass leadership on to a visible one.
     const rank = ({ visibility }: Member) => (visibility === 'visible' ? 0 : 1);
     const targets = this.#node.members
@@ -65,6 +77,7 @@ export class Handover implements Advisor {
   }
 
   #onLeaderChange(): void {
+    this.#preferred = null;
     this.#connected.clear();
     if (this.#isClosed) this.#lifetime.abort();
   }

@@ -1,5 +1,6 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
+import { CONNECTION_FAULT_CODES } from '../common/fault.ts';
 import type { ServerState } from '../common/status.ts';
 
 /** The messages that participants exchange on a room's channel. */
@@ -43,7 +44,9 @@ export type RoomMessage =
   /** The server has the receiver's changes up to number `changes`. Valid for session `of` only. */
   | { readonly type: 'confirmed'; readonly of: number; readonly changes: number }
   /** The sender has disconnected or closed the room. */
-  | { readonly type: 'bye' };
+  | { readonly type: 'bye' }
+  /** Asks the leader to retry its server connection now. The sender may have new credentials. */
+  | { readonly type: 'reconnect' };
 
 /** Encodes a message. `session` is the random ID that the sender picks each time it connects. */
 export function encodeMessage(message: RoomMessage, session: number): Uint8Array {
@@ -55,10 +58,12 @@ export function encodeMessage(message: RoomMessage, session: number): Uint8Array
         const { wantsAnswer, isWaiting, server } = message;
         const flags = [wantsAnswer, isWaiting, server.isSynced];
         const bits = flags.reduce((sum, flag, at) => sum | (Number(flag) << at), 0);
-        encoding.writeUint8(encoder, bits | (STATUSES.indexOf(server.status) << flags.length));
+        const status = STATUSES.indexOf(server.status) << flags.length;
+        encoding.writeUint8(encoder, bits | status | (server.isReadOnly ? READ_ONLY : 0));
         encoding.writeVarUint(encoder, message.participants);
         encoding.writeVarUint(encoder, message.changes);
         encoding.writeUint32(encoder, message.digest);
+        if (server.failure) writeFailure(encoder, server.failure);
         break;
       }
       case 'ask':
@@ -109,16 +114,24 @@ function read(type: RoomMessage['type'], decoder: decoding.Decoder): RoomMessage
   switch (type) {
     case 'summary': {
       const head = decoding.readUint8(decoder);
-      const status = STATUSES[head >> 3];
+      const status = STATUSES[(head & ~READ_ONLY) >> 3];
       if (status === undefined) throw new Error('summary: unknown flags');
+      const participants = decoding.readVarUint(decoder);
+      const changes = decoding.readVarUint(decoder);
+      const digest = decoding.readUint32(decoder);
       return {
         type,
         wantsAnswer: (head & 1) !== 0,
         isWaiting: (head & 2) !== 0,
-        server: { status, isSynced: (head & 4) !== 0 },
-        participants: decoding.readVarUint(decoder),
-        changes: decoding.readVarUint(decoder),
-        digest: decoding.readUint32(decoder),
+        server: {
+          status,
+          isSynced: (head & 4) !== 0,
+          ...((head & READ_ONLY) !== 0 && { isReadOnly: true }),
+          ...(decoding.hasContent(decoder) && { failure: readFailure(decoder) }),
+        },
+        participants,
+        changes,
+        digest,
       };
     }
     case 'ask': {
@@ -146,14 +159,39 @@ function read(type: RoomMessage['type'], decoder: decoding.Decoder): RoomMessage
     }
     case 'renew':
     case 'bye':
+    case 'reconnect':
       return { type };
   }
+}
+
+type Failure = NonNullable<ServerState['failure']>;
+
+/** Leaves out `cause`, which is the application's own error and may hold credentials (Y16). */
+function writeFailure(encoder: encoding.Encoder, { serial, fault }: Failure): void {
+  encoding.writeUint8(encoder, CONNECTION_FAULT_CODES.indexOf(fault.code));
+  encoding.writeVarUint(encoder, serial);
+  encoding.writeVarUint(encoder, fault.closeCode ?? 0);
+  encoding.writeVarUint8Array(encoder, new TextEncoder().encode(fault.message));
+}
+
+function readFailure(decoder: decoding.Decoder): Failure {
+  const code = CONNECTION_FAULT_CODES[decoding.readUint8(decoder)];
+  if (code === undefined) throw new Error('summary: unknown fault code');
+  const serial = decoding.readVarUint(decoder);
+  const closeCode = decoding.readVarUint(decoder);
+  const length = decoding.readVarUint(decoder);
+  const text = rest(decoder);
+  if (text.length !== length) throw new Error('summary: wrong length of the fault message');
+  const message = new TextDecoder().decode(text);
+  return { serial, fault: { code, message, ...(code === 'refused' && { closeCode }) } };
 }
 
 function rest(decoder: decoding.Decoder): Uint8Array {
   return decoding.readTailAsUint8Array(decoder);
 }
 
+/** The bit above the status in a summary's flags. */
+const READ_ONLY = 32;
 const STATUSES = ['disconnected', 'connecting', 'connected'] as const;
 
 /** The index is the wire value, so never reorder this list. */
@@ -167,4 +205,5 @@ const TYPES: readonly RoomMessage['type'][] = [
   'renew',
   'confirmed',
   'bye',
+  'reconnect',
 ];

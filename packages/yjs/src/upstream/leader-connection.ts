@@ -1,12 +1,13 @@
 import type { DoyenError, DoyenNode, Term } from '@doyen/core';
 import { FencedError } from '@doyen/core/fence';
-import { formatValue } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import type { ProviderFault, ProviderFaultCode } from '../common/fault.ts';
+import type { ConnectionFault, ProviderFault, ProviderFaultCode } from '../common/fault.ts';
 import { CLOSE, decodeRefusal, PARAMS, type Refusal } from '../common/gate-protocol.ts';
-import { isParams, type ProviderOptions } from '../common/options.ts';
+import type { ProviderOptions } from '../common/options.ts';
 import type { ServerState } from '../common/status.ts';
+import type { Attempt, Endpoint } from './endpoint.ts';
+import { redact } from './redact.ts';
 import { REFUSED_RETRY_MS, Retries, type Stage } from './retries.ts';
 import { Uplink, type UplinkListener } from './uplink.ts';
 
@@ -15,17 +16,26 @@ export interface LeaderConnectionListener<ChangeCounts>
   fault(fault: ProviderFault): void;
 }
 
+interface Target extends Pick<ProviderOptions, 'node' | 'room' | 'fallback'> {
+  readonly endpoint: Endpoint;
+}
+
 /** Keeps a server connection open while this node is the leader, and only then (Y1). */
 export class LeaderConnection<ChangeCounts> {
   readonly #node: DoyenNode;
-  readonly #target: ProviderOptions & { readonly url: string };
+  readonly #target: Target;
   readonly #content: { readonly doc: Y.Doc; readonly awareness: Awareness };
   readonly #listener: LeaderConnectionListener<ChangeCounts>;
   #uplink: Uplink<ChangeCounts> | null = null;
+  #attempt: Attempt | null = null;
   #isRefused = false;
+  #failure: ServerState['failure'];
+  #faultCount = 0;
+  /** Ends the current attempt, or the delay after it. */
+  #interrupt: AbortController | null = null;
 
   constructor(parts: {
-    readonly target: ProviderOptions & { readonly url: string };
+    readonly target: Target;
     readonly content: { readonly doc: Y.Doc; readonly awareness: Awareness };
     readonly listener: LeaderConnectionListener<ChangeCounts>;
   }) {
@@ -41,27 +51,46 @@ export class LeaderConnection<ChangeCounts> {
    * @throws FencedError if the gate has admitted a newer leader that this node cannot reach.
    */
   async run(term: Term): Promise<void> {
-    const retries = new Retries(this.#target.url, this.#listener.fault);
+    const retries = new Retries(this.#target.endpoint, (fault) => this.#fail(fault));
+    const interrupt = (): void => this.#interrupt?.abort();
+    term.signal.addEventListener('abort', interrupt, { once: true });
     let isGuest = false;
-    while (!term.signal.aborted) {
-      const ending = await this.#connect(term, isGuest, retries);
-      if (term.signal.aborted) return;
-      this.#isRefused = ending.type === 'threw' || isFinal(ending.code);
-      this.#listener.changed();
-      try {
-        const isFenced = ending.type === 'closed' && ending.code === CLOSE.fenced;
-        const refusal = isFenced ? decodeRefusal(ending.reason) : undefined;
-        if (refusal) isGuest = await this.#recover(term, refusal);
-        else await sleep(this.#handleEnding(ending, retries), term.signal);
-      } finally {
+    try {
+      while (!term.signal.aborted) {
+        this.#interrupt = new AbortController();
+        const { signal } = this.#interrupt;
+        const earliestRetry = performance.now() + MIN_RETRY_MS;
+        const ending = await this.#connect({ term, signal, isGuest, retries });
+        if (term.signal.aborted) return;
+        this.#isRefused = ending.type === 'threw' || isFinal(ending.code);
+        this.#listener.changed();
+        if (ending.type === 'closed' && ending.refusal) {
+          isGuest = await this.#recover(term, ending.refusal);
+        } else if (!signal.aborted) await sleep(this.#handleEnding(ending, retries), signal);
+        if (signal.aborted) {
+          // Without a pause, a fault listener that calls reconnect() would flood the server.
+          await sleep(Math.max(0, earliestRetry - performance.now()), term.signal);
+          retries.rearm();
+        }
         this.#isRefused = false;
       }
+    } finally {
+      this.#isRefused = false;
+      this.#failure = undefined;
     }
+  }
+
+  /** Starts a new attempt without waiting for the current one or the backoff, unless connected (Y15). */
+  reconnect(): void {
+    if (this.server.status !== 'connected') this.#interrupt?.abort();
   }
 
   get server(): ServerState {
     const status = this.#isRefused ? 'disconnected' : 'connecting';
-    return this.#uplink?.server ?? { status, isSynced: false };
+    const state = this.#uplink?.server ?? { status, isSynced: false };
+    if (state.status !== 'connected')
+      return { ...state, ...(this.#failure && { failure: this.#failure }) };
+    return { ...state, isReadOnly: this.#attempt?.isReadOnly?.() ?? false };
   }
 
   /** Whether a transaction applied what the server sent. */
@@ -78,22 +107,17 @@ export class LeaderConnection<ChangeCounts> {
     this.#uplink?.forget(clients);
   }
 
-  /** Makes one connection attempt with fresh params. Resolves when the connection or the term ends. */
-  async #connect(term: Term, isGuest: boolean, retries: Retries): Promise<Ending> {
+  /** Makes one connection attempt with fresh credentials. Resolves when it ends or is interrupted. */
+  async #connect(context: AttemptContext): Promise<Ending> {
+    const { signal, retries } = context;
     const watchdog = setTimeout(
       () => retries.reportStuck(this.#uplink?.stage ?? 'params'),
       STUCK_MS,
     );
-    const { params = {} } = this.#target;
     try {
-      const own =
-        typeof params === 'function' ? await unlessAborted(params(), term.signal) : params;
-      if (!isParams(own))
-        throw new TypeError(
-          `doyenProvider(): params() must return an object of strings, got ${formatValue(own)}`,
-        );
-      if (term.signal.aborted) return TERM_ENDED;
-      return await this.#runUplink(term, { ...own, ...gateParams(term, isGuest) }, retries);
+      this.#attempt = await unlessAborted(this.#target.endpoint.prepare(), signal);
+      if (!this.#attempt || signal.aborted) return INTERRUPTED;
+      return await this.#runUplink(this.#attempt, context);
     } catch (cause) {
       return { type: 'threw', cause };
     } finally {
@@ -102,32 +126,39 @@ export class LeaderConnection<ChangeCounts> {
   }
 
   #runUplink(
-    term: Term,
-    params: Readonly<Record<string, string>>,
-    retries: Retries,
+    attempt: Attempt,
+    { term, signal, isGuest, retries }: AttemptContext,
   ): Promise<Ending> {
-    const { url, room, WebSocket = globalThis.WebSocket } = this.#target;
-    const { signal } = term;
+    const { endpoint, room } = this.#target;
+    const params = { ...attempt.params, ...gateParams(term, isGuest) };
+    const secrets = Object.values(attempt.params);
     return new Promise((resolve) => {
       const end = (ending: Ending): void => {
         signal.removeEventListener('abort', abort);
         this.#uplink = null;
-        const isLeaving = ending === TERM_ENDED && isLeave(signal.reason);
+        const isLeaving = ending === INTERRUPTED && isLeave(term.signal.reason);
         const isLast = isLeaving && this.#node.members.length === 1;
         uplink.close({ isLeaving, isLast });
         resolve(ending);
       };
       // Close synchronously: the page may be unloading, and two leaders' sockets must not overlap.
-      const abort = (): void => end(TERM_ENDED);
+      const abort = (): void => end(INTERRUPTED);
       const uplink: Uplink<ChangeCounts> = new Uplink<ChangeCounts>(
-        { ...this.#content, url, room, WebSocket, params },
+        { ...this.#content, url: endpoint.url, room, WebSocket: attempt.WebSocket, params },
         {
           ...this.#listener,
           changed: () => {
-            if (uplink.server.isSynced) retries.reset();
+            if (uplink.server.isSynced) {
+              retries.reset();
+              this.#failure = undefined;
+            }
             this.#listener.changed();
           },
-          closed: (closing) => end({ type: 'closed', ...closing, stage: uplink.stage }),
+          closed: ({ code, reason }) => {
+            const refusal = code === CLOSE.fenced ? decodeRefusal(reason) : undefined;
+            const { stage } = uplink;
+            end({ type: 'closed', code, reason: redact(reason, secrets), stage, refusal });
+          },
           malformed: (cause) =>
             this.#fault('malformed', 'Received a malformed message from the server.', { cause }),
         },
@@ -137,7 +168,7 @@ export class LeaderConnection<ChangeCounts> {
       try {
         uplink.open();
       } catch (cause) {
-        end({ type: 'threw', cause });
+        end({ type: 'threw', cause: withoutSecrets(cause, secrets) });
       }
     });
   }
@@ -147,10 +178,10 @@ export class LeaderConnection<ChangeCounts> {
     if (ending.type === 'threw') return retries.threw(ending.cause);
     const { code, reason, stage } = ending;
     if (!isFinal(code)) return retries.dropped(stage);
-    const message = `The server closed the connection with ${code} ${JSON.stringify(reason)}. Check the credentials in params and the server log.`;
-    this.#fault('refused', message, { closeCode: code });
-    const canRefresh = AUTH_CODES.includes(code) && typeof this.#target.params === 'function';
-    return canRefresh ? retries.rejected() : REFUSED_RETRY_MS;
+    const { option, canRefresh } = this.#target.endpoint;
+    const message = `The server closed the connection with ${code} ${JSON.stringify(reason)}. Check the credentials in ${option} and the server log, then call reconnect().`;
+    this.#fail({ code: 'refused', message, closeCode: code });
+    return canRefresh && AUTH_CODES.includes(code) ? retries.rejected() : REFUSED_RETRY_MS;
   }
 
   /** Waits out a refusal by the gate, and returns whether to reconnect as a guest (Y7). */
@@ -168,6 +199,14 @@ export class LeaderConnection<ChangeCounts> {
     throw error;
   }
 
+  /** Emits the fault here, and adds it to `server` for the other members to emit (Y14). */
+  #fail(fault: ConnectionFault): void {
+    this.#faultCount += 1;
+    this.#failure = { serial: this.#faultCount, fault };
+    this.#listener.changed();
+    this.#listener.fault(fault);
+  }
+
   #fault(
     code: ProviderFaultCode,
     message: string,
@@ -177,6 +216,14 @@ export class LeaderConnection<ChangeCounts> {
   }
 }
 
+interface AttemptContext {
+  readonly term: Term;
+  /** Aborts when the term ends, or on `reconnect()`. */
+  readonly signal: AbortSignal;
+  readonly isGuest: boolean;
+  readonly retries: Retries;
+}
+
 /** How a connection attempt ended. */
 type Ending =
   | {
@@ -184,6 +231,7 @@ type Ending =
       readonly code: number;
       readonly reason: string;
       readonly stage: Stage;
+      readonly refusal?: Refusal | undefined;
     }
   | { readonly type: 'threw'; readonly cause: unknown };
 
@@ -192,11 +240,11 @@ function isFinal(code: number): boolean {
   return code >= 4400 && code < 4500;
 }
 
-/** Awaits `promise`, but returns `{}` once `signal` aborts so that the next term is not delayed. */
-async function unlessAborted<T>(promise: T | Promise<T>, signal: AbortSignal): Promise<T | object> {
+/** Awaits `promise`, but returns `null` once `signal` aborts so that the next term is not delayed. */
+async function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | null> {
   let abort: () => void = () => undefined;
-  const aborted = new Promise<object>((resolve) => {
-    abort = () => resolve({});
+  const aborted = new Promise<null>((resolve) => {
+    abort = () => resolve(null);
     signal.addEventListener('abort', abort, { once: true });
     if (signal.aborted) abort();
   });
@@ -205,6 +253,13 @@ async function unlessAborted<T>(promise: T | Promise<T>, signal: AbortSignal): P
   } finally {
     signal.removeEventListener('abort', abort);
   }
+}
+
+/** A `WebSocket` constructor's error may quote the URL, which holds the credentials (Y16). */
+function withoutSecrets(cause: unknown, secrets: readonly string[]): unknown {
+  const text = String(cause);
+  const redacted = redact(text, secrets);
+  return redacted === text ? cause : new Error(redacted);
 }
 
 /** Whether the term ended because the node left or the provider disconnected. */
@@ -235,10 +290,12 @@ function sleep(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-const TERM_ENDED: Ending = { type: 'closed', code: 0, reason: '', stage: 'params' };
+const INTERRUPTED: Ending = { type: 'closed', code: 0, reason: '', stage: 'params' };
 /** A newer leader that is still unknown after this long is assumed to be unreachable. */
 const FENCED_GRACE_MS = 5_000;
 /** Close codes that mirror HTTP 401 and 403. A fresh token may fix them. */
 const AUTH_CODES = [4401, CLOSE.unauthorized];
+/** The shortest time between the start of an attempt and one that `reconnect()` asks for. */
+const MIN_RETRY_MS = 500;
 /** An attempt that has not started syncing after this long is reported, but continues. */
 const STUCK_MS = 10_000;

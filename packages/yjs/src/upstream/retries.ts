@@ -1,22 +1,25 @@
 import { Backoff } from '@doyen/core/internal';
-import type { ProviderFault, ProviderFaultCode } from '../common/fault.ts';
+import type { ConnectionFault } from '../common/fault.ts';
+import type { Endpoint } from './endpoint.ts';
 
-/** How far a connection attempt got: awaiting `params()`, opening the socket, open, or exchanging sync messages. */
+/** How far a connection attempt got: awaiting credentials, opening the socket, open, or exchanging sync messages. */
 export type Stage = 'params' | 'handshake' | 'open' | 'syncing';
 
 /** Paces one term's connection attempts, and reports each kind of failure once per outage (Y12, Y13). */
 export class Retries {
+  readonly #endpoint: Endpoint;
   readonly #url: string;
-  readonly #onFault: (fault: ProviderFault) => void;
-  readonly #reported = new Set<ProviderFaultCode>();
+  readonly #onFault: (fault: ConnectionFault) => void;
+  readonly #reported = new Set<ConnectionFault['code']>();
   // No jitter: the first schedule matches y-websocket's, and Y12 specifies the second.
   readonly #dropBackoff = new Backoff({ baseMs: 200, maxMs: MAX_RECONNECT_MS, random: () => 1 });
   readonly #authBackoff = new Backoff({ baseMs: 500, maxMs: REFUSED_RETRY_MS, random: () => 1 });
   #failures = 0;
 
-  constructor(url: string, onFault: (fault: ProviderFault) => void) {
+  constructor(endpoint: Endpoint, onFault: (fault: ConnectionFault) => void) {
     // The URL may contain credentials, which must not reach logs.
-    const { origin, pathname } = new URL(url);
+    const { origin, pathname } = new URL(endpoint.url);
+    this.#endpoint = endpoint;
     this.#url = origin + pathname;
     this.#onFault = onFault;
   }
@@ -26,6 +29,11 @@ export class Retries {
     this.#failures = 0;
     this.#dropBackoff.reset();
     this.#authBackoff.reset();
+    this.rearm();
+  }
+
+  /** Allows each fault to be reported again, so that the caller of `reconnect()` learns the outcome. */
+  rearm(): void {
     this.#reported.clear();
   }
 
@@ -41,9 +49,9 @@ export class Retries {
     return this.#authBackoff.nextDelayMs();
   }
 
-  /** Records an exception from `params()` or the `WebSocket` constructor, and returns the delay. */
+  /** Records an exception from `params()`, `token()` or the `WebSocket` constructor, and returns the delay. */
   threw(cause: unknown): number {
-    const message = `Connecting to ${this.#url} failed in params() or the WebSocket constructor. See the cause.`;
+    const message = `Connecting to ${this.#url} failed in ${this.#endpoint.option}() or the WebSocket constructor. See the cause on the leader.`;
     this.#report({ code: 'refused', message, closeCode: 0, cause });
     return MAX_RECONNECT_MS;
   }
@@ -52,23 +60,25 @@ export class Retries {
   reportStuck(stage: Stage): void {
     if (stage === 'syncing') return;
     const code = stage === 'open' ? 'sync-failed' : 'connect-failed';
-    this.#report({ code, message: `Connecting to ${this.#url} failed: ${PROBLEMS[stage]}` });
+    const problem = problems(this.#endpoint)[stage];
+    this.#report({ code, message: `Connecting to ${this.#url} failed: ${problem}` });
   }
 
-  #report(fault: ProviderFault): void {
+  #report(fault: ConnectionFault): void {
     if (this.#reported.has(fault.code)) return;
     this.#reported.add(fault.code);
     this.#onFault(fault);
   }
 }
 
-const PROBLEMS = {
-  params: 'params() has not settled. Give the work that it awaits a timeout.',
-  // Browsers do not expose the HTTP status of a failed handshake.
-  handshake:
-    'the server is unreachable or rejected the WebSocket handshake. Check the url, and the credentials in params.',
-  open: 'the socket opened, but the server did not start syncing. Check that it accepts your params and speaks the y-websocket protocol (Hocuspocus does not).',
-};
+function problems({ option, protocol }: Endpoint) {
+  return {
+    params: `${option}() has not settled. Give the work that it awaits a timeout.`,
+    // Browsers do not expose the HTTP status of a failed handshake.
+    handshake: `the server is unreachable or rejected the WebSocket handshake. Check the url, and the credentials in ${option}.`,
+    open: `the socket opened, but the server did not start syncing. Check that it accepts your ${option} and speaks the ${protocol} protocol: doyenProvider() is for y-websocket, and hocuspocusProvider() for Hocuspocus.`,
+  };
+}
 
 /** The delay after a final close code, in case the reason has gone away. */
 export const REFUSED_RETRY_MS = 30_000;

@@ -1,8 +1,9 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
+import { readAuthMessage } from 'y-protocols/auth';
 import { type Awareness, encodeAwarenessUpdate } from 'y-protocols/awareness';
 import { messageYjsSyncStep1, messageYjsSyncStep2 } from 'y-protocols/sync';
-import { messageAwareness, messageSync, WebsocketProvider } from 'y-websocket';
+import { messageAuth, messageAwareness, messageSync, WebsocketProvider } from 'y-websocket';
 import type * as Y from 'yjs';
 import { CLOSE } from '../common/gate-protocol.ts';
 import type { WebSocketConstructor } from '../common/options.ts';
@@ -151,6 +152,11 @@ export class Uplink<ChangeCounts> {
     });
     // The original tells the server that the user is gone, and throws when the client id has changed.
     provider.disconnectBc = () => undefined;
+    // The original only logs a denial, along with the URL and the credentials in it (Y16).
+    provider.messageHandlers[messageAuth] = (_encoder, decoder) =>
+      readAuthMessage(decoder, this.#doc, (_doc, reason) =>
+        this.#listener.closed({ code: CLOSE.unauthorized, reason }),
+      );
     const [sync] = provider.messageHandlers;
     if (!sync)
       throw new Error(
