@@ -56,6 +56,7 @@ export const PROJECTS = [
       'packages/core/test/service/websocket.test.ts',
       'packages/signaling/test/hosts/{durable-room,node}.test.ts',
       'packages/webrtc/test/{links,repair}.test.ts',
+      'packages/yjs/test/hocuspocus.test.ts',
     ],
   },
   {

@@ -219,9 +219,11 @@ await node.leave();
 const VITE_MAIN = `import { join } from '@doyen/core';
 import { webrtc } from '@doyen/webrtc';
 import { doyenProvider } from '@doyen/yjs';
+import { hocuspocusProvider } from '@doyen/yjs/hocuspocus';
 import { Doc } from 'yjs';
 const transport = webrtc({ signaling: 'ws://localhost:1/v1' });
 const node = await join({ cluster: 'blank', transport });
+hocuspocusProvider(new Doc(), { node, room: 'other', url: 'ws://localhost:1', connect: false });
 document.title = doyenProvider(new Doc(), { node, room: 'blank' }).status;
 `;
 
