@@ -14,7 +14,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `reentrant`: an election strategy called into its node. Remove the side effect.
  *
  * Services:
- * - `leader-lost`: the leader was lost during a call, which may have run. Retry if idempotent.
+ * - `leader-lost`: the leader or its resource was lost during a call, which may have run. Retry if idempotent.
  * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`, or
  *   `openTimeoutMs` if the message names a factory.
  * - `method-not-found`: the leader's service lacks the method. Check for mixed app versions.
@@ -22,11 +22,14 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `service-closed`: the `signal` passed to `service()` aborted. Call `service()` again.
  * - `scope-closed`: the `withLeader()` callback ended before the call did. Await calls inside it.
  * - `canceled`: the caller stopped waiting or disappeared (`call.signal`). Stop the work.
- * - `overflow`: the reader of an `eventStream()` fell behind. Restart from the last item.
+ * - `overflow`: the reader of an `eventStream()` fell behind. Pass `resume`, or read faster.
+ * - `stream-ended`: the source of an `eventStream()` went on after `end()`. Call it once, and last.
+ * - `callback-failed`: a stream's `resume` or `onRestart` threw. Fix the `cause`.
  * - `busy`: too many calls or effects are pending, so this one did not run. Retry later.
  *
  * Shared resources:
- * - `resource-failed`: the factory threw or called `fail()`. Check the `cause`; it is retried.
+ * - `resource-failed`: the factory threw or called `fail()`. Check the `cause`. After
+ *   `fail(error, { retry: false })`, call `reopen()`.
  * - `hung`: a worker blocked for `workerHangTimeoutMs`. Fix the loop or raise the timeout.
  * - `worker-failed`: the worker did not load or never called `expose()`. Check its URL and the CSP.
  * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
@@ -56,6 +59,8 @@ export type DoyenErrorCode =
   | 'scope-closed'
   | 'canceled'
   | 'overflow'
+  | 'stream-ended'
+  | 'callback-failed'
   | 'resource-failed'
   | 'hung'
   | 'worker-failed'

@@ -27,7 +27,7 @@
  *   if you use a fence.
  *
  * Services and state:
- * - `service-failed`: a factory threw or timed out, and will be retried. Check the `cause`, or raise
+ * - `service-failed`: a factory threw, timed out or called `fail()`. Check the `cause`, or raise
  *   `openTimeoutMs`.
  * - `service-slow`: a factory has not resolved after 10 s. Check what it is waiting for.
  * - `state-dropped`: a value could not be decoded, or there are too many states. Use plain data or fewer states.

@@ -1,5 +1,6 @@
 import { DoyenError, type DoyenErrorCode } from './error.ts';
 import { createError, errorClassOf } from './error-class.ts';
+import { formatValue } from './validation.ts';
 
 /** A thrown value in transit. Errors are taken apart because a structured clone drops their own fields. */
 export type Thrown =
@@ -20,6 +21,7 @@ function serialize(value: unknown, validate: Validate, seen: Set<Error>): Thrown
   if (Array.isArray(value) && value.some(isError)) {
     return { kind: 'list', items: value.map((item) => serialize(item, validate, seen)) };
   }
+  if (isEvent(value)) return serialize(toError(value), validate, seen);
   if (!isError(value)) {
     validate(value);
     return { kind: 'value', value };
@@ -41,7 +43,13 @@ function serializeField(error: Error, key: string, validate: Validate, seen: Set
   try {
     const value = key === 'stack' ? truncate(error.stack) : Reflect.get(error, key);
     const isEnumerable = Object.prototype.propertyIsEnumerable.call(error, key);
-    return [[key, serialize(value, validate, seen), isEnumerable]];
+    try {
+      return [[key, serialize(value, validate, seen), isEnumerable]];
+    } catch (problem) {
+      if (key !== 'cause') throw problem;
+      // The cause is often all that a reader has to go on, so send as much of it as possible.
+      return [[key, serialize(toError(value), validate, seen), isEnumerable]];
+    }
   } catch {
     // A field such as `response` or `socket` must not cost the caller the whole error.
     return [];
@@ -66,6 +74,33 @@ function instantiate({ className, name, message }: Thrown & { kind: 'error' }): 
   if (className === 'DoyenError') return new DoyenError('' as DoyenErrorCode, message);
   if (className === 'DOMException') return new DOMException(message, name);
   return createError(className, message);
+}
+
+/** A short description of any thrown value, for use in another error's message. */
+export function describeThrown(value: unknown): string {
+  if (isError(value)) return value.message;
+  const { message, type, code, reason } = Object(value);
+  if (typeof message === 'string' && message) return message;
+  if (!isEvent(value)) return formatValue(value);
+  return `${type} event${code ? ` with code ${code}` : ''}${reason ? ` (${reason})` : ''}`;
+}
+
+/** WebSocket clients throw their `CloseEvent`. Those for Node have event classes of their own. */
+function isEvent(value: unknown): boolean {
+  const object = Object(value);
+  const isNamedEvent = String(object.constructor?.name).endsWith('Event');
+  return isNamedEvent && typeof object.type === 'string' && 'target' in object;
+}
+
+/** Stands in for a value that cannot be cloned. Its fields are then sent one by one. */
+function toError(value: unknown): Error {
+  const source = Object(value);
+  const error = new Error(describeThrown(value));
+  // The place of this conversion would only mislead.
+  error.stack = error.message;
+  const keys = isEvent(value) ? ['type', 'code', 'reason', 'wasClean'] : Object.keys(source);
+  for (const key of keys) if (source[key] !== undefined) Reflect.set(error, key, source[key]);
+  return error;
 }
 
 /** Also recognizes errors from other realms, such as frames. */

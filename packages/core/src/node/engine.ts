@@ -35,7 +35,7 @@ export interface Engine {
   readonly evidence?: unknown;
 
   readonly topology: Topology;
-  readonly host: Clock & { wallNow(): number };
+  readonly host: Clock & { wallNow(): number; random(): number };
   /**
    * The time until which this node expects to lead without further messages. 0 if it is not the
    * leader, or has just stalled long enough to have been replaced. If it returns 0 during a term,

@@ -94,7 +94,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     this.id = id;
     this.instance = instance;
     this.#engine = engine;
-    this.#inspector = new Inspector(engine, `${cluster} ${id}`, debug);
+    this.#inspector = new Inspector(engine, `${labelOf(cluster)} ${id}`, debug);
     this.#channels = new Channels(engine);
     this.#tenure = new Tenure(engine);
     this.features = new Features(engine.host, this.#fault);
@@ -245,7 +245,11 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     if (event.type === 'fault') this.#inspector.onFault(event as FaultEvent);
     const result = super.dispatchEvent(event);
     if (event.type === 'fault') {
-      this.#warnings.warnIfUnhandled(event as FaultEvent, this.cluster, this.#engine.host.now());
+      this.#warnings.warnIfUnhandled(
+        event as FaultEvent,
+        labelOf(this.cluster),
+        this.#engine.host.now(),
+      );
     }
     return result;
   }
@@ -316,4 +320,9 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     this.#channels.report(lost);
     this.dispatchEvent(new ReportEvent(lost));
   }
+}
+
+/** `shared()` names its clusters `["name","key"]`. The key may hold a token, so it is never logged. */
+function labelOf(cluster: string): string {
+  return /^\["((?:[^"\\]|\\.)+)",".*"\]$/s.exec(cluster)?.[1] ?? cluster;
 }

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { type EventStreamOptions, eventStream } from '../../src/features/service/index.ts';
 
 const DONE = { done: true, value: undefined };
@@ -6,9 +6,9 @@ const items = (...values: unknown[]) => values.map((value) => ({ done: false, va
 
 function open(options?: EventStreamOptions, history: unknown[] = []) {
   const unsubscribe = vi.fn();
-  const source = { emit: vi.fn(), fail: vi.fn() };
-  const stream = eventStream((emit, fail) => {
-    Object.assign(source, { emit, fail });
+  const source = { emit: vi.fn(), fail: vi.fn(), end: vi.fn() };
+  const stream = eventStream((emit, fail, end) => {
+    Object.assign(source, { emit, fail, end });
     for (const item of history) emit(item);
     return unsubscribe;
   }, options);
@@ -72,6 +72,56 @@ it('fail() rejects a pending read and unsubscribes', async () => {
   fail(new Error('disconnected'));
   await expect(pending).rejects.toThrow('disconnected');
   expect(unsubscribe).toHaveBeenCalledOnce();
+});
+
+it('end() completes the loop after the buffered items, and unsubscribes', async () => {
+  const { end, read, unsubscribe } = open({}, [1]);
+  // As many libraries do, this source also reports its end when it is unsubscribed.
+  unsubscribe.mockImplementation(end);
+  end();
+  expect(await read(2)).toEqual([...items(1), DONE]);
+  expect(unsubscribe).toHaveBeenCalledOnce();
+});
+
+it.each(['emit', 'fail', 'end'] as const)(
+  '%s() after end() fails a waiting reader',
+  async (name) => {
+    const source = open();
+    const pending = source.read(1);
+    source.end();
+    source[name](2);
+    await expect(pending).rejects.toMatchObject({ code: 'stream-ended' });
+  },
+);
+
+it('an item after the reader has finished is logged once', async () => {
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  const { emit, end, read } = open();
+  end();
+  expect(await read(1)).toEqual([DONE]);
+  emit(1);
+  emit(2);
+  expect(warn.mock.calls).toEqual([['[doyen]', expect.objectContaining({ code: 'stream-ended' })]]);
+});
+
+it('unsubscribes once an asynchronous subscription that was canceled has finished', async () => {
+  const unsubscribe = vi.fn();
+  const iterator = eventStream(async (emit) => {
+    emit(1);
+    await new Promise((resolve) => setTimeout(resolve));
+    return unsubscribe;
+  })[Symbol.asyncIterator]();
+  expect([await iterator.next()]).toEqual(items(1));
+  await iterator.return?.();
+  await vi.waitFor(() => expect(unsubscribe).toHaveBeenCalledOnce());
+});
+
+it.each([
+  [() => Promise.reject(new Error('denied')), 'denied'],
+  [async () => undefined as never, 'result of subscribe must be a function'],
+])('a failed asynchronous subscription rejects the read', async (subscribe, message) => {
+  await expect(eventStream(subscribe)[Symbol.asyncIterator]().next()).rejects.toThrow(message);
 });
 
 it('rejects invalid arguments and a missing unsubscribe function', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { eventStream } from '../../src/features/service/index.ts';
 import {
   type CallContext,
   ENGINES,
@@ -59,15 +60,57 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect(log.filter((line) => line.endsWith('ends'))).toHaveLength(4);
   });
 
-  it('L7: a generator runs at most 16 items ahead of a slow reader', async () => {
-    const { sim, db, log } = bench();
+  it.each([
+    ['numbers', () => 0, 32_768],
+    ['strings', () => 'x'.repeat(100_000), 21],
+    ['nested bytes', () => ({ rows: new Map([[1, new Uint8Array(100_000)]]) }), 21],
+  ])('L7: a generator of %s runs about 2 MiB ahead of a slow reader', async (_, create, most) => {
+    let produced = 0;
+    const { sim, db } = simulateService(engine, () => ({
+      async *endless() {
+        for (; ; produced += 1) yield create();
+      },
+    }));
+    const { taken } = read(db('n2').endless(), 1000, () => sim.sleep(100));
+    await sim.run(10_000);
+    expect(taken.length).toBeGreaterThan(50);
+    expect(produced - taken.length).toBeGreaterThan(most / 2);
+    expect(produced - taken.length).toBeLessThanOrEqual(most + 1);
+  });
+
+  function backlog(length: number) {
+    const cursors: number[] = [];
+    const open = () => ({
+      after: (cursor: number) =>
+        eventStream<number>((emit, _fail, end) => {
+          cursors.push(cursor);
+          for (let item = cursor + 1; item <= length; item += 1) emit(item);
+          end();
+          return () => undefined;
+        }),
+    });
+    const all = Array.from({ length }, (_, index) => index + 1);
+    return { cursors, all, ...simulateService(engine, open) };
+  }
+
+  it('L7: a burst travels in batches', async () => {
+    const { sim, db, all } = backlog(5000);
     await sim.run(5000);
-    const { taken } = read(db('n2').count(1000), 1000, () => sim.sleep(100));
-    for (let step = 0; step < 30; step += 1) {
-      await sim.run(100);
-      expect(log.length - taken.length).toBeLessThanOrEqual(16);
-    }
-    expect(taken.length).toBeGreaterThan(20);
+    const packets = [intercept(sim, 'n1'), intercept(sim, 'n2')];
+    const { taken, end } = read(db('n2').after(0), Infinity);
+    await sim.run(1000);
+    expect([taken, end()]).toEqual([all, 'end']);
+    expect(packets.flat().flatMap(({ messages }) => messages).length).toBeLessThan(40);
+  });
+
+  it('L12: a stream that overflows continues from its cursor, or ends without skipping', async () => {
+    const { sim, db, cursors, all } = backlog(25_000);
+    const resumed = read(db('n2').after(0, { resume: (last) => last }), Infinity);
+    await sim.run(8000);
+    expect([resumed.taken, resumed.end(), cursors]).toEqual([all, 'end', [0, 10_000, 20_000]]);
+    const plain = read(db('n2').after(0), Infinity);
+    await sim.run(2000);
+    expect([plain.taken, plain.end()]).toEqual([all.slice(0, 10_000), 'overflow']);
   });
 
   it('L7: a late reader misses no items, even if the generator has finished', async () => {

@@ -65,6 +65,8 @@ test.each(Object.entries(FRAMEWORKS))(
     other.crash();
     await shows('Buy at 111');
     window.eval('unmount()');
-    await expect.poll(price.getSnapshot, EVENTUALLY).toBe(price.getServerSnapshot());
+    await expect
+      .poll(() => price.getSnapshot() === price.getServerSnapshot(), EVENTUALLY)
+      .toBe(true);
   },
 );

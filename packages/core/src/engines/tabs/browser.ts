@@ -16,6 +16,8 @@ export interface Browser extends Clock {
   journal?(key: string): Journal;
   /** Wall-clock milliseconds, for `startedAt` and for checking that epochs are plausible. */
   wallNow(): number;
+  /** Uniform in [0, 1). */
+  random(): number;
   /** Returns a random unique id. */
   uid(): string;
   /** The path of this page's URL. The query and fragment are left out, because they may hold secrets. */

@@ -13,6 +13,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
     count: countEpoch,
     now: () => performance.now(),
     wallNow: () => Date.now(),
+    random: Math.random,
     uid: () => crypto.randomUUID(),
     timer: (callback, delayMs) => {
       const timer = setTimeout(callback, Math.min(delayMs, MAX_TIMER_MS));

@@ -34,6 +34,19 @@ export function cloneValue(value: unknown, operation: string, path: string): unk
   return CLONES.unpack(CLONES.pack(value, operation, path), operation, path);
 }
 
+/**
+ * Interprets what a factory returned. A function is its cleanup, which runs when `signal` aborts. A
+ * factory that only holds a resource need not return anything.
+ */
+export function methodsOf(result: unknown, signal: AbortSignal): Methods {
+  if (typeof result !== 'function') return Object(result);
+  const cleanUp = (): void => void result();
+  // In either case, an error of the cleanup is reported as uncaught, like that of any listener.
+  if (signal.aborted) queueMicrotask(cleanUp);
+  else signal.addEventListener('abort', cleanUp);
+  return {};
+}
+
 /** @throws DoyenError `method-not-found` */
 export function findMethod(methods: Methods, name: string, operation: string): Method {
   const isHidden = name.startsWith('_') || name in Object.prototype;
@@ -50,7 +63,7 @@ export function findMethod(methods: Methods, name: string, operation: string): M
 function readWithoutGetters(methods: Methods, name: string): unknown {
   for (let object = methods; object; object = Object.getPrototypeOf(object)) {
     const descriptor = Object.getOwnPropertyDescriptor(object, name);
-    if (descriptor) return object === Function.prototype ? undefined : descriptor.value;
+    if (descriptor) return descriptor.value;
   }
   // Only a Proxy can have a method without a descriptor.
   return Reflect.get(methods, name);

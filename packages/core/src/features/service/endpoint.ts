@@ -178,6 +178,7 @@ export class Endpoint implements Feature {
     this.stop(reason);
     this.stateSync.table.discardHeld();
     this.stateSync.flush();
+    this.server.onTermEnd();
     this.#context.sessions.flush();
   }
 
@@ -203,8 +204,12 @@ export class Endpoint implements Feature {
       case 'opened':
       case 'failed':
       case 'closed':
-        this.server.onStatus(message);
+        this.server.onStatus(session, message);
         return this.client.onStatus(session, message);
+      case 'reopen':
+        return this.server.onReopen(session, message);
+      case 'reopened':
+        return this.client.onReopened(message.service);
       case 'sync':
       case 'synced':
       case 'value':

@@ -2,7 +2,7 @@ import type { DoyenError } from '../../base/error.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Scope, Target } from './client/call.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
-import type { StatusMessage } from './protocol/messages.ts';
+import type { FailureKind, StatusMessage } from './protocol/messages.ts';
 import { unpackError } from './protocol/remote-error.ts';
 import type { Invocation, Route } from './proxy.ts';
 import type { HostedService } from './server/hosted-service.ts';
@@ -28,8 +28,8 @@ export interface ServiceConfig {
 
 /** The state of a service on the current leader. `waiting` includes having no leader. */
 export type ServiceStatus =
-  | { readonly type: 'waiting' | 'opened' }
-  | { readonly type: 'failed'; readonly error: unknown };
+  | { readonly type: 'waiting' | 'opening' | 'opened' }
+  | { readonly type: 'failed'; readonly kind: FailureKind; readonly error: unknown };
 
 /** Leaves another member time to open the service before a waiting call times out. */
 export const DEFAULT_OPEN_TIMEOUT_MS = 25_000;
@@ -72,9 +72,19 @@ export class ServiceHandle implements Route {
     this.#endpoint.client.closeScope(scope);
   }
 
-  /** Reports that what the factory opened on this node has broken (H6). */
-  fail(error: DoyenError): void {
-    this.#hosted?.fail(error);
+  /** Reports that what the factory opened on this node has lost its server (H6, H10). */
+  fail(error: DoyenError, options = { retry: true }): void {
+    this.#hosted?.fail(error, options);
+  }
+
+  /** Asks the leader to skip its backoff or to end a stop. Resolves once it has. */
+  reopen(): Promise<void> {
+    return this.#endpoint.client.reopen(this.name);
+  }
+
+  /** Skips the backoff if this node is the leader. A stop remains in force. */
+  skipBackoff(): void {
+    if (this.#hosted?.isStopped === false) this.#hosted.reopen();
   }
 
   /** Interrupts the service and runs its factory again, without counting a failure. */
@@ -84,7 +94,7 @@ export class ServiceHandle implements Route {
 
   /** The factory has been replaced, so its earlier failures say nothing about this node any more. */
   reload(): void {
-    this.#hosted?.forgetFailures();
+    this.#hosted?.reload();
   }
 
   /** Rejects this handle's pending and future calls, and closes the service on this node. */
@@ -98,11 +108,11 @@ export class ServiceHandle implements Route {
   get status(): ServiceStatus {
     const { client, payloads } = this.#endpoint;
     const message = client.statusOf(this.name);
-    if (message?.type !== 'failed')
-      return { type: message?.type === 'opened' ? 'opened' : 'waiting' };
+    if (!message || message.type === 'closed') return { type: 'waiting' };
+    if (message.type !== 'failed') return { type: message.type };
     if (this.#failure?.message !== message) {
       const error = unpackError(payloads, message.payload, this.name);
-      this.#failure = { message, status: { type: 'failed', error } };
+      this.#failure = { message, status: { type: 'failed', kind: message.kind, error } };
     }
     return this.#failure.status;
   }

@@ -12,6 +12,7 @@ import {
 import { TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
+import { cloneValue } from './delegate.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
 import type { Entry } from './state/state-table.ts';
 
@@ -24,7 +25,7 @@ import type { Entry } from './state/state-table.ts';
  *
  * @param node - The node that `join()` resolved with.
  * @param name - Identifies the state within the cluster: 1 to 128 bytes of UTF-8.
- * @param initialValue - The local placeholder until a leader has set a value.
+ * @param initialValue - The local placeholder until a leader has set a value. It is cloned.
  * @returns The same object for the same node and name.
  * @throws TypeError or RangeError for an invalid argument; RangeError above 1,024 states.
  * @example
@@ -36,7 +37,10 @@ export function state<T>(node: DoyenNode, name: string, initialValue: T): Shared
   const endpoint = endpointOf(node, 'state()');
   checkValue('name', name, NAME, 'state()');
   const entry = endpoint.stateSync.table.entry(name);
-  const handle = HANDLES.get(entry) ?? new SharedState<unknown>(endpoint, entry, initialValue);
+  // Without a copy, a change to `value` would reach every state that has the same initial object.
+  const handle =
+    HANDLES.get(entry) ??
+    new SharedState<unknown>(endpoint, entry, cloneValue(initialValue, 'state()', 'initialValue'));
   HANDLES.set(entry, handle);
   return handle as SharedState<T>;
 }

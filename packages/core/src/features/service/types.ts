@@ -12,7 +12,8 @@ export type Methods =
 
 /**
  * Opens a service's resources on the leader and returns its methods. Release the resources when
- * `term.signal` aborts. In a planned handover, that happens after running calls have finished.
+ * `term.signal` aborts. In a planned handover, that happens after running calls have finished. A factory
+ * without methods can return a function instead, which is called at that point.
  */
 export type ServiceFactory<M extends Methods> = (term: Term) => M | Promise<M>;
 
@@ -63,7 +64,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
   /**
    * How long the call may take, in milliseconds. For a stream: how long it may take to start, and to
-   * restart after each loss of the leader.
+   * restart after each loss of the leader. A stream that is retried does not count the time in which a
+   * leader is opening or reopening the service.
    * @defaultValue 30000
    */
   readonly timeoutMs?: number;
@@ -72,10 +74,17 @@ export interface CallOptions {
 /** Options for a method that returns an async iterable. */
 export interface StreamOptions<Input, Item> extends CallOptions {
   /**
-   * Continues the stream on the next leader: receives the last item and returns the new input. If no
-   * item has arrived yet, the original input is used. The method need not be listed in `retry`.
+   * Continues the stream after a change of leader, a reopening or an `overflow`: receives the last item
+   * and returns the new input. If no item has arrived yet, the original input is used. The method need
+   * not be listed in `retry`. If it throws, the stream ends with `callback-failed`.
    */
   readonly resume?: (lastItem: Item) => Input;
+  /**
+   * For a stream without `resume`: called after it has started again from its original input, so it may
+   * have missed items. The reader has had all earlier items by then, and none of the later ones. The
+   * method need not be listed in `retry`. If it throws or rejects, the stream ends with `callback-failed`.
+   */
+  readonly onRestart?: () => unknown;
 }
 
 /** A typed proxy that forwards calls to the leader. */

@@ -8,7 +8,7 @@ export interface Definition {
   readonly initial: unknown;
   readonly retry: readonly string[];
   readonly version: number;
-  readonly keepAliveMs: number;
+  readonly keepAliveMs: number | undefined;
   readonly openTimeoutMs: number;
   readonly hangTimeoutMs: number;
   readonly workerHangTimeoutMs: number;

@@ -10,11 +10,12 @@ export {
   type CallOptions,
   type CallScope,
   type EventStreamOptions,
+  type EventSubscriber,
   eventStream,
   type StreamOptions,
   withLeader,
 } from '../service/index.ts';
 export { shared } from './shared.ts';
-export type { Context, Factory, Shared, SharedOptions, Snapshot } from './types.ts';
+export type { Context, Factory, FailOptions, Shared, SharedOptions, Snapshot } from './types.ts';
 export { expose } from './worker/expose.ts';
 export { inWorker } from './worker/in-worker.ts';

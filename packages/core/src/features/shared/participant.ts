@@ -1,10 +1,12 @@
 import { DoyenError } from '../../base/error.ts';
 import type { Member } from '../../base/member.ts';
+import { describeThrown } from '../../base/thrown.ts';
 import { formatValue } from '../../base/validation.ts';
 import type { FaultEvent } from '../../node/event.ts';
 import { FaultWarnings } from '../../node/fault-warnings.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
+import { cloneValue } from '../service/delegate.ts';
 import {
   type Invocation,
   type Scope,
@@ -13,7 +15,8 @@ import {
 } from '../service/handle.ts';
 import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
-import type { Snapshot } from './types.ts';
+import { checkFailOptions } from './fail-options.ts';
+import type { FailOptions, Snapshot } from './types.ts';
 
 /** What each tab says about itself. */
 interface Meta {
@@ -33,7 +36,8 @@ export class Participant {
   #isCandidate = false;
   #highestVersionSeen = 0;
   #isClosing = false;
-  #failure: { status: ServiceStatus; error: DoyenError } | undefined;
+  /** The failure that the snapshot shows. */
+  #failure: { status: ServiceStatus & { type: 'failed' }; error: DoyenError } | undefined;
 
   /** @param node - A node that joined with `candidate: false`. */
   constructor(
@@ -52,7 +56,7 @@ export class Participant {
     const review = (): void => queueMicrotask(() => this.#review());
     this.#service = new ServiceHandle(node, {
       name,
-      factory: (term) => this.#open(term),
+      factory: (term) => this.#open(term) as Promise<object>,
       get retry() {
         return definition.retry;
       },
@@ -66,6 +70,9 @@ export class Participant {
     for (const type of NODE_EVENTS) node.addEventListener(type, review);
     node.addEventListener('fault', (fault) => this.#warn(fault));
     node.leadership.addEventListener('change', review);
+    // Only the leader acts on this, so ten tabs that come online make one attempt.
+    const { signal } = node.engine.lifetime;
+    globalThis.addEventListener?.('online', () => this.#service.skipBackoff(), { signal });
     this.#state.ready().then(() => {
       this.#hasValue = true;
       this.#notify();
@@ -80,6 +87,10 @@ export class Participant {
 
   closeScope(scope: Scope): void {
     this.#service.closeScope(scope);
+  }
+
+  reopen(): Promise<void> {
+    return this.#service.reopen();
   }
 
   /** The definition has changed. Withdrawing briefly lets running calls finish on the old code. */
@@ -137,8 +148,13 @@ export class Participant {
     if (this.#isClosing) return;
     const { status } = this.#service;
     // The error stays while the factory is retried, so that the status does not flicker.
-    if (status.type === 'opened') this.#failure = undefined;
-    else if (status.type === 'failed' && status !== this.#failure?.status && !this.#isAwaitingTurn)
+    const isStopOver = this.#failure?.status.kind === 'stopped' && status.type === 'opening';
+    if (status.type === 'opened' || isStopOver) this.#failure = undefined;
+    else if (
+      status.type === 'failed' &&
+      status !== this.#failure?.status &&
+      this.#concernsThisTab(status)
+    )
       this.#failure = { status, error: resourceError(this.#definition.name, status.error) };
     const common = {
       value: this.#state.value,
@@ -146,21 +162,28 @@ export class Participant {
       isOutdated: this.#definition.version < this.#highestVersionSeen,
     };
     const isReady = status.type === 'opened' && this.#hasValue;
-    this.#onChange(
-      this.#failure
-        ? { ...common, status: 'error', error: this.#failure.error }
-        : { ...common, status: isReady ? 'ready' : 'connecting', error: undefined },
-    );
+    if (this.#failure) {
+      const { status: failed, error } = this.#failure;
+      this.#onChange({
+        ...common,
+        status: failed.kind === 'outage' ? 'connecting' : 'error',
+        error,
+      });
+    } else
+      this.#onChange({ ...common, status: isReady ? 'ready' : 'connecting', error: undefined });
+  }
+
+  #concernsThisTab({ kind }: ServiceStatus & { type: 'failed' }): boolean {
+    return kind === 'outage' || kind === 'stopped' || !this.#isAwaitingTurn;
   }
 
   /** The default warning refers to a cluster and a node, which users of `shared()` never see. */
   #warn(fault: FaultEvent): void {
     if (!this.#warnings.admit(fault, this.node.engine.host.now())) return;
     const { code, message, cause } = fault;
-    const key = this.#key && ` for key ${formatValue(this.#key)}`;
-    const detail =
-      code === 'service-failed' ? 'will reopen after:' : `reported ${code}: ${message}`;
-    const text = `[doyen] shared(${formatValue(this.#definition.name)})${key} ${detail}`;
+    // The key is left out, because it may hold a token.
+    const detail = code === 'service-failed' ? 'failed:' : `reported ${code}: ${message}`;
+    const text = `[doyen] shared(${formatValue(this.#definition.name)}) ${detail}`;
     const isWrapped = cause instanceof DoyenError && cause.code === 'resource-failed';
     const original = isWrapped ? cause.cause : cause;
     console.warn('%s', text, ...(original === undefined ? [] : [original]));
@@ -178,20 +201,22 @@ export class Participant {
     } satisfies Meta);
   }
 
-  async #open(term: Term): Promise<object> {
+  async #open(term: Term): Promise<unknown> {
     const { name, factory, openTimeoutMs, workerHangTimeoutMs } = this.#definition;
     const { signal, epoch } = term;
     // Each callback checks this run's signal. A socket of an earlier run reports its close late, and
     // would otherwise take down the run that replaced it.
-    const fail = (error: unknown): void => {
-      if (!signal.aborted) this.#service.fail(resourceError(name, error));
+    const fail = (error: unknown, options?: FailOptions): void => {
+      const retry = checkFailOptions(options);
+      if (!signal.aborted) this.#service.fail(resourceError(name, error), { retry });
     };
     try {
-      const methods = await factory({
+      return await factory({
         key: this.#key,
         epoch,
         signal,
-        previous: this.#state.value,
+        // The factory may modify this, which must not alter what other tabs receive or start from.
+        previous: cloneValue(this.#state.value, 'shared()', 'previous'),
         publish: (value) => {
           if (!signal.aborted) this.#state.set(term, value);
         },
@@ -204,7 +229,6 @@ export class Participant {
           if (!signal.aborted) this.#service.restart(reason);
         },
       });
-      return Object(methods);
     } catch (error) {
       throw resourceError(name, error);
     }
@@ -214,7 +238,7 @@ export class Participant {
 /** Gives any failure a code. */
 export function resourceError(name: string, cause: unknown): DoyenError {
   if (cause instanceof DoyenError) return cause;
-  const detail = cause instanceof Error ? cause.message : formatValue(cause);
+  const detail = describeThrown(cause);
   const message = `shared(${formatValue(name)}) failed: ${detail} (see error.cause)`;
   return new DoyenError('resource-failed', message, { cause });
 }

@@ -1,5 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
-import { formatValue, isName } from '../../base/validation.ts';
+import { byteLength, formatValue, isName } from '../../base/validation.ts';
 import { clusterOf, type Definition } from './definition.ts';
 import { Resource } from './resource.ts';
 
@@ -55,7 +55,7 @@ export class Family {
     const problem =
       key === undefined
         ? 'the key is missing or is not a string. Call the keyed resource with one, as in resource(user.id).'
-        : `the name and the key ${formatValue(key)} exceed 121 bytes together. Use a shorter key, such as an id or a hash.`;
+        : `the name and the key must be valid Unicode of at most 121 bytes together, and the key has ${byteLength(key)}. Use an id, and never a token.`;
     return new DoyenError('invalid-key', `shared(${formatValue(name)}): ${problem}`);
   }
 }

@@ -19,7 +19,9 @@ export class Resource implements Route {
   readonly handle: Shared<object, unknown>;
   readonly #definition: Definition;
   readonly #key: string;
-  readonly #initial: Snapshot<unknown>;
+  /** Makes the resource permanently unusable. */
+  readonly #fatalError: DoyenError | undefined;
+  #initial: Snapshot<unknown>;
   readonly #listeners = new Set<() => void>();
   /** Calls that were made before the node had joined. */
   readonly #early = new Set<Invocation>();
@@ -29,21 +31,23 @@ export class Resource implements Route {
   /** Aborts when this tab stops taking part, or starts over. `null` while the resource is closed. */
   #lifetime: AbortController | null = null;
   #participant: Participant | null = null;
+  /** Releases the resource on behalf of a `reopen()` call that was made before the node had joined. */
+  #earlyReopen: (() => void) | undefined;
+  /** Whether anything has subscribed or streamed since the resource was opened. */
+  #wasWatched = false;
   #closeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param error - Makes the resource permanently unusable. */
   constructor(definition: Definition, key: string, error?: DoyenError) {
     this.name = definition.name;
     this.#definition = definition;
     this.#key = key;
-    const common = { value: definition.initial, isLeader: false, isOutdated: false };
-    this.#initial = error
-      ? { ...common, status: 'error', error }
-      : { ...common, status: 'connecting', error };
+    this.#fatalError = error;
+    this.#initial = this.#createInitial();
     this.#snapshot = this.#initial;
     this.handle = {
       api: createProxy(this),
       subscribe: (listener) => this.#subscribe(listener),
+      reopen: () => this.#reopen(),
       getSnapshot: () => this.#snapshot,
       getServerSnapshot: () => this.#initial,
     };
@@ -55,8 +59,13 @@ export class Resource implements Route {
       const message = `${outcome.operation} needs a browser. Call it from an effect or an event handler, not during server rendering. In component tests, use fakeTabs() from @doyen/core/testing.`;
       throw new DoyenError('unsupported', message);
     }
-    if (this.#snapshot.error) throw this.#snapshot.error;
-    const release = this.#retain();
+    // Once the node has joined, the leader's status decides whether a call waits or fails.
+    if (!this.#participant && this.#snapshot.error) throw this.#snapshot.error;
+    const stopUsing = this.#retain();
+    const release = (): void => {
+      this.#wasWatched ||= outcome.isStream || outcome.requested > 0;
+      stopUsing();
+    };
     outcome.onEnd = release;
     if (this.#participant) return this.#participant.call(invocation);
     const early = { ...invocation, args: copyArguments(outcome.operation, method, args) };
@@ -86,12 +95,14 @@ export class Resource implements Route {
     this.#lifetime = null;
     this.#participant?.close();
     this.#participant = null;
+    this.#wasWatched = false;
+    this.#initial = this.#createInitial();
     this.#snapshot = this.#initial;
   }
 
   /** For `fakeTabs()`: the same name and key in another tab. */
   copy(tab: Pick<typeof environment, 'join'>): Resource {
-    const copy = new Resource(this.#definition, this.#key, this.#initial.error);
+    const copy = new Resource(this.#definition, this.#key, this.#fatalError);
     copy.#tab = tab;
     return copy;
   }
@@ -100,6 +111,7 @@ export class Resource implements Route {
   reset(): void {
     this.#listeners.clear();
     this.#early.clear();
+    this.#earlyReopen = undefined;
     this.#users.clear();
     this.close();
   }
@@ -109,21 +121,39 @@ export class Resource implements Route {
     notify();
     if (!environment.isBrowser()) return () => undefined;
     this.#listeners.add(notify);
+    this.#wasWatched = true;
     const release = this.#retain();
     return () => {
       if (this.#listeners.delete(notify)) release();
     };
   }
 
+  /** A login page need not subscribe, so this joins the other tabs for as long as the request takes. */
+  #reopen(): void {
+    if (this.#participant) void this.#participant.reopen().then(this.#retain());
+    else this.#earlyReopen ??= this.#retain();
+  }
+
+  /** The value is cloned every time, or a change to it would reach other keys and later users. */
+  #createInitial(): Snapshot<unknown> {
+    const value = structuredClone(this.#definition.initial);
+    const common = { value, isLeader: false, isOutdated: false };
+    const error = this.#fatalError;
+    return error
+      ? { ...common, status: 'error', error }
+      : { ...common, status: 'connecting', error };
+  }
+
   #retain(): () => void {
-    if (!environment.isBrowser() || this.#initial.error) return () => undefined;
+    if (!environment.isBrowser() || this.#fatalError) return () => undefined;
     const user = Symbol();
     this.#users.add(user);
     clearTimeout(this.#closeTimer);
     if (!this.#lifetime) void this.#join(this.#renewLifetime(), 0);
     return () => {
       if (!this.#users.delete(user)) return;
-      const { keepAliveMs } = this.#definition;
+      // Unsubscribing says that the resource is no longer wanted, as on a logout. The end of a call does not.
+      const { keepAliveMs = this.#wasWatched ? KEEP_ALIVE_MS : IDLE_MS } = this.#definition;
       // A longer delay, such as `Infinity`, overflows `setTimeout()` and would close immediately.
       if (this.#users.size === 0 && keepAliveMs < 2 ** 31)
         this.#closeTimer = setTimeout(() => this.close(), keepAliveMs);
@@ -144,6 +174,7 @@ export class Resource implements Route {
     this.#participant = null;
     const message = 'Site data was cleared, so the resource is reopening. Call it again.';
     participant?.abort(new DoyenError('storage-cleared', message));
+    this.#initial = this.#createInitial();
     this.#update(this.#initial);
     // Tabs notice the clearing at slightly different times. Rejoining immediately could recover the
     // logged-out user's value from a tab that has yet to drop it.
@@ -180,6 +211,8 @@ export class Resource implements Route {
       this.#participant = new Participant(node, this.#definition, this.#key, (next) =>
         this.#update(next),
       );
+      if (this.#earlyReopen) void this.#participant.reopen().then(this.#earlyReopen);
+      this.#earlyReopen = undefined;
       this.#sendEarlyCalls(this.#participant);
     } catch (error) {
       onFailure(error);
@@ -214,5 +247,7 @@ export class Resource implements Route {
   }
 }
 
+const KEEP_ALIVE_MS = 1000;
+const IDLE_MS = 30_000;
 const REJOIN_MS = 250;
 const MAX_REJOIN_MS = 30_000;

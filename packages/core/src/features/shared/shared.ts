@@ -11,6 +11,7 @@ import {
   type Rules,
 } from '../../base/validation.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT } from '../../engines/tabs/options.ts';
+import { cloneValue } from '../service/delegate.ts';
 import { DEFAULT_OPEN_TIMEOUT_MS, METHOD_NAMES } from '../service/handle.ts';
 import type { Definition } from './definition.ts';
 import { environment } from './environment.ts';
@@ -71,7 +72,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     keyed,
     retry = [],
     version = 0,
-    keepAliveMs = 1000,
+    keepAliveMs,
     openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS,
     hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS,
     workerHangTimeoutMs = 20_000,
@@ -80,7 +81,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
   const definition = {
     name,
     factory,
-    initial,
+    initial: cloneValue(initial, 'shared()', 'initial'),
     retry,
     version,
     keepAliveMs,

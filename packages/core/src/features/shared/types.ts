@@ -9,7 +9,7 @@ export interface Context<Value = undefined> {
   readonly epoch: number;
   /** Aborts when the resource must close. */
   readonly signal: AbortSignal;
-  /** The last value that any leader published, or `initial`. */
+  /** A copy of the last value that any leader published, or of `initial`. */
   readonly previous: Value;
   /**
    * Sets `value` in every tab. Tabs may skip intermediate values. Ignored once `signal` has aborted.
@@ -18,15 +18,29 @@ export interface Context<Value = undefined> {
    */
   readonly publish: (value: Value) => void;
   /**
-   * Reports that the resource has broken. It closes, and reopens in this tab after 1 s.
+   * Reports a lost or refused connection, before or after the factory has resolved. The resource
+   * closes, and this tab reopens it for as long as it takes, after about 0.5 s at first and 10 s at most.
+   * Meanwhile every tab's `status` is `connecting`, calls wait, and retried streams stay alive.
    *
-   * Counts as a factory failure if the factory has not resolved yet, and from the third time in a
-   * row. Staying open for 30 s resets that count. Ignored once `signal` has aborted.
+   * Ignored once `signal` has aborted.
+   *
+   * @param error - Becomes `error.cause` in every tab. A `CloseEvent` arrives as an `Error` with its
+   * `code` and `reason`.
    */
-  readonly fail: (error: unknown) => void;
+  readonly fail: (error: unknown, options?: FailOptions) => void;
 }
 
-/** Opens a resource in the leading tab, and optionally returns methods that every tab can call. */
+/** Options for `fail()`. */
+export interface FailOptions {
+  /**
+   * `false` keeps the resource closed until a tab calls `reopen()`, as a rejected login requires. Every
+   * tab's `status` is then `error`, and calls and streams reject with `resource-failed`.
+   * @defaultValue true
+   */
+  readonly retry?: boolean;
+}
+
+/** Opens a resource in the leading tab, and may return either methods that every tab can call, or a cleanup function. */
 export type Factory<Api, Value = undefined> = (
   // The mapped type makes an annotated context decide `Value`, rather than an `initial` of `[]` or `null`.
   context: Readonly<Context<Value>>,
@@ -39,6 +53,7 @@ type Method = (input: any, call: CallContext) => unknown;
 export type FactoryResult<Api> =
   // biome-ignore lint/suspicious/noConfusingVoidType: this constrains a return type.
   | void
+  | (() => unknown)
   | Record<string, Method>
   | { [Name in keyof Api]: Api[Name] extends (...args: never) => unknown ? Method : unknown };
 
@@ -48,13 +63,13 @@ type MethodName<Api> = Api extends object ? keyof Api & string : never;
 /** Options for `shared()`. */
 export interface SharedOptions<Api, Value, Keyed extends boolean> {
   /**
-   * The `value` until a leader publishes one, and during server rendering. It determines the value's
-   * type, so write `[] as string[]` or `null as User | null` for an empty one.
+   * The `value` until a leader publishes one, and during server rendering. Each key gets a clone. It
+   * determines the value's type, so write `[] as string[]` or `null as User | null` for an empty one.
    */
   readonly initial?: Value;
   /** Makes `shared()` return a function of a key, such as a user id. Each key has its own leader and value. */
   readonly keyed?: Keyed;
-  /** Idempotent methods, which run again on the next leader if theirs is lost. */
+  /** Idempotent methods, which run again if their leader is lost or their resource is reopened. */
   readonly retry?: readonly NoInfer<MethodName<Api>>[];
   /**
    * Only tabs with the highest version lead. Older tabs keep calling the leader.
@@ -63,7 +78,7 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
   readonly version?: number;
   /**
    * How long this tab keeps taking part after its last subscriber or call, in milliseconds.
-   * @defaultValue 1000
+   * @defaultValue 1000, or 30000 in a tab that has only made calls
    */
   readonly keepAliveMs?: number;
   /**
@@ -88,7 +103,10 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
   readonly debug?: boolean;
 }
 
-/** A resource as one tab sees it. `status` is `error` once it has failed in every tab that may lead. */
+/**
+ * A resource as one tab sees it. `status` is `error` if the factory fails in every tab that may lead,
+ * or after `fail(error, { retry: false })`. While it is `connecting`, `error` is why the last connection was lost, if one was.
+ */
 export type Snapshot<Value> = {
   /** The last published value, or `initial`. */
   readonly value: Value;
@@ -97,7 +115,8 @@ export type Snapshot<Value> = {
   /** Whether this tab has seen a higher `version`, so the user should reload. */
   readonly isOutdated: boolean;
 } & (
-  | { readonly status: 'connecting' | 'ready'; readonly error: undefined }
+  | { readonly status: 'ready'; readonly error: undefined }
+  | { readonly status: 'connecting'; readonly error: DoyenError | undefined }
   | { readonly status: 'error'; readonly error: DoyenError }
 );
 
@@ -110,6 +129,12 @@ export interface Shared<Api, Value> {
    * function is called. This is Svelte's store contract.
    */
   readonly subscribe: (listener: (snapshot: Snapshot<Value>) => void) => () => void;
+  /**
+   * Makes the leader reopen the resource now, instead of after its backoff or never, for example after
+   * logging in again. It works in any tab, and does nothing while the resource is open. Streams that
+   * `fail(error, { retry: false })` has ended must be started again.
+   */
+  readonly reopen: () => void;
   /** Returns the same object until something changes. Does not open the resource. */
   readonly getSnapshot: () => Snapshot<Value>;
   /** Returns the initial snapshot, for server rendering and hydration. */

@@ -59,6 +59,7 @@ export class FakePage {
       journal: (key) => this.#browser.journals.open(key),
       now: () => performance.now(),
       wallNow: () => Date.now(),
+      random: Math.random,
       uid: randomKey,
       timer: (callback, delayMs) => this.#setTimer(callback, delayMs),
       nextTask: (task) => this.#enqueue(task),

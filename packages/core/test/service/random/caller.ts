@@ -1,4 +1,6 @@
-import { type Service, service, withLeader } from '../../../src/features/service/index.ts';
+import { DoyenError } from '../../../src/base/error.ts';
+import { createProxy, ServiceHandle } from '../../../src/features/service/handle.ts';
+import { type Service, withLeader } from '../../../src/features/service/index.ts';
 import { keyOf, type Methods, type Request, runFactory, type ServiceName } from './factory.ts';
 import { precedes } from './history.ts';
 import type { Member } from './member.ts';
@@ -13,7 +15,8 @@ export class Caller {
   readonly name: string;
   readonly #service: ServiceName;
   readonly #api: Service<Methods>;
-  readonly #controller = new AbortController();
+  readonly #handle: ServiceHandle;
+  isClosed = false;
   #sequence = 0;
 
   constructor(member: Member, name: ServiceName, retry: readonly Method[], generation: number) {
@@ -21,20 +24,20 @@ export class Caller {
     this.name = `${member.name}/${name}${generation > 1 ? `.${generation}` : ''}`;
     this.#service = name;
     member.log(`define ${this.name}`);
-    this.#api = service(member.node, name, (term) => runFactory(member, name, term), {
+    const fail = () => this.#handle.fail(new DoyenError('resource-failed', 'Disconnected'));
+    this.#handle = new ServiceHandle(member.node, {
+      name,
+      factory: (term) => runFactory(member, name, term, fail),
       retry,
       openTimeoutMs: 10_000,
-      signal: this.#controller.signal,
     });
-  }
-
-  get isClosed(): boolean {
-    return this.#controller.signal.aborted;
+    this.#api = createProxy(this.#handle);
   }
 
   close(): void {
     this.member.log(`close ${this.name}`);
-    this.#controller.abort();
+    this.isClosed = true;
+    this.#handle.close(new DoyenError('service-closed', 'Closed'));
     void this.call('once').then((outcome) => {
       if (outcome === 'service-closed') return;
       this.member.world.history.fail('outcome', `${this.name} got ${outcome} after it was closed`);
@@ -120,6 +123,8 @@ export class Caller {
   #mayFail(operation: Operation, code: unknown): boolean {
     const { plan } = this.member.world;
     const isFlaky = this.#service === 'flaky' && injects(plan, 'factories');
+    // An outage interrupts ordinary calls, but never a subscription.
+    if (plan.profile === 'outages' && operation === 'resumable') return false;
     // A broken factory causes only planned handovers, which must not disturb the other service.
     const isDisrupted = plan.profile !== 'handovers' && plan.profile !== 'factories';
     switch (code) {
@@ -128,7 +133,9 @@ export class Caller {
       case 'timeout':
         return isDisrupted || isFlaky;
       case 'factory-error':
-        return isFlaky;
+        return isFlaky && operation !== 'resumable';
+      case 'resource-failed':
+        return injects(plan, 'outages') && operation === 'stream';
       case 'service-not-found':
         return injects(plan, 'registration');
       case 'service-closed':

@@ -24,7 +24,13 @@ export function keyOf({ caller, sequence }: Request): string {
   return `${caller}#${sequence}`;
 }
 
-export async function runFactory(member: Member, name: ServiceName, term: Term): Promise<Methods> {
+export async function runFactory(
+  member: Member,
+  name: ServiceName,
+  term: Term,
+  fail: () => void,
+): Promise<Methods> {
+  await connect(member, term, fail);
   const behavior = chooseBehavior(member, name);
   member.log(`open ${name} in epoch ${term.epoch}: ${behavior}`);
   member.world.history.cover(`factory ${behavior}`);
@@ -35,6 +41,20 @@ export async function runFactory(member: Member, name: ServiceName, term: Term):
     throw Object.assign(new Error('The factory failed'), { code: 'factory-error' });
   }
   return createMethods(member, term);
+}
+
+/** Like a socket, it reports both a refused and a dropped connection with `fail()`. */
+async function connect(member: Member, { signal }: Term, fail: () => void): Promise<void> {
+  const { history, plan } = member.world;
+  if (!injects(plan, 'outages')) return;
+  // The news reaches a paused node only once it resumes.
+  const drop = () => void member.sleep(1, 50).then(() => signal.aborted || fail());
+  history.connections.add(drop);
+  signal.addEventListener('abort', () => history.connections.delete(drop));
+  if (!history.isServerDown) return;
+  history.cover('connection refused');
+  drop();
+  await new Promise(() => undefined);
 }
 
 function chooseBehavior({ world: { plan, history }, node, rng }: Member, name: ServiceName) {

@@ -9,6 +9,7 @@ export type Property =
   | 'fault-event'
   | 'lost-write'
   | 'order'
+  | 'outage'
   | 'outcome'
   | 'progress'
   | 'read-your-writes'
@@ -51,6 +52,10 @@ export class History {
   isActive = true;
   /** Writes stop before the faults do, so that a later write cannot mask a lost one. */
   isWriting = true;
+  /** Whether the server behind the services is down. */
+  isServerDown = false;
+  /** The `fail()` of every factory run that is connected to that server. */
+  readonly connections = new Set<() => void>();
   readonly #sim: Simulation;
   readonly #lines: string[] = [];
 

@@ -1,5 +1,5 @@
 import type { World } from './member.ts';
-import { injects, Rng } from './plan.ts';
+import { hasOnlyOutages, injects, Rng } from './plan.ts';
 
 /** Injects the faults of a schedule, like Jepsen's nemesis. Faults overlap, and each ends by itself. */
 export class Nemesis {
@@ -22,7 +22,9 @@ export class Nemesis {
     if (injects(plan, 'crashes')) faults.push(() => this.#restart());
     if (injects(plan, 'network') && !sim.isOfTabs && plan.ids.length > 1)
       faults.push(() => this.#disruptNetwork());
-    if (plan.profile !== 'network') faults.push(() => this.#handOver());
+    if (injects(plan, 'outages')) faults.push(() => this.#takeServerDown());
+    // Half of the outage schedules have no handovers, to show that an outage causes none.
+    if (plan.profile !== 'network' && !hasOnlyOutages(plan)) faults.push(() => this.#handOver());
     const end = sim.now + durationMs;
     while (sim.now < end) {
       await sim.run(this.#rng.int(100, plan.profile === 'factories' ? 15_000 : 4500));
@@ -32,7 +34,7 @@ export class Nemesis {
     history.isWriting = false;
     await sim.run(1000);
     history.isActive = false;
-    await sim.runUntil(() => this.#openFaults === 0);
+    await sim.runUntil(() => this.#openFaults === 0, { withinMs: 120_000 });
     history.log('sim', 'all faults have ended');
   }
 
@@ -66,6 +68,19 @@ export class Nemesis {
     history.log(id, to ? `transfer to ${to}` : 'resign');
     const handover = to ? leadership.transfer(to) : leadership.resign();
     handover.catch((error) => history.log(id, `handover failed: ${error}`));
+  }
+
+  #takeServerDown(): void {
+    const { history } = this.#world;
+    if (history.isServerDown) return;
+    history.log('sim', 'the server goes down');
+    history.isServerDown = true;
+    for (const drop of history.connections) drop();
+    // A dropped connection, a restart, or an outage that outlasts the timeout of a call.
+    this.#endAfter(0, this.#rng.pick([0, 0, 5000, 60_000]), () => {
+      history.log('sim', 'the server is back');
+      history.isServerDown = false;
+    });
   }
 
   #pause(): void {

@@ -11,11 +11,12 @@ const PROFILES = [
   'crashes',
   'factories',
   'registration',
+  'outages',
   'mixed',
 ] as const;
 export type Profile = (typeof PROFILES)[number];
 
-/** The two list lengths are coprime, so 35 consecutive seeds cover every combination. */
+/** The two list lengths are coprime, so 40 consecutive seeds cover every combination. */
 const SIZES = [3, 2, 4, 1, 3];
 export const COMBINATIONS = PROFILES.length * SIZES.length;
 
@@ -40,6 +41,10 @@ export function planFor(engine: Engine, seed: number): Plan {
 
 export function injects(plan: Plan, profile: Profile): boolean {
   return plan.profile === profile || plan.profile === 'mixed';
+}
+
+export function hasOnlyOutages({ profile, seed }: Plan): boolean {
+  return profile === 'outages' && seed % (2 * PROFILES.length) < PROFILES.length;
 }
 
 /** A seeded random stream, independent of the simulator's own streams. */

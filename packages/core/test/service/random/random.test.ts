@@ -21,6 +21,7 @@ const REQUIRED_COVERAGE = [
   'transaction ok',
   'transaction leader-lost',
   'once service-closed',
+  'connection refused',
   'factory slow',
   'factory failing',
   'factory hanging',
@@ -32,7 +33,7 @@ function report({ engine, seed, profile, ids }: Plan, { violations }: History): 
 }
 
 describe.skipIf(REPLAY)('services and state under random faults', { timeout: TIMEOUT_MS }, () => {
-  it.each(ENGINES)('L2, L3, L4, L5, L6, L7, L9: every guarantee holds (%s)', async (engine) => {
+  it.each(ENGINES)('L2, L3, L4, L5, L6, L7, L9, H6: every guarantee holds (%s)', async (engine) => {
     const failures: string[] = [];
     const uncovered = new Set(REQUIRED_COVERAGE);
     for (let seed = 1; seed <= COMBINATIONS * SCHEDULES; seed += 1) {

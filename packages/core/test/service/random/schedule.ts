@@ -5,7 +5,7 @@ import { SERVICES, type ServiceName } from './factory.ts';
 import { History, INITIAL, precedes } from './history.ts';
 import { Member, type World } from './member.ts';
 import { Nemesis } from './nemesis.ts';
-import { injects, type Plan } from './plan.ts';
+import { hasOnlyOutages, injects, type Plan } from './plan.ts';
 
 const FAULTS_MS = 25_000;
 /** Longer than both the default call timeout and the eviction of a crashed member. */
@@ -61,6 +61,8 @@ export async function runSchedule(
     const survivors = members.filter((member) => member.isAlive);
     for (const member of survivors) checkSettled(member);
     checkState(world, survivors);
+    if (hasOnlyOutages(plan) && survivors.some(({ node }) => node.inspect().handovers.length > 0))
+      history.fail('outage', 'an outage moved leadership');
     await checkProgress(
       world,
       [...callers].filter(({ member }) => member.isAlive),

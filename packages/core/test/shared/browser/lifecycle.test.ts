@@ -174,26 +174,20 @@ describe('failures', () => {
     expect(await who(await open('b'))).toBe('b');
   });
 
-  it('H6: fail() reopens in place twice, then moves the resource or reports an error', async () => {
+  it('H6: fail() reopens in the same tab, however often it is called', async () => {
     const [a, b] = [await subscribe('a'), await subscribe('b')];
-    const errors = () => counter.snapshots.flatMap(({ error }) => error?.message ?? []);
-    const drop = () => counter.faults.fail(new Error('socket closed'));
     await add(b, 4);
-    for (const [leader, next] of [
-      [a, 'a'],
-      [a, 'a'],
-      [a, 'b'],
-      [b, 'b'],
-      [b, 'b'],
-    ] as const) {
-      await leader.evaluate(drop);
-      expect(await who(leader)).toBe(next);
+    for (let drop = 0; drop < 3; drop += 1) {
+      await a.evaluate(() => counter.faults.fail(new CloseEvent('close', { code: 1012 })));
+      expect(await who(a)).toBe('a');
     }
-    for (const tab of [a, b]) expect(await tab.evaluate(errors)).toEqual([]);
-    await a.close();
-    await b.evaluate(drop);
-    await poll(b, errors).toEqual([expect.stringContaining('socket closed')]);
     await shows(b, { status: 'ready', value: 4 });
+    const seen = await b.evaluate(() =>
+      counter.snapshots.flatMap(({ status, error }) =>
+        error ? `${status} ${Object(error.cause).code}` : [],
+      ),
+    );
+    expect(new Set(seen)).toEqual(new Set(['connecting 1012']));
   });
 
   it('H8: a factory that misses its deadline gets twice as long, also in the next tab', async () => {

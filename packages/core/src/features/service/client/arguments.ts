@@ -51,7 +51,12 @@ export const METHOD_NAMES: Rule = {
   expected: 'an array of method names',
   isMet: (value) => Array.isArray(value) && value.every((name) => typeof name === 'string'),
 };
-const RULES: Rules<AnyCallOptions> = { signal: SIGNAL, timeoutMs: DURATION, resume: FUNCTION };
+const RULES: Rules<AnyCallOptions> = {
+  signal: SIGNAL,
+  timeoutMs: DURATION,
+  resume: FUNCTION,
+  onRestart: FUNCTION,
+};
 const METHOD_NAME: Rule = {
   type: 'string',
   expected: 'at most 128 characters',

@@ -1,8 +1,9 @@
 import { DoyenError } from '../../../base/error.ts';
+import { describeThrown } from '../../../base/thrown.ts';
 import { formatDuration } from '../../../base/validation.ts';
 import type { InspectedCall } from '../../../node/inspection.ts';
 import type { Context } from '../context.ts';
-import { type Reply, STREAM_WINDOW } from '../protocol/messages.ts';
+import { type FailureKind, MAX_ITEMS_AHEAD, type Reply } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
 import { unpackError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
@@ -35,8 +36,15 @@ export interface Scope {
   closed: DoyenError | null;
 }
 
-/** Why a destination stopped answering: a planned handover, a blocked event loop, or anything else. */
-export type Loss = 'planned' | 'hung' | 'failed';
+/** Why a destination stopped answering. */
+export interface Loss {
+  /** `hung` is a blocked event loop, `outage` a call to `fail()`, and `failed` anything else unplanned. */
+  readonly kind: 'planned' | 'outage' | 'hung' | 'failed';
+  /** Whether the leader reported every call that it had started. */
+  readonly isAccountedFor: boolean;
+  /** What `fail()` reported. */
+  readonly error?: unknown;
+}
 
 export interface CallInit {
   readonly id: number;
@@ -52,6 +60,10 @@ export interface CallInit {
 
 export interface CallOwner {
   onEnd(call: Call): void;
+  /** The call has ended an attempt by itself, and is to be sent again. */
+  onWaiting(): void;
+  /** Whether a leader is at work on opening the call's service. */
+  isReopening(call: Call): boolean;
   /** Says what an unsent call is waiting for. */
   explainWait(call: Call): string;
 }
@@ -83,6 +95,8 @@ export class Call {
   /** Counts across attempts, whereas each leader counts its own items from 0. */
   #itemCount = 0;
   #lastItem: unknown;
+  /** The item count at the end of each batch that the reader has not finished, oldest first. */
+  readonly #batchEnds: number[] = [];
   /** How many leaders were lost while they were running this call. */
   #strikes = 0;
   #cancelTimeout: (() => void) | null = null;
@@ -93,7 +107,7 @@ export class Call {
     this.#createdAt = context.engine.host.now();
     this.init = init;
     this.#payload = init.payload;
-    init.outcome.listener = { onRead: () => this.#pull(), onReturn: () => this.#end() };
+    init.outcome.listener = { onRead: () => this.#onRead(), onReturn: () => this.#end() };
     this.reviewTimeout();
   }
 
@@ -149,11 +163,12 @@ export class Call {
       if (!('payload' in reply)) {
         attempt.status = reply.type;
         if (reply.type === 'streaming') this.#onStreaming(attempt);
-      } else if (reply.type === 'item') this.#onItem(reply.payload);
+      } else if (reply.type === 'items') this.#onItems(reply.payload);
       else {
         // Otherwise `#end()` would send a `cancel` for a call that has finished.
         this.#attempt = null;
-        if (reply.type === 'error') throw unpackError(payloads, reply.payload, operation);
+        if (reply.type === 'error')
+          return this.#onError(attempt, unpackError(payloads, reply.payload, operation));
         outcome.resolve(payloads.unpack(reply.payload, operation, 'return value'));
         this.#end();
       }
@@ -162,13 +177,9 @@ export class Call {
     }
   }
 
-  /**
-   * The destination is gone. The call either fails or goes back to waiting.
-   *
-   * @param isAccountedFor - The leader's `closed` status has arrived. It follows a reply to every
-   * call that the leader started, so a call that is still `sent` never ran.
-   */
-  onLoss(loss: Loss, isAccountedFor: boolean): void {
+  /** The destination is gone. The call either fails or goes back to waiting. */
+  onLoss(loss: Loss): void {
+    const { kind, isAccountedFor } = loss;
     const attempt = this.#attempt;
     if (!attempt) return;
     // The former leader may be alive and still have the call, which nobody is waiting for there.
@@ -179,12 +190,18 @@ export class Call {
       // Otherwise a scope whose first call was refused would stay pinned to a leader on which it
       // has done nothing, and fail instead of moving (L13).
       if (this.init.scope) this.init.scope.startedCalls -= 1;
-    } else if (!this.#isRetryable) this.#failLost(this.#explainInterruption());
-    else if (this.#isPoison(attempt, loss)) {
+    } else if (!this.#isRetryable) this.fail(this.#interruptionError(loss));
+    else if (this.#isPoison(attempt, kind)) {
       this.#failLost(
         `is not retried again, because ${this.#strikes} leaders were lost while running it. It may have run. If it blocks the event loop, move the work to a worker or raise hangTimeoutMs.`,
       );
     } else this.#resume(attempt);
+  }
+
+  /** Whether the call keeps waiting although its service is down for this reason. */
+  outlasts(kind: FailureKind): boolean {
+    if (kind !== 'threw') return kind !== 'stopped';
+    return this.#isSubscription || this.init.target.mayRecover?.() === true;
   }
 
   fail(error: unknown): void {
@@ -192,12 +209,18 @@ export class Call {
     this.init.outcome.reject(error);
   }
 
-  /** The timeout is suspended while a stream has both a reader and its leader. */
+  /**
+   * The timeout is suspended while a stream has both a reader and its leader, and while a subscription
+   * waits for its service to reopen (L12).
+   */
   reviewTimeout(): void {
     const { engine } = this.#context;
     const attempt = this.#attempt;
     const isFlowing = attempt?.status === 'streaming' && this.init.outcome.requested > 0;
-    if (isFlowing && engine.leader && engine.epoch === attempt.destination.epoch) {
+    const isSuspended = attempt
+      ? isFlowing && engine.leader && engine.epoch === attempt.destination.epoch
+      : this.#isSubscription && this.#owner.isReopening(this);
+    if (isSuspended) {
       this.#cancelTimeout?.();
       this.#cancelTimeout = null;
       return;
@@ -216,23 +239,36 @@ export class Call {
     this.#cancelTimeout = host.timer(() => {
       // A late timer means that this node was paused, and the reply may be waiting in its queue.
       if (host.now() - dueAt < WAKE_UP_MS) expire();
+      // A subscription that has slept through a failover needs time to find the new leader.
+      else if (this.#isSubscription) this.#startTimeout();
       else this.#cancelTimeout = host.timer(expire, WAKE_UP_MS);
     }, timeoutMs);
   }
 
   get #isRetryable(): boolean {
-    const { scope, target, method, options } = this.init;
-    return !scope && (target.isRetried(method) || options.resume !== undefined);
+    const { scope, target, method } = this.init;
+    return !scope && (target.isRetried(method) || this.#hasStreamOptions);
+  }
+
+  get #hasStreamOptions(): boolean {
+    return Boolean(this.init.options.resume ?? this.init.options.onRestart);
+  }
+
+  /** Until the leader answers, only the caller's behavior shows that a call is a stream. */
+  get #isSubscription(): boolean {
+    const { isStream, requested } = this.init.outcome;
+    return this.#isRetryable && (isStream || requested > 0 || this.#hasStreamOptions);
   }
 
   /**
    * Counts a lost leader against the call (L17). Without a limit, a retried method that crashes or
    * blocks its page would take down every leader in turn.
    */
-  #isPoison({ destination, sentAt, status, itemOffset }: Attempt, loss: Loss): boolean {
+  #isPoison({ destination, sentAt, status, itemOffset }: Attempt, loss: Loss['kind']): boolean {
+    if (loss === 'planned' || loss === 'outage') return false;
     // A retry gets a `started` receipt before it runs. Without one it was only queued, perhaps
     // behind the real culprit, and would otherwise be rejected along with it.
-    if (loss === 'planned' || (this.#strikes > 0 && status === 'sent')) return false;
+    if (this.#strikes > 0 && status === 'sent') return false;
     const { outcome, options } = this.init;
     if (!outcome.isStream)
       return ++this.#strikes >= (loss === 'hung' ? MAX_HUNG_LEADERS : MAX_LOST_LEADERS);
@@ -249,18 +285,41 @@ export class Call {
     const { options, operation } = this.init;
     if (!options.resume || this.#itemCount === itemOffset) return;
     try {
-      this.#payload = this.#context.payloads.pack(
-        options.resume(this.#lastItem),
-        operation,
-        'input',
-      );
+      const input = options.resume(this.#lastItem);
+      this.#payload = this.#context.payloads.pack(input, operation, 'input');
     } catch (error) {
-      this.fail(error);
+      this.fail(callbackError(operation, 'resume', error));
+    }
+  }
+
+  /** A stream that fell behind its source's buffer can read the rest from its cursor. */
+  #onError(attempt: Attempt, error: unknown): void {
+    // Without progress, the same input would only overflow again.
+    const canResume = this.init.options.resume && this.#itemCount > attempt.itemOffset;
+    if (Object(error).code !== 'overflow' || !canResume || !this.#isRetryable)
+      return this.fail(error);
+    this.reviewTimeout();
+    this.#resume(attempt);
+    this.#owner.onWaiting();
+  }
+
+  /** Runs when the reader has had every earlier item, or those would overwrite what it refetches. */
+  async #notifyRestart(onRestart: () => unknown): Promise<void> {
+    try {
+      await onRestart();
+    } catch (error) {
+      // The reader must not go on as if it had caught up.
+      this.init.outcome.discardItems();
+      this.fail(callbackError(this.init.operation, 'onRestart', error));
     }
   }
 
   #onStreaming({ destination }: Attempt): void {
-    this.init.outcome.startStream();
+    const { outcome, options } = this.init;
+    const { onRestart, resume } = options;
+    if (outcome.isStream && onRestart && !resume)
+      outcome.afterItems(() => void this.#notifyRestart(onRestart));
+    outcome.startStream();
     this.#pull();
     // `#isPoison()` clears the strikes if the leader was heard from after the probation. A stream
     // without items causes no traffic, so this asks for some.
@@ -269,20 +328,30 @@ export class Call {
     }
   }
 
-  #onItem(payload: Payload): void {
+  #onItems(batch: readonly Payload[] | null): void {
     const { operation, outcome } = this.init;
-    if (++this.#itemCount > outcome.requested + STREAM_WINDOW) {
-      throw new RangeError(`${operation}: the leader sent more items than were requested.`);
+    // `null` stands for a batch that could not be deserialized, and fails to unpack.
+    for (const payload of batch ?? [null]) {
+      if (++this.#itemCount > outcome.requested + MAX_ITEMS_AHEAD)
+        throw new RangeError(`${operation}: the leader sent more items than were requested.`);
+      this.#lastItem = this.#context.payloads.unpack(payload, operation, 'item');
+      outcome.push(this.#lastItem);
     }
-    this.#lastItem = this.#context.payloads.unpack(payload, operation, 'item');
-    outcome.push(this.#lastItem);
+    if (this.#itemCount > outcome.requested) this.#batchEnds.push(this.#itemCount);
+  }
+
+  /** Reports the reader's progress once per batch, because the leader frees its window by batch. */
+  #onRead(): void {
+    const { requested } = this.init.outcome;
+    if (requested <= (this.#batchEnds[0] ?? 0)) return;
+    while (requested > (this.#batchEnds[0] ?? Infinity)) this.#batchEnds.shift();
+    this.#pull();
   }
 
   #pull(): void {
     const attempt = this.#attempt;
-    if (attempt?.status !== 'streaming') return;
-    const requested = this.init.outcome.requested - attempt.itemOffset;
-    if (requested > 0)
+    const requested = this.init.outcome.requested - (attempt?.itemOffset ?? 0);
+    if (attempt?.status === 'streaming' && requested > 0)
       attempt.destination.session.send({ type: 'pull', callId: this.init.id, requested });
     this.reviewTimeout();
   }
@@ -295,6 +364,22 @@ export class Call {
       return 'nothing is reading the stream. Iterate it with for await.';
     }
     return `the leader (${attempt.destination.session.member.id}) has not answered, and the method may still be running. Raise timeoutMs if it is slow.`;
+  }
+
+  #interruptionError({ kind, error }: Loss): DoyenError {
+    const { operation, outcome } = this.init;
+    if (kind !== 'outage')
+      return new DoyenError('leader-lost', `${operation} ${this.#explainInterruption()}`);
+    // Applications look for a close code in `error.cause`, so it must not be one level deeper here.
+    const cause = Object(error).code === 'resource-failed' ? Object(error).cause : error;
+    const problem = describeThrown(cause);
+    if (outcome.isStream) {
+      const message = `${operation} ended because its resource failed: ${problem}. Pass resume or onRestart to continue after it reopens.`;
+      return new DoyenError('resource-failed', message, { cause });
+    }
+    // The code says that the call may have run, which `resource-failed` would deny.
+    const message = `${operation} may have run, but its resource failed before it answered: ${problem}`;
+    return new DoyenError('leader-lost', message, { cause });
   }
 
   #explainInterruption(): string {
@@ -319,6 +404,11 @@ export class Call {
     this.init.outcome.listener = undefined;
     this.#owner.onEnd(this);
   }
+}
+
+function callbackError(operation: string, option: string, cause: unknown): DoyenError {
+  const message = `${operation} ended because its ${option} option failed: ${describeThrown(cause)}`;
+  return new DoyenError('callback-failed', message, { cause });
 }
 
 const TIMEOUT_MS = 30_000;

@@ -5,7 +5,6 @@ import {
   type CatalogMessage,
   MAX_CALLS,
   type Reply,
-  STREAM_WINDOW,
   type StatusMessage,
 } from '../protocol/messages.ts';
 import { unpackError } from '../protocol/remote-error.ts';
@@ -23,6 +22,7 @@ import {
   type Target,
 } from './call.ts';
 import { Directory } from './directory.ts';
+import { ReopenRequests } from './reopen-requests.ts';
 
 /** The activation that currently has a service's calls. */
 interface Binding extends Destination {
@@ -51,6 +51,7 @@ interface Binding extends Destination {
 export class Client implements CallOwner {
   readonly #context: Context;
   readonly #directory: Directory;
+  readonly #reopens: ReopenRequests;
   readonly #aborts = new AbortWatcher();
   /** Pending calls by id, in the order in which they were made. */
   readonly #calls = new Map<number, Call>();
@@ -67,6 +68,7 @@ export class Client implements CallOwner {
   constructor(context: Context) {
     this.#context = context;
     this.#directory = new Directory(context);
+    this.#reopens = new ReopenRequests(context);
   }
 
   /** @throws if the call is invalid or cannot be accepted. */
@@ -97,6 +99,14 @@ export class Client implements CallOwner {
     return () => this.#statusListeners.delete(listener);
   }
 
+  /** Resolves once a leader has acted on the request. */
+  async reopen(service: string): Promise<void> {
+    if (this.#closed) return;
+    const done = this.#reopens.add(service);
+    this.#onStatusChange();
+    await done;
+  }
+
   closeScope(scope: Scope): void {
     if (scope.closed) this.#failAll(scope.closed, (call) => call.init.scope === scope);
     scope.destination?.session.send({ type: 'release', scopeId: scope.id });
@@ -112,6 +122,7 @@ export class Client implements CallOwner {
     this.#failAll(error, () => true);
     for (const { farewell } of this.#bindings.values()) farewell?.end();
     this.#cancelRecheck?.();
+    this.#reopens.close();
   }
 
   /** Reacts to a change of leader, members or sessions. */
@@ -121,6 +132,7 @@ export class Client implements CallOwner {
       else if (binding.epoch < this.#context.engine.epoch) this.#awaitFarewell(binding);
     }
     for (const call of this.#calls.values()) call.reviewTimeout();
+    this.#reopens.send();
     this.scheduleSend();
   }
 
@@ -135,22 +147,28 @@ export class Client implements CallOwner {
 
   onCatalog(session: Session, catalog: CatalogMessage): void {
     this.#directory.onCatalog(session, catalog);
-    this.scheduleSend();
+    this.#onStatusChange();
   }
 
   onStatus(session: Session, status: StatusMessage): void {
     this.#context.log?.(`service ${status.service} ${status.type} in epoch ${status.epoch}`);
     this.#directory.onStatus(session, status);
-    for (const listener of this.#statusListeners) listener();
-    this.scheduleSend();
+    this.#onStatusChange();
     const binding = this.#bindings.get(status.service);
     if (status.type !== 'closed' || binding?.session !== session) return;
     if (binding.activation !== status.activation) return;
-    const loss = lossOf(status.reason);
+    const kind = status.payload ? 'outage' : lossOf(status.reason);
     for (const reply of binding.staleReplies) {
-      this.#calls.get(reply.callId)?.onReply(loss === 'planned' ? reply : interruptionOf(reply));
+      this.#calls.get(reply.callId)?.onReply(kind === 'planned' ? reply : interruptionOf(reply));
     }
-    this.#unbind(binding, loss, { isAccountedFor: true });
+    const error =
+      status.payload && unpackError(this.#context.payloads, status.payload, status.service);
+    this.#unbind(binding, { kind, isAccountedFor: true, error });
+  }
+
+  onReopened(service: string): void {
+    this.#reopens.end(service);
+    this.#onStatusChange();
   }
 
   onReply(session: Session, reply: Reply): void {
@@ -166,14 +184,21 @@ export class Client implements CallOwner {
     const isStale =
       staleReplies.length > 0 || (reply.epoch < engine.epoch && sessions.leader !== session);
     if (!isStale || !('payload' in reply)) call.onReply(reply);
-    else if (staleReplies.push(reply) > MAX_CALLS * STREAM_WINDOW)
-      this.#unbind(binding, 'failed', { isAccountedFor: false });
+    else if (staleReplies.push(reply) > MAX_STALE_REPLIES)
+      this.#unbind(binding, { kind: 'failed', isAccountedFor: false });
   }
 
   onClose(session: Session): void {
     for (const binding of this.#bindings.values()) {
-      if (binding.session === session) this.#unbind(binding, 'failed', { isAccountedFor: false });
+      if (binding.session === session)
+        this.#unbind(binding, { kind: 'failed', isAccountedFor: false });
     }
+  }
+
+  onWaiting(): void {
+    // Appending the returned calls would put them behind calls that were made later (L2).
+    this.#waiting = new Set(this.#callsAt(undefined));
+    this.scheduleSend();
   }
 
   onEnd(call: Call): void {
@@ -188,7 +213,10 @@ export class Client implements CallOwner {
   /** What the current leader has announced about a service. */
   statusOf(service: string): StatusMessage | undefined {
     const { leader } = this.#context.sessions;
-    return leader && this.#directory.statusOf(leader, service);
+    const status = leader && this.#directory.statusOf(leader, service);
+    // Otherwise a call that follows `reopen()` would be rejected with the error that it is to fix.
+    if (status?.type !== 'failed' || !this.#reopens.has(service)) return status;
+    return { ...status, type: 'opening' };
   }
 
   /** @param defined - The services that this node defines. */
@@ -202,6 +230,17 @@ export class Client implements CallOwner {
     return this.#directory.explainWait(call.init.target.service);
   }
 
+  isReopening(call: Call): boolean {
+    const type = this.statusOf(call.init.target.service)?.type;
+    return type === 'opening' || type === 'failed';
+  }
+
+  #onStatusChange(): void {
+    for (const listener of this.#statusListeners) listener();
+    for (const call of this.#waiting) call.reviewTimeout();
+    this.scheduleSend();
+  }
+
   #sendWaiting(): void {
     const { sessions, payloads } = this.#context;
     const { leader } = sessions;
@@ -212,11 +251,10 @@ export class Client implements CallOwner {
     const { isQuiet } = leader;
     for (const call of this.#waiting) {
       const { target, operation } = call.init;
-      const status = this.#directory.statusOf(leader, target.service);
+      const status = this.statusOf(target.service);
       if (this.#directory.isMissing(leader, target.service)) this.#failIfStillMissing(call);
       else call.missingSince = null;
-      // After a timeout, calls wait for the next attempt, which gets more time.
-      if (status?.type === 'failed' && !status.isTimeout && !target.mayRecover?.())
+      if (status?.type === 'failed' && !call.outlasts(status.kind))
         call.fail(unpackError(payloads, status.payload, operation));
       const binding = status?.type === 'opened' && this.#bind(leader, status);
       if (!binding) continue;
@@ -237,14 +275,12 @@ export class Client implements CallOwner {
   }
 
   /** Decides the fate of every call at an activation. See `Call.onLoss()`. */
-  #unbind(binding: Binding, loss: Loss, { isAccountedFor }: { isAccountedFor: boolean }): void {
+  #unbind(binding: Binding, loss: Loss): void {
     if (this.#bindings.get(binding.service) !== binding) return;
     this.#bindings.delete(binding.service);
     binding.farewell?.end();
-    for (const call of this.#callsAt(binding)) call.onLoss(loss, isAccountedFor);
-    // Appending the returned calls would put them behind calls that were made later (L2).
-    this.#waiting = new Set(this.#callsAt(undefined));
-    this.scheduleSend();
+    for (const call of this.#callsAt(binding)) call.onLoss(loss);
+    this.onWaiting();
   }
 
   #awaitFarewell(binding: Binding): void {
@@ -259,7 +295,7 @@ export class Client implements CallOwner {
       // a blocked tab. One of its calls may be the cause, so those get fewer retries (L17).
       const isPresent =
         engine.members.includes(session.member) && session.member.status === 'alive';
-      this.#unbind(binding, isPresent ? 'hung' : 'failed', { isAccountedFor: false });
+      this.#unbind(binding, { kind: isPresent ? 'hung' : 'failed', isAccountedFor: false });
     });
   }
 
@@ -297,7 +333,7 @@ function interruptionOf({ callId, epoch, activation }: Reply): Reply {
   return { type: 'interrupted', callId, epoch, activation };
 }
 
-function lossOf(reason: string): Loss {
+function lossOf(reason: string): Loss['kind'] {
   if (['resigned', 'transferred', 'left', 'frozen', 'service-closed'].includes(reason))
     return 'planned';
   return reason === 'stalled' ? 'hung' : 'failed';
@@ -305,3 +341,4 @@ function lossOf(reason: string): Loss {
 
 const MISSING_SERVICE_MS = 3000;
 const MAX_FAREWELL_MS = 5000;
+const MAX_STALE_REPLIES = 160_000;

@@ -1,3 +1,4 @@
+import { describeThrown } from '../../../base/thrown.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { InspectedService } from '../../../node/inspection.ts';
 import type { Context } from '../context.ts';
@@ -61,7 +62,7 @@ export class Directory {
       return {
         name,
         status: 'failed',
-        error: error instanceof Error ? error.message : formatValue(error),
+        error: describeThrown(error),
       };
     });
   }
@@ -76,7 +77,12 @@ export class Directory {
     if (this.isMissing(leader, service)) {
       return `${subject} has no service ${formatValue(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
     }
-    const type = this.statusOf(leader, service)?.type;
+    const status = this.statusOf(leader, service);
+    if (status?.type === 'failed' && status.kind === 'outage') {
+      const error = unpackError(this.#context.payloads, status.payload, service);
+      return `${subject} is waiting to reconnect. The last error was: ${describeThrown(error)}`;
+    }
+    const type = status?.type;
     if (type === 'opening' || type === 'failed') {
       return `${subject} is still opening the service. Raise timeoutMs, or check why the factory has not resolved.`;
     }

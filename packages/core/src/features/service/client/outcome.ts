@@ -50,6 +50,11 @@ export class Outcome {
     this.#serveReads();
   }
 
+  /** Calls `callback` once the reader has taken every item that was pushed so far. */
+  afterItems(callback: () => void): void {
+    this.push(new Checkpoint(callback));
+  }
+
   resolve(value: unknown): void {
     this.#settled.resolve(value);
     const message = 'did not return an async iterable. Use await instead of for await.';
@@ -100,13 +105,27 @@ export class Outcome {
 
   #serveReads(): void {
     while (this.#items.length > 0 || this.#hasEnded) {
-      const read = this.#reads.shift();
-      if (!read) return;
+      // Waiting for a read ensures that the reader has also finished with the previous item.
+      if (this.#reads.length === 0) return;
+      if (this.#items[0] instanceof Checkpoint) {
+        (this.#items.shift() as Checkpoint).callback();
+        continue;
+      }
+      const read = this.#reads.shift() as Deferred<IteratorResult<unknown>>;
       if (this.#items.length > 0) read.resolve({ done: false, value: this.#items.shift() });
       else if (this.#failure) {
         read.reject(this.#failure());
         this.#failure = null;
       } else read.resolve({ done: true, value: undefined });
     }
+  }
+}
+
+/** Marks a position among a stream's items. */
+class Checkpoint {
+  readonly callback: () => void;
+
+  constructor(callback: () => void) {
+    this.callback = callback;
   }
 }

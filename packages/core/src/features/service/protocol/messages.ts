@@ -2,7 +2,13 @@ import { type Check, isAnything, isBoolean, messageGuard } from '../../../base/s
 import type { Payload } from './payload.ts';
 
 /** Everything that two members tell each other. A session delivers these once and in order. */
-export type Message = Request | Reply | StatusMessage | CatalogMessage | StateMessage;
+export type Message =
+  | Request
+  | Reply
+  | StatusMessage
+  | CatalogMessage
+  | ReopenMessage
+  | StateMessage;
 
 /** From a caller to the leader. */
 export type Request =
@@ -46,7 +52,9 @@ export type ReplyBody =
   | { type: 'interrupted' }
   /** The method returned an async iterable. Items follow, then a `result` or an `error`. */
   | { type: 'streaming' }
-  | { type: 'item' | 'result' | 'error'; payload: Payload };
+  /** The next items of a stream. `null` replaces a batch that the receiver could not deserialize. */
+  | { type: 'items'; payload: readonly Payload[] | null }
+  | { type: 'result' | 'error'; payload: Payload };
 
 /** The status of a service, from the leader to every member. */
 export type StatusMessage = StatusBody & {
@@ -59,10 +67,27 @@ export type StatusMessage = StatusBody & {
 export type StatusBody =
   | { type: 'opening' }
   | { type: 'opened'; activation: number }
-  /** The factory failed, and no other member can take over. The payload is its error. */
-  | { type: 'failed'; payload: Payload; isTimeout: boolean }
-  /** Ends an activation. Calls that have been neither answered nor interrupted never started. */
-  | { type: 'closed'; activation: number; reason: string };
+  /** The service is not open, and waits for its next attempt. The payload is the error. */
+  | { type: 'failed'; kind: FailureKind; payload: Payload }
+  /**
+   * Ends an activation. Calls that have been neither answered nor interrupted never started. The
+   * payload is the error that was passed to `fail()`, or `null` if there is another reason.
+   */
+  | { type: 'closed'; activation: number; reason: string; payload: Payload };
+
+/**
+ * - `threw`, `timeout`: the factory failed, and no other member can take over (L6).
+ * - `outage`: the resource has lost its server, and the leader keeps reopening it (H6).
+ * - `stopped`: the same, but nothing happens until a member sends `reopen` (H10).
+ */
+export type FailureKind = (typeof FAILURE_KINDS)[number];
+const FAILURE_KINDS = ['threw', 'timeout', 'outage', 'stopped'] as const;
+
+export type ReopenMessage =
+  /** Asks the leader to skip its backoff, or to end a stop. */
+  | { type: 'reopen'; service: string; epoch: number }
+  /** Follows the status that resulted from a `reopen`. */
+  | { type: 'reopened'; service: string };
 
 /** The services that the sender defines, each with its number of consecutive factory failures. */
 export interface CatalogMessage {
@@ -90,8 +115,12 @@ export interface Origin {
 export type Version = readonly [epoch: number, count: number, holder: string];
 export type NamedVersion = [name: string, version: Version];
 
-/** How many items a generator may run ahead of its reader. */
-export const STREAM_WINDOW = 16;
+/** How far a stream may run ahead of its reader. */
+export const STREAM_WINDOW_BYTES = 2 * 1024 * 1024;
+/** Added to the size of each item, so that the window also bounds the number of tiny ones. */
+export const ITEM_OVERHEAD_BYTES = 64;
+/** A reader rejects a leader that exceeds this. The window overshoots by an item and a partly read batch. */
+export const MAX_ITEMS_AHEAD = (2 * STREAM_WINDOW_BYTES) / ITEM_OVERHEAD_BYTES;
 /** Pending calls per node, across all services. Also bounds its open scopes. */
 export const MAX_CALLS = 10_000;
 /** Services per node, and states per cluster. */
@@ -130,13 +159,15 @@ export const isMessage = messageGuard<Message>({
   refused: ATTEMPT,
   interrupted: ATTEMPT,
   streaming: ATTEMPT,
-  item: { ...ATTEMPT, ...PAYLOAD },
+  items: { ...ATTEMPT, payload: (batch) => batch === null || Array.isArray(batch) },
   result: { ...ATTEMPT, ...PAYLOAD },
   error: { ...ATTEMPT, ...PAYLOAD },
   opening: STATUS,
   opened: { ...STATUS, activation: isCount },
-  failed: { ...STATUS, ...PAYLOAD, isTimeout: isBoolean },
-  closed: { ...STATUS, activation: isCount, reason: isName },
+  failed: { ...STATUS, ...PAYLOAD, kind: (kind) => FAILURE_KINDS.includes(kind as FailureKind) },
+  closed: { ...STATUS, ...PAYLOAD, activation: isCount, reason: isName },
+  reopen: { service: isName, epoch: isCount },
+  reopened: { service: isName },
   catalog: { services: isNamedList(isCount) },
   sync: { epoch: isCount, versions: isNamedList(isVersion) },
   synced: { epoch: isCount, versions: isNamedList(isVersion), isReady: isBoolean },

@@ -63,3 +63,28 @@ function unreadable(operation: string, path: string, options?: ErrorOptions): Ty
 
 /** Room for the message and the packet around a payload. */
 const HEADER_BYTES = 4096;
+
+/** Estimates the memory that a payload takes. It is exact between devices. */
+export function sizeOfPayload(payload: Payload): number {
+  if (!Array.isArray(payload)) return payload?.length ?? 0;
+  // Iterating a set also visits what is added meanwhile, and visits a shared or cyclic object once.
+  const objects = new Set<object>([payload]);
+  let sizeBytes = 0;
+  const count = (value: unknown): void => {
+    if (typeof value === 'object' && value) objects.add(value);
+    sizeBytes += typeof value === 'string' ? value.length : WORD_BYTES;
+  };
+  for (const object of objects) {
+    // Cloning a view copies its whole buffer.
+    if (ArrayBuffer.isView(object)) count(object.buffer);
+    else if (object instanceof ArrayBuffer) sizeBytes += object.byteLength;
+    else if (object instanceof Blob) sizeBytes += object.size;
+    else if (Array.isArray(object) || object instanceof Set) object.forEach(count);
+    else
+      for (const entry of object instanceof Map ? object : Object.entries(object))
+        entry.forEach(count);
+  }
+  return sizeBytes;
+}
+
+const WORD_BYTES = 8;

@@ -287,8 +287,12 @@ export class RemoteSession implements Session {
 
 /** An estimate. The size of a cloned value is unknown, so between tabs the window counts messages. */
 function sizeOf(message: Message): number {
-  const payload = 'payload' in message ? message.payload : null;
-  return MESSAGE_OVERHEAD_BYTES + (ArrayBuffer.isView(payload) ? payload.byteLength : 0);
+  const payloads =
+    message.type === 'items' ? message.payload : ['payload' in message && message.payload];
+  let sizeBytes = MESSAGE_OVERHEAD_BYTES;
+  for (const payload of payloads ?? [])
+    if (ArrayBuffer.isView(payload)) sizeBytes += payload.byteLength;
+  return sizeBytes;
 }
 
 const MESSAGE_OVERHEAD_BYTES = 128;
@@ -296,7 +300,7 @@ const MESSAGE_OVERHEAD_BYTES = 128;
 const WINDOW_BYTES = 2 * 1024 * 1024;
 const MAX_BATCH_BYTES = 16 * 1024;
 const MAX_BATCH_MESSAGES = 64;
-/** More than a full window of items for the maximum number of streams. */
+/** Far more than the replies to the maximum number of calls. */
 const MAX_BACKLOG_MESSAGES = 262_144;
 const QUIET_MS = 50;
 /** Longer than any usable round trip, and shorter than the default suspicion window. */

@@ -146,6 +146,7 @@ export class Caller implements ExecutionOwner {
     const isAffected = (work: Work) => !activation || work.activation === activation;
     for (const execution of this.#executions.values()) {
       if (!isAffected(execution)) continue;
+      execution.flush();
       // At-most-once rests on this reply: after `closed`, the caller resends every call that it has
       // heard nothing about (L3).
       if (execution.status !== 'queued') this.reply(execution.request, { type: 'interrupted' });

@@ -1,10 +1,11 @@
 import { type DoyenError, fencedEpochOf } from '../../../base/error.ts';
 import type { Context } from '../context.ts';
-import { type CallRequest, type ReplyBody, STREAM_WINDOW } from '../protocol/messages.ts';
+import type { CallRequest, ReplyBody } from '../protocol/messages.ts';
 import { packError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
 import type { CallContext, CallScope } from '../types.ts';
 import type { Activation } from './activation.ts';
+import { StreamWriter } from './stream-writer.ts';
 
 export interface ExecutionOwner {
   readonly session: Session;
@@ -29,7 +30,7 @@ export class Execution {
   /** Created on demand, because most methods never read their signal. */
   #controller: AbortController | undefined;
   #iterator: AsyncIterator<unknown> | undefined;
-  #requested = 0;
+  #writer: StreamWriter | undefined;
   #onPull: (() => void) | undefined;
 
   constructor(
@@ -68,15 +69,21 @@ export class Execution {
     this.finish(outcome);
   }
 
-  /** Lets a stream continue, up to `requested` items in total. */
-  pull(requested = this.#requested): void {
-    this.#requested = requested;
+  /** Lets a stream continue. `requested` is how many items its reader has asked for in total. */
+  pull(requested?: number): void {
+    if (requested !== undefined) this.#getWriter().onPull(requested);
     this.#onPull?.();
+  }
+
+  /** Sends the items that are waiting for their batch. */
+  flush(): void {
+    this.#writer?.flush();
   }
 
   /** Ends the call with a final reply. */
   finish(reply: ReplyBody): void {
     if (this.#hasEnded) return;
+    this.flush();
     this.status = 'ended';
     this.#owner.reply(this.request, reply);
     this.#owner.onEnd(this);
@@ -124,18 +131,21 @@ export class Execution {
   /**
    * Sends items as the reader asks for them. `return()` cannot interrupt a generator that is awaiting
    * its next item, so a quiet generator is left suspended at its `yield`. Only a generator that
-   * keeps producing promptly is read ahead, which hides the round trip.
+   * keeps producing promptly is read ahead, which hides the round trip. An `eventStream()` always is.
    */
   async #stream(iterator: AsyncIterator<unknown>): Promise<void> {
     const { engine, payloads } = this.#context;
     // The call ended before the method returned its iterator, so `abort()` could not close it.
     if (this.#hasEnded) return this.#stopMethod(undefined);
+    const writer = this.#getWriter();
     this.status = 'streaming';
     this.#owner.reply(this.request, { type: 'streaming' });
     this.#owner.onStream(this);
+    let yieldedAt = engine.host.now();
     try {
-      for (let sent = 0, promptItems = 0; ; sent += 1) {
-        await this.#awaitDemand(sent, promptItems >= READ_AHEAD_AFTER ? STREAM_WINDOW - 1 : 0);
+      for (let written = 1, promptItems = 0; ; written += 1) {
+        const mayReadAhead = 'isInterruptible' in iterator || promptItems >= READ_AHEAD_AFTER;
+        await this.#awaitDemand(writer, mayReadAhead);
         if (this.#hasEnded) return;
         const dueAt =
           engine.host.now() + PROMPT_MS + (engine.rtt(this.#owner.session.member.id) ?? 0);
@@ -143,10 +153,16 @@ export class Execution {
         if (done) return;
         promptItems = engine.host.now() <= dueAt ? promptItems + 1 : 0;
         const payload = payloads.pack(value, this.#operation, 'item');
-        engine.keepAlive();
+        if (promptItems === 0) engine.keepAlive();
         for (let wait = this.#confirmation(); wait; wait = this.#confirmation()) await wait;
         if (this.#hasEnded) return;
-        this.#owner.reply(this.request, { type: 'item', payload });
+        writer.write(payload);
+        // Neither a local reader nor one that asks for everything may monopolize the event loop.
+        if (written % ITEMS_PER_TASK === 0 || engine.host.now() - yieldedAt > TIME_SLICE_MS) {
+          await new Promise<void>((resolve) => engine.host.nextTask(resolve));
+          engine.keepAlive();
+          yieldedAt = engine.host.now();
+        }
       }
     } catch (error) {
       this.#stopMethod(error);
@@ -154,12 +170,10 @@ export class Execution {
     }
   }
 
-  async #awaitDemand(sent: number, readAhead: number): Promise<void> {
-    // Neither a local reader nor one that asks for everything may monopolize the event loop.
-    if (sent > 0 && sent % (4 * STREAM_WINDOW) === 0) {
-      await new Promise<void>((resolve) => this.#context.engine.host.nextTask(resolve));
-    }
-    while (!this.#hasEnded && (sent >= this.#requested + readAhead || this.#owner.isBackedUp)) {
+  async #awaitDemand(writer: StreamWriter, mayReadAhead: boolean): Promise<void> {
+    const hasDemand = () => writer.isAwaited || (mayReadAhead && writer.hasRoom);
+    while (!this.#hasEnded && (!hasDemand() || this.#owner.isBackedUp)) {
+      writer.flush();
       await new Promise<void>((resolve) => {
         this.#onPull = resolve;
         if (this.#owner.isBackedUp) this.#owner.paused.add(this);
@@ -176,6 +190,13 @@ export class Execution {
     if (iterator) (async () => iterator.return?.())().catch(() => undefined);
   }
 
+  #getWriter(): StreamWriter {
+    this.#writer ??= new StreamWriter(this.#context.engine.host, (payload) => {
+      if (!this.#hasEnded) this.#owner.reply(this.request, { type: 'items', payload });
+    });
+    return this.#writer;
+  }
+
   #getController(): AbortController {
     this.#controller ??= new AbortController();
     return this.#controller;
@@ -185,3 +206,5 @@ export class Execution {
 /** A generator is read ahead after this many consecutive items took at most `PROMPT_MS` plus a round trip. */
 const READ_AHEAD_AFTER = 8;
 const PROMPT_MS = 5;
+const ITEMS_PER_TASK = 1024;
+const TIME_SLICE_MS = 25;

@@ -1,13 +1,15 @@
-import { DoyenError, fencedEpochOf } from '../../../base/error.ts';
+import { type DoyenError, fencedEpochOf } from '../../../base/error.ts';
 import { abortable } from '../../../base/promise.ts';
-import { formatDuration, formatValue } from '../../../base/validation.ts';
+import { describeThrown } from '../../../base/thrown.ts';
+import { formatValue } from '../../../base/validation.ts';
 import type { LeadTerm } from '../../../node/term.ts';
 import type { Context } from '../context.ts';
-import type { StatusBody, StatusMessage } from '../protocol/messages.ts';
+import type { FailureKind, StatusBody, StatusMessage } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
 import { packError } from '../protocol/remote-error.ts';
 import type { Methods, ServiceFactory } from '../types.ts';
 import { Activation } from './activation.ts';
+import { runFactory } from './factory-run.ts';
 
 export interface ServiceDefinition {
   readonly name: string;
@@ -26,28 +28,45 @@ export interface ServiceOwner {
   onCatalogChange(): void;
 }
 
-/** Opens one service while this node leads, and retries a failing factory with exponential backoff (L6). */
+/** Why the service is not open. */
+interface Failure {
+  readonly kind: FailureKind;
+  readonly payload: Payload;
+}
+
+/**
+ * Opens one service while this node leads, and reopens it with exponential backoff.
+ *
+ * It tells two kinds of trouble apart. A factory that throws or hangs is a *failure* of this node, which
+ * another member may not have (L6). What `fail()` reports is an *outage* of something that all members
+ * depend on, so trying them in turn would only multiply the load on it (H6).
+ */
 export class HostedService {
   readonly name: string;
   activation: Activation | null = null;
   /** What members are told. `null` while this node is not serving. */
   status: StatusMessage | null = null;
-  #failures = 0;
-  /** When the factory first failed in this term, unless it has succeeded since. */
-  #failingSince: number | null = null;
-  #hasTimedOut = false;
-  /** How often the factory has timed out, here or on another leader. */
-  #timeouts = 0;
   readonly #context: Context;
   readonly #owner: ServiceOwner;
   readonly #definition: ServiceDefinition;
-  /** The term handle of the latest factory run. */
+  /** The term handle of the latest attempt, which ends with it. `null` while this node is not serving. */
   #term: LeadTerm | null = null;
-  /** What the factory threw, until the next attempt. */
-  #error: Payload = null;
-  #lastOpened = { at: 0, failures: 0 };
-  /** How often the open service has broken since it last stayed open for `STABLE_MS`. */
-  #breaks = 0;
+  /** Why the latest attempt ended, until the next one begins. A stop also outlives the term. */
+  #failure: Failure | null = null;
+  #failures = 0;
+  /** When the factory first failed in this term, unless it has succeeded since. */
+  #failingSince: number | null = null;
+  /** How often the factory has timed out, here or on another leader. */
+  #timeouts = 0;
+  /** When the current outage began, here or on another leader. */
+  #outageSince: number | null = null;
+  /** How often the service has been reopened since it was last stable. */
+  #reconnects = 0;
+  #openedAt = 0;
+  /** `reopen()` was called after the current attempt had begun. */
+  #isReopenPending = false;
+  /** Unsubscribing a stream can close the socket synchronously, which calls `fail()` again. */
+  #isFailing = false;
   #cancelRetry: (() => void) | undefined;
 
   constructor(context: Context, owner: ServiceOwner, definition: ServiceDefinition) {
@@ -57,28 +76,36 @@ export class HostedService {
     this.#definition = definition;
   }
 
-  /** Consecutive factory failures, across terms. */
+  /** Consecutive factory failures, across terms. Outages do not count. */
   get failures(): number {
     return this.#failures;
   }
 
-  /** Whether the latest failure was a timeout. */
-  get hasTimedOut(): boolean {
-    return this.#hasTimedOut;
-  }
-
   /** Whether the factory has failed and is waiting for its next attempt. */
   get isBackingOff(): boolean {
-    return this.#failingSince !== null && this.#term?.signal.aborted === true;
+    return this.#failingSince !== null && this.#failure !== null;
+  }
+
+  get hasTimedOut(): boolean {
+    return this.#failure?.kind === 'timeout';
+  }
+
+  get isStopped(): boolean {
+    return this.#failure?.kind === 'stopped';
   }
 
   /** How long the factory has been failing in this term. */
   get failingMs(): number {
-    return this.#failingSince === null ? 0 : this.#context.engine.host.now() - this.#failingSince;
+    return this.#failingSince === null ? 0 : this.#now - this.#failingSince;
   }
 
   start(): void {
-    if (!this.#term) void this.#open();
+    if (this.#term) return;
+    if (!this.isStopped) return void this.#open();
+    // Otherwise every failover would present the rejected credentials once more (H10).
+    this.#term = this.#context.createTerm(this.#context.tenure.epoch);
+    this.#term.end(undefined);
+    this.#announceFailure();
   }
 
   stop(reason: DoyenError): void {
@@ -88,160 +115,188 @@ export class HostedService {
     this.#term = null;
     this.status = null;
     this.#failingSince = null;
-    this.#deactivate(term, reason);
+    this.#deactivate(term, reason, null);
     term.end(reason);
   }
 
-  /**
-   * Closes a service whose resource has broken, and reopens it on this node (H6). If it was still
-   * opening or keeps breaking, proceeds as if its factory had thrown.
-   */
-  fail(error: DoyenError): void {
+  /** Closes a service that has lost its server, and reopens it on this node unless `retry` is false. */
+  fail(error: DoyenError, { retry }: { readonly retry: boolean }): void {
     const term = this.#term;
-    if (!term || term.signal.aborted) return;
-    const wasOpen = this.activation !== null;
-    this.#deactivate(term, error);
-    this.#setStatus(term.epoch, { type: 'opening' });
-    if (!wasOpen) return this.#onFailed(term, error);
-    this.#breaks += 1;
-    if (this.#breaks <= MAX_BREAKS) return this.#retry(term, error, 'stopped', RETRY_MS);
-    // Opening reset the count, but the backoff has to keep growing.
-    this.#failures = this.#lastOpened.failures;
-    this.#onFailed(term, error, 'keeps stopping');
+    if (!term || term.signal.aborted || this.#isFailing) return;
+    // A server that accepts connections and drops them right away must not reset the backoff.
+    if (this.activation && this.#now - this.#openedAt >= STABLE_MS) {
+      this.#reconnects = 0;
+      this.#isReopenPending = false;
+    }
+    this.#outageSince = this.#now;
+    this.#forgetFailures();
+    this.#isFailing = true;
+    this.#deactivate(term, error, this.#pack(error));
+    this.#isFailing = false;
+    // Interrupting the calls runs application code, which may have closed the service.
+    if (term.signal.aborted) return;
+    this.#endAttempt(term, error, retry ? 'outage' : 'stopped');
   }
 
-  forgetFailures(): void {
-    this.#failures = 0;
-    this.#owner.onCatalogChange();
+  /** Skips the backoff, or ends a stop. Does nothing while the service is open. */
+  reopen(): void {
+    if (this.activation) return;
+    this.#reconnects = 0;
+    if (!this.#term) this.#failure = null;
+    else if (this.#failure) void this.#open();
+    // The running attempt may have read the old credentials, so its failure is not the answer.
+    else this.#isReopenPending = true;
   }
 
-  /**
-   * Adopts a leader's count of timeouts. If each member started from `openTimeoutMs`, a slow migration
-   * would have to time out once on every one of them before any got more time.
-   */
-  noteTimeouts(timeouts: number): void {
-    this.#timeouts = Math.min(Math.max(this.#timeouts, timeouts), MAX_DOUBLINGS);
+  /** The factory has been replaced, so nothing that happened to the old one counts any more. */
+  reload(): void {
+    this.#forgetFailures();
+    this.#outageSince = null;
+    if (this.#failure) this.reopen();
+  }
+
+  /** Follows another leader's status, so that this node continues where it left off if it takes over. */
+  onStatus(status: StatusMessage): void {
+    // If each member started from `openTimeoutMs`, a slow migration would have to time out once on
+    // every one of them before any got more time.
+    this.#timeouts = Math.min(Math.max(this.#timeouts, status.timeouts), MAX_DOUBLINGS);
+    if (this.#term || status.type === 'closed' || status.epoch < this.#context.engine.epoch) return;
+    this.#failure = status.type === 'failed' && status.kind === 'stopped' ? status : null;
+    if (status.type === 'opened') this.#outageSince = null;
+    if (status.type === 'failed' && status.kind === 'outage') this.#outageSince ??= this.#now;
   }
 
   /** No other member can help, so callers get the factory's error instead of waiting. */
   rejectCalls(): void {
-    if (this.status?.type !== 'opening' || !this.#error) return;
-    this.#setStatus(this.status.epoch, {
-      type: 'failed',
-      payload: this.#error,
-      isTimeout: this.#hasTimedOut,
-    });
+    if (this.status?.type === 'opening') this.#announceFailure();
   }
 
-  #deactivate({ epoch }: LeadTerm, reason: DoyenError): void {
-    const { activation } = this;
-    this.activation = null;
-    const openMs = this.#context.engine.host.now() - this.#lastOpened.at;
-    if (activation && openMs >= STABLE_MS) this.#breaks = 0;
-    if (activation) this.#owner.interrupt(activation, reason);
-    this.#owner.broadcast(
-      this.#describe(epoch, {
-        type: 'closed',
-        activation: activation?.id ?? 0,
-        reason: reason.code,
-      }),
-    );
+  get #now(): number {
+    return this.#context.engine.host.now();
   }
 
   async #open(): Promise<void> {
-    const { epoch } = this.#context.tenure;
-    const term = this.#context.createTerm(epoch);
+    const { name, factory, openTimeoutMs } = this.#definition;
+    const term = this.#context.createTerm(this.#context.tenure.epoch);
+    this.#cancelRetry?.();
     this.#term = term;
-    this.#error = null;
-    this.#setStatus(epoch, { type: 'opening' });
+    this.#failure = null;
+    this.#isReopenPending = false;
+    this.#setStatus(term, { type: 'opening' });
     try {
       // Always asynchronous, so that the factory can refer to the result of `service()`.
       do await abortable(Promise.resolve(this.#owner.readiness()), term.signal);
       while (this.#owner.readiness());
       term.signal.throwIfAborted();
-      const methods = await this.#runFactory(term);
+      const timeoutMs = openTimeoutMs() * 2 ** this.#timeouts;
+      const onTimeout = (error: DoyenError): void => {
+        this.#timeouts = Math.min(this.#timeouts + 1, MAX_DOUBLINGS);
+        this.#onFactoryFailed(term, error, 'timeout');
+      };
+      const methods = await runFactory(this.#context, {
+        name,
+        factory,
+        term,
+        timeoutMs,
+        onTimeout,
+      });
       term.signal.throwIfAborted();
-      this.#onOpened(new Activation(this.#owner.nextActivationId(), epoch, methods));
+      this.#onOpened(term, methods);
     } catch (error) {
       const fencedEpoch = fencedEpochOf(error);
-      if (fencedEpoch && this.#term === term) this.#context.engine.fenced(fencedEpoch);
-      // `fail()` may have reported this attempt already.
-      if (this.#term === term && !this.#error) this.#onFailed(term, error);
+      if (fencedEpoch && !term.signal.aborted) this.#context.engine.fenced(fencedEpoch);
+      // Whatever ended the attempt has dealt with it already.
+      if (!term.signal.aborted) this.#onFactoryFailed(term, error, 'threw');
     }
   }
 
-  async #runFactory(term: LeadTerm): Promise<Methods> {
+  #onOpened(term: LeadTerm, methods: Methods): void {
+    this.activation = new Activation(this.#owner.nextActivationId(), term.epoch, methods);
+    this.#openedAt = this.#now;
+    this.#outageSince = null;
+    this.#setStatus(term, { type: 'opened', activation: this.activation.id });
+    this.#forgetFailures();
+  }
+
+  #onFactoryFailed(term: LeadTerm, error: unknown, kind: 'threw' | 'timeout'): void {
+    // During an outage, a factory that fetches a token or awaits a handshake throws in every tab. The
+    // allowance is limited, or a tab that is really broken would keep the resource from the others.
+    if (this.#now - (this.#outageSince ?? -Infinity) < MAX_OUTAGE_ALLOWANCE_MS)
+      return this.#endAttempt(term, error, 'outage');
+    this.#failures += 1;
+    this.#failingSince ??= this.#now;
+    // Members are told only once `Placement` has ruled out a handover, which this prompts.
+    this.#owner.onCatalogChange();
+    this.#endAttempt(term, error, kind);
+  }
+
+  #endAttempt(term: LeadTerm, error: unknown, kind: FailureKind): void {
     const { engine, fault } = this.#context;
-    const subject = `The factory of service ${formatValue(this.name)}`;
-    const cancelWarning = engine.host.timer(() => {
-      fault(
-        'service-slow',
-        `${subject} has not resolved after ${formatDuration(SLOW_MS)}. Calls are waiting for it.`,
-      );
-    }, SLOW_MS);
-    const timeoutMs = this.#definition.openTimeoutMs() * 2 ** this.#timeouts;
-    const cancelTimeout = engine.host.timer(() => {
-      const message = `${subject} did not resolve within ${formatDuration(timeoutMs)}. The next attempt gets twice as long. Raise openTimeoutMs if it is always this slow.`;
-      this.noteTimeouts(this.#timeouts + 1);
-      term.end(new DoyenError('timeout', message));
-    }, timeoutMs);
-    try {
-      const methods = await abortable(Promise.resolve(this.#definition.factory(term)), term.signal);
-      // A factory that only holds a resource need not return anything.
-      return Object(methods);
-    } finally {
-      cancelWarning();
-      cancelTimeout();
-    }
+    const isRetried = kind !== 'stopped' || this.#isReopenPending;
+    this.#failure = {
+      kind: isRetried && kind === 'stopped' ? 'outage' : kind,
+      payload: this.#pack(error),
+    };
+    if (kind === 'outage' || kind === 'stopped') this.#announceFailure();
+    // The timer is set first, so that an abort listener that closes the service also cancels it.
+    if (isRetried)
+      this.#cancelRetry = engine.host.timer(() => void this.#open(), this.#nextDelayMs());
+    term.end(error);
+    const outlook = isRetried ? 'will be retried' : 'stays closed until reopen() is called';
+    const message = `Service ${formatValue(this.name)} failed and ${outlook}: ${describeThrown(error)}`;
+    fault('service-failed', message, error);
   }
 
-  #onOpened(activation: Activation): void {
-    this.activation = activation;
-    this.#lastOpened = { at: this.#context.engine.host.now(), failures: this.#failures };
-    this.#setStatus(activation.epoch, { type: 'opened', activation: activation.id });
+  /** Exponential backoff with the jitter of gRPC's connection backoff, so that browsers do not return in step. */
+  #nextDelayMs(): number {
+    if (this.#isReopenPending) return 0;
+    if (this.#failure?.kind !== 'outage')
+      return Math.min(RETRY_MS * 2 ** (this.#failures - 1), MAX_RETRY_MS);
+    const delayMs = Math.min(RECONNECT_MS * 2 ** this.#reconnects++, MAX_RECONNECT_MS);
+    return delayMs * (1 - JITTER + 2 * JITTER * this.#context.engine.host.random());
+  }
+
+  #forgetFailures(): void {
     if (this.#failures === 0) return;
     this.#failures = 0;
     this.#failingSince = null;
     this.#owner.onCatalogChange();
   }
 
-  #onFailed(term: LeadTerm, error: unknown, summary = 'failed to open'): void {
-    const { engine, payloads } = this.#context;
-    const backoffMs = Math.min(RETRY_MS * 2 ** this.#failures, MAX_RETRY_MS);
-    this.#hasTimedOut = term.signal.aborted;
-    this.#error = packError(payloads, error, `the factory of ${formatValue(this.name)}`);
-    this.#failures += 1;
-    this.#failingSince ??= engine.host.now();
-    this.#retry(term, error, summary, backoffMs);
-    this.#owner.onCatalogChange();
+  #deactivate(term: LeadTerm, reason: DoyenError, payload: Payload): void {
+    const { activation } = this;
+    this.activation = null;
+    if (activation) this.#owner.interrupt(activation, reason);
+    const body = { activation: activation?.id ?? 0, reason: reason.code, payload };
+    this.#owner.broadcast(this.#describe(term, { type: 'closed', ...body }));
   }
 
-  #retry(term: LeadTerm, error: unknown, summary: string, delayMs: number): void {
-    const { engine, fault } = this.#context;
-    this.#cancelRetry = engine.host.timer(() => void this.#open(), delayMs);
-    term.end(error);
-    const detail = error instanceof Error ? error.message : formatValue(error);
-    fault(
-      'service-failed',
-      `Service ${formatValue(this.name)} ${summary} and will be retried: ${detail}`,
-      error,
-    );
+  #announceFailure(): void {
+    if (!this.#term || !this.#failure) return;
+    const { kind, payload } = this.#failure;
+    this.#setStatus(this.#term, { type: 'failed', kind, payload });
   }
 
-  #setStatus(epoch: number, body: StatusBody): void {
-    this.status = this.#describe(epoch, body);
+  #setStatus(term: LeadTerm, body: StatusBody): void {
+    this.status = this.#describe(term, body);
     this.#owner.broadcast(this.status);
   }
 
-  #describe(epoch: number, body: StatusBody): StatusMessage {
+  #describe({ epoch }: LeadTerm, body: StatusBody): StatusMessage {
     return { ...body, service: this.name, epoch, timeouts: this.#timeouts };
+  }
+
+  #pack(error: unknown): Payload {
+    return packError(this.#context.payloads, error, `the factory of ${formatValue(this.name)}`);
   }
 }
 
 /** Keeps the deadline finite: about seven hours by default. */
 const MAX_DOUBLINGS = 10;
-const SLOW_MS = 10_000;
-const STABLE_MS = 30_000;
-const MAX_BREAKS = 2;
 const RETRY_MS = 1000;
 const MAX_RETRY_MS = 30_000;
+const RECONNECT_MS = 500;
+const MAX_RECONNECT_MS = 10_000;
+const JITTER = 0.2;
+const STABLE_MS = 2000;
+const MAX_OUTAGE_ALLOWANCE_MS = 300_000;

@@ -4,6 +4,7 @@ import type { Context } from '../context.ts';
 import {
   type CatalogMessage,
   MAX_NAMES,
+  type ReopenMessage,
   type Request,
   type StatusMessage,
 } from '../protocol/messages.ts';
@@ -37,6 +38,8 @@ export class Server implements ServiceOwner, DispatchPolicy {
   readonly placement: Placement;
   /** The epoch in which each session was last sent the catalog and the statuses. */
   #announced = new WeakMap<Session, number>();
+  /** Requests that arrived during a handover, in case it fails. */
+  readonly #deferredReopens = new Map<Session, Set<string>>();
   #isReviewScheduled = false;
   #isServing = false;
   #drain: Drain | null = null;
@@ -93,6 +96,11 @@ export class Server implements ServiceOwner, DispatchPolicy {
     if (!this.#isServing) this.review();
     this.#isServing = true;
     for (const service of this.#services.values()) service.start();
+    const { epoch } = this.#context.tenure;
+    for (const [session, services] of this.#deferredReopens) {
+      for (const service of services) this.onReopen(session, { type: 'reopen', service, epoch });
+    }
+    this.#deferredReopens.clear();
   }
 
   /** Refuses new calls, and closes the services once running calls have finished. */
@@ -141,8 +149,26 @@ export class Server implements ServiceOwner, DispatchPolicy {
     this.review();
   }
 
-  onStatus({ service, timeouts }: StatusMessage): void {
-    this.#services.get(service)?.noteTimeouts(timeouts);
+  onStatus(session: Session, status: StatusMessage): void {
+    if (session !== this.#context.sessions.local)
+      this.#services.get(status.service)?.onStatus(status);
+  }
+
+  onReopen(session: Session, { service, epoch }: ReopenMessage & { type: 'reopen' }): void {
+    if (epoch !== this.#context.tenure.epoch) return;
+    const hosted = this.#services.get(service);
+    if (hosted && !this.#isServing) {
+      // An answer would keep the requester from asking the successor, which inherits the stop.
+      const deferred = this.#deferredReopens.get(session) ?? new Set();
+      this.#deferredReopens.set(session, deferred.add(service));
+      return;
+    }
+    hosted?.reopen();
+    session.send({ type: 'reopened', service });
+  }
+
+  onTermEnd(): void {
+    this.#deferredReopens.clear();
   }
 
   onActivity(session: Session): void {
@@ -157,6 +183,7 @@ export class Server implements ServiceOwner, DispatchPolicy {
       .get(session)
       ?.interrupt(new DoyenError('canceled', 'The caller has disappeared.'));
     this.#callers.delete(session);
+    this.#deferredReopens.delete(session);
   }
 
   readiness(): Promise<void> | undefined {

@@ -1,8 +1,9 @@
 import { DoyenError } from '../../../base/error.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
-import { cloneValue, findMethod, toPostedError } from '../../service/delegate.ts';
+import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/delegate.ts';
 import type { CallScope } from '../../service/index.ts';
-import type { Factory, FactoryResult } from '../types.ts';
+import { checkFailOptions } from '../fail-options.ts';
+import type { Factory, FactoryResult, FailOptions } from '../types.ts';
 import type {
   CallMessage,
   Envelope,
@@ -80,7 +81,8 @@ class WorkerServer {
 
   async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
     const { signal } = this.#lifetime;
-    const fail = (error: unknown) => post({ type: 'fail', error: toPostedError(error, name) });
+    const fail = (error: unknown, options?: FailOptions) =>
+      post({ type: 'fail', error: toPostedError(error, name), retry: checkFailOptions(options) });
     const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
     this.#name = name;
     try {
@@ -92,10 +94,11 @@ class WorkerServer {
             : new DoyenError('higher-epoch', 'A newer leader has taken over.'),
         );
       });
-      this.#methods = Object(await this.#factory({ key, epoch, previous, signal, publish, fail }));
+      const result = await this.#factory({ key, epoch, previous, signal, publish, fail });
+      this.#methods = methodsOf(result, signal);
       post({ type: 'opened' });
     } catch (error) {
-      fail(error);
+      post({ type: 'threw', error: toPostedError(error, name) });
     }
   }
 

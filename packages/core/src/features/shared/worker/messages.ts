@@ -45,7 +45,9 @@ export type WorkerMessage =
   /** The event loop got past a `ping`, or past a `call` or `next` that has no reply yet. */
   | { type: 'pong'; id: number }
   | { type: 'publish'; value: unknown }
-  | { type: 'fail'; error: PostedError };
+  | { type: 'fail'; error: PostedError; retry: boolean }
+  /** The factory threw. */
+  | { type: 'threw'; error: PostedError };
 
 /** Keeps these messages apart from others that the application or a library exchanges with the worker. */
 export interface Envelope<Message> {

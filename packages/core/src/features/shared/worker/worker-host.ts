@@ -148,7 +148,9 @@ export class WorkerHost extends Delegate {
       case 'publish':
         return publish(message.value);
       case 'fail':
-        return fail(fromPostedError(message.error, name));
+        return fail(fromPostedError(message.error, name), { retry: message.retry });
+      case 'threw':
+        return this.#opened.reject(fromPostedError(message.error, name));
       case 'superseded':
         return this.#onSuperseded();
       case 'cleared':
