@@ -50,6 +50,23 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     ).toBe(3);
   });
 
+  it('L6: the deadline returns to openTimeoutMs once the factory has been quick', async () => {
+    const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false });
+    let isHanging = true;
+    const factory = () => (isHanging ? never() : { ping: () => 'pong' });
+    const [db] = sim.ids.map((id) => service(sim.node(id), 's', factory, { openTimeoutMs: 1000 }));
+    await sim.run(30_000);
+    isHanging = false;
+    await sim.run(60_000);
+    expect(await settle(sim, db?.ping() as Promise<string>)).toBe('pong');
+    isHanging = true;
+    const leader = sim.node('n1').leadership.current?.id as string;
+    const next = sim.node(leader === 'n1' ? 'n2' : 'n1');
+    void sim.node(leader).leadership.transfer(next.id);
+    await sim.run(1900);
+    expect(next.inspect().faults.at(-1)?.message).toContain('within 1 s');
+  });
+
   it.each([1, 2, 5])(
     'L6: a factory that fails on all %i members spares other services',
     async (nodes) => {

@@ -159,7 +159,8 @@ export class HostedService {
   onStatus(status: StatusMessage): void {
     // If each member started from `openTimeoutMs`, a slow migration would have to time out once on
     // every one of them before any got more time.
-    this.#timeouts = Math.min(Math.max(this.#timeouts, status.timeouts), MAX_DOUBLINGS);
+    const known = status.type === 'opened' ? 0 : this.#timeouts;
+    this.#timeouts = Math.min(Math.max(known, status.timeouts), MAX_DOUBLINGS);
     if (this.#term || status.type === 'closed' || status.epoch < this.#context.engine.epoch) return;
     this.#failure = status.type === 'failed' && status.kind === 'stopped' ? status : null;
     if (status.type === 'opened') this.#outageSince = null;
@@ -189,6 +190,7 @@ export class HostedService {
       while (this.#owner.readiness());
       term.signal.throwIfAborted();
       const timeoutMs = openTimeoutMs() * 2 ** this.#timeouts;
+      const startedAt = this.#now;
       const onTimeout = (error: DoyenError): void => {
         this.#timeouts = Math.min(this.#timeouts + 1, MAX_DOUBLINGS);
         this.#onFactoryFailed(term, error, 'timeout');
@@ -201,6 +203,8 @@ export class HostedService {
         onTimeout,
       });
       term.signal.throwIfAborted();
+      // A factory that hung and was not slow must not leave the next hang undetected for hours.
+      if (this.#now - startedAt < openTimeoutMs() / 2) this.#timeouts = 0;
       this.#onOpened(term, methods);
     } catch (error) {
       const fencedEpoch = fencedEpochOf(error);
