@@ -103,6 +103,23 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect(packets.flat().flatMap(({ messages }) => messages).length).toBeLessThan(40);
   });
 
+  it('L7: a burst of events that are already queued as tasks does not overflow', async () => {
+    const all = Array.from({ length: 2000 }, (_, index) => index);
+    const { sim, db } = simulateService(engine, ({ id, sim }) => ({
+      events: () =>
+        eventStream<number>(
+          (emit) => {
+            for (const item of all) void sim.sleep(500, { node: id }).then(() => emit(item));
+            return () => undefined;
+          },
+          { maxBuffered: 100 },
+        ),
+    }));
+    const { taken, end } = read(db('n2').events(), all.length);
+    await sim.run(10_000);
+    expect([taken, end()]).toEqual([all, 'end']);
+  });
+
   it('L12: a stream that overflows continues from its cursor, or ends without skipping', async () => {
     const { sim, db, cursors, all } = backlog(25_000);
     const resumed = read(db('n2').after(0, { resume: (last) => last }), Infinity);

@@ -112,6 +112,10 @@ class EventIterator<Item> implements AsyncIterator<Item> {
     return { done: true, value: undefined };
   }
 
+  get isDrained(): boolean {
+    return this.#items.length === 0;
+  }
+
   #onSubscribed(unsubscribe: unknown): void {
     checkValue('the result of subscribe', unsubscribe, FUNCTION, 'eventStream()');
     this.#unsubscribe = unsubscribe as () => void;

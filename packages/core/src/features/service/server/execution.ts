@@ -159,7 +159,10 @@ export class Execution {
         writer.write(payload);
         // Neither a local reader nor one that asks for everything may monopolize the event loop.
         if (written % ITEMS_PER_TASK === 0 || engine.host.now() - yieldedAt > TIME_SLICE_MS) {
-          await new Promise<void>((resolve) => engine.host.nextTask(resolve));
+          // A drained `eventStream()` waits for its source anyway. Yielding would put this loop behind
+          // every queued message of a socket's burst, and they would overflow the buffer meanwhile.
+          if (!('isDrained' in iterator && iterator.isDrained))
+            await new Promise<void>((resolve) => engine.host.nextTask(resolve));
           engine.keepAlive();
           yieldedAt = engine.host.now();
         }
