@@ -12,7 +12,8 @@ const OVERRIDES: Record<string, TestUserConfig> = {
   'real-time': { maxWorkers: 3 },
   isolated: { maxWorkers: 1, setupFiles: ['packages/yjs/test/setup.ts'] },
   fuzz: { testTimeout: 60_000 * SCHEDULES },
-  examples: SERIAL,
+  // The socket examples wait through their outages together.
+  examples: { ...SERIAL, maxConcurrency: 16 },
   pack: SERIAL,
 };
 

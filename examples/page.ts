@@ -19,6 +19,22 @@ export function showStatus({ status, isLeader, error }: Status): void {
   Object.assign(line.dataset, { status, leader: isLeader });
 }
 
+/** Offers to log in while a resource has stopped, and reopens it afterward. */
+export function showLogin(resource: {
+  subscribe(listener: (status: Status) => void): unknown;
+  reopen(): void;
+}): void {
+  const button = element('#login');
+  resource.subscribe(({ status }) => {
+    button.hidden = status !== 'error';
+  });
+  button.onclick = () =>
+    attempt(async () => {
+      await fetch('/api/login', { method: 'POST' });
+      resource.reopen();
+    });
+}
+
 export function listItem(textContent: string): HTMLLIElement {
   return Object.assign(document.createElement('li'), { textContent });
 }

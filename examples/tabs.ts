@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { type BrowserContext, chromium, type Page } from 'playwright-core';
+import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { expect, vi } from 'vitest';
 import { headlessOptions } from '../scripts/chromium-options.mjs';
 
@@ -12,7 +12,7 @@ export const PATIENTLY = { timeout: 30_000 };
 /** Opens tabs in one browser for the examples' tests. */
 export class Tabs {
   readonly #context: BrowserContext;
-  readonly #folder: string;
+  readonly #folder: string | undefined;
   readonly #url: string;
 
   static async launch(url: string): Promise<Tabs> {
@@ -21,7 +21,12 @@ export class Tabs {
     return new Tabs(context, folder, url);
   }
 
-  private constructor(context: BrowserContext, folder: string, url: string) {
+  /** Opens tabs in a separate profile of a running browser. */
+  static async inside(browser: Browser, url: string): Promise<Tabs> {
+    return new Tabs(await browser.newContext(), undefined, url);
+  }
+
+  private constructor(context: BrowserContext, folder: string | undefined, url: string) {
     this.#context = context;
     this.#folder = folder;
     this.#url = url;
@@ -78,6 +83,6 @@ export class Tabs {
 
   async close(): Promise<void> {
     await this.#context.close();
-    await rm(this.#folder, { recursive: true, force: true });
+    if (this.#folder) await rm(this.#folder, { recursive: true, force: true });
   }
 }

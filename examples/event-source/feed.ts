@@ -1,22 +1,20 @@
 import { type Context, shared } from '@doyen/core/shared';
 
-interface Feed {
-  readonly isOpen: boolean;
-  readonly messages: readonly { id: string; data: string }[];
-}
+type Events = readonly { id: string; data: string }[];
 
-const MAX_MESSAGES = 100;
+const MAX_EVENTS = 100;
 
-/** Runs in the leading tab only, and continues after the previous leader's last message. */
-function connect({ previous: { messages }, publish, signal }: Context<Feed>) {
-  const source = new EventSource(`/api/events?after=${messages.at(-1)?.id ?? ''}`);
-  source.onopen = () => publish({ isOpen: true, messages });
-  source.onerror = () => publish({ isOpen: false, messages });
+/** Runs in the leading tab only, and continues after the last event that was published. */
+async function connect({ previous: events, publish, fail, signal }: Context<Events>) {
+  const source = new EventSource(`/api/events?after=${events.at(-1)?.id ?? 0}`);
   source.onmessage = ({ lastEventId: id, data }) => {
-    messages = [...messages, { id, data }].slice(-MAX_MESSAGES);
-    publish({ isOpen: true, messages });
+    events = [...events, { id, data }].slice(-MAX_EVENTS);
+    publish(events);
   };
+  source.onerror = () => fail(new Error('The event stream closed'));
+  source.addEventListener('unauthorized', () => fail(new Error('Unauthorized'), { retry: false }));
   signal.onabort = () => source.close();
+  await new Promise((resolve) => source.addEventListener('open', resolve));
 }
 
-export const feed = shared('feed', connect, { initial: { isOpen: false, messages: [] } });
+export const feed = shared('feed', connect, { initial: [] });

@@ -1,8 +1,8 @@
-import { element, listItem, showStatus } from '../page.ts';
+import { element, listItem, showLogin, showStatus } from '../page.ts';
 import { feed } from './feed.ts';
 
 feed.subscribe(showStatus);
-feed.subscribe(({ value: { isOpen, messages } }) => {
-  element('#connection').textContent = isOpen ? 'Newest events first:' : 'Waiting for the server…';
-  element('#list').replaceChildren(...messages.map(({ data }) => listItem(data)).reverse());
+showLogin(feed);
+feed.subscribe(({ value }) => {
+  element('#list').replaceChildren(...value.map(({ data }) => listItem(data)));
 });

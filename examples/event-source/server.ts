@@ -1,46 +1,19 @@
-import type { RequestListener, ServerResponse } from 'node:http';
+import type { RequestListener } from 'node:http';
+import { ChatRoom } from '../chat-room.ts';
 
-const SECOND_MS = 1000;
-
-/** Sends numbered events and counts connections. */
-export class EventServer {
-  #last = 0;
-  #clients = new Set<ServerResponse>();
-  #timer;
-  /** The peak number of concurrent connections. */
-  peakConnections = 0;
-
-  constructor({ everyMs = SECOND_MS } = {}) {
-    this.#timer = setInterval(() => this.#send(), everyMs);
-  }
-
-  readonly handle: RequestListener = (request, response) => {
-    const url = new URL(request.url ?? '', 'http://localhost');
+export function createBackend(room = new ChatRoom()) {
+  const handle: RequestListener = (request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
+    if (pathname === '/login') return room.logIn(request, response);
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+    // An EventSource cannot see the HTTP status, so a 401 would look like an outage.
+    if (!room.accepts(request.headers)) return void response.end('event: unauthorized\ndata:\n\n');
     response.flushHeaders();
-    // Browsers send `Last-Event-ID` when they reconnect automatically.
-    const after = request.headers['last-event-id'] ?? url.searchParams.get('after');
-    for (let id = Number(after || this.#last) + 1; id <= this.#last; id += 1) write(response, id);
-    this.#clients.add(response);
-    this.peakConnections = Math.max(this.peakConnections, this.#clients.size);
-    response.on('close', () => this.#clients.delete(response));
+    const cursor = { topic: 'general', after: Number(searchParams.get('after')) };
+    const unsubscribe = room.subscribe(cursor, ({ seq, text }) => {
+      response.write(`id: ${seq}\ndata: ${text}\n\n`);
+    });
+    response.on('close', unsubscribe);
   };
-
-  get connections() {
-    return this.#clients.size;
-  }
-
-  close() {
-    clearInterval(this.#timer);
-    for (const client of this.#clients) client.end();
-  }
-
-  #send() {
-    this.#last += 1;
-    for (const client of this.#clients) write(client, this.#last);
-  }
-}
-
-function write(response: ServerResponse, id: number) {
-  response.write(`id: ${id}\ndata: event ${id}\n\n`);
+  return { room, handle };
 }

@@ -1,4 +1,9 @@
 import { importServer, serveForever } from '../serve.mjs';
 
-const { EventServer } = await importServer('event-source');
-await serveForever('event-source', new EventServer());
+const { createBackend } = await importServer('event-source');
+const backend = createBackend();
+setInterval(() => {
+  const text = new Date().toISOString();
+  backend.room.post(text, { topic: 'general', text });
+}, 1000);
+await serveForever('event-source', backend);

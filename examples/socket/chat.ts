@@ -1,21 +1,30 @@
 import { type CallContext, type Context, eventStream, shared } from '@doyen/core/shared';
 import { io } from 'socket.io-client';
-import { subscribe } from './client.ts';
-import type { Cursor, Draft, Message } from './protocol.ts';
+import type { Cursor, Draft, Message } from '../chat-room.ts';
 
-/** Runs in the leading tab only. */
-function connect({ signal }: Context) {
-  const socket = io({ transports: ['websocket'] });
+/** Runs in the leading tab only, once per connection. */
+async function connect({ fail, signal }: Context) {
+  const socket = io({ transports: ['websocket'], reconnection: false });
+  socket.on('connect_error', (error) => fail(error, { retry: error.message !== 'Unauthorized' }));
+  socket.on('disconnect', (reason) => fail(new Error(reason)));
   signal.onabort = () => socket.close();
+  await new Promise<void>((resolve) => socket.once('connect', resolve));
+
+  let lastId = 0;
   return {
     send: (draft: Draft, { id }: CallContext) => socket.emitWithAck('send', id, draft),
-    read: (cursor: Cursor) => eventStream<Message>((emit) => subscribe(socket, cursor, emit)),
+    read: (cursor: Cursor) =>
+      eventStream<Message>((emit) => {
+        const id = `subscription:${++lastId}`;
+        socket.on(id, emit).emit('subscribe', id, cursor);
+        return () => socket.off(id).emit('unsubscribe', id);
+      }),
   };
 }
 
 export const chat = shared('chat', connect, { retry: ['send'] });
 
-/** Yields each of a topic's messages once and in order, whichever tab leads. */
+/** Yields each of a topic's messages once and in order, through outages and failovers. */
 export function messages(topic: string, after = 0) {
   return chat.api.read({ topic, after }, { resume: (last) => ({ topic, after: last.seq }) });
 }

@@ -1,4 +1,4 @@
 import { importServer, serveForever } from '../serve.mjs';
 
-const { ChatServer } = await importServer('socket');
-await serveForever('socket', new ChatServer());
+const { createBackend } = await importServer('socket');
+await serveForever('socket', createBackend());

@@ -1,10 +1,12 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
+import { ChatRoom } from '../../chat-room.ts';
 import { serve } from '../../serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
-import { ChatServer } from '../server.ts';
+import { createBackend } from '../server.ts';
 
-const server = new ChatServer();
+const room = new ChatRoom();
+const server = createBackend(room);
 const site = await serve('socket', { port: 0, attach: server.attach });
 const tabs = await Tabs.launch(String(site.local[0]));
 afterAll(async () => {
@@ -17,20 +19,22 @@ const posted: string[] = [];
 function post(): void {
   const text = `message ${posted.length}`;
   posted.push(text);
-  server.post(text, { topic: 'general', text });
+  room.post(text, { topic: 'general', text });
 }
 
 const expectMessages = (page: Page, texts = posted) =>
   expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual(texts);
 const expectOneSocket = (topics: string[]) =>
-  expect.poll(() => server.subscriptions, PATIENTLY).toEqual([topics]);
+  expect
+    .poll(() => [server.io.sockets.sockets.size, room.subscriptions], PATIENTLY)
+    .toEqual([1, topics]);
 
 it('each tab receives only its topic, and unsubscribes when it closes', async () => {
   const [general] = (await tabs.open(1)) as [Page];
   const [random] = (await tabs.open(1, '?topic=random')) as [Page];
   await expectOneSocket(['general', 'random']);
   post();
-  server.post('aside', { topic: 'random', text: 'aside' });
+  room.post('aside', { topic: 'random', text: 'aside' });
   post();
   await expectMessages(general);
   await expectMessages(random, ['aside']);
@@ -43,7 +47,7 @@ it.each(FAULTS)('no message is lost or repeated when the leader %s', async (faul
   await expectOneSocket(['general', 'general', 'general']);
   // Store the next message without acknowledging it, so that the next leader must send it again.
   for (const socket of server.io.sockets.sockets.values()) {
-    socket.removeAllListeners('send').on('send', (id, draft) => server.post(id, draft));
+    socket.removeAllListeners('send').on('send', (id, draft) => room.post(id, draft));
   }
   await sender.fill('input', fault);
   await sender.press('input', 'Enter');
@@ -63,9 +67,19 @@ it.each(FAULTS)('no message is lost or repeated when the leader %s', async (faul
   await expectOneSocket(survivors.map(() => 'general'));
 });
 
-it('subscriptions catch up after the connection drops', async () => {
+it('a message is sent again, and stored once, if the connection drops before its acknowledgment', async () => {
   const pages = await tabs.trio();
-  for (const socket of server.io.sockets.sockets.values()) socket.conn.close();
+  const [, sender] = pages;
+  for (const socket of server.io.sockets.sockets.values()) {
+    socket.removeAllListeners('send').on('send', (id, draft) => {
+      room.post(id, draft);
+      socket.conn.close();
+    });
+  }
+  await sender.fill('input', 'dropped');
+  await sender.press('input', 'Enter');
+  posted.push('dropped');
+  await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
   post();
   for (const page of pages) await expectMessages(page);
 });

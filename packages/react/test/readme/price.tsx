@@ -5,8 +5,8 @@ export const price = shared(
   'price',
   async ({ publish, fail, signal }) => {
     const socket = new WebSocket('wss://example.com/price'); // runs in one tab
-    socket.onmessage = (event) => publish(Number(event.data));
-    socket.onclose = () => fail(new Error('Disconnected')); // reopens with backoff
+    socket.onmessage = (event) => publish(Number(event.data)); // tabs get the latest value
+    socket.onclose = fail; // reconnects with backoff
     signal.onabort = () => socket.close();
     await new Promise((resolve) => socket.addEventListener('open', resolve));
     return { buy: (amount: number) => socket.send(`buy ${amount}`) };

@@ -33,10 +33,12 @@ type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
  * @returns A handle, or with `keyed: true` a function that returns the handle for a key.
  * @throws TypeError or RangeError for an invalid argument.
  * @example
- * export const price = shared('price', ({ publish, signal }) => {
+ * export const price = shared('price', async ({ publish, fail, signal }) => {
  *   const socket = new WebSocket(url); // runs in one tab
- *   socket.onmessage = (event) => publish(Number(event.data));
+ *   socket.onmessage = (event) => publish(Number(event.data)); // tabs get the latest value
+ *   socket.onclose = fail; // reconnects with backoff
  *   signal.onabort = () => socket.close();
+ *   await new Promise((resolve) => (socket.onopen = resolve));
  * }, { initial: 0 });
  *
  * price.subscribe(({ value }) => render(value)); // runs in every tab

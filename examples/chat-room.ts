@@ -1,0 +1,63 @@
+import { randomUUID } from 'node:crypto';
+import type { IncomingHttpHeaders, RequestListener } from 'node:http';
+
+export interface Draft {
+  readonly topic: string;
+  readonly text: string;
+}
+
+export interface Message extends Draft {
+  /** Increases with each message. */
+  readonly seq: number;
+}
+
+/** Selects a topic's messages whose `seq` is greater than `after`. */
+export interface Cursor {
+  readonly topic: string;
+  readonly after: number;
+}
+
+/** Stands in for the database and login behind each chat server. It knows nothing about tabs. */
+export class ChatRoom {
+  readonly #history = new Map<string, Message>();
+  readonly #readers = new Set<{ topic: string; deliver: (message: Message) => void }>();
+  #token: string | undefined;
+
+  /** Stores and delivers a message, unless its ID shows that it is a retry. */
+  post(id: string, { topic, text }: Draft): void {
+    if (this.#history.has(id)) return;
+    const message = { topic, text, seq: this.#history.size + 1 };
+    this.#history.set(id, message);
+    for (const reader of this.#readers) if (reader.topic === topic) reader.deliver(message);
+  }
+
+  /** Delivers the messages after a cursor and then new ones, until the returned function is called. */
+  subscribe(cursor: Cursor, deliver: (message: Message) => void): () => void {
+    for (const message of this.read(cursor)) deliver(message);
+    const reader = { topic: cursor.topic, deliver };
+    this.#readers.add(reader);
+    return () => this.#readers.delete(reader);
+  }
+
+  /** Rejects new connections until their browser logs in. Before the first call, anyone may connect. */
+  expireToken(): void {
+    this.#token = randomUUID();
+  }
+
+  readonly logIn: RequestListener = (_request, response) => {
+    response.writeHead(204, { 'set-cookie': `token=${this.#token}; Path=/; HttpOnly` }).end();
+  };
+
+  accepts({ cookie = '' }: IncomingHttpHeaders): boolean {
+    return !this.#token || cookie.split('; ').includes(`token=${this.#token}`);
+  }
+
+  read({ topic, after }: Cursor): Message[] {
+    return [...this.#history.values()].filter((m) => m.topic === topic && m.seq > after);
+  }
+
+  /** The topic of each subscription. */
+  get subscriptions(): string[] {
+    return [...this.#readers].map(({ topic }) => topic).sort();
+  }
+}

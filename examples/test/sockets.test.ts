@@ -1,0 +1,184 @@
+// Puts every socket example through the same faults. They mostly wait, so they run concurrently.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { chromium, type Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import type { Shared } from '../../packages/core/src/features/shared/index.ts';
+import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../tabs.ts';
+import { Deployment } from './deployment.ts';
+import { SOCKET_EXAMPLES, type SocketExample } from './socket-examples.ts';
+
+declare const resource: Shared<unknown, unknown>;
+
+const LONG_OUTAGE_MS = 120_000;
+/** One tab's backoff allows 19 attempts in that time. A failover on a busy machine adds a few. */
+const MAX_ATTEMPTS = 30;
+const IN_TURN = { concurrent: false };
+
+const browser = await chromium.launch(headlessOptions());
+afterAll(() => browser.close());
+
+/** Opened first, so that the long outage overlaps all the other tests. */
+const longRuns = new Map<string, Run>();
+beforeAll(() =>
+  Promise.all(
+    SOCKET_EXAMPLES.map(async (example) => {
+      const run = await Run.start(example);
+      longRuns.set(example.name, run);
+      await run.open(2);
+    }),
+  ),
+);
+afterAll(() => Promise.all([...longRuns.values()].map((run) => run.close())));
+
+describe.concurrent('when the server restarts after 2 minutes', () => {
+  it.each(SOCKET_EXAMPLES)('$name recovers', { timeout: 240_000 }, async ({ name }) => {
+    const run = longRuns.get(name) as Run;
+    await run.outage(LONG_OUTAGE_MS);
+    expect(run.server.refused).toBeLessThanOrEqual(MAX_ATTEMPTS);
+  });
+});
+
+describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
+  let run: Run;
+  beforeAll(async () => {
+    run = await Run.start(example);
+    await run.open(3);
+  });
+  afterAll(() => run?.close());
+
+  it('when the connection drops repeatedly', IN_TURN, async () => {
+    for (let drops = 0; drops < 3; drops += 1) {
+      run.server.post();
+      await run.server.dropConnections();
+      run.server.post();
+      await run.expectCaughtUp();
+    }
+  });
+
+  it('when the server restarts after 5 s', IN_TURN, () => run.outage(5000));
+
+  it('when the browser goes offline', IN_TURN, async () => {
+    const context = run.pages[0]?.context();
+    await context?.setOffline(true);
+    // Emulation leaves open connections alone, which a real network would not.
+    await run.server.dropConnections();
+    await run.expectEveryTab({ status: 'connecting', code: 'resource-failed' });
+    run.server.post();
+    await sleep(3000);
+    await context?.setOffline(false);
+    await run.expectCaughtUp();
+  });
+
+  it('when the token is rejected and renewed', IN_TURN, async () => {
+    const follower = (await run.tabs.trio())[1];
+    const { rejection } = example;
+    run.server.room.expireToken();
+    await run.server.dropConnections();
+    run.server.post();
+    await run.expectEveryTab(
+      rejection
+        ? { status: 'error', code: 'resource-failed', cause: rejection }
+        : { status: 'connecting', cause: { code: 4401 } },
+    );
+    if (rejection) await follower.locator('#login').dispatchEvent('click');
+    else await follower.evaluate(() => fetch('/api/login').then(resource.reopen));
+    await run.expectCaughtUp();
+  });
+
+  it.each(FAULTS)('when the leader %s', IN_TURN, async (fault) => {
+    const [leader, ...followers] = await run.tabs.trio();
+    const traffic = setInterval(() => run.server.post(), 250);
+    const recover = await run.tabs.inject(fault, leader).finally(() => clearInterval(traffic));
+    run.pages = followers;
+    run.server.post();
+    await run.expectMessages();
+    await recover();
+    run.pages = await run.tabs.trio();
+    run.server.post();
+    await run.expectCaughtUp();
+  });
+});
+
+/** One example's server and tabs. */
+class Run {
+  static #opening: Promise<unknown> = Promise.resolve();
+  readonly server: Deployment;
+  readonly tabs: Tabs;
+  readonly #shown: number;
+  readonly #pageErrors: string[] = [];
+  pages: Page[] = [];
+
+  static async start(example: SocketExample): Promise<Run> {
+    const server = await Deployment.open(example);
+    return new Run(server, await Tabs.inside(browser, server.url), example.shown);
+  }
+
+  private constructor(server: Deployment, tabs: Tabs, shown: number) {
+    this.server = server;
+    this.tabs = tabs;
+    this.#shown = shown;
+  }
+
+  async open(count: number): Promise<void> {
+    // Opening every example's tabs together would starve a small machine.
+    const opened = Run.#opening.then(() => this.tabs.open(count));
+    Run.#opening = Promise.allSettled([opened]);
+    this.pages = await opened;
+    this.pages[0]?.context().on('weberror', (event) => this.#pageErrors.push(`${event.error()}`));
+    this.server.post();
+    await this.expectCaughtUp();
+  }
+
+  /** Nothing is posted after the restart, so only catching up can show the last message. */
+  async outage(durationMs: number): Promise<void> {
+    const waiting = { status: 'connecting', code: 'resource-failed' };
+    await this.server.stop();
+    this.server.post();
+    await Promise.all([this.expectEveryTab(waiting), sleep(durationMs)]);
+    await this.expectEveryTab(waiting);
+    this.server.post();
+    this.server.start();
+    await this.expectCaughtUp();
+  }
+
+  async close(): Promise<void> {
+    await this.tabs.close();
+    await this.server.close();
+  }
+
+  async expectCaughtUp(): Promise<void> {
+    await this.expectMessages();
+    await this.expectEveryTab({ status: 'ready', code: undefined });
+    await eventually(() => expect(this.server.connections).toBe(1));
+    expect(this.#pageErrors).toEqual([]);
+  }
+
+  async expectMessages(): Promise<void> {
+    for (const page of this.pages) {
+      await eventually(async () => {
+        const texts = await page.evaluate(() =>
+          [...document.querySelectorAll('li')].map((item) => item.textContent.replace(/\D/g, '')),
+        );
+        expect(texts).toEqual(this.server.posted.slice(-this.#shown));
+      });
+    }
+  }
+
+  async expectEveryTab(expected: object): Promise<void> {
+    for (const page of this.pages) {
+      await eventually(async () => expect(await page.evaluate(readStatus)).toMatchObject(expected));
+    }
+  }
+}
+
+/** `expect.poll()` cannot tell concurrent tests apart. */
+function eventually(check: () => unknown): Promise<unknown> {
+  return vi.waitFor(check, { ...PATIENTLY, interval: 250 });
+}
+
+function readStatus() {
+  const { status, error } = resource.getSnapshot();
+  const { message, code, reason } = (error?.cause ?? {}) as Record<string, unknown>;
+  return { status, code: error?.code, cause: { message, code, reason } };
+}

@@ -1,0 +1,4 @@
+import { showChat } from '../chat-page.ts';
+import { chat, messages } from './chat.ts';
+
+showChat({ chat, messages });
