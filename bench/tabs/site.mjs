@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { WebSocketServer } from 'ws';
 import { root } from '../../scripts/workspace.mjs';
 
-const PAGES = ['election', 'document', 'calls', 'broker', 'shared', 'resource'];
+const PAGES = ['election', 'document', 'calls', 'broker', 'shared', 'resource', 'streams'];
 const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker'];
 
 /** Serves the pages and a gated y-websocket server on one port. */
