@@ -12,6 +12,7 @@ const FAULTS_MS = 25_000;
 const RECOVERY_MS = 40_000;
 /** The longest that a member whose factory has failed waits for another turn. */
 const MAX_BACKOFF_MS = 600_000;
+const OUTAGE_ALLOWANCE_MS = 300_000;
 
 /**
  * Runs a random workload under random faults, lets the cluster recover and checks the result.
@@ -58,6 +59,10 @@ export async function runSchedule(
     for (const id of plan.ids) start(id);
     await new Nemesis(world, start).run(FAULTS_MS);
     await sim.run(RECOVERY_MS);
+    // A factory that is broken on one member passes for part of an outage until the allowance ends (H6b).
+    const isPending = () => members.some(({ isAlive, node }) => isAlive && isReopening(node));
+    const allowanceEnd = sim.now + (plan.profile === 'mixed' ? OUTAGE_ALLOWANCE_MS : 0);
+    while (sim.now < allowanceEnd && isPending()) await sim.run(RECOVERY_MS);
     const survivors = members.filter((member) => member.isAlive);
     for (const member of survivors) checkSettled(member);
     checkState(world, survivors);
@@ -75,6 +80,10 @@ export async function runSchedule(
     history.fail('call-id', 'two calls had the same id');
   }
   return history;
+}
+
+function isReopening(node: Member['node']): boolean {
+  return node.inspect().services.some(({ status }) => status !== 'opened');
 }
 
 function checkSettled({
