@@ -58,11 +58,9 @@ async function printBurst(openTabs, { runs, burst }) {
   let subscriptions = 0;
   let startedAt;
   server.on('connection', (socket) =>
-    socket.on('message', async () => {
+    socket.on('message', () => {
       subscriptions += 1;
       if (subscriptions % READERS !== 0) return;
-      // Lets each tab's first read reach the leader, so that all of them are reading.
-      await setTimeout(500);
       startedAt = performance.now();
       for (let seq = 1; seq <= burst; seq += 1) socket.send(JSON.stringify({ seq }));
     }),

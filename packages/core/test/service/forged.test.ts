@@ -94,6 +94,7 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
     method: 'write',
     scopeId: 0,
     isRetry: false,
+    requested: 0,
   };
 
   async function start() {

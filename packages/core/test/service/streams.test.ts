@@ -93,6 +93,16 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     return { cursors, all, ...simulateService(engine, open) };
   }
 
+  it('L7: a reader that is waiting gets its first items without a pull', async () => {
+    const { sim, db, all } = backlog(5000);
+    await sim.run(5000);
+    const isPull = ({ type }: { type: string }) => type === 'pull';
+    intercept(sim, 'n2', (packet) => (packet.messages.some(isPull) ? null : packet));
+    const { taken } = read(db('n2').after(0), Infinity);
+    await sim.run(1000);
+    expect(taken).toEqual(all);
+  });
+
   it('L7: a burst travels in batches', async () => {
     const { sim, db, all } = backlog(5000);
     await sim.run(5000);

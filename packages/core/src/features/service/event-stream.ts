@@ -65,7 +65,7 @@ export function eventStream<Item>(
 
 class EventIterator<Item> implements AsyncIterator<Item> {
   /** Tells the leader that `return()` works during a pending `next()`, so it is safe to read ahead. */
-  readonly isInterruptible = true;
+  readonly isEventStream = true;
   readonly #maxBuffered: number;
   readonly #items: Item[] = [];
   readonly #reads: Deferred<IteratorResult<Item>>[] = [];
@@ -110,10 +110,6 @@ class EventIterator<Item> implements AsyncIterator<Item> {
     this.#isDone = true;
     this.#close();
     return { done: true, value: undefined };
-  }
-
-  get isDrained(): boolean {
-    return this.#items.length === 0;
   }
 
   #onSubscribed(unsubscribe: unknown): void {

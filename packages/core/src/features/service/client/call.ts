@@ -151,6 +151,7 @@ export class Call {
         isShared && Array.isArray(this.#payload) ? structuredClone(this.#payload) : this.#payload,
       scopeId: scope?.id ?? 0,
       isRetry: this.#strikes > 0,
+      requested: Math.max(0, this.init.outcome.requested - this.#itemCount),
     });
   }
 

@@ -29,6 +29,8 @@ export interface CallRequest extends Attempt {
   scopeId: number;
   /** An earlier attempt was interrupted, so the caller wants a `started` receipt. */
   isRetry: boolean;
+  /** How many items the reader has asked for so far, which saves a stream its first `pull`. */
+  requested: number;
 }
 
 /** Identifies one attempt to run a call. */
@@ -151,6 +153,7 @@ export const isMessage = messageGuard<Message>({
     method: isName,
     scopeId: isCount,
     isRetry: isBoolean,
+    requested: isCount,
   },
   pull: { callId: isCount, requested: isCount },
   cancel: { callId: isCount },

@@ -141,11 +141,12 @@ export class Execution {
     this.status = 'streaming';
     this.#owner.reply(this.request, { type: 'streaming' });
     this.#owner.onStream(this);
+    writer.onPull(this.request.requested);
+    const isEventStream = 'isEventStream' in iterator;
     let yieldedAt = engine.host.now();
     try {
       for (let written = 1, promptItems = 0; ; written += 1) {
-        const mayReadAhead = 'isInterruptible' in iterator || promptItems >= READ_AHEAD_AFTER;
-        await this.#awaitDemand(writer, mayReadAhead);
+        await this.#awaitDemand(writer, isEventStream || promptItems >= READ_AHEAD_AFTER);
         if (this.#hasEnded) return;
         const dueAt =
           engine.host.now() + PROMPT_MS + (engine.rtt(this.#owner.session.member.id) ?? 0);
@@ -159,10 +160,9 @@ export class Execution {
         writer.write(payload);
         // Neither a local reader nor one that asks for everything may monopolize the event loop.
         if (written % ITEMS_PER_TASK === 0 || engine.host.now() - yieldedAt > TIME_SLICE_MS) {
-          // A drained `eventStream()` waits for its source anyway. Yielding would put this loop behind
-          // every queued message of a socket's burst, and they would overflow the buffer meanwhile.
-          if (!('isDrained' in iterator && iterator.isDrained))
-            await new Promise<void>((resolve) => engine.host.nextTask(resolve));
+          // An `eventStream()` runs dry by itself. Yielding would put this loop behind every queued
+          // message of a socket's burst, and they would overflow the buffer meanwhile.
+          if (!isEventStream) await new Promise<void>((resolve) => engine.host.nextTask(resolve));
           engine.keepAlive();
           yieldedAt = engine.host.now();
         }

@@ -44,7 +44,7 @@ export class StreamWriter {
 
   /** The reader has asked for this many items in total. */
   onPull(requested: number): void {
-    this.#requested = requested;
+    this.#requested = Math.max(this.#requested, requested);
     while ((this.#unread[0]?.end ?? Infinity) < requested)
       this.#aheadBytes -= (this.#unread.shift() as SentBatch).sizeBytes;
   }
