@@ -51,6 +51,14 @@ describe('options', () => {
     expect(() => doyenProvider(new Y.Doc(), options)).toThrow(name);
   });
 
+  test.each([{ url: 'ws://example/?token=s3cret' }, { params: 'token=s3cret' }])(
+    'Y16: an invalid option that may hold a token is not quoted (%j)',
+    async (wrong) => {
+      const options = { ...(await lone()), room: 'r', ...wrong } as ProviderOptions;
+      expect(() => doyenProvider(new Y.Doc(), options)).toThrow(/^(?!.*s3cret).*must be/);
+    },
+  );
+
   test('Y8: rejects a doc that is not a Y.Doc', async () => {
     const options = { ...(await lone()), room: 'r' };
     for (const wrong of [undefined, 'ws://server', options]) {

@@ -10,6 +10,8 @@ export interface Rule {
   readonly expected: string;
   /** The whole check, including the type. Without it, only `type` is checked. */
   readonly isMet?: (value: unknown) => boolean;
+  /** The value may hold credentials, so errors do not quote it. */
+  readonly isSecret?: boolean;
 }
 
 /** A rule for every option. */
@@ -70,9 +72,8 @@ export function checkValue(name: string, value: unknown, rule: Rule, operation?:
   const { type, expected, isMet = () => typeof value === type } = rule;
   if (isMet(value)) return;
   const ErrorClass = typeof value === type ? RangeError : TypeError;
-  throw new ErrorClass(
-    `${prefix(operation)}${name} must be ${expected}, got ${formatValue(value)}`,
-  );
+  const got = rule.isSecret && typeof value === 'string' ? '' : `, got ${formatValue(value)}`;
+  throw new ErrorClass(`${prefix(operation)}${name} must be ${expected}${got}`);
 }
 
 function prefix(operation: string | undefined): string {

@@ -30,7 +30,7 @@ export interface BackplaneOptions {
 
 export const DEFAULT_NAMESPACE = 'default';
 
-export const NAMESPACE: Required<Rule> = {
+export const NAMESPACE: Required<Omit<Rule, 'isSecret'>> = {
   type: 'string',
   expected: '1 to 64 characters of A-Z a-z 0-9 _ -',
   isMet: (name) => typeof name === 'string' && /^[A-Za-z0-9_-]{1,64}$/.test(name),
