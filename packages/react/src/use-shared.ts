@@ -5,6 +5,8 @@ import { useMemo, useSyncExternalStore } from 'react';
 export interface IdleSnapshot {
   readonly status: 'idle';
   readonly api: null;
+  /** Does nothing. */
+  readonly reopen: () => void;
   readonly value: undefined;
   readonly error: undefined;
   readonly isLeader: false;
@@ -18,14 +20,14 @@ export interface IdleSnapshot {
  * Failures are reported in `status` and `error` rather than thrown.
  *
  * @param resource - A handle from `shared()`, or from calling a keyed resource with its key.
- * @returns The current snapshot and `api`, which is stable and never `null`: calls wait for a leader.
+ * @returns The current snapshot, `reopen` and `api`, which is stable and never `null`: calls wait for a leader.
  * Server rendering and hydration get the initial snapshot.
  * @example
  * const { api, value, status, error } = useShared(notes(user.id));
  */
 export function useShared<Api, Value>(
   resource: Shared<Api, Value>,
-): Snapshot<Value> & Pick<Shared<Api, Value>, 'api'>;
+): Snapshot<Value> & Pick<Shared<Api, Value>, 'api' | 'reopen'>;
 /**
  * Subscribes to a resource that may be absent, for example while the user is logged out.
  *
@@ -37,16 +39,15 @@ export function useShared<Api, Value>(
  */
 export function useShared<Api, Value>(
   resource: Shared<Api, Value> | null | undefined,
-): (Snapshot<Value> & Pick<Shared<Api, Value>, 'api'>) | IdleSnapshot;
+): (Snapshot<Value> & Pick<Shared<Api, Value>, 'api' | 'reopen'>) | IdleSnapshot;
 export function useShared(resource: Shared<unknown, unknown> | null | undefined): object {
-  const { api, subscribe, getSnapshot, getServerSnapshot } = resource ?? NO_RESOURCE;
+  const { api, reopen, subscribe, getSnapshot, getServerSnapshot } = resource ?? NO_RESOURCE;
   const snapshot = useSyncExternalStore<object>(subscribe, getSnapshot, getServerSnapshot);
-  return useMemo(() => ({ ...snapshot, api }), [snapshot, api]);
+  return useMemo(() => ({ ...snapshot, api, reopen }), [snapshot, api, reopen]);
 }
 
-const IDLE: IdleSnapshot = {
+const IDLE: Omit<IdleSnapshot, 'api' | 'reopen'> = {
   status: 'idle',
-  api: null,
   value: undefined,
   error: undefined,
   isLeader: false,
@@ -55,6 +56,7 @@ const IDLE: IdleSnapshot = {
 
 const NO_RESOURCE = {
   api: null,
+  reopen: () => undefined,
   subscribe: () => () => undefined,
   getSnapshot: () => IDLE,
   getServerSnapshot: () => IDLE,

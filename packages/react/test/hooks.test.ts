@@ -97,6 +97,19 @@ describe('useShared()', () => {
     await waitFor(() => expect(opened.mock.lastCall?.[0].aborted).toBe(true));
   });
 
+  test('H10: a component can reopen a stopped resource', async () => {
+    let isLoggedIn = false;
+    tabs.stub(inbox, ({ fail }) => {
+      if (!isLoggedIn) fail(new Error('unauthorized'), { retry: false });
+      return { owner: () => 'ann' };
+    });
+    const { result } = renderHook(() => useShared(inbox('ann')));
+    await waitFor(() => expect(result.current.status).toBe('error'));
+    isLoggedIn = true;
+    result.current.reopen();
+    await waitFor(() => expect(result.current.status).toBe('ready'));
+  });
+
   test('H5: a failing factory reaches the component', async () => {
     tabs.stub(inbox, () => Promise.reject(new Error('offline')));
     const { result } = renderHook(() => useShared(inbox('ann')));
