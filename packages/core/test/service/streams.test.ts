@@ -286,3 +286,21 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
     expect(end()).toBe('timeout');
   });
 });
+
+// Between devices, the codec decides what can be sent, and an item's size is that of its bytes.
+it('L7: measuring a sparse array does not block the leading tab', async () => {
+  const { sim, db } = simulateService('tabs', () => ({
+    async *rows() {
+      yield Object.assign([], { 400000000: 'row' });
+    },
+  }));
+  const ids: string[] = [];
+  const read = async () => {
+    for await (const rows of db('n2').rows()) ids.push(...Object.keys(rows));
+  };
+  const startedAt = process.cpuUsage();
+  void read();
+  await sim.run(5000);
+  expect(ids).toEqual(['400000000']);
+  expect(process.cpuUsage(startedAt).user).toBeLessThan(2_000_000);
+});

@@ -79,7 +79,9 @@ export function sizeOfPayload(payload: Payload): number {
     if (ArrayBuffer.isView(object)) count(object.buffer);
     else if (object instanceof ArrayBuffer) sizeBytes += object.byteLength;
     else if (object instanceof Blob) sizeBytes += object.size;
-    else if (Array.isArray(object) || object instanceof Set) object.forEach(count);
+    // `forEach()` would step through every hole of a sparse array, such as one that is indexed by id.
+    else if (Array.isArray(object)) Object.values(object).forEach(count);
+    else if (object instanceof Set) object.forEach(count);
     else
       for (const entry of object instanceof Map ? object : Object.entries(object))
         entry.forEach(count);
