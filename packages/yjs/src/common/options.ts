@@ -46,7 +46,12 @@ export const PROVIDER_RULES: Rules<ProviderOptions> = {
     expected: `1 to ${MAX_ROOM_BYTES} bytes of UTF-8 without control characters`,
     isMet: (value) => isName(value) && byteLength(value) <= MAX_ROOM_BYTES,
   },
-  url: { type: 'string', expected: 'a ws: or wss: URL without a query string', isMet: isServerUrl, isSecret: true },
+  url: {
+    type: 'string',
+    expected: 'a ws: or wss: URL without a query string',
+    isMet: isServerUrl,
+    isSecret: true,
+  },
   connect: BOOLEAN,
   awareness: { expected: 'an Awareness', isMet: (value) => hasMethods(value, 'getStates') },
   params: {

@@ -21,6 +21,7 @@ export interface SocketListener {
 export class HocuspocusSocket {
   readonly #socket: WebSocket;
   readonly #retire: () => void;
+  readonly #createdAt = performance.now();
   readonly #listeners = new Map<string, SocketListener>();
   /**
    * The documents that the server may hold state for, which therefore cannot attach again. After a
@@ -102,6 +103,9 @@ export class HocuspocusSocket {
 
   #accepts(name: string): boolean {
     const names = this.#usedNames;
+    // Otherwise `reconnect()` would return to a hung handshake that another document keeps alive.
+    const ageMs = performance.now() - this.#createdAt;
+    if (this.#socket.readyState === CONNECTING && ageMs >= SLOW_HANDSHAKE_MS) return false;
     return this.#socket.readyState <= OPEN && !names.has(name) && names.size < MAX_DOCUMENTS;
   }
 
@@ -150,6 +154,7 @@ const CLOSE_REPLY = encoding.encode((encoder) => {
 });
 /** Bounds what one socket remembers. Further documents open another socket. */
 const MAX_DOCUMENTS = 1024;
+const SLOW_HANDSHAKE_MS = 5000;
 
 /** Each socket with its URL, by the class that opened it. */
 const openSockets = new WeakMap<WebSocketConstructor, Map<HocuspocusSocket, string>>();
