@@ -7,6 +7,9 @@ import { Payloads } from './protocol/payload.ts';
 import { packError, unpackError } from './protocol/remote-error.ts';
 import type { CallContext, Methods } from './types.ts';
 
+export { ITEM_OVERHEAD_BYTES, STREAM_WINDOW_BYTES } from './protocol/messages.ts';
+export { sizeOfPayload } from './protocol/payload.ts';
+
 export type Method = (input: unknown, call: CallContext) => unknown;
 
 /** A factory returns this in place of methods when they run elsewhere. */

@@ -12,6 +12,7 @@ import type {
   ReplyMessage,
   WorkerMessage,
 } from './messages.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { takeOver } from './takeover.ts';
 
 /**
@@ -19,7 +20,8 @@ import { takeOver } from './takeover.ts';
  * it does nothing.
  *
  * Opening an OPFS file waits until the previous leader's worker has released it, so it needs no retry
- * loop. The page usually terminates the worker without aborting `signal`, so do not rely on cleanup.
+ * loop. The page usually terminates the worker without aborting `signal`, so do not rely on cleanup,
+ * including a function that the factory returns.
  *
  * @param factory - The same kind of function that `shared()` takes.
  * @returns The factory, so that the page can import its type.
@@ -50,6 +52,7 @@ interface RunningCall {
   readonly operation: string;
   readonly controller: AbortController;
   iterator?: AsyncIterator<unknown>;
+  readAhead?: ReadAhead;
 }
 
 class WorkerServer {
@@ -119,7 +122,10 @@ class WorkerServer {
       running.iterator = Object(value)[Symbol.asyncIterator]?.();
       // An abort that arrived while the method was running found no iterator to close.
       if (context.signal.aborted) await running.iterator?.return?.();
-      return running.iterator ? { type: 'streaming', id } : { type: 'result', id, value };
+      if (!running.iterator) return { type: 'result', id, value };
+      const isInterruptible = 'isInterruptible' in running.iterator;
+      if (isInterruptible) running.readAhead = new ReadAhead(running.iterator, running.operation);
+      return { type: 'streaming', id, isInterruptible };
     });
   }
 
@@ -128,6 +134,12 @@ class WorkerServer {
     const iterator = running?.iterator;
     if (!running || !iterator) return post({ type: 'result', id, value: undefined });
     void this.#answer(id, running, async () => {
+      if (running.readAhead) {
+        const values = await running.readAhead.take();
+        return values.length > 0
+          ? { type: 'items', id, values }
+          : { type: 'result', id, value: undefined };
+      }
       const { done, value } = await iterator.next();
       return done ? { type: 'result', id, value: undefined } : { type: 'item', id, value };
     });

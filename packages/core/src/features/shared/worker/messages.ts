@@ -23,7 +23,7 @@ export interface CallMessage {
 export type PageMessage =
   | OpenMessage
   | CallMessage
-  /** Requests an item of the stream that the call `callId` returned. */
+  /** Requests more of the stream that the call `callId` returned. */
   | { type: 'next'; id: number; callId: number }
   | { type: 'abort' | 'ping'; id: number }
   | { type: 'release'; scopeId: string };
@@ -31,7 +31,9 @@ export type PageMessage =
 /** Answers `call` or `next`. */
 export type ReplyMessage = { id: number } & (
   | { type: 'result' | 'item'; value: unknown }
-  | { type: 'streaming' }
+  /** Answers `next` for an `eventStream()`, which the worker reads ahead. */
+  | { type: 'items'; values: unknown[] }
+  | { type: 'streaming'; isInterruptible: boolean }
   | { type: 'error'; error: PostedError }
 );
 

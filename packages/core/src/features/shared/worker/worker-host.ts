@@ -117,12 +117,20 @@ export class WorkerHost extends Delegate {
     this.#gate = { id, passed: withResolvers() };
     const reply = await answer;
     if (reply.type === 'result') return reply.value;
-    const next = async () => {
+    let batch: Iterator<unknown> = [].values();
+    const next = async (): Promise<IteratorResult<unknown>> => {
+      const buffered = batch.next();
+      if (!buffered.done) return buffered;
       requestId = ++this.#lastId;
-      const item = await this.#request({ type: 'next', id: requestId, callId: id }, operation);
-      return item.type === 'item' ? { done: false, value: item.value } : { done: true };
+      const more = await this.#request({ type: 'next', id: requestId, callId: id }, operation);
+      if (more.type === 'item') return { done: false, value: more.value };
+      if (more.type === 'items') batch = more.values.values();
+      return batch.next();
     };
-    return { [Symbol.asyncIterator]: () => ({ next }) };
+    const isInterruptible = reply.type === 'streaming' && reply.isInterruptible;
+    return {
+      [Symbol.asyncIterator]: () => (isInterruptible ? { next, isInterruptible } : { next }),
+    };
   }
 
   #request(message: TurnMessage, operation: string): Promise<ReplyMessage> {

@@ -1,3 +1,4 @@
+import { eventStream } from '../../../../src/features/service/index.ts';
 import { type CallContext, type Context, expose } from '../../../../src/features/shared/index.ts';
 
 interface SyncFile {
@@ -56,6 +57,19 @@ export default expose(async ({ key, previous, publish, fail }: Context<number>) 
         record(`counted-${to}`);
       }
     },
+    /** Emits in several tasks, as a socket does, and then something that cannot be cloned. */
+    burst: (count: number) =>
+      eventStream<unknown>((emit) => {
+        let item = 0;
+        const timer = setInterval(() => {
+          if (item >= count) return emit(loop);
+          for (const last = item + 5000; item < last; ) emit(++item);
+        });
+        return () => {
+          clearInterval(timer);
+          record(`unsubscribed-${count}`);
+        };
+      }),
     wait(_: undefined, { signal }: CallContext) {
       signal.onabort = () => record('aborted');
       return new Promise<void>(() => undefined);

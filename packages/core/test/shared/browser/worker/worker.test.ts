@@ -133,6 +133,20 @@ describe.runIf(process.platform === 'linux').each([
     expect(await caller.evaluate(() => page.db.api.previous())).toBe(7);
   });
 
+  it('L7: an eventStream() delivers a burst, and unsubscribes when it ends', async () => {
+    await open('burst');
+    const caller = await open('burst');
+    const seen = await caller.evaluate(async () => {
+      const { items, error } = await page.read(page.db.api.burst(30_000));
+      await page.read(page.db.api.burst(1e9), 2);
+      return { count: items.length, isInOrder: items.every((item, at) => item === at + 1), error };
+    });
+    expect(seen).toMatchObject({ count: 30_000, isInOrder: true, error: { name: 'TypeError' } });
+    await expect
+      .poll(() => events, EVENTUALLY)
+      .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
+  });
+
   const faults: Record<string, (leader: TestTab) => Promise<void>> = {
     closed: (leader) => leader.close(),
     // A crash ends WebKit's driver session, and only Chromium can freeze a tab.
