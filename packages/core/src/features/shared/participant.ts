@@ -1,6 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
 import type { Member } from '../../base/member.ts';
-import { describeThrown } from '../../base/thrown.ts';
 import { formatValue } from '../../base/validation.ts';
 import type { FaultEvent } from '../../node/event.ts';
 import { FaultWarnings } from '../../node/fault-warnings.ts';
@@ -16,6 +15,7 @@ import {
 import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
 import { checkFailOptions } from './fail-options.ts';
+import { resourceError } from './resource-error.ts';
 import type { FailOptions, Snapshot } from './types.ts';
 
 /** What each tab says about itself. */
@@ -233,14 +233,6 @@ export class Participant {
       throw resourceError(name, error);
     }
   }
-}
-
-/** Gives any failure a code. */
-export function resourceError(name: string, cause: unknown): DoyenError {
-  if (cause instanceof DoyenError) return cause;
-  const detail = describeThrown(cause);
-  const message = `shared(${formatValue(name)}) failed: ${detail} (see error.cause)`;
-  return new DoyenError('resource-failed', message, { cause });
 }
 
 function highestVersionOf(members: readonly Member[]): number {

@@ -9,7 +9,8 @@ import {
 } from '../service/handle.ts';
 import { clusterOf, type Definition } from './definition.ts';
 import { environment } from './environment.ts';
-import { Participant, resourceError } from './participant.ts';
+import { Participant } from './participant.ts';
+import { resourceError } from './resource-error.ts';
 import { onSiteDataCleared, reportSiteDataCleared } from './site-data.ts';
 import type { Shared, Snapshot } from './types.ts';
 

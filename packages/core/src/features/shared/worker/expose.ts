@@ -3,6 +3,7 @@ import { checkValue, FUNCTION } from '../../../base/validation.ts';
 import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/delegate.ts';
 import type { CallScope } from '../../service/index.ts';
 import { checkFailOptions } from '../fail-options.ts';
+import { resourceError } from '../resource-error.ts';
 import type { Factory, FactoryResult, FailOptions } from '../types.ts';
 import type {
   CallMessage,
@@ -84,8 +85,10 @@ class WorkerServer {
 
   async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
     const { signal } = this.#lifetime;
+    // A value that cannot be cloned is sent in part only if it is the `cause` of an error.
+    const pack = (error: unknown) => toPostedError(resourceError(name, error), name);
     const fail = (error: unknown, options?: FailOptions) =>
-      post({ type: 'fail', error: toPostedError(error, name), retry: checkFailOptions(options) });
+      post({ type: 'fail', error: pack(error), retry: checkFailOptions(options) });
     const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
     this.#name = name;
     try {
@@ -101,7 +104,7 @@ class WorkerServer {
       this.#methods = methodsOf(result, signal);
       post({ type: 'opened' });
     } catch (error) {
-      post({ type: 'threw', error: toPostedError(error, name) });
+      post({ type: 'threw', error: pack(error) });
     }
   }
 

@@ -32,6 +32,7 @@ export default expose(async ({ key, previous, publish, fail }: Context<number>) 
     previous: () => previous,
     publish,
     fail: () => fail(new Error('disk full')),
+    failWithResponse: () => fail({ status: 401, json: loop }, { retry: false }),
     query: (ms: number) => record('query', ms),
     append() {
       file?.write(new Uint8Array(1), { at: file.getSize() });

@@ -147,6 +147,13 @@ describe.runIf(process.platform === 'linux').each([
       .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
   });
 
+  it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
+    const tab = await open('response');
+    await tab.evaluate(() => page.settle(page.db.api.failWithResponse()));
+    const status = () => tab.evaluate(() => Object(page.db.getSnapshot().error?.cause).status);
+    await expect.poll(status, EVENTUALLY).toBe(401);
+  });
+
   const faults: Record<string, (leader: TestTab) => Promise<void>> = {
     closed: (leader) => leader.close(),
     // A crash ends WebKit's driver session, and only Chromium can freeze a tab.
