@@ -60,3 +60,16 @@ it('prefers an annotated context to a narrower initial value', () => {
   const user = shared('user', (_: Context<string | null>) => undefined, { initial: null });
   expectTypeOf(user.getSnapshot().value).toEqualTypeOf<string | null>();
 });
+
+it('infers the value and no methods if the factory returns a cleanup function', () => {
+  const clock = shared(
+    'clock',
+    async ({ publish }) => {
+      const timer = setInterval(() => publish(Date.now()));
+      return () => clearInterval(timer);
+    },
+    { initial: 0 },
+  );
+  expectTypeOf(clock.getSnapshot().value).toEqualTypeOf<number>();
+  expectTypeOf<keyof typeof clock.api & string>().toBeNever();
+});
