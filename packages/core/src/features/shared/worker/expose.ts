@@ -126,9 +126,9 @@ class WorkerServer {
       // An abort that arrived while the method was running found no iterator to close.
       if (context.signal.aborted) await running.iterator?.return?.();
       if (!running.iterator) return { type: 'result', id, value };
-      const isInterruptible = 'isInterruptible' in running.iterator;
-      if (isInterruptible) running.readAhead = new ReadAhead(running.iterator, running.operation);
-      return { type: 'streaming', id, isInterruptible };
+      const isEventStream = 'isEventStream' in running.iterator;
+      if (isEventStream) running.readAhead = new ReadAhead(running.iterator, running.operation);
+      return { type: 'streaming', id, isEventStream };
     });
   }
 

@@ -33,7 +33,7 @@ export type ReplyMessage = { id: number } & (
   | { type: 'result' | 'item'; value: unknown }
   /** Answers `next` for an `eventStream()`, which the worker reads ahead. */
   | { type: 'items'; values: unknown[] }
-  | { type: 'streaming'; isInterruptible: boolean }
+  | { type: 'streaming'; isEventStream: boolean }
   | { type: 'error'; error: PostedError }
 );
 

@@ -127,9 +127,9 @@ export class WorkerHost extends Delegate {
       if (more.type === 'items') batch = more.values.values();
       return batch.next();
     };
-    const isInterruptible = reply.type === 'streaming' && reply.isInterruptible;
+    const isEventStream = reply.type === 'streaming' && reply.isEventStream;
     return {
-      [Symbol.asyncIterator]: () => (isInterruptible ? { next, isInterruptible } : { next }),
+      [Symbol.asyncIterator]: () => (isEventStream ? { next, isEventStream } : { next }),
     };
   }
 
