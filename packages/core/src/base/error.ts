@@ -36,7 +36,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  *
  * Replicated states:
  * - `async-action`: an action returned a promise. Await first, and pass the result as its input.
- * - `invalid-value`: a state, input or result is not JSON. Convert the part that the message names.
+ * - `invalid-value`: a state, input or result is not JSON, or a thrown value cannot be sent. Convert
+ *   the part that the message names.
  * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
  * - `migration-failed`: `migrate()` threw or returned an invalid state. Fix the `cause`.
  * - `outdated-version`: the state is newer than the code of every candidate. Reload or upgrade.

@@ -60,6 +60,10 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
     for (const thrown of [proxy, { onError: () => 1 }]) {
       expect(String(await caught(thrown))).toContain('The error of db.fail() could not be sent');
     }
+    expect(await caught({ status: 403, onError: () => 1 })).toMatchObject({
+      code: 'invalid-value',
+      cause: { status: 403 },
+    });
   });
 
   it('L4: a timeout says what the call was waiting for', async () => {

@@ -1,3 +1,4 @@
+import { DoyenError } from '../../../base/error.ts';
 import { deserializeThrown, serializeThrown, type Thrown } from '../../../base/thrown.ts';
 import type { Payload, Payloads } from './payload.ts';
 
@@ -8,7 +9,9 @@ export function packError(payloads: Payloads, error: unknown, operation: string)
     return pack(serializeThrown(error, pack));
   } catch (problem) {
     const detail = problem instanceof Error ? problem.message : 'reading it throws';
-    const substitute = new TypeError(`The error of ${operation} could not be sent. ${detail}`);
+    const message = `The error of ${operation} could not be sent. ${detail}`;
+    // As a cause, it is sent field by field.
+    const substitute = new DoyenError('invalid-value', message, { cause: error });
     return pack(serializeThrown(substitute, pack));
   }
 }
