@@ -27,6 +27,12 @@ export interface Journal {
    */
   compact(snapshot: string): Promise<void>;
 
+  /**
+   * Deletes the journal, even if it is damaged, and leaves nothing of it in storage. Has no effect if
+   * there is none. Handles that have returned an entry fail from then on, including this one.
+   */
+  delete(): Promise<void>;
+
   /** Releases the handle's resources. Idempotent. */
   close(): void;
 }

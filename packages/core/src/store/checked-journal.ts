@@ -32,6 +32,7 @@ function checkedJournal(key: string, open: (key: string) => Journal): Journal {
       checkEntry('snapshot', snapshot);
       return attempt('compact', () => journal.compact(snapshot));
     },
+    delete: () => attempt('delete', () => journal.delete()),
     close() {
       isClosed = true;
       journal.close();

@@ -44,13 +44,18 @@ export class DurableObjectJournal implements Journal {
   compact(snapshot: string): Promise<void> {
     return this.#transact(async (values, head) => {
       if (!head || this.#cursor < head.first) return;
-      for (let position = head.first; position <= this.#cursor; position += 1) {
-        let index = 0;
-        while (await values.delete(this.#keyOf(position, index))) index += 1;
-      }
+      await this.#deleteEntries(values, { ...head, last: this.#cursor });
       await this.#putEntry(values, this.#cursor, snapshot);
       await values.put(this.#keyOf('head'), { ...head, first: this.#cursor });
     });
+  }
+
+  async delete(): Promise<void> {
+    await this.#storage.transaction(async (values) => {
+      await this.#deleteEntries(values, Object(await values.get(this.#keyOf('head'))));
+      await values.delete(this.#keyOf('head'));
+    });
+    await this.#storage.sync();
   }
 
   close(): void {
@@ -93,6 +98,13 @@ export class DurableObjectJournal implements Journal {
     for (let index = 0; index < count; index += 1) {
       const text = entry.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH);
       await values.put(this.#keyOf(position, index), { text, isLast: index === count - 1 });
+    }
+  }
+
+  async #deleteEntries(values: Entries, { first, last }: Head): Promise<void> {
+    for (let position = first; position <= last; position += 1) {
+      let index = 0;
+      while (await values.delete(this.#keyOf(position, index))) index += 1;
     }
   }
 

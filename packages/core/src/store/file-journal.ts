@@ -73,15 +73,33 @@ export class FileJournal implements Journal {
     });
   }
 
+  delete(): Promise<void> {
+    return this.#exclusively(async () => {
+      for (const path of [`${this.#path}.tmp`, this.#path]) {
+        await this.#place.files.unlink(path).catch((error: unknown) => {
+          if (!isMissing(error)) throw error;
+        });
+      }
+      await syncFolder(this.#place);
+    });
+  }
+
   close(): void {
     // No file stays open between operations.
   }
 
-  /** Runs `work` with exclusive use of the file. The scan is `null` if there is no file yet. */
-  #afterScan<T>(work: (scan: Scan | null) => Promise<T>): Promise<T> {
-    const { files, folder, name } = this.#place;
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    const { folder, name } = this.#place;
     return serialize(`${folder}/${name}\n${this.#key}`, async () => {
       this.#path ||= `${folder}/${name}.${await checksumOf(new TextEncoder().encode(this.#key))}.journal`;
+      return work();
+    });
+  }
+
+  /** Runs `work` with exclusive use of the file. The scan is `null` if there is no file yet. */
+  #afterScan<T>(work: (scan: Scan | null) => Promise<T>): Promise<T> {
+    const { files } = this.#place;
+    return this.#exclusively(async () => {
       const scan = await withFile(files.open(this.#path, 'r+'), (file) => this.#scan(file)).catch(
         (error: unknown) => (isMissing(error) ? null : Promise.reject(error)),
       );

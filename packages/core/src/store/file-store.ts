@@ -188,6 +188,7 @@ const NO_JOURNAL: Journal = {
   read: noFiles,
   append: noFiles,
   compact: noFiles,
+  delete: noFiles,
   close: () => undefined,
 };
 const TEMP_SUFFIX = '.tmp';

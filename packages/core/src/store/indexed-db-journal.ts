@@ -1,24 +1,25 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
-import { openDatabase, untilCommitted } from './indexed-db.ts';
+import { EvictionError } from './eviction-error.ts';
+import { deleteDatabase, openDatabase, untilCommitted } from './indexed-db.ts';
+
+export interface IndexedDbJournalOptions {
+  readonly prefix?: string;
+  readonly getFactory?: () => IDBFactory;
+  /** A `relaxed` write survives a crash of the browser, but not necessarily a power failure. */
+  readonly durability?: IDBTransactionDurability;
+}
 
 /**
  * Opens a journal that all tabs and workers of an origin share. It has its own database, named
- * `prefix` followed by each line of `key` as a URL path segment.
+ * `prefix` followed by each line of `key` as a URL path segment. The first write creates it.
  */
-export function indexedDbJournal(
-  key: string,
-  prefix = 'doyen-journal',
-  getFactory = (): IDBFactory => indexedDB,
-): Journal {
-  return new IndexedDbJournal(async () => {
-    const name = [prefix, ...key.split('\n').map(encodeURIComponent)].join('/');
-    const database = await openDatabase(getFactory(), name, (created) =>
-      created.createObjectStore(ENTRIES, { autoIncrement: true }),
-    );
-    // Lets a deletion proceed. The handle's next operation then fails.
-    database.onversionchange = () => database.close();
-    return database;
+export function indexedDbJournal(key: string, options?: IndexedDbJournalOptions): Journal {
+  return new IndexedDbJournal(key, {
+    prefix: 'doyen-journal',
+    getFactory: () => indexedDB,
+    durability: 'strict',
+    ...options,
   });
 }
 
@@ -28,15 +29,19 @@ export function indexedDbJournal(
  * database is first created, and in WebKit, which needs the page's thread to finish a commit.
  */
 class IndexedDbJournal implements Journal {
-  readonly #open: () => Promise<IDBDatabase>;
+  readonly #key: string;
+  readonly #options: Required<IndexedDbJournalOptions>;
   #database: Promise<IDBDatabase> | undefined;
   #cursor = 0;
+  #isEvicted = false;
 
-  constructor(open: () => Promise<IDBDatabase>) {
-    this.#open = open;
+  constructor(key: string, options: Required<IndexedDbJournalOptions>) {
+    this.#key = key;
+    this.#options = options;
   }
 
   async read(): Promise<string[]> {
+    if (!this.#database && !(await this.#openIfExists())) return [];
     const [rows, keys] = await this.#transact('readonly', (store) => [
       store.getAll(this.#unread),
       store.getAllKeys(this.#unread),
@@ -64,21 +69,58 @@ class IndexedDbJournal implements Journal {
     await this.#transact('readwrite', (store) => [store.delete(replaced)]);
   }
 
+  async delete(): Promise<void> {
+    await deleteDatabase(this.#options.getFactory(), this.#name);
+  }
+
   close(): void {
     // A failure to open was already reported by the operation that caused it.
     this.#database?.then((database) => database.close()).catch(() => undefined);
+  }
+
+  get #name(): string {
+    return [this.#options.prefix, ...this.#key.split('\n').map(encodeURIComponent)].join('/');
   }
 
   get #unread(): IDBKeyRange {
     return IDBKeyRange.lowerBound(this.#cursor, true);
   }
 
+  /** Opening a database creates it, unless its first upgrade is aborted. */
+  async #openIfExists(): Promise<boolean> {
+    let exists = true;
+    this.#database = this.#open((_created, upgrade) => {
+      exists = false;
+      upgrade?.abort();
+    });
+    await this.#database.catch((error: unknown) => {
+      if (exists) throw error;
+      this.#database = undefined;
+    });
+    return exists;
+  }
+
+  async #open(create: Parameters<typeof openDatabase>[2]): Promise<IDBDatabase> {
+    const database = await openDatabase(this.#options.getFactory(), this.#name, create);
+    // Lets a deletion proceed. The handle's next operation then fails.
+    database.onversionchange = () => database.close();
+    database.onclose = () => {
+      this.#isEvicted = true;
+    };
+    return database;
+  }
+
   async #transact<const Requests extends readonly Pick<IDBRequest, 'error'>[]>(
     mode: IDBTransactionMode,
     issue: (store: IDBObjectStore) => Requests,
   ): Promise<Requests> {
-    this.#database ??= this.#open();
-    const transaction = (await this.#database).transaction(ENTRIES, mode, { durability: 'strict' });
+    this.#database ??= this.#open((created) =>
+      created.createObjectStore(ENTRIES, { autoIncrement: true }),
+    );
+    const database = await this.#database;
+    if (this.#isEvicted) throw new EvictionError();
+    const { durability } = this.#options;
+    const transaction = database.transaction(ENTRIES, mode, { durability });
     const requests = issue(transaction.objectStore(ENTRIES));
     transaction.commit();
     await untilCommitted(transaction);

@@ -51,7 +51,7 @@ export function indexedDbStore(options: IndexedDbStoreOptions = {}): Required<St
     return factory;
   };
   return withJournals(storeOn(new IndexedDbMedium(name, getFactory)), (key) =>
-    indexedDbJournal(key, name, getFactory),
+    indexedDbJournal(key, { prefix: name, getFactory }),
   );
 }
 

@@ -5,18 +5,33 @@
 export function openDatabase(
   factory: IDBFactory,
   name: string,
-  create: (database: IDBDatabase) => void,
+  create: (database: IDBDatabase, upgrade: IDBTransaction | null) => void,
 ): Promise<IDBDatabase> {
   const request = factory.open(name, 1);
-  request.onupgradeneeded = () => create(request.result);
+  request.onupgradeneeded = () => create(request.result, request.transaction);
   const opened = new Promise<IDBDatabase>((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
+    request.onerror = (event) => {
+      // Firefox would also report an aborted upgrade as an uncaught error.
+      event.preventDefault();
+      reject(request.error);
+    };
   });
   return withTimeout(opened).catch((error: unknown) => {
     request.onsuccess = () => request.result.close();
     throw error;
   });
+}
+
+/** Deletes a database. After a timeout, as when a frozen page has it open, that may still happen. */
+export function deleteDatabase(factory: IDBFactory, name: string): Promise<void> {
+  const request = factory.deleteDatabase(name);
+  return withTimeout(
+    new Promise((resolve, reject) => {
+      request.onsuccess = () => resolve();
+      request.onerror = () => reject(request.error);
+    }),
+  );
 }
 
 /** Waits for a transaction to commit. After a timeout it may still do so. */

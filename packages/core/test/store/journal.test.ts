@@ -42,6 +42,8 @@ describe('journalContract()', () => {
     ['after the cursor', compactsEverything],
     ['only to handles', ({ append }) => ({ compact: async (text) => void (await append(text)) })],
     ['stale compaction', compactsEverything],
+    ['deletes one', () => ({ delete: async () => undefined })],
+    ['during delete()', () => ({ delete: async () => undefined })],
     ['deleted journal', () => ({})],
   ])('fails a journal that breaks "%s"', async (title, defect) => {
     const { journal: open } = memoryStore();
@@ -75,7 +77,7 @@ describe('durableObjectStore().journal()', () => {
     return { values, store };
   }
 
-  it('keeps values under 128 KiB, and frees them when compacting', async () => {
+  it('keeps values under 128 KiB, and frees them when compacting or deleting', async () => {
     const { values, store } = setUp();
     const journal = store.journal('k');
     await journal.append('€'.repeat(200_000));
@@ -83,6 +85,9 @@ describe('durableObjectStore().journal()', () => {
     for (const value of values.values()) expect(serialize(value).length).toBeLessThan(128 * 1024);
     await journal.compact('small');
     expect(values.size).toBe(2);
+    await journal.append('€'.repeat(200_000));
+    await store.journal('k').delete();
+    expect(values.size).toBe(0);
   });
 
   it('R20: reports a missing chunk as corruption', async () => {

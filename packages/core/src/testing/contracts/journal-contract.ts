@@ -26,7 +26,7 @@ export interface JournalHarness {
 
 /** Adapts the contract to a particular journal. */
 export interface JournalCapabilities {
-  /** `false` if nothing can delete the storage while it is in use. @defaultValue true */
+  /** `false` if only `delete()` can remove a journal that is in use. @defaultValue true */
   readonly isErasable?: boolean;
   /** How long a test may take, in milliseconds. @defaultValue 60000 */
   readonly timeoutMs?: number;
@@ -57,7 +57,8 @@ export function journalContract<H extends JournalHarness>(
     entryTests(test);
     sharingTests(test);
     compactionTests(test);
-    if (isErasable) deletionTests(test);
+    deletionTests(test);
+    if (isErasable) erasureTests(test);
   });
 }
 
@@ -167,6 +168,28 @@ function compactionTests(it: Test): void {
 }
 
 function deletionTests(it: Test): void {
+  it('deletes one journal, whether or not it exists', async (open) => {
+    await open().delete();
+    await (await fill(open(), ['a', 'b'])).compact('ab');
+    await fill(open('other'), ['c']);
+    await open().delete();
+    await returns(open().read(), []);
+    await returns(open().append('d'), ['d']);
+    await returns(open('other').read(), ['c']);
+  });
+
+  it('fails every handle that was in use during delete()', async (open) => {
+    const writer = await fill(open(), ['a']);
+    const deleter = await fill(open(), ['b']);
+    await deleter.delete();
+    await fails(deleter.read());
+    await fill(open(), ['x', 'y', 'z']);
+    await fails(writer.append('c'));
+    await returns(open().read(), ['x', 'y', 'z']);
+  });
+}
+
+function erasureTests(it: Test): void {
   it('fails handles of a deleted journal, even after it is recreated', async (open, harness) => {
     const reader = await fill(open(), ['a']);
     const writer = await fill(open(), ['b']);
