@@ -1,7 +1,10 @@
 import type { Journal } from '../base/journal.ts';
 
 /** How a cluster is deployed, which determines where `replicated()` keeps its data. */
-export type Topology = TabsTopology | QuorumTopology | DevicesTopology;
+export type Topology = (TabsTopology | QuorumTopology | DevicesTopology) & {
+  /** Replaces the browser's key in simulations and test doubles. */
+  readonly device: string | undefined;
+};
 
 /** All members run in one browser and share its storage. */
 export interface TabsTopology {
@@ -23,8 +26,7 @@ export interface QuorumTopology {
 /** Members come and go, and each side of a partition elects its own leader. */
 export interface DevicesTopology {
   readonly kind: 'devices';
-  /** Replaces the browser's key in simulations. */
-  readonly device: string | undefined;
+  readonly hasStore: boolean;
   /** Whether the signaling server has also lost a member (M17). */
   isAway(instance: string): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */

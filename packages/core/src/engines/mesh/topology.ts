@@ -11,6 +11,7 @@ export function topologyOf(
   if ('elect' in election) {
     return {
       kind: 'quorum',
+      device: host.device,
       store,
       voterIds: () => voters.config?.voters.map(({ id }) => id) ?? [],
       afterRemoval: (wait) => {
@@ -20,6 +21,7 @@ export function topologyOf(
   }
   return {
     kind: 'devices',
+    hasStore: store !== undefined,
     device: host.device,
     isAway: (instance) => machine.isAway(instance),
     isDiscovering: () => !machine.isDiscovered,

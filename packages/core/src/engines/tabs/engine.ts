@@ -66,7 +66,8 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   // Engine
 
   get topology(): Topology {
-    return { kind: 'tabs', journal: this.host.journal?.bind(this.host) };
+    const journal = this.host.journal?.bind(this.host);
+    return { kind: 'tabs', journal, device: journal && 'browser' };
   }
 
   get members(): readonly Member[] {

@@ -31,5 +31,5 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
     transport: tabs(),
     store,
   });
-  return createNode(resolved, systemHost(), { kind: 'tabs' });
+  return createNode(resolved, systemHost(), { kind: 'tabs', device: undefined });
 }

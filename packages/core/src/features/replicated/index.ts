@@ -14,6 +14,7 @@ export type {
   Immutable,
   ReplicatedEventMap,
   ReplicatedOptions,
+  ReplicatedStatus,
   RollbackEvent,
   RolledBackCall,
   RolledBackCallOf,

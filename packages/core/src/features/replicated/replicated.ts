@@ -1,5 +1,7 @@
+import { equalFlat } from 'lib0/array';
 import { abortable, type Deferred, withResolvers } from '../../base/promise.ts';
 import {
+  BOOLEAN,
   checkOptions,
   checkRequired,
   checkValue,
@@ -13,7 +15,7 @@ import {
   type Rules,
   SIGNAL,
 } from '../../base/validation.ts';
-import { ReportEvent, TypedEventTarget } from '../../node/event.ts';
+import { type Listener, ReportEvent, TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
 import type { Rollback } from './protocol/environment.ts';
@@ -26,6 +28,7 @@ import type {
   Immutable,
   ReplicatedEventMap,
   ReplicatedOptions,
+  ReplicatedStatus,
 } from './types.ts';
 
 /**
@@ -35,8 +38,8 @@ import type {
  * The other guarantees depend on the node:
  *
  * - Among **tabs**, actions are linearizable and stored in IndexedDB.
- * - Among **devices**, the state lives in the members' memory and survives as they leave one at a
- *   time. When a long partition heals, the losing side gets a `rollback` event.
+ * - Among **devices**, every device saves a copy, and every side of a partition continues. When sides
+ *   meet, the calls of one are replayed on the other's state, where their actions can reject them.
  * - With **`quorum()`**, actions are linearizable and kept in the voters' stores.
  *
  * The protocol is Paxos on a single value (Lamport, "Paxos Made Simple", section 2), sent as deltas.
@@ -50,13 +53,13 @@ import type {
  * works. If that raises `version`, the state is not ready until it has been migrated.
  * @throws TypeError or RangeError for an invalid argument.
  * @throws {@link DoyenError} `invalid-value` or `too-large` for the initial value, or `unsupported`
- * if a voter's store has no journal.
+ * if a voter's store has no journal or `persist: false` is not possible.
  * @example
  * const seats = replicated(node, 'seats', { sold: {} as Record<string, string> }, {
  *   actions: {
  *     buy(draft, seat: string, call) {
  *       if (draft.sold[seat]) throw new Error('Seat taken');
- *       draft.sold[seat] = call.from.id;
+ *       draft.sold[seat] = call.from.user;
  *     },
  *   },
  * });
@@ -72,14 +75,14 @@ export function replicated<State extends object, A extends Actions<State>>(
   checkValue('node', node, NODE, 'replicated()');
   checkValue('name', name, NAME, 'replicated()');
   checkRequired(RULES, options, ['actions'], 'replicated()');
-  const { version = 0, migrate } = options;
+  const { version = 0, migrate, user, persist = true } = options;
   const actions = { ...options.actions } as Actions<unknown>;
   for (const [key, action] of Object.entries(actions)) {
     checkValue('an action name', key, NAME, 'replicated()');
     checkValue(`actions.${key}`, action, FUNCTION, 'replicated()');
   }
   const value = toStateValue(initialValue, 'replicated()');
-  const definition = { name, initialValue: value, actions, version, migrate };
+  const definition = { name, initialValue: value, actions, version, migrate, user, persist };
   const driver = openState(node, definition);
   const handle = (HANDLES.get(driver) ?? new Replicated(driver)) as Replicated<State, A>;
   HANDLES.set(driver, handle);
@@ -90,7 +93,7 @@ export function replicated<State extends object, A extends Actions<State>>(
 /** This member's replica of a state, returned by {@link replicated}. */
 export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedEventMap<State, A>> {
   /**
-   * Calls an action. The promise resolves once the action is committed and `value` includes it.
+   * Calls an action. The promise resolves once the action is committed and saved, and `value` includes it.
    * Calls wait for `ready()` and for failovers by themselves.
    *
    * Nothing has changed if a call rejects with the action's own error, or with a {@link DoyenError}
@@ -101,7 +104,10 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   readonly #driver: ReplicaDriver;
   /** The initial value and the version of the current code. */
   #initial: VersionedValue = NO_VALUE;
-  #published: VersionedValue = NO_VALUE;
+  /** What subscribers were last told. */
+  #announced: readonly unknown[] = [];
+  /** `null` once there has been a listener. The first event can precede `ready()`. */
+  #heldRollbacks: Rollback[] | null = [];
   #readiness: Deferred<void> | null = null;
 
   /** @internal Use `replicated()`. */
@@ -109,7 +115,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     super();
     this.#driver = driver;
     driver.listener = {
-      onPublish: (value, rollback) => this.#onPublish(value, rollback),
+      onUpdate: () => this.#onUpdate(),
+      onRollback: (rollback) => this.#onRollback(rollback),
       onFailure: (error) => {
         this.#readiness?.reject(error);
         this.#readiness = null;
@@ -124,6 +131,37 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    */
   get value(): Immutable<State> {
     return (this.isReady ? this.#published : this.#initial).value as Immutable<State>;
+  }
+
+  /**
+   * `value` as it will be if the `pending` calls succeed. It includes a call as soon as that is made,
+   * and is the same object until something changes. Render this, and rely on `value`.
+   */
+  get preview(): Immutable<State> {
+    const { replica } = this.#driver;
+    const isCurrent = replica.version === this.#initial.version;
+    return isCurrent && this.pending > 0 ? (replica.preview as Immutable<State>) : this.value;
+  }
+
+  /** How many of this page's calls have not settled, plus the calls that it is replaying after a merge. */
+  get pending(): number {
+    const { closed, replica } = this.#driver;
+    return closed ? 0 : replica.client.pendingCount + replica.client.backlog.calls.length;
+  }
+
+  /** Whether calls can commit. It is `connecting` once the state has closed. */
+  get status(): ReplicatedStatus {
+    return this.isReady && !this.#driver.closed ? this.#driver.replica.status : 'connecting';
+  }
+
+  /** This member's user. Without the `user` option, it is `''` for a moment, until the device is known. */
+  get user(): string {
+    return this.#driver.user;
+  }
+
+  /** The users with a responsive page that has this state open. Sorted, and empty until it is ready. */
+  get online(): readonly string[] {
+    return this.isReady && !this.#driver.closed ? this.#driver.directory.online : NOBODY;
   }
 
   /** Whether `value` is the cluster's value rather than the local placeholder. */
@@ -160,8 +198,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /**
-   * Calls `listener` with `value` when the state becomes ready and after every change, but not
-   * immediately. Several actions can arrive as one change. Needs no `this`.
+   * Calls `listener` with `value` after every `change` event, but not immediately. Several actions can arrive as one change. Needs no `this`.
    *
    * @returns A function that unsubscribes.
    * @throws TypeError if `listener` is not a function.
@@ -172,6 +209,31 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     this.addEventListener('change', onChange);
     return () => this.removeEventListener('change', onChange);
   };
+
+  /**
+   * Closes the state and deletes what this device has stored of it, as a logout should. Pending and later
+   * calls reject with `left`. Other members keep the state, and other tabs that have it open save it again.
+   *
+   * @throws {@link DoyenError} `storage-failed` if it could not be deleted. Call it again.
+   */
+  forget(): Promise<void> {
+    return this.#driver.forget();
+  }
+
+  override addEventListener<Type extends keyof ReplicatedEventMap<State, A>>(
+    type: Type,
+    listener: Listener<ReplicatedEventMap<State, A>[Type] & Event> | null,
+    options?: AddEventListenerOptions | boolean,
+  ): void {
+    super.addEventListener(type, listener, options);
+    if (type !== 'rollback') return;
+    // In a microtask, the listener's own setup has finished, and React's StrictMode has added it again.
+    queueMicrotask(() => {
+      const held = this.#heldRollbacks ?? [];
+      this.#heldRollbacks = null;
+      for (const rollback of held) this.#onRollback(rollback);
+    });
+  }
 
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */
   define(definition: Definition): void {
@@ -194,7 +256,10 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
       signal?.throwIfAborted();
       if (driver.closed) throw driver.closed;
-      const onAbort = (): void => abandon(signal?.reason);
+      const onAbort = (): void => {
+        abandon(signal?.reason);
+        driver.loop.schedule();
+      };
       const cleanUpAnd = (settle: (outcome: unknown) => void) => (outcome: unknown) => {
         signal?.removeEventListener('abort', onAbort);
         settle(outcome);
@@ -206,16 +271,43 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       });
       signal?.addEventListener('abort', onAbort);
       driver.loop.schedule();
+      // The poll is a task away, which would show the call a frame late.
+      queueMicrotask(() => this.#onUpdate());
     });
   }
 
-  #onPublish(value: unknown, rollback: Rollback | null): void {
-    const version = this.#driver.replica.client.published?.version ?? 0;
-    const hasChanged = value !== this.#published.value || version !== this.#published.version;
-    this.#published = { value, version };
+  get #published(): VersionedValue {
+    return this.#driver.replica.client.published ?? NO_VALUE;
+  }
+
+  /** `preview` is computed on demand, so the calls that it depends on stand in for it. */
+  #onUpdate(): void {
     this.#resolveIfReady();
-    if (rollback) this.dispatchEvent(new ReportEvent({ type: 'rollback', ...rollback }));
-    if (hasChanged && this.isReady) this.dispatchEvent(new Event('change'));
+    const { value, pending, status, online, isReady, isOutdated } = this;
+    const { counters, replica } = this.#driver;
+    const calls = pending > 0 ? [counters.callId, replica.client.settledId] : [];
+    // The user is announced with readiness, so a new state does not fire an event just for that.
+    const current = [
+      value,
+      pending,
+      status,
+      online,
+      isReady,
+      isOutdated,
+      isReady && this.user,
+      ...calls,
+    ];
+    const previous = this.#announced;
+    this.#announced = current;
+    const isFirst = previous.length === 0 && !isReady && pending === 0;
+    if (!isFirst && !equalFlat(previous, current)) this.dispatchEvent(new Event('change'));
+  }
+
+  #onRollback(rollback: Rollback): void {
+    const held = this.#heldRollbacks;
+    if (!held) return void this.dispatchEvent(new ReportEvent({ type: 'rollback', ...rollback }));
+    if (held.length < MAX_HELD_ROLLBACKS) held.push(rollback);
+    else held.push({ ...(held.pop() as Rollback), isTruncated: true });
   }
 
   #resolveIfReady(): void {
@@ -228,6 +320,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
 type VersionedValue = { readonly value: unknown; readonly version: number };
 
 const NO_VALUE: VersionedValue = { value: null, version: -1 };
+const NOBODY: readonly string[] = Object.freeze([]);
+const MAX_HELD_ROLLBACKS = 16;
 const HANDLES = new WeakMap<ReplicaDriver, object>();
 const DEFAULT_TIMEOUT_MS = 30_000;
 const NODE: Rule = {
@@ -238,5 +332,7 @@ const RULES: Rules<ReplicatedOptions<object, Actions<object>>> = {
   actions: OBJECT,
   version: integer(0),
   migrate: FUNCTION,
+  user: NAME,
+  persist: BOOLEAN,
 };
 const ACTION_RULES: Rules<ActionOptions> = { signal: SIGNAL, timeoutMs: DURATION };

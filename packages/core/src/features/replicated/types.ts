@@ -28,24 +28,38 @@ export interface ActionCaller {
   readonly id: string;
   /** Changes when the member restarts or reloads, even if `id` does not. */
   readonly instance: string;
+  /** The caller's `user`, which outlives its pages. Any member can claim any user. */
+  readonly user: string;
   /** The member's metadata at the time of the call. */
   readonly meta?: unknown;
 }
 
 /** The third argument of an action. */
 export interface ActionContext {
+  /** Unique to this call or timer, and the same in every run of it. Derive ids from it. */
+  readonly id: string;
   /** The caller or, in a timer, the caller of the action that scheduled it. */
   readonly from: ActionCaller;
   /** Whether a timer is running the action. */
   readonly isTimer: boolean;
+  /**
+   * Whether the call has already run on the other side of a merge, and its caller has had that result.
+   * Throw to reject a call that must not be repeated on a state that its caller has not seen.
+   */
+  readonly isReplay: boolean;
+  /** Whether this is a trial run in the caller's page, for `preview`. Its result is discarded. */
+  readonly isPreview: boolean;
+  /** The users who have the state open, as the member that runs the action sees them now. Sorted. */
+  readonly online: readonly string[];
+  /** When the call first ran. It equals `now`, except in a replay. */
+  readonly firstRunAt: number;
   /**
    * The state's clock, in milliseconds. It starts at the first leader's `Date.now()`, and never
    * goes backward, whatever the clocks of later leaders say.
    */
   readonly now: number;
   /**
-   * Schedules an action. The timer is committed with this action and survives failover. It cannot
-   * be canceled, so the scheduled action should check whether it still applies.
+   * Schedules an action. The timer is committed with this action and survives failover.
    *
    * @param delayMs - The minimum delay on the state's clock.
    * @param action - The name of one of this state's actions.
@@ -53,11 +67,19 @@ export interface ActionContext {
    * @throws {@link DoyenError} `method-not-found`, `invalid-value`, or `too-large` above 10,000 timers.
    */
   after(delayMs: number, action: string, input?: unknown): void;
+  /**
+   * Cancels timers. Like any other change, that has no effect if this action throws.
+   *
+   * @param action - The name of the action that they would run.
+   * @param input - If given, only the timers whose input is deeply equal to it are canceled.
+   * @throws {@link DoyenError} `method-not-found` or `invalid-value`.
+   */
+  cancel(action: string, input?: unknown): void;
 }
 
 /**
  * A state's actions, by name. Each one modifies `draft` synchronously and may return a result. If it
- * throws, nothing changes. It can run again after a failover, so it must not have side effects.
+ * throws, nothing changes. It also runs for `preview`, and again after a failover or a merge, so it must not have side effects.
  */
 export interface Actions<State> {
   // biome-ignore lint/suspicious/noExplicitAny: each action declares its own input type.
@@ -79,7 +101,27 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
    */
   // biome-ignore lint/suspicious/noExplicitAny: only the application knows its earlier shapes.
   readonly migrate?: (previous: any, previousVersion: number) => NoInfer<State>;
+  /**
+   * Identifies this member's user in `user`, `online` and `call.from.user`: 1 to 128 bytes of UTF-8.
+   * It is not authenticated.
+   * @defaultValue a random id that is the same for every page of one browser in one cluster
+   */
+  readonly user?: string;
+  /**
+   * Among devices, whether to save the state: in IndexedDB in a browser, and otherwise in the node's
+   * `store` if it has one. `false` also deletes what was saved before. Tabs and `quorum()` always save.
+   * @defaultValue true
+   */
+  readonly persist?: boolean;
 }
+
+/**
+ * - `connecting`: the state is not ready, or no coordinator has a quorum, so calls wait.
+ * - `connected`: calls commit. Only with `quorum()` or among tabs is their result final.
+ * - `provisional`: calls commit, but most of the devices that last shared the state are missing. If
+ *   those have continued elsewhere, the calls made here are replayed after theirs.
+ */
+export type ReplicatedStatus = 'connecting' | 'connected' | 'provisional';
 
 /** Options for one call of an action. */
 export interface ActionOptions {
@@ -103,17 +145,15 @@ export type BoundActions<A> = {
     : never;
 };
 
-/** One of this member's resolved calls that a rollback affects. */
+/** A call of this member's user whose outcome a merge has changed. An earlier page may have made it. */
 export interface RolledBackCall<Name = string, Input = unknown> {
   /** The action's name. */
   readonly name: Name;
   readonly input: Input;
-  /**
-   * - `undone`: the winning side never ran it.
-   * - `rerun`: both sides ran it, and the winning side may have had a different result or an error.
-   * - `unknown`: the winning side no longer remembers. Check the state.
-   */
-  readonly fate: 'undone' | 'rerun' | 'unknown';
+  /** `rejected`: it had succeeded, and its action has now thrown. `restored`: the reverse. */
+  readonly fate: 'rejected' | 'restored';
+  /** What the action threw, if the fate is `rejected`. */
+  readonly error: unknown;
 }
 
 /** A {@link RolledBackCall} of any of the actions `A`. Checking `name` narrows `input`. */
@@ -126,20 +166,23 @@ export type RolledBackCallOf<A> = unknown extends A
       >;
     }[keyof A & string];
 
-/** A partition has healed, and the winning side's state has replaced the one that this member saw. */
+/** A merge has changed the outcome of this user's calls, or could not replay everything. */
 export interface RollbackEvent<State, A = unknown> extends Event {
-  /** The discarded value. `value` is already the winner's. */
+  /** The value that this page showed before. If it had shown none, this is `value`. */
   readonly previous: Immutable<State>;
-  /** This member's affected calls, oldest first. Empty if only other members' actions were lost. */
+  /** The affected calls, oldest first. A call can be reported again, as in another tab. */
   readonly calls: readonly RolledBackCallOf<A>[];
-  /** Whether earlier calls were affected too. A member remembers its last 1,000, up to 4 MiB. */
+  /**
+   * Whether calls, by any user, may have been lost or changed without being listed. That takes about
+   * 2,000 calls on both sides of a partition, or calls from 1,024 other pages during an absence.
+   */
   readonly isTruncated: boolean;
 }
 
 /** Events of a replicated state. */
 export interface ReplicatedEventMap<State, A = unknown> {
-  /** `value` or its version has changed, or the state has become ready. */
+  /** `value`, `preview`, `pending`, `status`, `user` or `online` has changed, or the state has become ready. */
   change: Event;
-  /** Fires before `change`. Never fires among tabs or with `quorum()`. */
+  /** Never fires among tabs or with `quorum()`. Events wait for the first listener. */
   rollback: RollbackEvent<State, A>;
 }

@@ -1,8 +1,8 @@
 // The Paxos acceptor (Lamport, "Paxos Made Simple", section 2.2).
 import { sizeOf } from '../value/json.ts';
 import { type Ballot, compareBallots, compareStamps, NO_BALLOT, stampOf } from './ballot.ts';
-import { applyUpdate, type History, updateSince } from './history.ts';
-import type { Message, Request } from './messages.ts';
+import { addChunk, applyUpdate, type History, updateSince } from './history.ts';
+import type { Message, Request, Write } from './messages.ts';
 import { headerOf } from './snapshot.ts';
 
 export interface AcceptorState {
@@ -22,8 +22,13 @@ export function emptyAcceptor(voter: string | null): AcceptorState {
  *
  * @throws if the request contains a malformed delta.
  */
-export function applyRequest(state: AcceptorState, request: Request): AcceptorState {
+export function applyRequest(state: AcceptorState, request: Write): AcceptorState {
   const { ballot } = request;
+  if (request.type === 'chunk') {
+    // Another ballot may continue another fork, whose chunks have the same numbers.
+    if (state.history?.head.ballot !== ballot) return state;
+    return { ...state, history: addChunk(state.history, request.number, request.chunk) };
+  }
   // A newer coordinator has recovered from what this acceptor reported. If the old one could still
   // commit a step here, its caller would see a success that the newer one then overwrites.
   if (compareBallots(ballot, state.promised) < 0) return state;
@@ -39,24 +44,30 @@ export function applyRequest(state: AcceptorState, request: Request): AcceptorSt
 }
 
 /** What a member adds to its acceptor's replies. The shared journal of tabs has nothing to add. */
-export type Observations = Pick<
-  Message<'promise'>,
-  'time' | 'committedIndex' | 'isDefeated' | 'wasLeaderless'
-> &
-  Pick<Message<'accepted'>, 'settledId'>;
+export type Observations = Pick<Message<'promise'>, 'time' | 'isCommitted'> &
+  Pick<Message<'accepted'>, 'settledId'> & { readonly wantsTime: boolean };
 
-const NO_OBSERVATIONS = { time: 0, committedIndex: 0, isDefeated: false, settledId: 0 };
+const NO_OBSERVATIONS = { time: 0, isCommitted: false, settledId: 0, wantsTime: false };
 
 /** The reply to a request that has been applied and stored. */
 export function replyTo(
   request: Request,
   { voter, promised: ballot, history }: AcceptorState,
-  { settledId, ...observations }: Observations = NO_OBSERVATIONS,
+  { settledId, wantsTime, ...observations }: Observations = NO_OBSERVATIONS,
 ): Message {
   if (request.ballot !== ballot) return { type: 'nack', ballot };
   if (request.type === 'accept') {
     const { sequence } = request;
-    return { type: 'accepted', ballot, sequence, voter, stamp: stampOf(history?.head), settledId };
+    const stamp = stampOf(history?.head);
+    return {
+      type: 'accepted',
+      ballot,
+      sequence,
+      voter,
+      stamp,
+      settledId,
+      ...(wantsTime && { wantsTime }),
+    };
   }
   if (request.type === 'fetch') {
     const update = history ? updateSince(history, request.base) : { deltas: [] };

@@ -1,8 +1,17 @@
 import { DoyenError } from '../../../base/error.ts';
+import type { Member } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { Actions } from '../types.ts';
 import { type Json, toJson } from '../value/json.ts';
-import { type Invocation, MAX_ACTION_BYTES, MAX_STATE_BYTES } from './snapshot.ts';
+import type { Ballot } from './ballot.ts';
+import { EMPTY_LOG } from './log.ts';
+import {
+  type Caller,
+  type Invocation,
+  MAX_ACTION_BYTES,
+  MAX_STATE_BYTES,
+  type Snapshot,
+} from './snapshot.ts';
 
 /** The application's code for a state. */
 export interface Definition {
@@ -10,6 +19,9 @@ export interface Definition {
   readonly initialValue: Json;
   readonly actions: Actions<unknown>;
   readonly version: number;
+  /** Replaces the user that is derived from the device. */
+  readonly user: string | undefined;
+  readonly persist: boolean;
   readonly migrate: ((previous: unknown, previousVersion: number) => unknown) | undefined;
 }
 
@@ -18,6 +30,14 @@ export function createInvocation(state: string, name: string, input: unknown): I
   if (input === undefined) return { name };
   const limits = { operation: `${state}.${name}()`, label: 'input', maxBytes: MAX_ACTION_BYTES };
   return { name, input: toJson(input, limits) };
+}
+
+/** The snapshot from which a new state starts. */
+export function initialSnapshot(definition: Definition, ballot: Ballot, time: number): Snapshot {
+  const { initialValue: value, version } = definition;
+  const header = { ballot, step: 0, fork: ballot, voters: [], version, provisional: null };
+  const table = { callers: [], horizon: 0, horizonTime: 0 };
+  return { ...header, ...table, index: 0, callCount: 0, value, time, timers: [], log: EMPTY_LOG };
 }
 
 export function toStateValue(value: unknown, operation: string, base?: Json): Json {
@@ -34,4 +54,18 @@ export function outdatedError({ name, version }: Definition, stateVersion: numbe
     'outdated-version',
     `${formatValue(name)} is at version ${stateVersion}, but this member's code is version ${version}. Reload or upgrade it.`,
   );
+}
+
+export function callerOf({ id, instance, meta }: Member, user: string): Caller {
+  return { id, instance, user, ...(meta !== undefined && { meta: copyMeta(meta) }) };
+}
+
+/** Metadata that a snapshot cannot hold, such as a `__proto__` key, must not block the caller. */
+function copyMeta(meta: unknown): Json {
+  try {
+    return toJson(meta, { operation: 'call.from', label: 'meta', maxBytes: MAX_ACTION_BYTES });
+  } catch {
+    // The action still runs, and sees a caller without metadata.
+    return null;
+  }
 }

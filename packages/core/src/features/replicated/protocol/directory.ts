@@ -1,3 +1,4 @@
+import { equalFlat } from 'lib0/array';
 import type { Member } from '../../../base/member.ts';
 import type { Environment } from './environment.ts';
 import type { Message, Profile } from './messages.ts';
@@ -6,6 +7,8 @@ import { Retry } from './retry.ts';
 interface Peer {
   /** `undefined` until the member has answered, and `null` if it has not opened the state. */
   profile: Profile | null | undefined;
+  /** The revision with which the member closed the state, or -1. */
+  closedRevision: number;
   acknowledgedRevision: number;
   greeting: Retry;
   probeAt: number;
@@ -24,8 +27,10 @@ export class ReplicaDirectory {
   readonly #env: Environment;
   readonly #peers = new Map<string, Peer>();
   #members: readonly Member[] = [];
-  #revision = 0;
-  #version: number | null = null;
+  #advertised: Pick<Profile, 'version' | 'user'> | undefined;
+  #online:
+    | { users: readonly string[]; members: readonly Member[]; changeCount: number }
+    | undefined;
 
   constructor(env: Environment) {
     this.#env = env;
@@ -58,11 +63,34 @@ export class ReplicaDirectory {
     return this.profileOf(instance)?.device ?? instance;
   }
 
-  /** Announces the version that this member can run, or `null` if it cannot coordinate. */
+  userOf(instance: string): string {
+    return this.profileOf(instance)?.user ?? instance;
+  }
+
+  /** Whether a member has certainly stopped using the state. */
+  hasDeparted(instance: string): boolean {
+    const peer = this.#peers.get(instance);
+    return this.#env.hasDeparted(instance) || (peer?.profile === null && peer.closedRevision >= 0);
+  }
+
+  /** The users with an unsuspected page that has the state. Sorted, and the same array until it changes. */
+  get online(): readonly string[] {
+    const { members } = this.#env;
+    const { changeCount } = this;
+    const known = this.#online;
+    if (known?.members === members && known.changeCount === changeCount) return known.users;
+    const current = [...new Set(this.replicas.map((instance) => this.userOf(instance)))].sort();
+    const users = known && equalFlat(known.users, current) ? known.users : Object.freeze(current);
+    this.#online = { users, members, changeCount };
+    return users;
+  }
+
+  /** Announces the user, and the version that this member can run or `null` if it cannot coordinate. */
   advertise(version: number | null): void {
-    if (version === this.#version) return;
-    this.#version = version;
-    this.#revision += 1;
+    const { user, counters } = this.#env;
+    if (version === this.#advertised?.version && user === this.#advertised.user) return;
+    this.#advertised = { version, user };
+    counters.revision += 1;
     this.changeCount += 1;
     for (const peer of this.#peers.values()) peer.greeting = new Retry(this.#env);
   }
@@ -81,7 +109,7 @@ export class ReplicaDirectory {
     return versionOf(best) < 0 ? null : best;
   }
 
-  receive(from: string, message: Message<'hello' | 'welcome' | 'absent'>): void {
+  receive(from: string, message: Message<'hello' | 'welcome' | 'absent' | 'closed'>): void {
     this.#syncMembers();
     const peer = this.#peers.get(from);
     if (!peer) return;
@@ -93,7 +121,14 @@ export class ReplicaDirectory {
       peer.profile ??= null;
       return;
     }
-    const { revision } = message.profile;
+    const { revision } = message.type === 'closed' ? message : message.profile;
+    if (revision <= peer.closedRevision) return;
+    if (message.type === 'closed') {
+      if (revision < (peer.profile?.revision ?? 0)) return;
+      // If it opens the state again, it has to be greeted again.
+      Object.assign(peer, { profile: null, closedRevision: revision, acknowledgedRevision: -1 });
+      return;
+    }
     if (revision >= (peer.profile?.revision ?? 0)) peer.profile = message.profile;
     if (message.type === 'welcome') peer.acknowledgedRevision = message.acknowledgedRevision;
     else
@@ -111,13 +146,22 @@ export class ReplicaDirectory {
       const peer = this.#peers.get(instance);
       if (!peer || peer.profile === null || status !== 'alive') continue;
       const isProbed = (instance === standIn || peer.missedProbes > 0) && this.#probe(peer);
-      if (isProbed || (peer.acknowledgedRevision !== this.#revision && peer.greeting.attempt()))
+      if (
+        isProbed ||
+        (peer.acknowledgedRevision !== this.#env.counters.revision && peer.greeting.attempt())
+      )
         this.#env.send(instance, { type: 'hello', profile: this.#profile });
     }
   }
 
   get #profile(): Profile {
-    return { revision: this.#revision, version: this.#version, device: this.#env.device };
+    const { counters, device, user } = this.#env;
+    return {
+      revision: counters.revision,
+      version: this.#advertised?.version ?? null,
+      device,
+      user,
+    };
   }
 
   /** Counts probes instead of time, so that a local pause is not mistaken for the peer's silence. */
@@ -140,6 +184,7 @@ export class ReplicaDirectory {
       if (instance === self || this.#peers.has(instance)) continue;
       this.#peers.set(instance, {
         profile: undefined,
+        closedRevision: -1,
         acknowledgedRevision: -1,
         greeting: new Retry(this.#env),
         probeAt: -Infinity,

@@ -1,8 +1,8 @@
 import type { FaultCode } from '../../../base/fault.ts';
 import type { Member } from '../../../base/member.ts';
 import type { RollbackEvent } from '../types.ts';
-import type { Json } from '../value/json.ts';
-import type { Message, Request } from './messages.ts';
+import type { Message, Write } from './messages.ts';
+import type { Saved } from './snapshot.ts';
 
 /**
  * Everything that the protocol knows of the outside world. The protocol itself performs no I/O and
@@ -14,7 +14,11 @@ export interface Environment {
   readonly self: string;
   /** Shared by the tabs of one browser. */
   readonly device: string;
+  /** The same in every page of one browser, unless the application has set it. */
+  readonly user: string;
   readonly members: readonly Member[];
+  /** Survives the closing of the state, so that a replica that reopens it repeats no number. */
+  readonly counters: Counters;
   /** Whether this node leads and has no reason to doubt it. */
   readonly hasValidTerm: boolean;
   /** Monotonic milliseconds. */
@@ -27,10 +31,24 @@ export interface Environment {
   /** Messages may be lost. The recipient can be this member or `SHARED_STORAGE`. */
   send(to: string, message: Message): void;
   /** Applies a request to this member's acceptor. `Replica.onStored()` receives the result. */
-  store(request: Request): void;
-  /** Shows a committed value to the application. */
-  publish(value: Json, rollback: Rollback | null): void;
+  store(request: Write): void;
+  /**
+   * Keeps a copy on this device, if there is somewhere to keep it. Calls `onSaved` later in either
+   * case, and in the order of these calls.
+   */
+  save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void;
+  /** Tells the application what a merge has changed. */
+  rollBack(rollback: Rollback): void;
+  /** Whether a member is known to have left or crashed. */
+  hasDeparted(instance: string): boolean;
   fault(code: FaultCode, message: string, cause?: unknown): void;
+}
+
+/** The highest numbers that this member has used or seen. */
+export interface Counters {
+  callId: number;
+  ballot: number;
+  revision: number;
 }
 
 /** The address, and the voter id, of the journal that all tabs share. */

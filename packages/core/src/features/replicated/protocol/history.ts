@@ -1,10 +1,11 @@
 import { diff } from '../value/diff.ts';
 import { sizeOf } from '../value/json.ts';
 import { applyPatch } from '../value/patch.ts';
-import { isSameStamp, type Stamp, stampOf } from './ballot.ts';
+import { isSameStamp, NO_STAMP, type Stamp, stampOf } from './ballot.ts';
+import { dropOldChunks, withChunk, withoutFullChunks } from './log.ts';
 import type { Delta, Update } from './messages.ts';
 import { checkSnapshot } from './schema.ts';
-import type { Snapshot } from './snapshot.ts';
+import type { Chunk, Snapshot } from './snapshot.ts';
 
 /** A snapshot and the most recent deltas that led to it. Immutable. */
 export interface History {
@@ -33,7 +34,7 @@ export function applyUpdate(history: History | null, update: Update): History | 
   let result = update.snapshot ? startHistory(update.snapshot) : history;
   for (const delta of update.deltas) {
     if (result && isSameStamp(delta.base, result.head))
-      result = append(result, checkSnapshot(applyPatch(result.head, delta.patch)), delta);
+      result = append(result, applyDelta(result.head, delta), delta);
   }
   return result;
 }
@@ -47,6 +48,28 @@ export function updateSince({ head, previous, deltas }: History, base: Stamp): U
   // so it also gets the committed predecessor.
   if (previous && deltas.length > 0) return { snapshot: previous, deltas: deltas.slice(-1) };
   return { snapshot: head, deltas: [] };
+}
+
+/** Like {@link updateSince}, but a member without any snapshot gets the bulk of the log only later. */
+export function updateForFollower(history: History, base: Stamp): Update {
+  const update = updateSince(history, base);
+  if (!update.snapshot || !isSameStamp(base, NO_STAMP)) return update;
+  return { ...update, snapshot: withoutFullChunks(update.snapshot) };
+}
+
+/** Adds a chunk that a newcomer has fetched. That changes no stamp, because it completes both snapshots. */
+export function addChunk(history: History, number: number, chunk: Chunk): History {
+  const { head, previous } = history;
+  return {
+    ...history,
+    head: withChunk(head, number, chunk),
+    previous: previous && withChunk(previous, number, chunk),
+  };
+}
+
+function applyDelta(base: Snapshot, { patch }: Delta): Snapshot {
+  const next = checkSnapshot(applyPatch(base, patch));
+  return next.log.first === base.log.first ? next : { ...next, log: dropOldChunks(next.log) };
 }
 
 function append(history: History, head: Snapshot, delta: Delta): History {

@@ -1,6 +1,6 @@
 import type { Patch } from '../value/patch.ts';
 import type { Ballot, Stamp } from './ballot.ts';
-import type { Header, Invocation, Snapshot } from './snapshot.ts';
+import type { Call, Chunk, Header, LoggedCall, Snapshot } from './snapshot.ts';
 
 /** Turns the snapshot stamped `base` into its successor. */
 export type Delta = { readonly base: Stamp; readonly patch: Patch };
@@ -15,15 +15,16 @@ export interface Profile {
   /** The version of the member's code, or `null` if it cannot run this state. */
   readonly version: number | null;
   readonly device: string;
+  readonly user: string;
 }
-
-export type Call = Invocation & { readonly id: number };
 
 interface Messages {
   /** The sender has opened the state. Answered by `welcome` or `absent`. */
   hello: { profile: Profile };
   welcome: { profile: Profile; acknowledgedRevision: number };
   absent: unknown;
+  /** The sender has closed the state, and with it every profile up to `revision`. */
+  closed: { revision: number };
 
   /** Paxos phase 1a. `leader` is the elected leader that the coordinator follows, usually itself. */
   prepare: { ballot: Ballot; leader: string };
@@ -37,12 +38,8 @@ interface Messages {
     bytes: number;
     /** The sender's reading of the state's clock in its snapshot's ballot, or 0. */
     time: number;
-    /** The last action that the sender knows to be committed. */
-    committedIndex: number;
-    /** Whether the sender's side has lost a merge since it received its snapshot (R12). */
-    isDefeated: boolean;
-    /** The sender had no leader when it lost, so the defeat is only its own estimate (E17). */
-    wasLeaderless?: boolean;
+    /** Whether the sender knows that its snapshot is committed. */
+    isCommitted: boolean;
   };
   /** Asks one replica for the snapshot that it promised. */
   fetch: { ballot: Ballot; base: Stamp };
@@ -63,6 +60,8 @@ interface Messages {
     voter: string | null;
     stamp: Stamp;
     settledId: number;
+    /** Asks for another `accept`, for the sake of its `time`. */
+    wantsTime?: boolean;
   };
   /** The sender has promised `ballot`, rather than the recipient's. */
   nack: { ballot: Ballot };
@@ -75,6 +74,12 @@ interface Messages {
     previousId: number;
     calls: readonly Call[];
   };
+  /** The oldest calls that the sender has seen run, and that this ballot lacks. */
+  replay: { ballot: Ballot; calls: readonly LoggedCall[] };
+
+  /** Asks any replica for a full chunk of this ballot's log. One that lacks it does not answer. */
+  'fetch-chunk': { ballot: Ballot; number: number };
+  chunk: { ballot: Ballot; number: number; chunk: Chunk };
 }
 
 export type Message<Type extends keyof Messages = keyof Messages> = {
@@ -83,6 +88,20 @@ export type Message<Type extends keyof Messages = keyof Messages> = {
 
 /** The messages that an acceptor answers. */
 export type Request = Message<'prepare' | 'accept' | 'fetch'>;
+/** The messages that an acceptor applies. */
+export type Write = Request | Message<'chunk'>;
+
+/** The leading items that may be unanswered together. */
+export function windowOf<T>(items: Iterable<T>, sizeOf: (item: T) => number): T[] {
+  const window: T[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    if (window.length >= MAX_WINDOW_CALLS || bytes >= MAX_WINDOW_BYTES) break;
+    window.push(item);
+    bytes += sizeOf(item);
+  }
+  return window;
+}
 
 /** A caller stops sending once this many calls or bytes are unanswered. */
 export const MAX_WINDOW_CALLS = 256;

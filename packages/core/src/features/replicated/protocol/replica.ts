@@ -1,16 +1,31 @@
 import { isPlausibleEpoch } from '../../../base/epoch.ts';
 import { DoyenError } from '../../../base/error.ts';
+import type { ReplicatedStatus } from '../types.ts';
+import type { Json } from '../value/json.ts';
 import { type AcceptorState, emptyAcceptor, replyTo } from './acceptor.ts';
-import { compareStamps, createBallot, NO_BALLOT, numberOf, ownerOf, stampOf } from './ballot.ts';
+import {
+  compareStamps,
+  createBallot,
+  isSameStamp,
+  NO_BALLOT,
+  numberOf,
+  ownerOf,
+  stampOf,
+} from './ballot.ts';
 import { ActionClient } from './client/client.ts';
+import { LogFetcher } from './client/log-fetcher.ts';
+import { Preview } from './client/preview.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
-import { type Definition, outdatedError } from './definition.ts';
+import { callerOf, type Definition, initialSnapshot, outdatedError } from './definition.ts';
 import type { ReplicaDirectory } from './directory.ts';
 import type { Environment } from './environment.ts';
-import type { Message, Request } from './messages.ts';
+import { isFull } from './log.ts';
+import type { Message, Request, Write } from './messages.ts';
+import { compareHistories } from './modes/forks.ts';
 import type { Mode } from './modes/mode.ts';
 import { Retry } from './retry.ts';
-import { lastIndexOf, type Snapshot } from './snapshot.ts';
+import type { Saved, Snapshot } from './snapshot.ts';
+import { StateClock } from './state-clock.ts';
 import { hasVoter } from './voters.ts';
 
 /**
@@ -24,22 +39,17 @@ export class Replica {
   readonly #env: Environment;
   readonly #directory: ReplicaDirectory;
   readonly #mode: Mode;
+  readonly #clock: StateClock;
+  readonly #logFetcher: LogFetcher;
+  readonly #preview = new Preview();
   #definition: Definition;
   /** The acceptor's last stored state. */
   #acceptor = emptyAcceptor(null);
   /** The last snapshot that was learned to be committed, even if it could not be published. */
   #committed: Snapshot | null = null;
   #leader: string | null = null;
-  /**
-   * Set when this member's side loses a merge, until it accepts a snapshot from its new coordinator.
-   * It survives further changes of leader: if the winner crashed before overwriting this replica,
-   * the next coordinator would otherwise not know the verdict (R12).
-   */
-  #isDefeated = false;
-  #wasLeaderless = false;
-  /** The state's clock minus the local one, as last learned from `ballot`. */
-  #clock = { ballot: NO_BALLOT, offset: -Infinity };
-  #highestBallotNumber = 0;
+  /** The copy that this page started from. Like every copy, it was committed. */
+  #resumed: Snapshot | null = null;
   #coordinator: Coordinator | null = null;
   #failedBallots = 0;
   #nextBallotAt = -Infinity;
@@ -53,6 +63,8 @@ export class Replica {
     this.#mode = mode;
     this.#definition = definition;
     this.#nackRetry = new Retry(env);
+    this.#clock = new StateClock(env);
+    this.#logFetcher = new LogFetcher(env);
     this.client = new ActionClient(env, mode.canFork);
     directory.advertise(definition.version);
   }
@@ -61,8 +73,50 @@ export class Replica {
   get time(): number {
     const { published } = this.client;
     const isLocal = !published || this.#mode.isSingleMachine;
-    const reading = isLocal ? this.#env.wallNow() : this.#env.now() + this.#clock.offset;
-    return Math.floor(Math.max(reading, published?.time ?? 0));
+    const wallTime = isLocal ? this.#env.wallNow() : 0;
+    return Math.floor(published ? Math.max(wallTime, this.#clock.time, published.time) : wallTime);
+  }
+
+  /** The committed snapshot, unless this member's code would have to migrate it first (R14). */
+  get current(): Snapshot | null {
+    const { published } = this.client;
+    return published && published.version >= this.#definition.version ? published : null;
+  }
+
+  get status(): ReplicatedStatus {
+    const { current } = this;
+    const { replicas } = this.#directory;
+    const coordinator = this.#chosenCoordinator;
+    const isServed =
+      current &&
+      coordinator === ownerOf(current.ballot) &&
+      replicas.includes(coordinator) &&
+      // A newer promise means that the coordinator has had to start over.
+      current.ballot === this.#acceptor.promised &&
+      this.#mode.hasQuorum(current.voters, replicas);
+    if (!isServed) return 'connecting';
+    return current.provisional ? 'provisional' : 'connected';
+  }
+
+  /** The value with the backlog and this member's pending calls applied (R22). */
+  get preview(): Json {
+    const { current, time } = this;
+    const definition = this.#definition;
+    const base = current ?? initialSnapshot(definition, NO_BALLOT, time);
+    const { members, self, user } = this.#env;
+    const member = members.find(({ instance }) => instance === self);
+    // Old actions must not run on a newer state, even as a trial (R14).
+    if (!member || base.version > definition.version) return base.value;
+    const { backlog, pendingCalls: pending } = this.client;
+    return this.#preview.valueOf({
+      base,
+      definition,
+      backlog: current ? backlog.calls : [],
+      pending,
+      self: callerOf(member, user),
+      online: this.#directory.online,
+      time,
+    });
   }
 
   /** The error that makes waiting pointless, if there is one. */
@@ -102,46 +156,66 @@ export class Replica {
     this.#directory.advertise(null);
   }
 
-  /** @param isDefeated - Whether the change is a merge that this member's side has lost (E17). */
-  onLeaderChange(leader: string | null, isDefeated: boolean): void {
-    if (isDefeated) this.#wasLeaderless = this.#leader === null;
+  /**
+   * Takes over from pages of this device: all of them when this one starts, and later those that have
+   * stopped. Their calls are inherited, but not their votes (R21).
+   */
+  inherit(copies: readonly Saved[]): void {
+    const ranked = [...copies].sort((a, b) => compareHistories(a.snapshot, b.snapshot));
+    const best = ranked.at(-1);
+    if (!best) return;
+    const { published, backlog } = this.client;
+    for (const copy of ranked) backlog.inherit(copy.snapshot, copy.backlog);
+    const head = this.#acceptor.history?.head;
+    // A sibling that was merely a step ahead has nothing that its backlog does not restore.
+    if (!head || (head.fork !== best.snapshot.fork && compareHistories(best.snapshot, head) > 0))
+      this.#resume(best);
+    // This saves the new backlog together with the removal of the copies that it came from.
+    else if (published) this.client.publish(published);
+  }
+
+  onLeaderChange(leader: string | null): void {
     this.#leader = leader;
-    this.#isDefeated ||= isDefeated;
     this.#coordinator = null;
     this.#nackRetry = new Retry(this.#env);
   }
 
   /** @throws if the message breaks the protocol, in which case it has changed nothing. */
   receive(from: string, message: Message): void {
-    if (message.type === 'hello' || message.type === 'welcome' || message.type === 'absent')
-      return this.#directory.receive(from, message);
+    if (!('ballot' in message)) return this.#directory.receive(from, message);
     const number = numberOf(message.ballot);
     if (number > 0 && !isPlausibleEpoch(number, this.#env.wallNow()))
       throw new RangeError(`ballot ${number} is implausibly high`);
     if (message.type === 'prepare' || message.type === 'accept' || message.type === 'fetch') {
       if (ownerOf(message.ballot) !== from) throw new Error('the ballot belongs to another member');
       if (this.#shouldAnswer(from, message)) this.#env.store(message);
-    } else this.#coordinator?.receive(from, message);
-    this.#highestBallotNumber = Math.max(this.#highestBallotNumber, number);
+    } else if (message.type === 'fetch-chunk') return this.#sendChunk(from, message);
+    else if (message.type === 'chunk') return void (this.#mode.canFork && this.#env.store(message));
+    else this.#coordinator?.receive(from, message);
+    const { counters } = this.#env;
+    counters.ballot = Math.max(counters.ballot, number);
   }
 
   /** Answers a request now that its effect is stored (R2). */
-  onStored(request: Request, acceptor: AcceptorState): void {
+  onStored(request: Write, acceptor: AcceptorState): void {
     this.#acceptor = acceptor;
+    if (request.type === 'chunk') return this.#completeLog();
     if (request.type === 'accept' && request.ballot === acceptor.promised) this.#learn(request);
-    const { published, settledId } = this.client;
-    const hasClock = this.#clock.ballot === acceptor.history?.head.ballot;
+    const head = acceptor.history?.head;
     const reply = replyTo(request, acceptor, {
-      time: hasClock ? Math.floor(this.#env.now() + this.#clock.offset) : 0,
-      committedIndex: published ? lastIndexOf(published) : 0,
-      isDefeated: this.#isDefeated,
-      wasLeaderless: this.#wasLeaderless,
-      settledId,
+      time: this.#clock.timeIn(head?.ballot),
+      wantsTime: this.#clock.isInDoubt,
+      isCommitted: [this.#committed, this.#resumed].some(
+        (each) => each && head && isSameStamp(each, head),
+      ),
+      settledId: this.client.settledId,
     });
     this.#env.send(ownerOf(request.ballot), reply);
   }
 
   poll(): void {
+    // The user is known only once the device is, and the application can change it.
+    this.#directory.advertise(this.#disqualification ? null : this.#definition.version);
     const leader = this.#leader;
     if (leader && this.#shouldCoordinate) this.#coordinate(leader);
     else this.#coordinator = null;
@@ -152,7 +226,44 @@ export class Replica {
     if (failure) this.client.rejectUnsent(failure);
     this.client.expire(() => this.#explainDelay());
     // After a hot reload, new calls wait for the migration (R14).
-    if ((this.client.published?.version ?? 0) >= this.#definition.version) this.client.send(chosen);
+    const { current } = this;
+    if (!current) return;
+    this.client.send(chosen);
+    this.#logFetcher.poll(current, this.#directory.replicas);
+  }
+
+  /** Puts a saved copy into this member's acceptor, from where the next recovery can choose it. */
+  #resume({ snapshot: saved, skewMs }: Saved): void {
+    const env = this.#env;
+    const { counters } = env;
+    counters.ballot = Math.max(counters.ballot, numberOf(saved.ballot));
+    // An acceptor that has made a promise would refuse the old ballot, so the copy becomes a new fork.
+    const hasPromised = this.#acceptor.promised !== NO_BALLOT || this.#coordinator !== null;
+    const ballot = hasPromised ? createBallot(++counters.ballot, env.self) : saved.ballot;
+    const snapshot = hasPromised ? { ...saved, ballot, fork: ballot } : saved;
+    // Only the wall clock knows how long the room has been closed.
+    const time = Math.max(saved.time, Math.floor(env.wallNow() + skewMs));
+    this.#resumed = snapshot;
+    this.#coordinator = null;
+    this.#nackRetry = new Retry(env);
+    const update = { snapshot, deltas: [] };
+    env.store({ type: 'accept', ballot, sequence: 0, update, committed: 0, time });
+  }
+
+  #sendChunk(to: string, { ballot, number }: Message<'fetch-chunk'>): void {
+    const { published } = this.client;
+    const chunk = published?.ballot === ballot ? published.log.chunks[number] : undefined;
+    if (chunk && isFull(chunk)) this.#env.send(to, { type: 'chunk', ballot, number, chunk });
+  }
+
+  /** Publishes the committed snapshot again with the chunk that it has gained, so that it is saved. */
+  #completeLog(): void {
+    const { published } = this.client;
+    const { head, previous } = this.#acceptor.history ?? {};
+    const completed = [head, previous].find(
+      (each) => each && published && isSameStamp(each, published),
+    );
+    if (completed && completed !== published) this.client.publish(completed);
   }
 
   get #chosenCoordinator(): string | null {
@@ -169,7 +280,7 @@ export class Replica {
   /**
    * Among devices, a member answers only the coordinator that it follows (R12). When a partition
    * heals, the other side's ballot can arrive before the election has decided the merge. Answering
-   * would let that coordinator choose a fork without the verdict, and overwrite the winning side.
+   * would let two coordinators take the members from each other before either has compared all forks.
    */
   #shouldAnswer(from: string, request: Request): boolean {
     if (!this.#mode.canFork || from === this.#env.self) return true;
@@ -184,8 +295,14 @@ export class Replica {
       // Back off, or two members that both believe they coordinate would keep preempting each other.
       if (!env.isDue(this.#nextBallotAt)) return;
       this.#nextBallotAt = env.now() + BALLOT_BACKOFF_MS * Math.min(this.#failedBallots++, 10);
-      const ballot = createBallot(++this.#highestBallotNumber, env.self);
-      const context = { env, mode: this.#mode, ballot, definition: () => this.#definition };
+      const ballot = createBallot(++env.counters.ballot, env.self);
+      const context = {
+        env,
+        directory: this.#directory,
+        mode: this.#mode,
+        ballot,
+        definition: () => this.#definition,
+      };
       const isMerging = this.#coordinator?.end === 'merging';
       this.#coordinator = new Coordinator(context, this.#acceptor.history, isMerging);
     }
@@ -210,10 +327,7 @@ export class Replica {
   #learn({ ballot, committed, time }: Message<'accept'>): void {
     const { history } = this.#acceptor;
     if (history?.head.ballot !== ballot) return;
-    if (ownerOf(ballot) === this.#chosenCoordinator) this.#isDefeated = false;
-    // The message that spent the least time in transit gives the best reading.
-    const known = this.#clock.ballot === ballot ? this.#clock.offset : -Infinity;
-    this.#clock = { ballot, offset: Math.max(known, time - this.#env.now()) };
+    this.#clock.observe(ballot, time);
     const snapshot = [history.head, history.previous].find(
       (each) => each?.ballot === ballot && each.step <= committed,
     );

@@ -1,8 +1,9 @@
 // Validates everything that comes from another member or from a journal (R18).
 import * as v from 'valibot';
-import { isObject, MAX_VALUE_DEPTH, toJson } from '../value/json.ts';
-import type { Message } from './messages.ts';
-import { MAX_LINEAGE, type Snapshot } from './snapshot.ts';
+import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
+import { MAX_LOG_CHUNKS } from './log.ts';
+import { MAX_WINDOW_CALLS, type Message } from './messages.ts';
+import { MAX_ACTION_BYTES, type Snapshot } from './snapshot.ts';
 
 /** Skips immutable objects that have passed before, so that validating a step costs little. */
 function cached(schema: v.GenericSchema) {
@@ -22,23 +23,71 @@ const ballot = ballotSchema;
 const stamp = v.object({ ballot, step: count });
 const voterSet = v.custom((set) => isObject(set) && v.is(v.array(text), Object.values(set)));
 
+const progress = { index: count, callCount: count };
 const header = v.object({
   ...stamp.entries,
+  ...progress,
   fork: ballot,
   voters: cached(v.pipe(v.array(voterSet), v.minLength(1), v.maxLength(2))),
-  lineage: v.pipe(v.array(cached(v.object({ ballot, index: count }))), v.maxLength(MAX_LINEAGE)),
   version: count,
-  createdAt: count,
+  provisional: v.nullable(cached(v.object({ ...progress, devices: v.array(text) }))),
 });
-const timer = v.object({ name: text, dueAt: count, from: v.object({ id: text, instance: text }) });
-const outcomes = v.array(v.object({ id: count, index: count }));
+
+/** What a call carries ends up in the log, where an oversized value would make every snapshot invalid. */
+const payload = (maxBytes: number) =>
+  v.optional(v.custom((value) => sizeOf(value) <= maxBytes && depthOf(value) <= MAX_VALUE_DEPTH));
+/** A forged replay raises its caller's next id, which has to leave room for more. */
+const callId = v.pipe(count, v.maxValue(2 ** 48));
+const call = { id: count, name: text, input: payload(MAX_ACTION_BYTES) };
+const caller = v.strictObject({ id: text, instance: text, user: text, meta: payload(4096) });
+const logged = {
+  ...call,
+  time: count,
+  previousId: v.optional(count),
+  error: payload(MAX_ACTION_BYTES),
+};
+const chunk = cached(
+  v.pipe(
+    v.object({
+      callers: cached(v.array(caller)),
+      calls: v.array(cached(v.strictObject({ ...logged, from: count }))),
+    }),
+    v.check(({ callers, calls }) =>
+      calls.every((entry) => Object(entry).from < Object(callers).length),
+    ),
+  ),
+);
+const log = v.pipe(
+  v.object({ first: count, last: count, chunks: v.record(v.string(), chunk) }),
+  v.check(
+    ({ first, last, chunks }) =>
+      last - first < MAX_LOG_CHUNKS && Object.keys(chunks).every((key) => Number(key) <= last),
+  ),
+);
+
+const timer = v.object({ id: text, name: text, dueAt: count, from: caller });
+const record = v.object({
+  instance: text,
+  id: count,
+  index: count,
+  time: count,
+  undoneId: v.optional(count),
+  outcomes: v.array(v.object({ id: count })),
+});
 export const snapshotSchema = v.object({
   ...header.entries,
   value: v.custom((value) => typeof value === 'object' && value !== null),
   time: count,
   timers: cached(v.array(cached(timer))),
-  callers: v.array(cached(v.object({ instance: text, id: count, index: count, outcomes }))),
+  callers: v.array(cached(record)),
   horizon: count,
+  horizonTime: count,
+  log: cached(log),
+});
+export const savedSchema = v.object({
+  snapshot: snapshotSchema,
+  backlog: cached(v.array(cached(v.strictObject({ ...logged, from: caller })))),
+  skewMs: v.number(),
 });
 
 /** Leaves room for the message that surrounds a value. */
@@ -53,7 +102,7 @@ const update = v.object({
   snapshot: v.optional(snapshotSchema),
   deltas: v.array(v.object({ base: stamp, patch: v.array(operation) })),
 });
-const profile = v.object({ revision: count, version: v.nullable(count), device: text });
+const profile = v.object({ revision: count, version: v.nullable(count), device: text, user: text });
 /** A voter becomes a key in the snapshot, which replicas and journals must be able to parse. */
 const voter = v.nullable(v.pipe(text, v.notValue('__proto__')));
 
@@ -78,26 +127,41 @@ export const requestSchema = v.variant('type', [
 ]);
 
 const messageSchema = v.variant('type', [
-  message('accepted', { ballot, sequence: count, voter, stamp, settledId: count }),
+  message('accepted', {
+    ballot,
+    sequence: count,
+    voter,
+    stamp,
+    settledId: count,
+    wantsTime: v.optional(v.boolean()),
+  }),
   requestSchema,
   message('calls', {
     ballot,
     seenIndex: count,
     previousId: count,
-    calls: v.array(v.object({ id: count, name: text })),
+    calls: v.array(v.strictObject(call)),
   }),
+  message('replay', {
+    ballot,
+    calls: v.pipe(
+      v.array(v.strictObject({ ...logged, id: callId, from: caller })),
+      v.maxLength(MAX_WINDOW_CALLS),
+    ),
+  }),
+  message('fetch-chunk', { ballot, number: count }),
+  message('chunk', { ballot, number: count, chunk }),
   message('hello', { profile }),
   message('welcome', { profile, acknowledgedRevision: count }),
   message('absent', {}),
+  message('closed', { revision: count }),
   message('promise', {
     ballot,
     voter,
     header: v.nullable(header),
     bytes: count,
     time: count,
-    committedIndex: count,
-    isDefeated: v.boolean(),
-    wasLeaderless: v.optional(v.boolean()),
+    isCommitted: v.boolean(),
   }),
   message('fetched', { ballot, update }),
   message('nack', { ballot }),

@@ -2,18 +2,25 @@ import type { Json } from '../value/json.ts';
 import type { Ballot, Stamp } from './ballot.ts';
 import type { VoterSet } from './voters.ts';
 
-/** The part of a snapshot that a new coordinator needs in order to choose one. */
-export type Header = Stamp & {
-  /** The ballot that last proceeded without a quorum, or that created the state (R11). */
-  readonly fork: Ballot;
-  /** One set, or the old and the new set during a reconfiguration (R6). */
-  readonly voters: readonly VoterSet[];
-  /** The last action of each recent ballot, oldest first. It shows where two forks diverged. */
-  readonly lineage: readonly Position[];
-  readonly version: number;
-  /** The wall clock of the member that created the state. */
-  readonly createdAt: number;
+/** How much a history has done. */
+export type Progress = {
+  /** The index of its last action. Calls, timers and migrations are numbered from 1. */
+  readonly index: number;
+  /** How many of those actions were calls. */
+  readonly callCount: number;
 };
+
+/** The part of a snapshot that a new coordinator needs in order to choose one. */
+export type Header = Stamp &
+  Progress & {
+    /** The ballot that last proceeded without a quorum, or that created the state (R11). */
+    readonly fork: Ballot;
+    /** One set, or the old and the new set during a reconfiguration (R6). */
+    readonly voters: readonly VoterSet[];
+    readonly version: number;
+    /** Set while a majority of `devices` may be continuing elsewhere. It has the progress until then. */
+    readonly provisional: (Progress & { readonly devices: readonly string[] }) | null;
+  };
 
 /** The single value that Paxos agrees on: the application's data and all that moves with it. */
 export type Snapshot = Header & {
@@ -25,72 +32,95 @@ export type Snapshot = Header & {
   readonly callers: readonly CallerRecord[];
   /** Callers whose last action has an index up to this one may have been evicted (R8). */
   readonly horizon: number;
+  /** The same limit on the state's clock, which unlike an index can be compared between forks. */
+  readonly horizonTime: number;
+  /** Empty unless the state can fork. */
+  readonly log: Log;
 };
 
-/** Identifies an action. Indexes count the actions of a history from 1. */
-export type Position = { readonly ballot: Ballot; readonly index: number };
-
-/** An entry in the client table of Viewstamped Replication (Liskov and Cowling 2012, section 4). */
+/**
+ * An entry in the client table of Viewstamped Replication (Liskov and Cowling 2012, section 4). The
+ * table is also the history's version vector.
+ */
 export type CallerRecord = {
   readonly instance: string;
   /** The id and index of the caller's last executed call. */
   readonly id: number;
   readonly index: number;
+  /** No call of this caller first ran later than this. */
+  readonly time: number;
+  /** The last call that a replay has rejected, or has skipped because nobody present had it. */
+  readonly undoneId?: number;
   /** Outcomes that the caller may not have seen yet. */
   readonly outcomes: readonly Outcome[];
 };
 
 export type Outcome = {
   readonly id: number;
-  readonly index: number;
   readonly result?: Json;
   /** The serialized error, if the action threw. */
   readonly error?: Json;
 };
 
 export type Invocation = { readonly name: string; readonly input?: Json };
-export type Caller = { readonly id: string; readonly instance: string; readonly meta?: Json };
-export type Timer = Invocation & { readonly dueAt: number; readonly from: Caller };
+/** A caller numbers its calls from 1. Abandoned calls leave gaps. */
+export type Call = Invocation & { readonly id: number };
+export type Caller = {
+  readonly id: string;
+  readonly instance: string;
+  readonly user: string;
+  readonly meta?: Json;
+};
+export type Timer = Invocation & {
+  readonly id: string;
+  readonly dueAt: number;
+  readonly from: Caller;
+};
 
-export function headerOf({
-  ballot,
-  step,
-  fork,
-  voters,
-  lineage,
-  version,
-  createdAt,
-}: Header): Header {
-  return { ballot, step, fork, voters, lineage, version, createdAt };
-}
+/** A call that has run, with everything that another fork needs in order to run it again. */
+export type LoggedCall<From = Caller> = Call & {
+  readonly from: From;
+  /** When it first ran. */
+  readonly time: number;
+  /** The caller's call that ran before this one, or 0. Left out if that is `id - 1`. */
+  readonly previousId?: number;
+  /** The serialized error, if the action threw. */
+  readonly error?: Json;
+};
 
-/** The index of the last action, or 0 if there is none. */
-export const lastIndexOf = ({ lineage }: Header): number => lineage.at(-1)?.index ?? 0;
+/** The latest calls, in numbered chunks. See `log.ts`. */
+export type Log = {
+  /** Chunks before this one have been dropped. */
+  readonly first: number;
+  readonly last: number;
+  /** A newcomer lacks the earlier ones until it has fetched them. */
+  readonly chunks: { readonly [number: string]: Chunk };
+};
 
-/** The index of the last action that two histories are known to share. */
-export function commonIndexOf(a: Header, b: Header): number {
-  const shared = a.lineage.map(({ ballot, index }) =>
-    Math.min(index, b.lineage.find((other) => other.ballot === ballot)?.index ?? 0),
-  );
-  return Math.max(0, ...shared);
-}
+/** In a chunk, `from` is a position in `callers`. */
+export type Chunk = {
+  readonly callers: readonly Caller[];
+  readonly calls: readonly LoggedCall<number>[];
+};
 
-/** Whether old ballots may have been dropped from the lineage, hiding a common ancestor. */
-export const isLineageTruncated = ({ lineage }: Header): boolean => lineage.length >= MAX_LINEAGE;
+/** What one page keeps on its device. */
+export type Saved = {
+  readonly snapshot: Snapshot;
+  readonly backlog: readonly LoggedCall[];
+  /** The state's clock minus the wall clock, so that the clock can resume. */
+  readonly skewMs: number;
+};
 
-/** Counts one more action in the snapshot's ballot. */
-export function advanceIndex(snapshot: Snapshot): Snapshot {
-  const { ballot, lineage } = snapshot;
-  const earlier = lineage.filter((position) => position.ballot !== ballot).slice(1 - MAX_LINEAGE);
-  return { ...snapshot, lineage: [...earlier, { ballot, index: lastIndexOf(snapshot) + 1 }] };
+export function headerOf(header: Header): Header {
+  const { ballot, step, fork, voters, version, index, callCount, provisional } = header;
+  return { ballot, step, fork, voters, version, index, callCount, provisional };
 }
 
 export function findCaller({ callers }: Snapshot, instance: string): CallerRecord | undefined {
   return callers.findLast((caller) => caller.instance === instance);
 }
 
-export const MAX_LINEAGE = 64;
-/** The value and its timers, as JSON. With the caller table, a snapshot fits into one message. */
+/** The value and its timers, as JSON. With the caller table and the log, a snapshot fits into one message. */
 export const MAX_STATE_BYTES = 4 * 1024 * 1024;
 /** An action's input, result or error, as JSON. */
 export const MAX_ACTION_BYTES = 1024 * 1024;

@@ -11,22 +11,35 @@ import { replyTo } from '../protocol/acceptor.ts';
 import { ownerOf } from '../protocol/ballot.ts';
 import type { Definition } from '../protocol/definition.ts';
 import { ReplicaDirectory } from '../protocol/directory.ts';
-import { type Environment, type Rollback, SHARED_STORAGE } from '../protocol/environment.ts';
-import type { Message, Request } from '../protocol/messages.ts';
+import {
+  type Counters,
+  type Environment,
+  type Rollback,
+  SHARED_STORAGE,
+} from '../protocol/environment.ts';
+import type { Message, Request, Write } from '../protocol/messages.ts';
 import { DevicesMode } from '../protocol/modes/devices.ts';
 import { quorumMode, tabsMode } from '../protocol/modes/durable.ts';
 import type { Mode } from '../protocol/modes/mode.ts';
 import { Replica } from '../protocol/replica.ts';
-import { lastIndexOf } from '../protocol/snapshot.ts';
-import type { Json } from '../value/json.ts';
+import type { Saved } from '../protocol/snapshot.ts';
+import { type Copies, openCopies } from './copies.ts';
 import { Loop } from './loop.ts';
 import { reportViolation, sendPacket } from './network.ts';
 import { JournalStorage, memoryStorage, type Storage, type StorageListener } from './storage.ts';
 
 export interface DriverListener {
-  onPublish(value: Json, rollback: Rollback | null): void;
+  /** Anything that the application can observe may have changed. */
+  onUpdate(): void;
+  onRollback(rollback: Rollback): void;
   /** Called repeatedly while the state cannot become ready. */
   onFailure(error: DoyenError): void;
+}
+
+export interface DriverContext {
+  /** Instances that are known to have left or crashed. */
+  readonly departed: ReadonlySet<string>;
+  readonly counters: Counters;
 }
 
 /** Connects one replica to its node's network, clock and storage. */
@@ -36,46 +49,102 @@ export class ReplicaDriver implements Environment {
   readonly loop: Loop;
   readonly directory: ReplicaDirectory;
   readonly replica: Replica;
+  readonly counters: Counters;
   device = '';
   listener: DriverListener | undefined;
   /** Set once the node has left or failed. */
   closed: DoyenError | null = null;
+  /** Set once `forget()` has been called. */
+  deletion: Promise<unknown> | undefined;
   readonly #node: DoyenNode;
   readonly #ownStorage: Storage;
   readonly #sharedStorage: Storage | null;
+  readonly #departed: ReadonlySet<string>;
+  readonly #copies: Copies | null;
+  #definition: Definition;
+  #isStarted = false;
+  /** The newest version among the copies that were skipped because this code is older. */
+  #skippedVersion = 0;
   /** The directory's `changeCount` when the handover policy was last prompted. */
   #reviewedChanges = 0;
 
-  /** @param departed - Instances that are known to have left or crashed. */
-  constructor(node: DoyenNode, definition: Definition, departed: ReadonlySet<string>) {
+  constructor(node: DoyenNode, definition: Definition, { departed, counters }: DriverContext) {
     const { host, topology, leader } = node.engine;
     this.#node = node;
     this.name = definition.name;
     this.self = node.instance;
+    this.counters = counters;
+    this.#departed = departed;
+    this.#definition = definition;
+    this.#copies =
+      topology.kind === 'devices'
+        ? openCopies(node, this.name, {
+            onFailure: (code, cause) => this.#reportCopyError(code, cause),
+            onLoaded: () => this.loop.schedule(),
+          })
+        : null;
     this.#ownStorage = this.#createOwnStorage(topology);
     this.#sharedStorage =
       topology.kind === 'tabs'
         ? this.#createSharedStorage(topology.journal ?? indexedDbJournal)
         : null;
     this.directory = new ReplicaDirectory(this);
-    this.replica = new Replica(
-      this,
-      this.directory,
-      this.#createMode(topology, departed),
-      definition,
-    );
-    this.replica.onLeaderChange(leader?.instance ?? null, false);
+    this.replica = new Replica(this, this.directory, this.#createMode(topology), definition);
+    this.replica.onLeaderChange(leader?.instance ?? null);
     this.loop = new Loop(host, () => {
+      this.#inheritCopies((page) => this.#findMember(page)?.status !== 'alive');
       this.replica.poll();
+      this.listener?.onUpdate();
       const { failure } = this.replica;
       if (failure) this.listener?.onFailure(failure);
       this.#reviewHandover();
     });
   }
 
-  start(device: string): void {
-    this.device = device;
+  async start(device: Promise<string>): Promise<void> {
+    // A member that answered before it had read its copy could help to create the state again.
+    [this.device] = await Promise.all([device, this.#loadCopies()]);
+    if (this.closed) return;
+    this.#isStarted = true;
+    this.#inheritCopies(() => true);
     this.loop.start();
+  }
+
+  /** Replaces the application's code, as a hot reload does. */
+  redefine(definition: Definition): void {
+    if (definition.persist !== this.#definition.persist) {
+      throw new RangeError(
+        `replicated(): ${formatValue(this.name)} is already open with persist: ${this.#definition.persist}. Call forget() before you change that.`,
+      );
+    }
+    if (definition.user !== this.#definition.user) this.loop.schedule();
+    this.#definition = definition;
+    this.loop.defer(() => this.replica.redefine(definition));
+  }
+
+  /** A page that has stopped may have saved calls that this one lacks. */
+  onMemberLost(): void {
+    if (this.#isStarted) void this.#savedCopies?.load().then(() => this.loop.schedule());
+  }
+
+  /** Closes the state, and deletes what this device has stored of it. */
+  async forget(): Promise<void> {
+    const message = `${formatValue(this.name)} was closed by forget(). Call replicated() to open it again.`;
+    if (!this.closed) {
+      for (const member of this.members) if (member.link !== 'self') this.sendClosed(member);
+      this.close(new DoyenError('left', message));
+    }
+    const storages = [this.#ownStorage.delete(), this.#sharedStorage?.delete()];
+    this.deletion = Promise.all([this.#copies?.forget(), ...storages]);
+    await this.deletion.catch((cause) => {
+      const problem = `${this.name}.forget(): the saved state could not be deleted. Try again. ${String(cause)}`;
+      throw new DoyenError('storage-failed', problem, { cause });
+    });
+  }
+
+  /** Without this, the others would wait for the vote of a member that is alive but never answers. */
+  sendClosed(to: Member): void {
+    sendPacket(this.#node, to, this.name, { type: 'closed', revision: this.counters.revision });
   }
 
   close(error: DoyenError): void {
@@ -83,8 +152,10 @@ export class ReplicaDriver implements Environment {
     this.loop.stop();
     this.#ownStorage.close();
     this.#sharedStorage?.close();
+    this.#copies?.close();
     this.replica.client.rejectAll(error);
     this.listener?.onFailure(error);
+    this.listener?.onUpdate();
   }
 
   receive(from: string, message: Message): void {
@@ -121,7 +192,7 @@ export class ReplicaDriver implements Environment {
       name: this.name,
       coordinator: (coordinator && this.#findMember(coordinator)?.id) ?? null,
       version: published?.version ?? null,
-      committedActions: published ? lastIndexOf(published) : 0,
+      committedActions: published?.index ?? 0,
       pendingActions: pendingCount,
     };
   }
@@ -130,6 +201,10 @@ export class ReplicaDriver implements Environment {
 
   get members(): readonly Member[] {
     return this.#node.members;
+  }
+
+  get user(): string {
+    return this.#definition.user ?? this.device;
   }
 
   get hasValidTerm(): boolean {
@@ -161,12 +236,26 @@ export class ReplicaDriver implements Environment {
     if (member) sendPacket(this.#node, member, this.name, message);
   }
 
-  store(request: Request): void {
+  store(request: Write): void {
     this.#ownStorage.submit(request);
   }
 
-  publish(value: Json, rollback: Rollback | null): void {
-    this.listener?.onPublish(value, rollback);
+  save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void {
+    // Rounding keeps the jitter of the estimate out of the saved deltas.
+    const skewMs =
+      Math.round((this.replica.time - this.wallNow()) / SKEW_STEP_MS) * SKEW_STEP_MS || 0;
+    void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs })).then(() => {
+      onSaved();
+      this.listener?.onUpdate();
+    });
+  }
+
+  rollBack(rollback: Rollback): void {
+    this.listener?.onRollback(rollback);
+  }
+
+  hasDeparted(instance: string): boolean {
+    return this.#departed.has(instance);
   }
 
   fault(code: FaultCode, message: string, cause?: unknown): void {
@@ -180,15 +269,50 @@ export class ReplicaDriver implements Environment {
     this.#node.featureHost.handover.review();
   }
 
+  // Saved copies
+
+  get #savedCopies(): Copies | null {
+    return this.#definition.persist ? this.#copies : null;
+  }
+
+  async #loadCopies(): Promise<void> {
+    if (this.#definition.persist) return this.#copies?.load();
+    // The room does not wait for the deletion, because it reads nothing.
+    this.#copies?.forget().catch((cause) => this.#reportCopyError('storage-failed', cause));
+  }
+
+  /** A newer copy is left for the code that wrote it. If it won a merge, no member could run the state. */
+  #inheritCopies(hasStopped: (page: string) => boolean): void {
+    const { version } = this.replica;
+    let newest = 0;
+    const copies = this.#savedCopies?.take((page, { snapshot }) => {
+      newest = Math.max(newest, snapshot.version);
+      return snapshot.version <= version && hasStopped(page);
+    });
+    this.replica.inherit(copies ?? []);
+    if (newest <= Math.max(version, this.#skippedVersion) || this.replica.current) return;
+    this.#skippedVersion = newest;
+    this.fault(
+      'outdated-version',
+      `This device saved ${formatValue(this.name)} at version ${newest}, but this code is version ${version}. That copy is kept, and merges when newer code opens it.`,
+    );
+  }
+
+  #reportCopyError(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void {
+    const problem = code === 'storage-failed' ? 'cannot be read or written' : 'is damaged';
+    const message = `This device's copy of ${formatValue(this.name)} ${problem}, so the state continues in memory and may not survive a reload. ${String(cause)}`;
+    if (!this.closed) this.fault(code, message, cause);
+  }
+
   // Setup
 
-  #createMode(topology: Topology, departed: ReadonlySet<string>): Mode {
+  #createMode(topology: Topology): Mode {
     if (topology.kind === 'tabs') return tabsMode();
     if (topology.kind === 'quorum') return quorumMode(this, topology.voterIds);
     const isLost = (instance: string) =>
       topology.isAway(instance) && this.#findMember(instance)?.status === 'suspect';
     return new DevicesMode(this, this.directory, {
-      isGone: (instance) => departed.has(instance) || isLost(instance),
+      isLost,
       isDiscovering: topology.isDiscovering,
     });
   }
@@ -222,7 +346,8 @@ export class ReplicaDriver implements Environment {
       open: () => open(`${this.#node.cluster}\n${this.name}`),
       createVoter: () => SHARED_STORAGE,
       now: () => this.now(),
-      onStored: (request, state) => this.receive(SHARED_STORAGE, replyTo(request, state)),
+      onStored: (request, state) =>
+        this.receive(SHARED_STORAGE, replyTo(request as Request, state)),
       onInvalid: this.#onInvalid,
       onFailure: (code, cause) => {
         const error = this.#reportStorageError(code, cause);
@@ -241,10 +366,12 @@ export class ReplicaDriver implements Environment {
     return new DoyenError(code, message, { cause });
   }
 
-  readonly #onInvalid = (request: Request, error: unknown): void =>
+  readonly #onInvalid = (request: Write, error: unknown): void =>
     reportViolation(this.#node, ownerOf(request.ballot), error);
 
   #findMember(instance: string): Member | undefined {
     return this.members.find((member) => member.instance === instance);
   }
 }
+
+const SKEW_STEP_MS = 250;

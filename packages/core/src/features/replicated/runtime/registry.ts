@@ -38,25 +38,37 @@ class Registry implements Feature {
 
   open(definition: Definition): ReplicaDriver {
     const known = this.#drivers.get(definition.name);
-    if (known) {
-      known.loop.defer(() => known.replica.redefine(definition));
+    if (!definition.persist && this.#node.engine.topology.kind !== 'devices') {
+      throw new DoyenError(
+        'unsupported',
+        'replicated(): persist: false works only among devices. Tabs and quorum() commit by storing the state. Use state() for a value in memory, or call forget() when you are done.',
+      );
+    }
+    // A state that is closed while its node runs has been forgotten, and can be opened afresh.
+    if (known && (!known.closed || this.#node.hasEnded)) {
+      known.redefine(definition);
       return known;
     }
-    if (this.#drivers.size >= MAX_REPLICATED_STATES) {
+    if (!known && this.#drivers.size >= MAX_REPLICATED_STATES) {
       throw new RangeError(
         `replicated(): cannot open ${formatValue(definition.name)}: a node has at most ${MAX_REPLICATED_STATES} replicated states.`,
       );
     }
-    const driver = new ReplicaDriver(this.#node, definition, this.#departed);
+    const counters = known?.counters ?? { callId: 0, ballot: 0, revision: 0 };
+    const driver = new ReplicaDriver(this.#node, definition, {
+      departed: this.#departed,
+      counters,
+    });
     this.#drivers.set(definition.name, driver);
     if (this.#node.hasEnded) driver.close(leftError());
-    void this.#device.then((device) => driver.start(device));
+    // A deletion that is still under way would otherwise remove what the new replica saves.
+    void Promise.allSettled([known?.deletion]).then(() => driver.start(this.#device));
     return driver;
   }
 
   /** `lead()` work should run on the code that understands the state (R14). */
   propose(): Proposal | undefined {
-    const outdated = [...this.#drivers.values()].filter(({ replica }) => replica.isOutdated);
+    const outdated = this.#running.filter(({ replica }) => replica.isOutdated);
     const targets = outdated.flatMap(({ upgradedMembers }) => upgradedMembers);
     return outdated.length > 0 ? { reason: 'outdated-version', targets } : undefined;
   }
@@ -67,11 +79,11 @@ class Registry implements Feature {
    */
   canMoveTo(member: Member, reason: HandoverReason): boolean {
     if (OUTAGES.includes(reason)) return true;
-    return ![...this.#drivers.values()].some((driver) => driver.isAheadOf(member));
+    return !this.#running.some((driver) => driver.isAheadOf(member));
   }
 
   inspect(): Pick<Inspection, 'replicas'> {
-    return { replicas: [...this.#drivers.values()].map((driver) => driver.inspect()) };
+    return { replicas: this.#listed.map((driver) => driver.inspect()) };
   }
 
   onEvent(event: EngineEvent): void {
@@ -79,13 +91,21 @@ class Registry implements Feature {
     if (event.type === 'statechange' && hasEnded(event.state)) return this.#close(event.error);
     if (event.type === 'memberjoin') this.#departed.delete(event.member.instance);
     if (event.type === 'memberleave' && event.reason !== 'evicted') this.#onDeparture(event.member);
-    for (const { loop, replica } of this.#drivers.values()) {
+    for (const driver of this.#running) {
+      const { loop, replica } = driver;
+      if (event.type === 'memberleave' || event.type === 'membersuspect') driver.onMemberLost();
       if (event.type !== 'change') loop.schedule();
-      else
-        loop.push(() =>
-          replica.onLeaderChange(event.leader?.instance ?? null, event.reason === 'merged'),
-        );
+      else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null));
     }
+  }
+
+  get #running(): ReplicaDriver[] {
+    return this.#listed.filter(({ closed }) => !closed);
+  }
+
+  /** Forgotten states stay in the table for their counters. */
+  get #listed(): ReplicaDriver[] {
+    return [...this.#drivers.values()].filter(({ deletion }) => !deletion);
   }
 
   #onPacket(from: Member, data: Uint8Array): void {
@@ -98,6 +118,7 @@ class Registry implements Feature {
     if (!packet) return;
     const [name, message] = packet;
     const driver = this.#drivers.get(name);
+    if (driver?.deletion) return void (message.type !== 'closed' && driver.sendClosed(from));
     if (driver) driver.receive(from.instance, message);
     else if (message.type === 'hello') sendPacket(this.#node, from, name, { type: 'absent' });
   }
@@ -109,7 +130,7 @@ class Registry implements Feature {
 
   #close(failure: Failure | undefined): void {
     const error = failure ? new DoyenError(failure.code, failure.message) : leftError();
-    for (const driver of this.#drivers.values()) driver.close(error);
+    for (const driver of this.#running) driver.close(error);
   }
 
   #deviceOf(instance: string): string {
@@ -124,7 +145,7 @@ class Registry implements Feature {
   async #awaitRemoval(id: string): Promise<void> {
     const { host } = this.#node.engine;
     const deadline = host.now() + REMOVAL_MS;
-    for (const driver of this.#drivers.values()) {
+    for (const driver of this.#listed) {
       const { client } = driver.replica;
       // A state that has not been recovered yet may depend on any voter.
       while (client.published?.voters.some((set) => Object.values(set).includes(id)) ?? true) {

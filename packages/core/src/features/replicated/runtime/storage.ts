@@ -4,20 +4,22 @@ import type { Journal } from '../../../base/journal.ts';
 import { type AcceptorState, applyRequest, emptyAcceptor } from '../protocol/acceptor.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import { startHistory } from '../protocol/history.ts';
-import type { Request } from '../protocol/messages.ts';
+import type { Request, Write } from '../protocol/messages.ts';
 import { ballotSchema, parse, requestSchema, snapshotSchema } from '../protocol/schema.ts';
 import type { Snapshot } from '../protocol/snapshot.ts';
 
 /** Holds an acceptor's state, and applies requests to it in order. */
 export interface Storage {
-  submit(request: Request): void;
+  submit(request: Write): void;
   close(): void;
+  /** Closes the storage and deletes what it has stored. */
+  delete(): Promise<void>;
 }
 
 export interface StorageListener {
-  onStored(request: Request, state: AcceptorState): void;
+  onStored(request: Write, state: AcceptorState): void;
   /** The request was malformed and changed nothing. */
-  onInvalid(request: Request, error: unknown): void;
+  onInvalid(request: Write, error: unknown): void;
 }
 
 export function memoryStorage(voter: string | null, listener: StorageListener): Storage {
@@ -32,6 +34,7 @@ export function memoryStorage(voter: string | null, listener: StorageListener): 
       listener.onStored(request, state);
     },
     close: () => undefined,
+    delete: async () => undefined,
   };
 }
 
@@ -58,12 +61,13 @@ type Entry =
  */
 export class JournalStorage implements Storage {
   readonly #options: JournalStorageOptions;
-  readonly #queue: Request[] = [];
+  readonly #queue: Write[] = [];
   #state = emptyAcceptor(null);
   #journal: Journal | null = null;
   #reopenAt = -Infinity;
   #isFailing = false;
   #isClosed = false;
+  #drained = Promise.resolve();
   /** The length of the last checkpoint, and of the entries after it. */
   #checkpointLength = 0;
   #tailLength = 0;
@@ -73,14 +77,21 @@ export class JournalStorage implements Storage {
   }
 
   /** A request that does not fit is dropped, like a lost message. */
-  submit(request: Request): void {
+  submit(request: Write): void {
     if (this.#queue.length >= MAX_QUEUED_WRITES) return;
-    if (this.#queue.push(request) === 1) void this.#drain();
+    if (this.#queue.push(request) === 1) this.#drained = this.#drain();
   }
 
   close(): void {
     this.#isClosed = true;
     if (this.#queue.length === 0) this.#journal?.close();
+  }
+
+  async delete(): Promise<void> {
+    this.close();
+    // A write that finished afterward would create the journal again.
+    await this.#drained;
+    await this.#options.open().delete();
   }
 
   async #drain(): Promise<void> {
@@ -106,7 +117,7 @@ export class JournalStorage implements Storage {
     this.#state = entries.reduce(this.#replay, emptyAcceptor(null));
   }
 
-  async #apply(request: Request): Promise<void> {
+  async #apply(request: Write): Promise<void> {
     const before = this.#state;
     try {
       this.#state = applyRequest(before, request);
@@ -117,7 +128,7 @@ export class JournalStorage implements Storage {
     this.#options.onStored(request, this.#state);
   }
 
-  async #append(request: Request, before: AcceptorState): Promise<void> {
+  async #append(request: Write, before: AcceptorState): Promise<void> {
     if (!this.#journal) return;
     const text = JSON.stringify(request);
     const entries = await this.#journal.append(text);

@@ -198,7 +198,8 @@ function measure(container: object): Measurement {
   return measurement;
 }
 
-function depthOf(value: unknown): number {
+/** How many levels of objects and arrays an immutable value has. */
+export function depthOf(value: unknown): number {
   return typeof value === 'object' && value !== null ? measure(value).depth : 0;
 }
 

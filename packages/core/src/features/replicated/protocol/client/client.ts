@@ -1,12 +1,13 @@
 import { DoyenError } from '../../../../base/error.ts';
 import { deserializeThrown, type Thrown } from '../../../../base/thrown.ts';
+import type { RolledBackCall } from '../../types.ts';
 import { type Json, mutableCopy, sizeOf } from '../../value/json.ts';
 import { ownerOf } from '../ballot.ts';
 import type { Environment } from '../environment.ts';
-import { type Call, MAX_WINDOW_BYTES, MAX_WINDOW_CALLS } from '../messages.ts';
+import { MAX_WINDOW_BYTES, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
-import { findCaller, type Invocation, lastIndexOf, type Snapshot } from '../snapshot.ts';
-import { ResolvedCalls } from './resolved-calls.ts';
+import { type Call, findCaller, type Invocation, type Snapshot } from '../snapshot.ts';
+import { Backlog, type Revision } from './backlog.ts';
 
 export interface Waiter {
   readonly timeoutMs: number;
@@ -31,13 +32,15 @@ interface PendingCall extends Waiter {
 export class ActionClient {
   /** The newest snapshot that the application has seen. */
   published: Snapshot | null = null;
+  readonly backlog: Backlog;
   readonly #env: Environment;
-  readonly #resolved: ResolvedCalls | null;
+  readonly #canFork: boolean;
   readonly #retry: Retry;
   /** Ordered by id. */
   readonly #pending = new Set<PendingCall>();
   #pendingBytes = 0;
-  #lastId = 0;
+  /** How many calls have their outcome, and settle once this device has saved it. */
+  #unsavedCount = 0;
   /** The last call that was sent in the published ballot. */
   #sentId = 0;
   #nextDeadline = Infinity;
@@ -45,18 +48,25 @@ export class ActionClient {
 
   constructor(env: Environment, canFork: boolean) {
     this.#env = env;
-    this.#resolved = canFork ? new ResolvedCalls(env.self) : null;
+    this.#canFork = canFork;
+    this.backlog = new Backlog(env);
     this.#retry = new Retry(env);
   }
 
+  /** How many of this member's calls have not settled. */
   get pendingCount(): number {
-    return this.#pending.size;
+    return this.#pending.size + this.#unsavedCount;
+  }
+
+  /** This member's calls that `published` does not contain. */
+  get pendingCalls(): Call[] {
+    return Array.from(this.#pending, ({ call }) => call);
   }
 
   /** The id up to which every call has settled. */
   get settledId(): number {
     const [oldest] = this.#pending;
-    return oldest ? oldest.call.id - 1 : this.#lastId;
+    return oldest ? oldest.call.id - 1 : this.#env.counters.callId;
   }
 
   /**
@@ -65,7 +75,7 @@ export class ActionClient {
    * @throws DoyenError `busy`.
    */
   submit(invocation: Invocation, waiter: Waiter): (reason: unknown) => void {
-    const call = { id: ++this.#lastId, ...invocation };
+    const call = { id: ++this.#env.counters.callId, ...invocation };
     const bytes = this.#pendingBytes + sizeOf(call);
     if (this.#pending.size >= MAX_PENDING_ACTIONS || bytes > MAX_PENDING_ACTION_BYTES) {
       throw new DoyenError(
@@ -82,57 +92,42 @@ export class ActionClient {
     return (reason) => this.#remove(pending).reject(reason);
   }
 
-  /** Shows a committed snapshot to the application, and settles the calls that it contains. */
+  /** Makes a committed snapshot the current one, and settles the calls that it contains once it is saved. */
   publish(snapshot: Snapshot): void {
     const previous = this.published;
     this.published = snapshot;
-    if (snapshot.ballot !== previous?.ballot) this.#sentId = 0;
-    const rollback = (previous && this.#resolved?.rollBack(previous, snapshot)) ?? null;
-    const record = findCaller(snapshot, this.#env.self);
-    const outcomes = new Map(record?.outcomes.map((outcome) => [outcome.id, outcome]));
-    for (const pending of this.#pending) {
-      if (pending.sentAfterIndex === null) break;
-      // An index on the discarded fork can be above the winner's horizon by coincidence. A call
-      // that ran there and was evicted would then look as if it had never run, and run twice.
-      if (rollback) pending.sentAfterIndex = 0;
-      const { call } = pending;
-      const outcome = outcomes.get(call.id);
-      if (!outcome) {
-        // The call may have run without leaving an outcome: either the record is past it, or the
-        // record could have been evicted since it was sent. Resending would risk a second run (R8).
-        const isForgotten = record
-          ? call.id <= record.id
-          : pending.sentAfterIndex < snapshot.horizon;
-        if (isForgotten) this.#remove(pending).reject(this.#forgottenError(call));
-        continue;
-      }
-      this.#remove(pending);
-      this.#retry.restart(Math.min(this.#pendingBytes, MAX_WINDOW_BYTES));
-      if (outcome.error !== undefined) pending.reject(this.#deserializeError(outcome.error, call));
-      else {
-        this.#resolved?.add(call, outcome.index);
-        pending.resolve(mutableCopy(outcome.result));
-      }
-    }
-    this.#env.publish(snapshot.value, rollback);
+    const isNewBallot = snapshot.ballot !== previous?.ballot;
+    if (isNewBallot) this.#sentId = 0;
+    // Within a fork this finds nothing to replay, unless a voter has forgotten the state and voted again.
+    if (previous && isNewBallot && this.#canFork) this.backlog.inherit(previous);
+    // An index on the discarded fork can be above the winner's horizon by coincidence. A call that ran
+    // there and was evicted would then look as if it had never run, and run twice.
+    if (previous && previous.fork !== snapshot.fork)
+      for (const pending of this.#pending) pending.sentAfterIndex &&= 0;
+    const revision = this.backlog.reconcile(snapshot);
+    const settlements = this.#collectOutcomes(snapshot);
+    this.#unsavedCount += settlements.length;
+    this.#env.save({ snapshot, backlog: this.backlog.calls }, () => {
+      this.#unsavedCount -= settlements.length;
+      for (const settle of settlements) settle();
+    });
+    if (revision) this.#reportRevision(revision, (previous ?? snapshot).value);
   }
 
   /** Sends calls only to a ballot that has shown which earlier calls it already contains. */
   send(coordinator: string | null): void {
     const { published } = this;
-    if (!published || ownerOf(published.ballot) !== coordinator || this.#pending.size === 0) return;
-    const window: PendingCall[] = [];
-    let bytes = 0;
-    for (const pending of this.#pending) {
-      if (window.length >= MAX_WINDOW_CALLS || bytes >= MAX_WINDOW_BYTES) break;
-      window.push(pending);
-      bytes += sizeOf(pending.call);
-    }
+    if (!published || ownerOf(published.ballot) !== coordinator) return;
+    // A new call that overtook an older one of the same caller would keep it from being replayed.
+    if (this.backlog.calls.length > 0) return this.backlog.send(published.ballot);
+    if (this.#pending.size === 0) return;
+    const window = windowOf(this.#pending, ({ call }) => sizeOf(call));
+    const bytes = window.reduce((sum, { call }) => sum + sizeOf(call), 0);
     if (this.#sentId <= this.settledId) this.#retry.restart(bytes);
     else if (this.#retry.attempt(bytes)) this.#sentId = 0;
     const start = window.findIndex(({ call }) => call.id > this.#sentId);
     if (start < 0) return;
-    const seenIndex = lastIndexOf(published);
+    const seenIndex = published.index;
     const calls: Call[] = [];
     for (const pending of window.slice(start)) {
       pending.sentAfterIndex ??= seenIndex;
@@ -169,6 +164,45 @@ export class ActionClient {
 
   rejectAll(error: DoyenError): void {
     for (const pending of this.#pending) this.#remove(pending).reject(error);
+  }
+
+  /** Removes the calls that a snapshot decides, and returns the functions that settle them. */
+  #collectOutcomes(snapshot: Snapshot): (() => void)[] {
+    const { self, counters } = this.#env;
+    const record = findCaller(snapshot, self);
+    // Only a forged replay puts the record ahead. Every later call would be taken for a duplicate.
+    counters.callId = Math.max(counters.callId, record?.id ?? 0);
+    const outcomes = new Map(record?.outcomes.map((outcome) => [outcome.id, outcome]));
+    const settlements: (() => void)[] = [];
+    for (const pending of this.#pending) {
+      if (pending.sentAfterIndex === null) break;
+      const { call } = pending;
+      const outcome = outcomes.get(call.id);
+      // The call may have run without leaving an outcome: either the record is past it, or the
+      // record could have been evicted since it was sent. Resending would risk a second run (R8).
+      const isDecided = record ? call.id <= record.id : pending.sentAfterIndex < snapshot.horizon;
+      if (!isDecided) continue;
+      this.#remove(pending);
+      this.#retry.restart(Math.min(this.#pendingBytes, MAX_WINDOW_BYTES));
+      settlements.push(() => {
+        if (!outcome) pending.reject(this.#forgottenError(call));
+        else if (outcome.error === undefined) pending.resolve(mutableCopy(outcome.result));
+        else pending.reject(this.#deserializeError(outcome.error, call));
+      });
+    }
+    return settlements;
+  }
+
+  #reportRevision({ calls: revised, isTruncated }: Revision, previous: Json): void {
+    const calls = revised.map(
+      (call): RolledBackCall => ({
+        name: call.name,
+        input: mutableCopy(call.input),
+        fate: call.error === undefined ? 'restored' : 'rejected',
+        error: call.error === undefined ? undefined : this.#deserializeError(call.error, call),
+      }),
+    );
+    this.#env.rollBack({ previous, calls, isTruncated });
   }
 
   /** A call cannot make progress while this member shows a dialog or sleeps. */

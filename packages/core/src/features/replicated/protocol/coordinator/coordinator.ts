@@ -10,7 +10,7 @@ import type { BallotContext } from './context.ts';
 import { Proposer } from './proposer.ts';
 import { Recovery } from './recovery.ts';
 
-export type Reply = Message<'promise' | 'fetched' | 'accepted' | 'nack' | 'calls'>;
+export type Reply = Message<'promise' | 'fetched' | 'accepted' | 'nack' | 'calls' | 'replay'>;
 
 /** Leads one ballot, first recovering the state and then extending it. A term can have many (R1). */
 export class Coordinator {
@@ -42,11 +42,12 @@ export class Coordinator {
     } else if (message.type === 'accepted') {
       // The follower has a step that was never proposed, and only a new ballot can replace it.
       if (compareStamps(message.stamp, phase.head) > 0) this.end = 'preempted';
-      else phase.followers.get(from)?.onAccepted(message);
+      else phase.onAccepted(from, message);
     } else if (message.type === 'calls') {
       const caller = this.#context.env.members.find(({ instance }) => instance === from);
       if (caller) phase.onCalls(caller, message);
-    }
+    } else if (message.type === 'replay' && this.#context.mode.canFork)
+      phase.onReplay(from, message);
   }
 
   /**

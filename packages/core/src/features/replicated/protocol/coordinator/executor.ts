@@ -1,18 +1,27 @@
 import type { Member } from '../../../../base/member.ts';
-import { type Json, sizeOf, toJson } from '../../value/json.ts';
-import type { Definition } from '../definition.ts';
-import type { Environment } from '../environment.ts';
-import { type Call, MAX_WINDOW_BYTES, MAX_WINDOW_CALLS, type Message } from '../messages.ts';
+import { sizeOf } from '../../value/json.ts';
+import { type Execution, messageOf, runAction, skipAction } from '../actions.ts';
 import {
+  evictCallers,
+  lastIdOf,
+  MAX_CALLER_RECORDS,
+  releaseOutcomes,
+  withRecord,
+} from '../callers.ts';
+import { callerOf } from '../definition.ts';
+import { appendToLog, previousIdOf } from '../log.ts';
+import { MAX_WINDOW_BYTES, MAX_WINDOW_CALLS, type Message } from '../messages.ts';
+import {
+  type Call,
   type Caller,
   type CallerRecord,
   findCaller,
-  lastIndexOf,
+  type LoggedCall,
   MAX_ACTION_BYTES,
   type Snapshot,
   type Timer,
 } from '../snapshot.ts';
-import { messageOf, runAction } from './actions.ts';
+import type { BallotContext } from './context.ts';
 
 interface Queue {
   readonly from: Caller;
@@ -22,17 +31,22 @@ interface Queue {
 
 /** Queues calls while a step is in flight, and runs each at most once, in its caller's order (R7). */
 export class Executor {
-  readonly #env: Environment;
+  readonly #context: BallotContext;
   /** The nonempty queues by instance, in round-robin order. */
   readonly #queues = new Map<string, Queue>();
+  /** Each member's latest `replay` message. What does not fit into a step is sent again. */
+  readonly #replays = new Map<string, readonly LoggedCall[]>();
+  /** The id up to which each caller no longer needs its outcomes. It outlives the caller's membership. */
+  readonly #settledIds = new Map<string, number>();
 
-  constructor(env: Environment) {
-    this.#env = env;
+  constructor(context: BallotContext) {
+    this.#context = context;
   }
 
   /** Calls that are out of order or do not fit are dropped. The caller sends them again. */
-  enqueue({ id, instance, meta }: Member, message: Message<'calls'>, head: Snapshot): void {
-    const from = { id, instance, ...(meta !== undefined && { meta: copyMeta(meta) }) };
+  enqueue(member: Member, message: Message<'calls'>, head: Snapshot): void {
+    const { instance } = member;
+    const from = callerOf(member, this.#context.directory.userOf(instance));
     const queue = this.#queues.get(instance) ?? { from, calls: [], bytes: 0 };
     let lastId = queue.calls.at(-1)?.call.id ?? findCaller(head, instance)?.id ?? 0;
     // An earlier message was lost. The table keeps only a caller's last id, so if these calls ran
@@ -48,20 +62,66 @@ export class Executor {
     }
   }
 
-  /**
-   * Runs one step's worth of due timers and queued calls.
-   *
-   * @param settledIdOf - The id up to which a caller no longer needs its outcomes.
-   */
-  run(
-    start: Snapshot,
-    definition: Definition,
-    settledIdOf: (instance: string) => number,
-  ): Snapshot {
-    let snapshot = this.#runTimers(start, definition);
-    if (this.#queues.size === 0) return snapshot;
-    snapshot = releaseOutcomes(snapshot, settledIdOf);
-    const budget = new StepBudget(this.#env);
+  onReplay(from: string, calls: readonly LoggedCall[]): void {
+    this.#replays.set(from, calls);
+  }
+
+  onSettled(instance: string, settledId: number): void {
+    const [oldest] = this.#settledIds.set(instance, settledId).keys();
+    if (oldest && this.#settledIds.size > MAX_CALLER_RECORDS) this.#settledIds.delete(oldest);
+  }
+
+  /** Runs one step's worth of due timers, replays and queued calls. */
+  run(start: Snapshot): Snapshot {
+    const hasCalls = this.#queues.size + this.#replays.size > 0;
+    // A step just to release a present caller's outcome would double the traffic of a quiet room.
+    const snapshot = releaseOutcomes(this.#runTimers(start), (record) =>
+      hasCalls || !this.#isPresent(record.instance) ? this.#settledIdOf(record, start) : 0,
+    );
+    if (!hasCalls) return snapshot;
+    const budget = new StepBudget(this.#context);
+    return evictCallers(this.#runQueues(this.#runReplays(snapshot, budget), budget));
+  }
+
+  /** A timer is removed in the step that runs it, so it takes effect once (R10). */
+  #runTimers(start: Snapshot): Snapshot {
+    const { env, directory } = this.#context;
+    const definition = this.#context.definition();
+    const budget = new StepBudget(this.#context);
+    let snapshot = start;
+    while (!budget.isSpent && (snapshot.timers[0]?.dueAt ?? Infinity) <= snapshot.time) {
+      const [timer, ...timers] = snapshot.timers as [Timer, ...Timer[]];
+      const origin = { id: timer.id, from: timer.from, online: directory.online, isTimer: true };
+      const execution = runAction({ ...snapshot, timers }, definition, timer, origin);
+      snapshot = execution.snapshot;
+      budget.spend(sizeOf(timer));
+      if (!('error' in execution.outcome)) continue;
+      const { thrown } = execution;
+      env.fault(
+        'timer-failed',
+        `The timer for ${definition.name}.${timer.name}() failed and will not run again: ${messageOf(thrown)}`,
+        thrown,
+      );
+    }
+    return snapshot;
+  }
+
+  /** Several members usually send the same calls, and the caller table lets each run once (R13). */
+  #runReplays(start: Snapshot, budget: StepBudget): Snapshot {
+    let snapshot = start;
+    for (const call of [...this.#replays.values()].flat()) {
+      if (budget.isSpent) break;
+      const lastId = lastIdOf(snapshot, findCaller(snapshot, call.from.instance), call.time);
+      if (lastId === null || call.id <= lastId) continue;
+      snapshot = this.#runCall(snapshot, call, { isReplay: true });
+      budget.spend(sizeOf(call));
+    }
+    this.#replays.clear();
+    return snapshot;
+  }
+
+  #runQueues(start: Snapshot, budget: StepBudget): Snapshot {
+    let snapshot = start;
     // A queue that is set again goes to the back, where this loop visits it again.
     for (const [instance, queue] of this.#queues) {
       if (budget.isSpent) break;
@@ -69,8 +129,7 @@ export class Executor {
       // Outcomes stay in the snapshot until their caller has seen them. One that has stopped
       // acknowledging has to wait, or its results would push other callers out of the table.
       const isBacklogged = record && sizeOf(record.outcomes) > MAX_ACTION_BYTES;
-      if (isBacklogged && this.#env.members.some((member) => member.instance === instance))
-        continue;
+      if (isBacklogged && this.#isPresent(instance)) continue;
       this.#queues.delete(instance);
       const next = queue.calls.shift();
       // A caller without a record is either new or was evicted. If it has not seen the state up to
@@ -79,97 +138,97 @@ export class Executor {
       if (!next || isBacklogged || (!record && next.seenIndex < snapshot.horizon)) continue;
       queue.bytes -= sizeOf(next.call);
       if (queue.calls.length > 0) this.#queues.set(instance, queue);
-      snapshot = runCall(snapshot, definition, next.call, queue.from);
+      // Another member may have replayed the call while it was queued.
+      if (record && next.call.id <= record.id) continue;
+      const call = { ...next.call, from: queue.from, time: snapshot.time };
+      snapshot = this.#runCall(snapshot, call, { isReplay: false });
       budget.spend(sizeOf(next.call) + sizeOf(findCaller(snapshot, instance)?.outcomes.at(-1)));
     }
-    return evictCallers(snapshot);
+    return snapshot;
   }
 
-  /** A timer is removed in the step that runs it, so it takes effect once (R10). */
-  #runTimers(start: Snapshot, definition: Definition): Snapshot {
-    let snapshot = start;
-    const budget = new StepBudget(this.#env);
-    while (!budget.isSpent && (snapshot.timers[0]?.dueAt ?? Infinity) <= snapshot.time) {
-      const [timer, ...timers] = snapshot.timers as [Timer, ...Timer[]];
-      const origin = { from: timer.from, isTimer: true };
-      const execution = runAction({ ...snapshot, timers }, definition, timer, origin);
-      snapshot = execution.snapshot;
-      budget.spend(sizeOf(timer));
-      if (!('thrown' in execution.outcome)) continue;
-      const { thrown } = execution.outcome;
-      this.#env.fault(
-        'timer-failed',
-        `The timer for ${definition.name}.${timer.name}() failed and will not run again: ${messageOf(thrown)}`,
-        thrown,
-      );
-    }
-    return snapshot;
+  /** The outcome enters the snapshot together with the change, so it survives a failover too. */
+  #runCall(before: Snapshot, call: LoggedCall, { isReplay }: { isReplay: boolean }): Snapshot {
+    const { directory, mode } = this.#context;
+    const { id, name, input, from, time } = call;
+    const origin = { id: `${from.instance}/${id}`, from, online: directory.online };
+    // A call that has failed must not succeed behind its caller's back.
+    const { snapshot, outcome }: Execution =
+      call.error !== undefined
+        ? skipAction(before, call.error)
+        : runAction(before, this.#context.definition(), call, {
+            ...origin,
+            isReplay,
+            firstRunAt: time,
+          });
+    const failure = 'error' in outcome ? outcome : null;
+    const old = findCaller(snapshot, from.instance);
+    const previousId = old?.id ?? 0;
+    const skippedId = isReplay && previousIdOf(call) > previousId ? previousIdOf(call) : undefined;
+    const undoneId =
+      isReplay && failure && call.error === undefined ? id : (skippedId ?? old?.undoneId);
+    // An absent caller has had its result, or has stopped waiting for it.
+    const outcomes = !isReplay || this.#isPresent(from.instance) ? [{ id, ...outcome }] : [];
+    const record: CallerRecord = {
+      instance: from.instance,
+      id,
+      index: snapshot.index,
+      time: Math.max(old?.time ?? 0, recordTimeOf(snapshot, call)),
+      outcomes: [...(old?.outcomes ?? []), ...outcomes],
+      ...(undoneId !== undefined && { undoneId }),
+    };
+    const counted = { ...withRecord(snapshot, record), callCount: snapshot.callCount + 1 };
+    if (!mode.canFork) return counted;
+    const optional = {
+      ...(input !== undefined && { input }),
+      ...(previousId !== id - 1 && { previousId }),
+    };
+    const entry = { id, name, from, time, ...optional, ...failure };
+    return { ...counted, log: appendToLog(snapshot.log, entry) };
+  }
+
+  /** A caller that was only evicted may return and ask for its outcome, so it gets some time. */
+  #settledIdOf({ instance, time }: CallerRecord, snapshot: Snapshot): number {
+    const isAbandoned =
+      this.#context.directory.hasDeparted(instance) ||
+      (!this.#isPresent(instance) && snapshot.time - time > ABSENT_OUTCOME_MS);
+    return isAbandoned ? Infinity : (this.#settledIds.get(instance) ?? 0);
+  }
+
+  #isPresent(instance: string): boolean {
+    return this.#context.env.members.some((member) => member.instance === instance);
   }
 }
 
 /** Keeps a step small and short enough for the leader to stay responsive. */
 class StepBudget {
   isSpent = false;
-  readonly #env: Environment;
+  readonly #context: BallotContext;
   readonly #deadline: number;
   #bytes = 0;
 
-  constructor(env: Environment) {
-    this.#env = env;
-    this.#deadline = env.now() + STEP_MS;
+  constructor(context: BallotContext) {
+    this.#context = context;
+    this.#deadline = context.env.now() + STEP_MS;
   }
 
   spend(bytes: number): void {
     this.#bytes += bytes;
-    this.isSpent = this.#bytes >= STEP_BYTES || this.#env.now() >= this.#deadline;
+    this.isSpent = this.#bytes >= STEP_BYTES || this.#context.env.now() >= this.#deadline;
   }
 }
 
-/** The outcome enters the snapshot together with the change, so it survives a failover too. */
-function runCall(before: Snapshot, definition: Definition, call: Call, from: Caller): Snapshot {
-  const { snapshot, outcome } = runAction(before, definition, call, { from, isTimer: false });
-  const payload = 'thrown' in outcome ? { error: outcome.error } : outcome;
-  const position = { id: call.id, index: lastIndexOf(snapshot) };
-  const old = findCaller(snapshot, from.instance);
-  const outcomes = [...(old?.outcomes ?? []), { ...position, ...payload }];
-  const record = { instance: from.instance, ...position, outcomes };
-  const callers = old
-    ? snapshot.callers.map((caller) => (caller === old ? record : caller))
-    : [...snapshot.callers, record];
-  return { ...snapshot, callers };
-}
-
-function releaseOutcomes(snapshot: Snapshot, settledIdOf: (instance: string) => number): Snapshot {
-  const callers = snapshot.callers.map((caller) => {
-    const settledId = settledIdOf(caller.instance);
-    if ((caller.outcomes[0]?.id ?? Infinity) > settledId) return caller;
-    return { ...caller, outcomes: caller.outcomes.filter(({ id }) => id > settledId) };
-  });
-  return { ...snapshot, callers };
-}
-
-/** Evicts the least recent callers, and records how far back the table can be trusted (R8). */
-function evictCallers(snapshot: Snapshot): Snapshot {
-  let { callers, horizon } = snapshot;
-  while (callers.length > MAX_CALLER_RECORDS || sizeOf(callers) > MAX_CALLER_TABLE_BYTES) {
-    const oldest: CallerRecord = callers.reduce((a, b) => (a.index < b.index ? a : b));
-    callers = callers.filter((caller) => caller !== oldest);
-    horizon = oldest.index;
-  }
-  return { ...snapshot, callers, horizon };
-}
-
-/** Metadata that a snapshot cannot hold, such as a `__proto__` key, must not block the caller. */
-function copyMeta(meta: unknown): Json {
-  try {
-    return toJson(meta, { operation: 'call.from', label: 'meta', maxBytes: MAX_ACTION_BYTES });
-  } catch {
-    // The action still runs, and sees a caller without metadata.
-    return null;
-  }
+/**
+ * Rounds up, so that most deltas need not mention it. The limit keeps a replay from a wild clock from
+ * becoming the horizon, which would shut out every later replay.
+ */
+function recordTimeOf(snapshot: Snapshot, call: LoggedCall): number {
+  const time = Math.max(snapshot.time, Math.min(call.time, snapshot.time + MAX_FORK_SKEW_MS));
+  return Math.ceil(time / RECORD_TIME_MS) * RECORD_TIME_MS;
 }
 
 const STEP_MS = 25;
 const STEP_BYTES = 256 * 1024;
-const MAX_CALLER_RECORDS = 1024;
-const MAX_CALLER_TABLE_BYTES = 4 * 1024 * 1024;
+const RECORD_TIME_MS = 1000;
+const MAX_FORK_SKEW_MS = 86_400_000;
+const ABSENT_OUTCOME_MS = 600_000;

@@ -1,7 +1,7 @@
 import { sizeOf } from '../../value/json.ts';
 import { isSameStamp, NO_STAMP, type Stamp, stampOf } from '../ballot.ts';
 import type { Environment } from '../environment.ts';
-import { type History, updateSince } from '../history.ts';
+import { type History, updateForFollower } from '../history.ts';
 import type { Message, Update } from '../messages.ts';
 import { Retry } from '../retry.ts';
 
@@ -16,7 +16,6 @@ export class Follower {
   /** The follower's identity and snapshot, as of its last reply. */
   voter: string | null;
   stamp: Stamp;
-  settledId = 0;
   /** What the follower will know once the messages in flight have arrived. */
   #expected: { readonly stamp: Stamp; readonly committed: number };
   #inFlight: { readonly sequence: number; readonly stamp: Stamp; readonly bytes: number }[] = [];
@@ -32,13 +31,14 @@ export class Follower {
     this.#probe = new Retry(env);
   }
 
-  onAccepted({ sequence, voter, stamp, settledId }: Message<'accepted'>): void {
+  onAccepted({ sequence, voter, stamp, wantsTime }: Message<'accepted'>): void {
     const sent = this.#inFlight.find((message) => message.sequence === sequence);
     if (!sent) return;
     if (!isSameStamp(stamp, this.stamp)) this.#failedUpdates = 0;
     this.voter = voter;
     this.stamp = stamp;
-    this.settledId = settledId;
+    // Forgetting the commit makes the next poll announce it again, with a new reading of the clock.
+    if (wantsTime) this.#expected = { ...this.#expected, committed: 0 };
     this.#probe.restart();
     if (isSameStamp(stamp, sent.stamp)) {
       this.#inFlight = this.#inFlight.filter((message) => message.sequence > sequence);
@@ -65,7 +65,7 @@ export class Follower {
     // A replica whose storage has failed may be able to vote again by now.
     const isVoteWanted = this.voter === null && committed < stamp.step;
     if (!hasNews && !(isVoteWanted && this.#probe.attempt())) return null;
-    const update = isBehind ? updateSince(history, this.#expected.stamp) : undefined;
+    const update = isBehind ? updateForFollower(history, this.#expected.stamp) : undefined;
     const sequence = ++this.#sequence;
     this.#expected = { stamp, committed };
     this.#inFlight.push({ sequence, stamp, bytes: update ? sizeOf(update) : 0 });

@@ -2,8 +2,9 @@ import type { Member } from '../../../../base/member.ts';
 import { isSameStamp } from '../ballot.ts';
 import { extendHistory, type History } from '../history.ts';
 import type { Message } from '../messages.ts';
+import { reviewProvisional } from '../modes/forks.ts';
 import { type Report, votesOf } from '../modes/mode.ts';
-import { lastIndexOf, type Snapshot } from '../snapshot.ts';
+import type { Snapshot } from '../snapshot.ts';
 import { isQuorum, isSameVoterSet, type VoterSet } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 import { Executor } from './executor.ts';
@@ -27,13 +28,13 @@ export class Proposer {
    * The state's clock minus the local monotonic one. Devices' wall clocks disagree, so using them
    * would make timers fire early or late after a failover (R10).
    */
-  readonly #clockOffset: number;
+  #clockOffset: number;
   #history: History;
 
   constructor(context: BallotContext, history: History) {
     this.#context = context;
     this.#history = history;
-    this.#executor = new Executor(context.env);
+    this.#executor = new Executor(context);
     this.proposedAt = context.env.now();
     this.#clockOffset = history.head.time - this.proposedAt;
   }
@@ -48,6 +49,15 @@ export class Proposer {
 
   onCalls(from: Member, message: Message<'calls'>): void {
     this.#executor.enqueue(from, message, this.head);
+  }
+
+  onReplay(from: string, { calls }: Message<'replay'>): void {
+    this.#executor.onReplay(from, calls);
+  }
+
+  onAccepted(from: string, message: Message<'accepted'>): void {
+    this.followers.get(from)?.onAccepted(message);
+    if (this.followers.has(from)) this.#executor.onSettled(from, message.settledId);
   }
 
   poll(): void {
@@ -75,19 +85,18 @@ export class Proposer {
 
   get #time(): number {
     const { env, mode } = this.#context;
-    const reading = mode.isSingleMachine ? env.wallNow() : env.now() + this.#clockOffset;
-    return Math.max(this.head.time, Math.floor(reading));
+    // A tab's monotonic clock pauses while the computer sleeps, so only the wall clock shows that time.
+    if (mode.isSingleMachine)
+      this.#clockOffset = Math.max(this.#clockOffset, env.wallNow() - env.now());
+    return Math.max(this.head.time, Math.floor(env.now() + this.#clockOffset));
   }
 
   #propose(): void {
-    const { env, definition } = this.#context;
+    const { env } = this.#context;
     const { head } = this;
-    const next = this.#executor.run(
-      { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() },
-      definition(),
-      (instance) => this.followers.get(instance)?.settledId ?? 0,
-    );
-    if (next.voters !== head.voters || lastIndexOf(next) > lastIndexOf(head)) {
+    const start = { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() };
+    const next = reviewProvisional(this.#executor.run(start));
+    if (next.voters !== head.voters || next.callers !== head.callers || next.index > head.index) {
       this.#history = extendHistory(this.#history, next);
       this.proposedAt = env.now();
     } else if (head.timers[0]) env.wakeAt(env.now() + head.timers[0].dueAt - next.time);

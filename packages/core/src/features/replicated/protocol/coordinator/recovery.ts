@@ -1,11 +1,12 @@
+import { migrate } from '../actions.ts';
 import { isSameStamp, stampOf } from '../ballot.ts';
-import { outdatedError } from '../definition.ts';
+import { initialSnapshot, outdatedError } from '../definition.ts';
 import { applyUpdate, extendHistory, type History, startHistory } from '../history.ts';
 import type { Update } from '../messages.ts';
+import { reviewProvisional } from '../modes/forks.ts';
 import type { Choice, Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
-import { migrate } from './actions.ts';
 import type { BallotContext } from './context.ts';
 
 /** Paxos phase 1: collects promises, chooses a snapshot, and fetches it from one replica (R3). */
@@ -54,7 +55,11 @@ export class Recovery {
     if (!choice) return null;
     const { header } = choice;
     const definition = this.#context.definition();
-    if (!header) return startHistory(this.#adopt(this.#initialSnapshot(), choice));
+    if (!header) {
+      const { env, ballot } = this.#context;
+      const initial = initialSnapshot(definition, ballot, Math.max(0, Math.floor(env.wallNow())));
+      return startHistory(this.#adopt(initial, choice));
+    }
     if (header.version > definition.version) throw outdatedError(definition, header.version);
     if (this.#history && this.#has(header))
       return extendHistory(this.#history, this.#adopt(this.#history.head, choice));
@@ -84,11 +89,26 @@ export class Recovery {
    * could still prefer a rival snapshot from a ballot in between (compare figure 8 of the Raft
    * paper).
    */
-  #adopt(found: Snapshot, { forkVoters }: Choice): Snapshot {
+  #adopt(found: Snapshot, { forkVoters, awaited = [] }: Choice): Snapshot {
     const { ballot, definition } = this.#context;
     const fork = forkVoters && { fork: ballot, voters: [forkVoters] };
     const time = this.#timeSince(found);
-    return migrate({ ...found, ...fork, ballot, step: found.step + 1, time }, definition());
+    const provisional = found.provisional ?? this.#provisionalFrom(found, awaited);
+    const next = { ...found, ...fork, ballot, step: found.step + 1, time, provisional };
+    return migrate(reviewProvisional(next), definition());
+  }
+
+  /**
+   * A leader that is cut off still runs one more step, which never commits. Counted as work that a
+   * majority agreed on, that step would make this fork beat the majority's.
+   */
+  #provisionalFrom(found: Snapshot, devices: readonly string[]): Header['provisional'] {
+    if (devices.length === 0) return null;
+    const isCommitted = [...this.reports.values()].some(
+      (report) => report.isCommitted && this.#has(report.header),
+    );
+    const { index, callCount } = isCommitted ? found : (this.#history?.previous ?? found);
+    return { devices, index, callCount };
   }
 
   /**
@@ -101,14 +121,6 @@ export class Recovery {
       .filter(({ header, time }) => header?.ballot === found.ballot && time > 0)
       .map(({ time, receivedAt }) => time + env.now() - receivedAt);
     const lowest = readings.length > 0 ? Math.min(...readings) : 0;
-    return Math.floor(Math.max(found.time, mode.isSingleMachine ? env.wallNow() : lowest));
-  }
-
-  #initialSnapshot(): Snapshot {
-    const { env, ballot, definition } = this.#context;
-    const { initialValue: value, version } = definition();
-    const header = { ballot, step: 0, fork: ballot, voters: [], lineage: [], version };
-    const time = Math.max(0, Math.floor(env.wallNow()));
-    return { ...header, createdAt: time, value, time, timers: [], callers: [], horizon: 0 };
+    return Math.floor(Math.max(found.time, lowest, mode.isSingleMachine ? env.wallNow() : 0));
   }
 }

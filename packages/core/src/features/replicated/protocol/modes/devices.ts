@@ -1,14 +1,15 @@
 import type { Member } from '../../../../base/member.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
-import type { VoterSet } from '../voters.ts';
-import { type Fork, rankForks, winnerOf } from './forks.ts';
+import type { Header } from '../snapshot.ts';
+import { isQuorum, type VoterSet } from '../voters.ts';
+import { type Fork, rankForks } from './forks.ts';
 import type { Choice, Mode, Participant, Survey } from './mode.ts';
 
 /** What the membership layer knows beyond the roster. */
 export interface Presence {
-  /** Whether a member has left or crashed, or the signaling server has lost it too. */
-  isGone(instance: string): boolean;
+  /** Whether a member is suspected, and the signaling server has lost it too. */
+  isLost(instance: string): boolean;
   isDiscovering(): boolean;
 }
 
@@ -40,14 +41,14 @@ export class DevicesMode implements Mode {
   choose(survey: Survey): Choice | null {
     const env = this.#env;
     const reported = survey.reports.map(({ instance }) => instance);
-    const forks = rankForks(survey.reports, env.self, this.#deviceOf);
-    const winner = winnerOf(forks);
+    const forks = rankForks(survey.reports);
+    const [winner] = forks;
     // An ordinary failover waits only for a quorum.
-    if (forks.length === 1 && winner?.isOwn && winner.hasQuorum && !survey.isMerging)
+    if (forks.length === 1 && winner?.hasQuorum && !survey.isMerging)
       return { header: winner.header };
 
     const missing = this.#directory.possibleReplicas.filter(
-      ({ instance }) => !reported.includes(instance) && !this.#presence.isGone(instance),
+      ({ instance }) => !reported.includes(instance) && !this.#isGone(instance),
     );
     const isAnswerExpected = missing.some(({ status }) => status === 'alive');
     // A healthy member that has yet to answer may hold the only copy, or the stronger fork. Without
@@ -62,18 +63,35 @@ export class DevicesMode implements Mode {
       ? this.#isOutnumbered(reported, suspects)
       : suspects.length > 0 || this.#isDiscovering(survey);
     if (mustWait) return null;
-    return { header: winner?.header ?? null, forkVoters: this.#voterSetOf(reported) };
+    const awaited = votersOf(winner?.header)
+      .filter(([voter]) => !this.#directory.hasDeparted(voter))
+      .map(([, device]) => device);
+    const forkVoters = this.#voterSetOf(reported);
+    return { header: winner?.header ?? null, forkVoters, awaited: [...new Set(awaited)] };
+  }
+
+  hasQuorum(voters: readonly VoterSet[], instances: readonly string[]): boolean {
+    return isQuorum(voters, instances);
+  }
+
+  #isGone(instance: string): boolean {
+    return this.#directory.hasDeparted(instance) || this.#presence.isLost(instance);
   }
 
   /** Whether waiting longer could not reveal a newer commit on this fork. */
   #isAccountedFor({ header, hasQuorum }: Fork, reported: readonly string[]): boolean {
-    const voters = header.voters.flatMap((set) => Object.keys(set));
-    return hasQuorum || voters.every((id) => reported.includes(id) || this.#presence.isGone(id));
+    const devices = reported.map(this.#deviceOf);
+    const isKnown = ([voter, device]: [string, string]) =>
+      reported.includes(voter) ||
+      this.#isGone(voter) ||
+      // An earlier page of a device that has answered, which started from that page's copy.
+      (devices.includes(device) && this.#directory.profileOf(voter) === undefined);
+    return hasQuorum || votersOf(header).every(isKnown);
   }
 
   /**
    * A minority has probably been cut off, so it waits until the others return or are evicted. If it
-   * forked, it would acknowledge actions during a short outage, only to roll them back afterward.
+   * forked, it would acknowledge actions during a short outage, which the merge could then reject.
    */
   #isOutnumbered(reported: readonly string[], suspects: readonly Member[]): boolean {
     const here = new Set(reported.map(this.#deviceOf));
@@ -91,6 +109,10 @@ export class DevicesMode implements Mode {
   }
 
   readonly #deviceOf = (instance: string): string => this.#directory.deviceOf(instance);
+}
+
+function votersOf(header: Header | undefined): [voter: string, device: string][] {
+  return header?.voters.flatMap((set) => Object.entries(set)) ?? [];
 }
 
 /** How long to wait for a missing quorum after the last answer. */

@@ -18,6 +18,7 @@ export function tabsMode(): Mode {
     isSingleMachine: true,
     stallHint: 'Check whether IndexedDB is full or blocked',
     choose: ({ reports }) => chooseWithQuorum(reports, voters),
+    hasQuorum: () => true,
     desiredVoters: () => voters,
   };
 }
@@ -46,6 +47,15 @@ export function quorumMode(env: Environment, voterIds: () => readonly string[]):
     stallHint:
       'A majority of voters, or all of them for a new state, must be online with a working store and have called replicated()',
     choose: ({ reports }) => chooseWithQuorum(reports, identify(reports, {})),
+    hasQuorum(voters, instances) {
+      const ids = env.members
+        .filter(({ instance }) => instances.includes(instance))
+        .map(({ id }) => id);
+      const present = voters.flatMap((set) =>
+        Object.keys(set).filter((voter) => ids.includes(set[voter] as string)),
+      );
+      return isQuorum(voters, present);
+    },
     desiredVoters: (caughtUp, current) => identify(caughtUp, current) ?? current,
   };
 }

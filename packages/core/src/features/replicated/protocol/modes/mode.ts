@@ -27,6 +27,8 @@ export interface Choice {
   readonly header: Header | null;
   /** Present if the ballot starts a new fork, as it does when it creates the state. */
   readonly forkVoters?: VoterSet;
+  /** The devices of the previous voters that may be continuing the state elsewhere. */
+  readonly awaited?: readonly string[];
 }
 
 /** Everything that differs between tabs, devices and `quorum()`. */
@@ -39,6 +41,8 @@ export interface Mode {
   readonly stallHint: string;
   /** Returns `null` while the coordinator has to wait. */
   choose(survey: Survey): Choice | null;
+  /** Whether a quorum of these voters is among the given members. */
+  hasQuorum(voters: readonly VoterSet[], instances: readonly string[]): boolean;
   /** The voters that the state should have, given the replicas that have caught up. */
   desiredVoters(caughtUp: readonly Participant[], current: VoterSet): VoterSet;
 }

@@ -1,51 +1,58 @@
 // Runs the application's code. Each function takes a snapshot and returns the next one.
 import { Immer } from 'immer';
-import { DoyenError } from '../../../../base/error.ts';
-import { serializeThrown } from '../../../../base/thrown.ts';
-import { checkValue, formatValue, hasMethods, type Rule } from '../../../../base/validation.ts';
-import type { ActionContext } from '../../types.ts';
-import { type Json, mutableCopy, sizeOf, toJson } from '../../value/json.ts';
-import type { Definition } from '../definition.ts';
-import { createInvocation, toStateValue } from '../definition.ts';
+import { equalityDeep } from 'lib0/function';
+import { DoyenError } from '../../../base/error.ts';
+import { serializeThrown } from '../../../base/thrown.ts';
+import { checkValue, formatValue, hasMethods, type Rule } from '../../../base/validation.ts';
+import type { ActionContext } from '../types.ts';
+import { shortHash } from '../value/hash.ts';
+import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
+import type { Definition } from './definition.ts';
+import { createInvocation, toStateValue } from './definition.ts';
 import {
-  advanceIndex,
   type Caller,
   type Invocation,
   MAX_ACTION_BYTES,
   MAX_STATE_BYTES,
   type Snapshot,
   type Timer,
-} from '../snapshot.ts';
+} from './snapshot.ts';
 
 export interface Execution {
   readonly snapshot: Snapshot;
-  readonly outcome: { readonly result?: Json } | { readonly thrown: unknown; readonly error: Json };
+  readonly outcome: { readonly result?: Json } | { readonly error: Json };
+  /** What the action threw, before it was serialized. */
+  readonly thrown?: unknown;
 }
+
+/** The part of an action's context that depends on why it runs. */
+export type Origin = { readonly from: Caller } & Pick<ActionContext, 'id' | 'online'> &
+  Partial<Pick<ActionContext, 'isTimer' | 'isReplay' | 'isPreview' | 'firstRunAt'>>;
 
 /** Runs one action completely or not at all. Either way it takes the next index (R9). */
 export function runAction(
   before: Snapshot,
   definition: Definition,
   invocation: Invocation,
-  origin: { readonly from: Caller; readonly isTimer: boolean },
+  origin: Origin,
 ): Execution {
   const snapshot = advanceIndex(before);
   const operation = `${definition.name}.${invocation.name}()`;
-  let { timers } = snapshot;
-  let isRunning = true;
+  const schedule = new Schedule(snapshot, definition, origin, operation);
   let error: Json | undefined;
-  const after: ActionContext['after'] = (delayMs, name, input) => {
-    if (!isRunning) throw asyncError(operation);
-    checkValue('delayMs', delayMs, DELAY, 'call.after()');
-    findAction(definition, name);
-    const dueAt = snapshot.time + Math.max(1, Math.ceil(delayMs));
-    const timer = { ...createInvocation(definition.name, name, input), dueAt, from: origin.from };
-    timers = insertTimer(timers, timer, operation);
-  };
   try {
     const action = findAction(definition, invocation.name);
-    const from = mutableCopy(origin.from) as Caller;
-    const call = { from, isTimer: origin.isTimer, now: snapshot.time, after };
+    const call: ActionContext = {
+      isTimer: false,
+      isReplay: false,
+      isPreview: false,
+      firstRunAt: snapshot.time,
+      ...origin,
+      from: mutableCopy(origin.from) as Caller,
+      now: snapshot.time,
+      after: schedule.after,
+      cancel: schedule.cancel,
+    };
     let outcome = {};
     // Measuring a value lets `toJson()` reuse its unchanged parts, which `diff()` then skips.
     sizeOf(snapshot.value);
@@ -62,13 +69,66 @@ export function runAction(
       }
     });
     const value = toStateValue(produced, operation, snapshot.value);
+    const { timers } = schedule;
     checkTotalSize(value, timers, operation);
     return { snapshot: { ...snapshot, value, timers }, outcome };
   } catch (thrown) {
-    return { snapshot, outcome: { thrown, error: error ?? serializeError(thrown, operation) } };
+    return { snapshot, thrown, outcome: { error: error ?? serializeError(thrown, operation) } };
   } finally {
-    isRunning = false;
+    schedule.isOpen = false;
   }
+}
+
+/** Records a failure without running anything. */
+export function skipAction(before: Snapshot, error: Json): Execution {
+  return { snapshot: advanceIndex(before), outcome: { error } };
+}
+
+/** The timers, as one action changes them. */
+class Schedule {
+  timers: readonly Timer[];
+  /** `false` once the action has returned. */
+  isOpen = true;
+  readonly #time: number;
+  readonly #definition: Definition;
+  readonly #origin: Origin;
+  readonly #operation: string;
+  #addedCount = 0;
+
+  constructor(snapshot: Snapshot, definition: Definition, origin: Origin, operation: string) {
+    this.timers = snapshot.timers;
+    this.#time = snapshot.time;
+    this.#definition = definition;
+    this.#origin = origin;
+    this.#operation = operation;
+  }
+
+  readonly after: ActionContext['after'] = (delayMs, name, input) => {
+    const invocation = this.#check(name, input);
+    checkValue('delayMs', delayMs, DELAY, 'call.after()');
+    const dueAt = this.#time + Math.max(1, Math.ceil(delayMs));
+    // Derived from the parent, it is the same in a replay. Hashed, it does not grow along a chain of timers.
+    const id = shortHash(`${this.#origin.id}/${++this.#addedCount}`);
+    const timer = { ...invocation, id, dueAt, from: this.#origin.from };
+    this.timers = insertTimer(this.timers, timer, this.#operation);
+  };
+
+  readonly cancel: ActionContext['cancel'] = (name, wanted) => {
+    const { input } = this.#check(name, wanted);
+    const isMatch = (timer: Timer) =>
+      timer.name === name && (input === undefined || equalityDeep(timer.input, input));
+    if (this.timers.some(isMatch)) this.timers = this.timers.filter((timer) => !isMatch(timer));
+  };
+
+  #check(name: string, input: unknown): Invocation {
+    if (!this.isOpen) throw asyncError(this.#operation);
+    findAction(this.#definition, name);
+    return createInvocation(this.#definition.name, name, input);
+  }
+}
+
+function advanceIndex(snapshot: Snapshot): Snapshot {
+  return { ...snapshot, index: snapshot.index + 1 };
 }
 
 /**

@@ -1,0 +1,66 @@
+// The caller table: which calls a history contains, and the outcomes that their callers have yet to see.
+import { sizeOf } from '../value/json.ts';
+import type { CallerRecord, LoggedCall, Snapshot } from './snapshot.ts';
+
+/**
+ * The id of a caller's last call in this history, or `null` if the table may have forgotten it. A call
+ * of a forgotten caller is never replayed, because losing it is better than running it twice (R8).
+ */
+export function lastIdOf(
+  { horizonTime }: Snapshot,
+  record: CallerRecord | undefined,
+  time: number,
+): number | null {
+  return record?.id ?? (horizonTime === 0 || time > horizonTime ? 0 : null);
+}
+
+/** Looks records up by instance. */
+export function indexCallers({ callers }: Snapshot): Map<string, CallerRecord> {
+  return new Map(callers.map((record) => [record.instance, record]));
+}
+
+/** The calls that a snapshot certainly lacks. */
+export function missingFrom(snapshot: Snapshot, calls: readonly LoggedCall[]): LoggedCall[] {
+  const records = indexCallers(snapshot);
+  return calls.filter(
+    ({ id, from, time }) => id > (lastIdOf(snapshot, records.get(from.instance), time) ?? Infinity),
+  );
+}
+
+export function withRecord(snapshot: Snapshot, record: CallerRecord): Snapshot {
+  const callers = [...snapshot.callers];
+  const at = callers.findLastIndex(({ instance }) => instance === record.instance);
+  callers[at < 0 ? callers.length : at] = record;
+  return { ...snapshot, callers };
+}
+
+/** Drops the outcomes up to each caller's settled id. Returns the same object if there are none. */
+export function releaseOutcomes(
+  snapshot: Snapshot,
+  settledIdOf: (record: CallerRecord) => number,
+): Snapshot {
+  let result = snapshot;
+  for (const record of snapshot.callers) {
+    const [oldest] = record.outcomes;
+    const settledId = oldest ? settledIdOf(record) : 0;
+    if (!oldest || oldest.id > settledId) continue;
+    const outcomes = record.outcomes.filter(({ id }) => id > settledId);
+    result = withRecord(result, { ...record, outcomes });
+  }
+  return result;
+}
+
+/** Evicts the least recent callers, and records how far back the table can be trusted (R8). */
+export function evictCallers(snapshot: Snapshot): Snapshot {
+  let { callers, horizon, horizonTime } = snapshot;
+  while (callers.length > MAX_CALLER_RECORDS || sizeOf(callers) > MAX_CALLER_TABLE_BYTES) {
+    const oldest: CallerRecord = callers.reduce((a, b) => (a.index < b.index ? a : b));
+    callers = callers.filter((caller) => caller !== oldest);
+    horizon = oldest.index;
+    horizonTime = Math.max(horizonTime, oldest.time);
+  }
+  return { ...snapshot, callers, horizon, horizonTime };
+}
+
+export const MAX_CALLER_RECORDS = 1024;
+const MAX_CALLER_TABLE_BYTES = 4 * 1024 * 1024;

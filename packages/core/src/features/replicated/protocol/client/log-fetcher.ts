@@ -1,0 +1,38 @@
+import { ownerOf } from '../ballot.ts';
+import type { Environment } from '../environment.ts';
+import { CHUNK_BYTES, missingChunkOf } from '../log.ts';
+import { Retry } from '../retry.ts';
+import type { Snapshot } from '../snapshot.ts';
+
+/**
+ * Completes a newcomer's log once it is ready, newest chunk first. Without it, a member could be the
+ * last to hold a fork and yet be unable to replay the calls from before it joined.
+ */
+export class LogFetcher {
+  readonly #env: Environment;
+  #request: { readonly key: string; readonly retry: Retry; attempts: number } | undefined;
+
+  constructor(env: Environment) {
+    this.#env = env;
+  }
+
+  poll({ ballot, log }: Snapshot, replicas: readonly string[]): void {
+    const number = missingChunkOf(log);
+    if (number === undefined) return;
+    const env = this.#env;
+    const key = `${number}/${ballot}`;
+    if (this.#request?.key !== key) this.#request = { key, retry: new Retry(env), attempts: 0 };
+    const request = this.#request;
+    // The coordinator is asked last: it has the most to send, and can be a newcomer itself.
+    const coordinator = ownerOf(ballot);
+    const sources = [...replicas.filter((each) => each !== coordinator), coordinator].filter(
+      (each) => each !== env.self,
+    );
+    // If nobody has the chunk, asking forever would keep an idle room busy (R19).
+    if (request.attempts >= ROUNDS * sources.length || !request.retry.attempt(CHUNK_BYTES)) return;
+    const source = sources[request.attempts++ % sources.length] as string;
+    env.send(source, { type: 'fetch-chunk', ballot, number });
+  }
+}
+
+const ROUNDS = 3;

@@ -1,0 +1,50 @@
+import type { Json } from '../../value/json.ts';
+import { runAction } from '../actions.ts';
+import type { Definition } from '../definition.ts';
+import type { Call, Caller, LoggedCall, Snapshot } from '../snapshot.ts';
+
+/** Everything that a preview depends on. */
+export interface PreviewInput {
+  readonly base: Snapshot;
+  readonly definition: Definition;
+  readonly backlog: readonly LoggedCall[];
+  readonly pending: readonly Call[];
+  readonly self: Caller;
+  readonly online: readonly string[];
+  readonly time: number;
+}
+
+/**
+ * Runs the calls that are still on their way over the committed value, ignoring errors (R22). It keeps
+ * its last result, which is therefore stable, and which a further call only extends.
+ */
+export class Preview {
+  #last: { base: Snapshot; calls: readonly Call[]; result: Snapshot } | undefined;
+
+  valueOf({ base, definition, backlog, pending, self, online, time }: PreviewInput): Json {
+    // A call of this page is also in the backlog if a sibling tab saw it commit before a merge.
+    const replayedId = backlog.findLast(({ from }) => from.instance === self.instance)?.id ?? 0;
+    const calls: readonly (Call | LoggedCall)[] = [
+      ...backlog.filter(({ error }) => error === undefined),
+      ...pending.filter(({ id }) => id > replayedId),
+    ];
+    const last = this.#last;
+    const canExtend =
+      last?.base.value === base.value && last.calls.every((call, at) => call === calls[at]);
+    let result = canExtend ? last.result : base;
+    for (const call of calls.slice(canExtend ? last.calls.length : 0)) {
+      const replay = 'from' in call ? call : undefined;
+      const from = replay?.from ?? self;
+      ({ snapshot: result } = runAction({ ...result, time }, definition, call, {
+        id: `${from.instance}/${call.id}`,
+        from,
+        online,
+        isPreview: true,
+        isReplay: replay !== undefined,
+        firstRunAt: replay?.time ?? time,
+      }));
+    }
+    this.#last = { base, calls, result };
+    return result.value;
+  }
+}
