@@ -26,7 +26,15 @@ export interface QuorumTopology {
 /** Members come and go, and each side of a partition elects its own leader. */
 export interface DevicesTopology {
   readonly kind: 'devices';
+  /** Whether the node has a `store`, and therefore an id that outlives it. */
   readonly hasStore: boolean;
+  /** Replaces IndexedDB for saved copies: the node's `store`, or a simulated device's storage. */
+  readonly journal: ((key: string) => Journal) | undefined;
+  /**
+   * Identifies the secrets that the node's transports have declared so far, without revealing them.
+   * Empty without a secret, and `null` while that is being derived.
+   */
+  scope(): string | null;
   /** Whether the signaling server has also lost a member (M17). */
   isAway(instance: string): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */

@@ -1,4 +1,5 @@
 import type { Clock } from '../base/clock.ts';
+import type { Journal } from '../base/journal.ts';
 import type { Lifecycle } from '../base/link.ts';
 
 /**
@@ -12,6 +13,8 @@ export interface Host extends Clock {
   wallNow(): number;
   /** The simulated device that the node runs on. */
   readonly device?: string;
+  /** Opens a journal in the storage of that device. */
+  readonly deviceJournal?: ((key: string) => Journal) | undefined;
   /** Uniform in [0, 1). */
   random(): number;
   /** Reports page lifecycle events until `signal` aborts. Each host serves one node. */

@@ -14,9 +14,7 @@ export class RoomScope extends EventTarget {
    * start options could be dropped by a wrapper, which would silently merge rooms.
    */
   static of(instance: string, signal: AbortSignal): RoomScope {
-    const key = Symbol.for('doyen.roomScopes');
-    const scopes: Map<string, RoomScope> = Reflect.get(globalThis, key) ?? new Map();
-    Reflect.set(globalThis, key, scopes);
+    const scopes = roomScopes();
     const scope = scopes.get(instance) ?? new RoomScope();
     scopes.set(instance, scope);
     scope.retain(signal, () => scopes.delete(instance));
@@ -45,4 +43,12 @@ export class RoomScope extends EventTarget {
     this.#pendingTags -= 1;
     this.dispatchEvent(new Event('change'));
   }
+}
+
+/** The scopes that are in use, by instance. Every copy of this module shares them. */
+export function roomScopes(): Map<string, RoomScope> {
+  const key = Symbol.for('doyen.roomScopes');
+  const scopes: Map<string, RoomScope> = Reflect.get(globalThis, key) ?? new Map();
+  Reflect.set(globalThis, key, scopes);
+  return scopes;
 }

@@ -9,6 +9,7 @@ import {
 } from '../../node/engine.ts';
 import type { Topology } from '../../node/topology.ts';
 import type { Host } from '../../platform/host.ts';
+import { type RoomScope, roomScopes } from '../../transport/room-scope.ts';
 import type { SendResult, TransportHandler } from '../../transport/transport.ts';
 import { createConfirm } from './confirm.ts';
 import { Driver } from './driver.ts';
@@ -45,6 +46,7 @@ export class MeshEngine implements Engine {
   readonly #options: NamedOptions;
   readonly #closed = withResolvers<void>();
   #listener!: EngineListener;
+  #scope: RoomScope | undefined;
   #isAwaitingConfirmation = false;
   #transferDone: (isDone: boolean) => void = () => undefined;
 
@@ -55,7 +57,8 @@ export class MeshEngine implements Engine {
     this.#options = options;
     const { election } = options;
     this.voters = 'elect' in election ? election.votersOf(this.driver) : new Voters();
-    this.topology = topology ?? topologyOf(options, this.driver, this.voters);
+    this.topology =
+      topology ?? topologyOf(options, this.driver, this.voters, () => this.#readScope());
   }
 
   start(listener: EngineListener): void {
@@ -71,6 +74,7 @@ export class MeshEngine implements Engine {
       this.lifetime.abort();
       throw error;
     }
+    this.#readScope();
     this.driver.input(() => undefined);
   }
 
@@ -213,7 +217,14 @@ export class MeshEngine implements Engine {
     if (machine.election.isInTerm) this.#listener({ type: 'termconfirm' });
   }
 
+  /** Remembers the scope, or a private node would look public once its transports have closed. */
+  #readScope(): string | null {
+    this.#scope = roomScopes().get(this.#options.instance) ?? this.#scope;
+    return this.#scope ? this.#scope.name : '';
+  }
+
   async #close(): Promise<void> {
+    this.#readScope();
     this.driver.stop();
     this.#transferDone(false);
     const { host, lifetime } = this;

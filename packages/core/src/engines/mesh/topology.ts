@@ -7,6 +7,7 @@ export function topologyOf(
   { election, store }: ResolvedOptions,
   { machine, host }: Driver,
   voters: Voters,
+  scope: () => string | null,
 ): Topology {
   if ('elect' in election) {
     return {
@@ -21,8 +22,10 @@ export function topologyOf(
   }
   return {
     kind: 'devices',
-    hasStore: store !== undefined,
     device: host.device,
+    hasStore: store !== undefined,
+    journal: store?.journal?.bind(store) ?? host.deviceJournal,
+    scope,
     isAway: (instance) => machine.isAway(instance),
     isDiscovering: () => !machine.isDiscovered,
     countDevices: (deviceOf) => {

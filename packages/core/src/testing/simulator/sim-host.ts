@@ -1,3 +1,4 @@
+import type { Journal } from '../../base/journal.ts';
 import type { Lifecycle } from '../../base/link.ts';
 import type { Host } from '../../platform/host.ts';
 import { sleepAwareClock } from '../../platform/system-host.ts';
@@ -20,6 +21,7 @@ export interface SimHostParts {
  */
 export class SimHost implements Host {
   device = '';
+  deviceJournal: ((key: string) => Journal) | undefined;
   readonly clock: SimClock;
   readonly random: () => number;
   readonly startAt: number;

@@ -18,7 +18,10 @@ export class SimMesh implements SimEnvironment {
   readonly #scheduler: Scheduler;
   readonly #diskRandom: Random;
   readonly #watcher: SimEnvironmentWatcher;
+  /** Each belongs to a voter or to a device. */
   readonly #stores = new Map<string, SimStore>();
+  /** The key in `#stores` for each node. */
+  readonly #owners = new Map<string, string>();
 
   constructor(parts: {
     readonly seed: number;
@@ -57,7 +60,11 @@ export class SimMesh implements SimEnvironment {
         host.device = device;
         const election = elect?.();
         const isVoter = voter && electionMode(election) === 'quorum';
-        const store = isVoter && this.store(id).for((callback) => host.arrive(callback));
+        const owner = isVoter ? id : device;
+        this.#owners.set(id, owner);
+        const view = () => this.#storeOf(owner).for((callback) => host.arrive(callback));
+        host.deviceJournal = (key) => view().journal(key);
+        const store = isVoter && view();
         const made = { ...options, ...(store && { store }), ...(election && { election }) };
         const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
         return createNode(resolved, host);
@@ -73,24 +80,30 @@ export class SimMesh implements SimEnvironment {
     this.network.redial();
   }
 
-  /** Returns a node's store, which survives crashes. */
+  /** Returns the store of a voter, or of any other node's device. It survives crashes. */
   store(id: string): SimStore {
-    const known = this.#stores.get(id);
+    return this.#storeOf(this.#owners.get(id) ?? id);
+  }
+
+  /** Erases a node's store. */
+  forget(id: string): void {
+    const owner = this.#owners.get(id) ?? id;
+    this.#stores.get(owner)?.discard();
+    this.#stores.delete(owner);
+  }
+
+  #storeOf(owner: string): SimStore {
+    const known = this.#stores.get(owner);
     if (known !== undefined) return known;
     const store = new SimStore({
-      act: (what) => this.#watcher.trace('sim', `store ${id} ${what}`),
+      act: (what) => this.#watcher.trace('sim', `store ${owner} ${what}`),
       later: (callback) => {
         const delayMs = between(this.#diskRandom, DISK_MS);
         this.#scheduler.schedule(this.#scheduler.now + delayMs, callback);
       },
     });
-    this.#stores.set(id, store);
+    this.#stores.set(owner, store);
     return store;
-  }
-
-  /** Erases a node's store. */
-  forget(id: string): void {
-    this.#stores.delete(id);
   }
 }
 

@@ -41,7 +41,10 @@ export interface SimNodeOptions
   readonly hangTimeoutMs?: number;
   /** If `false`, the node has no store and only observes quorum elections. */
   readonly voter?: boolean;
-  /** For `replicated()`, nodes with the same device are tabs of one browser. @defaultValue the id */
+  /**
+   * For `replicated()`, nodes with the same device are tabs of one browser. They share storage that
+   * outlives them. @defaultValue the id
+   */
   readonly device?: string;
   /** Initial clock skew and drift, as in `sim.clock()`. */
   readonly clock?: SimClockFault;

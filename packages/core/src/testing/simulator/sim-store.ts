@@ -1,10 +1,14 @@
 import { DoyenError } from '../../base/error.ts';
+import { EvictionError } from '../../store/eviction-error.ts';
 import { type JournalDisk, MemoryJournals } from '../../store/memory-journal.ts';
 import { isSameRecord } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 
-/** A store's failure mode. `torn` interrupts writes halfway, and `null` means healthy. */
-export type StoreFailure = 'read' | 'write' | 'torn' | null;
+/**
+ * A store's failure mode. `torn` interrupts writes halfway, `hang` holds every operation until the
+ * mode changes, and `null` means healthy.
+ */
+export type StoreFailure = 'read' | 'write' | 'torn' | 'hang' | null;
 
 export interface SimDisk {
   /** Adds a line to the trace. */
@@ -20,6 +24,8 @@ export class SimStore {
   readonly #journals = new MemoryJournals();
   #failure: StoreFailure = null;
   #writeCount = 0;
+  #evictionCount = 0;
+  readonly #held: (() => void)[] = [];
 
   /** @internal */
   constructor(disk: SimDisk) {
@@ -36,24 +42,61 @@ export class SimStore {
     return this.#writeCount;
   }
 
+  /** The entries of each journal of `replicated()`, by key. Their format is not stable. */
+  get journals(): Record<string, string[]> {
+    return Object.fromEntries(
+      [...this.#journals.logs].map(([key, { entries }]) => [key, entries.map(({ text }) => text)]),
+    );
+  }
+
   /** Sets the failure mode. Pass `null` to repair the store. */
   fail(failure: StoreFailure): void {
     this.#disk.act(`${failure === null ? 'works' : `fails: ${failure}`}`);
     this.#failure = failure;
+    if (failure !== 'hang') for (const operation of this.#held.splice(0)) operation();
+  }
+
+  /** Deletes every journal, as a browser does when it is short of space. */
+  evict(): void {
+    this.#disk.act('is evicted');
+    this.discard();
+  }
+
+  /** Damages the last entry of every journal. */
+  corrupt(): void {
+    this.#disk.act('is corrupted');
+    for (const { entries } of this.#journals.logs.values())
+      for (const entry of entries.slice(-1)) entry.text = entry.text.slice(0, -1);
+  }
+
+  /** @internal Deletes every journal, and fails the handles that are open. */
+  discard(): void {
+    this.#journals.logs.clear();
+    this.#evictionCount += 1;
   }
 
   /** @internal Returns a view for one node instance. Results are deferred while it is paused. */
   for(arrive: (callback: () => void) => void): Required<Store> {
     const answer = <T>(work: () => T) =>
       new Promise<T>((resolve, reject) => {
-        this.#disk.later(() => {
+        const run = () => {
           const outcome = attempt(work);
           arrive(() => ('value' in outcome ? resolve(outcome.value) : reject(outcome.error)));
-        });
+        };
+        this.#disk.later(() => (this.#failure === 'hang' ? this.#held.push(run) : run()));
       });
-    const disk: JournalDisk = (kind, operation) => answer(() => this.#useJournal(kind, operation));
     return {
-      journal: (key) => this.#journals.open(key, disk),
+      journal: (key) => {
+        const evictionCount = this.#evictionCount;
+        const disk: JournalDisk = (kind, operation) =>
+          answer(() => {
+            if (evictionCount === this.#evictionCount) return this.#useJournal(kind, operation);
+            throw new DoyenError('storage-failed', 'simulated eviction', {
+              cause: new EvictionError(),
+            });
+          });
+        return this.#journals.open(key, disk);
+      },
       read: (key) => answer(() => this.#read(key)),
       write: (key, next, previous) => answer(() => this.#write(key, next.slice(), previous)),
     };

@@ -223,7 +223,7 @@ export class Simulation {
 
   /**
    * Starts a new instance with the same id and options, crashing the old one if it is still
-   * running. With `amnesia`, the node's store is erased.
+   * running. With `amnesia`, its {@link Simulation.store | store} is erased.
    */
   restart(id: string, options: { readonly amnesia?: boolean } = {}): SimNode {
     checkOptions({ amnesia: BOOLEAN }, options, 'sim.restart()');
@@ -342,7 +342,7 @@ export class Simulation {
     return fence;
   }
 
-  /** The durable store of a node. */
+  /** The durable store of a voter, or the storage of any other node's `device`. */
   store(id: string): SimStore {
     this.#process(id);
     return this.#mesh.store(id);
