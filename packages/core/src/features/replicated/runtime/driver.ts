@@ -92,7 +92,8 @@ export class ReplicaDriver implements Environment {
     this.replica = new Replica(this, this.directory, this.#createMode(topology), definition);
     this.replica.onLeaderChange(leader?.instance ?? null);
     this.loop = new Loop(host, () => {
-      this.#inheritCopies((page) => this.#findMember(page)?.status !== 'alive');
+      const isEmpty = !this.replica.client.published;
+      this.#inheritCopies((page) => isEmpty || this.#findMember(page)?.status !== 'alive');
       this.replica.poll();
       this.listener?.onUpdate();
       const { failure } = this.replica;

@@ -1,0 +1,280 @@
+import * as v from 'valibot';
+import { DoyenError } from '../../../base/error.ts';
+import type { Journal } from '../../../base/journal.ts';
+import { MAX_ENTRY_LENGTH } from '../../../store/checked-journal.ts';
+import { parse, savedSchema } from '../protocol/schema.ts';
+import type { Saved } from '../protocol/snapshot.ts';
+import { diff } from '../value/diff.ts';
+import { applyPatch, type Patch } from '../value/patch.ts';
+
+/** A device's storage and wall clock. */
+export interface Device {
+  open(key: string): Journal;
+  wallNow(): number;
+}
+
+/** Identifies one version of a page's copy. */
+type Version = { readonly page: string; readonly sequence: number };
+export type Copy = Version & { readonly savedAt: number; readonly saved: Saved };
+
+type Entry =
+  | { readonly type: 'copy'; readonly copy: Copy; readonly replaces: readonly Version[] }
+  | (Omit<Copy, 'saved'> & {
+      readonly type: 'patch';
+      /** The `sequence` that the patch applies to. */
+      readonly base: number;
+      readonly patch: Patch;
+      readonly replaces: readonly Version[];
+    })
+  | { readonly type: 'remove'; readonly replaces: readonly Version[] }
+  | { readonly type: 'checkpoint'; readonly copies: readonly Copy[] }
+  /** A checkpoint that is too large for one entry. Its text is in later entries that start with `prefix`. */
+  | { readonly type: 'parts'; readonly prefix: string };
+
+export interface Write {
+  readonly page: string;
+  readonly saved: Saved;
+  readonly replaces: readonly Version[];
+  nextSequence(): number;
+}
+
+/**
+ * One handle on the journal that holds all copies of a state. Pages only ever append to it, so a hung
+ * tab blocks no other (R15). Every change is an entry, so all pages that replay it see the same copies.
+ * After a failure the handle is unusable.
+ */
+export class CopiesJournal {
+  readonly key: string;
+  /** By page. Their `saved` is unchecked, because validating it after every patch would be slow. */
+  copies = new Map<string, Copy>();
+  isRead = false;
+  readonly #device: Device;
+  readonly #onDamage: (cause: unknown) => void;
+  #journal: Journal;
+  /** Copies that failed validation, and have yet to be removed. */
+  readonly #invalid = new WeakSet<Copy>();
+  #isDamaged = false;
+  #isClosed = false;
+  /** The length of the last checkpoint, and of the entries after it. */
+  #checkpointLength = 0;
+  #tailLength = 0;
+
+  /** @param onDamage - Called when a copy that should have been kept is discarded. */
+  constructor(device: Device, key: string, onDamage: (cause: unknown) => void) {
+    this.key = key;
+    this.#device = device;
+    this.#onDamage = onDamage;
+    this.#journal = device.open(key);
+  }
+
+  async read(): Promise<void> {
+    this.#replay(await this.#journal.read());
+    this.isRead = true;
+  }
+
+  async write({ page, saved, replaces: copies, nextSequence }: Write): Promise<void> {
+    const replaces = copies.map(versionOf);
+    for (let base = this.copies.get(page); ; base = undefined) {
+      const stamp = { page, sequence: nextSequence(), savedAt: this.#device.wallNow() };
+      const copy = { ...stamp, saved };
+      const entry: Entry = base
+        ? { type: 'patch', ...stamp, base: base.sequence, patch: diff(base.saved, saved), replaces }
+        : { type: 'copy', copy, replaces };
+      const text = JSON.stringify(entry);
+      if (base && text.length > MAX_ENTRY_LENGTH) continue;
+      await this.#append(text);
+      // If another page has just replaced this one's copy, the patch had nothing to apply to.
+      if (base && this.copies.get(page)?.sequence !== base.sequence) continue;
+      return this.#apply({ type: 'copy', copy, replaces });
+    }
+  }
+
+  /** Removes the copies that are expired, invalid or in excess, except that of `self`, and compacts. */
+  async tidy(self?: string): Promise<void> {
+    const others = [...this.copies.values()].filter(({ page }) => page !== self);
+    const kept = others.filter((copy) => !this.#isExpired(copy) && !this.#invalid.has(copy));
+    if (kept.length >= MAX_COPIES) {
+      kept.sort((a, b) => b.savedAt - a.savedAt).length = MAX_COPIES - 1;
+      this.#onDamage(
+        new Error(`more than ${MAX_COPIES} pages have a copy, so the oldest is deleted`),
+      );
+    }
+    const replaces = others.filter((copy) => !kept.includes(copy)).map(versionOf);
+    if (replaces.length > 0) {
+      const entry: Entry = { type: 'remove', replaces };
+      await this.#append(JSON.stringify(entry));
+      this.#apply(entry);
+    }
+    if (this.#isDamaged) return this.#rewrite();
+    // Waiting until the tail outgrows the checkpoint keeps write amplification constant.
+    const threshold = Math.max(this.#checkpointLength, MIN_COMPACTION_LENGTH);
+    if (replaces.length > 0 || this.#tailLength >= threshold) await this.#compact();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#journal.close();
+  }
+
+  /** The valid and unexpired copies of pages other than `self`. */
+  usableCopies(self: string): Copy[] {
+    return [...this.copies.values()].filter((copy) => {
+      if (copy.page === self || this.#isExpired(copy) || this.#invalid.has(copy)) return false;
+      if (v.is(savedSchema, copy.saved as unknown)) return true;
+      this.#invalid.add(copy);
+      this.#onDamage(corruption('A saved copy is malformed.'));
+      return false;
+    });
+  }
+
+  get isExpired(): boolean {
+    return [...this.copies.values()].every((copy) => this.#isExpired(copy));
+  }
+
+  #isExpired({ savedAt }: Copy): boolean {
+    return this.#device.wallNow() - savedAt >= EXPIRY_MS;
+  }
+
+  /** Appends an entry, and replays those that came before it. */
+  async #append(text: string): Promise<void> {
+    this.#checkOpen();
+    if (text.length > MAX_ENTRY_LENGTH) throw new RangeError('the copy is larger than 16 MiB');
+    this.#replay((await this.#journal.append(text)).slice(0, -1));
+    this.#tailLength += text.length;
+  }
+
+  async #compact(): Promise<void> {
+    this.#checkOpen();
+    const entry: Entry = { type: 'checkpoint', copies: [...this.copies.values()] };
+    const text = JSON.stringify(entry);
+    await this.#journal.compact(
+      text.length > MAX_ENTRY_LENGTH ? await this.#appendParts(text) : text,
+    );
+    this.#checkpointLength = text.length;
+    this.#tailLength = 0;
+  }
+
+  /**
+   * Stores a checkpoint in several entries, and returns one that refers to them. They go through a
+   * second handle, so that they lie after this one's cursor and survive the compaction.
+   */
+  async #appendParts(text: string): Promise<string> {
+    const journal = this.#device.open(this.key);
+    try {
+      // Two pages can be doing this at the same time.
+      const prefix = `${PART_MARK}${text.length}.${Math.random()} `;
+      for (let start = 0; start < text.length; start += PART_LENGTH) {
+        this.#checkOpen();
+        await journal.append(prefix + text.slice(start, start + PART_LENGTH));
+      }
+      return JSON.stringify({ type: 'parts', prefix } satisfies Entry);
+    } finally {
+      journal.close();
+    }
+  }
+
+  /**
+   * Moves what is intact to a new journal. Compacting would not do: a page that had passed the entry
+   * before it was damaged would keep appending patches that no other page can apply.
+   */
+  async #rewrite(): Promise<void> {
+    this.#checkOpen();
+    const copies = [...this.copies.values()];
+    await this.#journal.delete();
+    this.#journal.close();
+    this.#checkOpen();
+    this.#journal = this.#device.open(this.key);
+    this.#isDamaged = false;
+    this.#checkpointLength = this.#tailLength = 0;
+    this.copies = new Map();
+    for (const copy of copies) {
+      const entry: Entry = { type: 'copy', copy, replaces: [] };
+      await this.#append(JSON.stringify(entry));
+      this.#apply(entry);
+    }
+  }
+
+  #replay(texts: readonly string[]): void {
+    this.#checkOpen();
+    for (const text of texts) {
+      try {
+        this.#replayEntry(text, texts);
+      } catch (cause) {
+        if (!this.#isDamaged) this.#onDamage(corruption('An entry cannot be replayed.', cause));
+        this.#isDamaged = true;
+      }
+    }
+  }
+
+  #replayEntry(text: string, batch: readonly string[]): void {
+    if (text.startsWith(PART_MARK)) {
+      // Some page is compacting. If parts counted as the tail, pages would take turns doing so forever.
+      this.#checkpointLength = Number.parseInt(text.slice(PART_MARK.length, 16), 10);
+      this.#tailLength = 0;
+      return;
+    }
+    const entry = parse(entrySchema, text) as Entry;
+    if (entry.type === 'parts') {
+      const parts = batch.filter((part) => part.startsWith(entry.prefix));
+      return this.#replayEntry(parts.map((part) => part.slice(entry.prefix.length)).join(''), []);
+    }
+    this.#tailLength += text.length;
+    if (entry.type !== 'checkpoint') return this.#apply(entry);
+    this.copies = new Map(entry.copies.map((copy) => [copy.page, copy]));
+    this.#checkpointLength = text.length;
+    this.#tailLength = 0;
+  }
+
+  #apply(entry: Extract<Entry, { replaces: unknown }>): void {
+    if (entry.type === 'patch') {
+      const { page, sequence, savedAt } = entry;
+      const base = this.copies.get(page);
+      if (base?.sequence !== entry.base) return;
+      const saved = applyPatch(base.saved, entry.patch) as Saved;
+      this.copies.set(page, { page, sequence, savedAt, saved });
+    } else if (entry.type === 'copy') {
+      const { copy } = entry;
+      // A write that was abandoned can still land, after a later one.
+      if ((this.copies.get(copy.page)?.sequence ?? -Infinity) > copy.sequence) return;
+      this.copies.set(copy.page, copy);
+    }
+    for (const { page, sequence } of entry.replaces)
+      if (this.copies.get(page)?.sequence === sequence) this.copies.delete(page);
+  }
+
+  #checkOpen(): void {
+    if (this.#isClosed) throw new Error('the handle is closed');
+  }
+}
+
+export const isCorruption = (error: unknown): boolean => Object(error).code === 'storage-corrupt';
+
+export function corruption(message: string, cause?: unknown): DoyenError {
+  return new DoyenError('storage-corrupt', message, { cause });
+}
+
+const versionOf = ({ page, sequence }: Version): Version => ({ page, sequence });
+
+const version = { page: v.string(), sequence: v.number() };
+const stamp = { ...version, savedAt: v.number() };
+const copySchema = v.object({ ...stamp, saved: v.object({}) });
+const replaces = v.array(v.object(version));
+const entrySchema = v.variant('type', [
+  v.object({ type: v.literal('copy'), copy: copySchema, replaces }),
+  v.object({
+    type: v.literal('patch'),
+    ...stamp,
+    base: v.number(),
+    patch: v.array(v.unknown()),
+    replaces,
+  }),
+  v.object({ type: v.literal('remove'), replaces }),
+  v.object({ type: v.literal('checkpoint'), copies: v.array(copySchema) }),
+  v.object({ type: v.literal('parts'), prefix: v.string() }),
+]);
+
+export const EXPIRY_MS = 30 * 24 * 60 * 60 * 1000;
+const MAX_COPIES = 32;
+const MIN_COMPACTION_LENGTH = 64 * 1024;
+const PART_MARK = '#';
+const PART_LENGTH = 15 * 1024 * 1024;
