@@ -9,22 +9,19 @@ export const LATEST_VERSION = 3;
 /** Makes random calls on one node instance, and reports what it sees to the checker. */
 export class Application {
   readonly node: SimNode;
-  readonly observer: Observer;
+  observer: Observer;
   state: ReturnType<typeof openLog> | null = null;
   version = 0;
   /** The longest pause between bursts of calls. */
   gapMs: number;
   readonly #world: World;
+  #isForgetting = false;
 
   constructor(world: World, node: SimNode) {
-    const { history, applications, phase } = world;
+    const { history, phase } = world;
     this.#world = world;
     this.node = interpose(world, node);
-    this.observer = new Observer(
-      history,
-      `${node.id}#${applications.length}`,
-      !world.has('forking'),
-    );
+    this.observer = this.#createObserver();
     this.gapMs = world.has('lying') ? 1500 : 5000;
     if (world.has('versions') && phase !== 'starting')
       this.version = world.between(0, LATEST_VERSION);
@@ -40,6 +37,7 @@ export class Application {
 
   /** Opens the state or, like a hot reload, replaces its code. */
   open(version = this.version): void {
+    if (this.#isForgetting) return;
     const { observer } = this;
     const state = openLog(this.#world, this.node, version);
     // A reload takes effect in the next task.
@@ -48,35 +46,80 @@ export class Application {
     });
     if (this.state) return;
     this.state = state;
-    state.addEventListener('rollback', ({ calls }) => observer.onRollback(state.value.log, calls));
-    state.subscribe(() => {
-      this.#world.history.check(state.value.version >= this.version, 'not-migrated', observer.name);
-      observer.onChange(state.value.log);
+    state.addEventListener('rollback', (event) => {
+      const calls = event.calls.map(({ input, fate }) => `${input} ${fate}`);
+      const { sim, trace } = this.#world;
+      trace?.push(`${sim.now} ${observer.name} rollback [${calls}] ${event.isTruncated}`);
+      observer.onRollback(state.isReady ? state.value.log : null, event);
+    });
+    state.subscribe(({ version: current, log }) => {
+      if (!state.isReady || state !== this.state) return;
+      this.#world.history.check(current >= this.version, 'not-migrated', observer.name);
+      if (log !== observer.log && observer.onChange(log)) this.#checkPreview();
     });
   }
 
-  /** Resolves to whether the call succeeded. */
-  async call(action: 'add' | 'read' | 'fail'): Promise<boolean> {
+  /** Deletes the device's copies, as a logout does, and opens the state again a little later. */
+  async forget(): Promise<void> {
+    const world = this.#world;
     const { state, observer } = this;
+    if (!state) return;
+    this.state = null;
+    this.#isForgetting = true;
+    const release = () => {
+      for (const page of world.history.pagesOf(observer.device)) page.release();
+    };
+    release();
+    await state.forget();
+    release();
+    this.#isForgetting = false;
+    this.observer = this.#createObserver();
+    world.later(this.node, world.between(0, world.pick([10, 1000])), () => this.open());
+  }
+
+  /** Resolves to whether the call succeeded. */
+  async call(action: 'add' | 'buy' | 'read' | 'fail'): Promise<boolean> {
+    const { state, observer } = this;
+    const world = this.#world;
     if (!state) return false;
     const id = observer.onCall();
-    if (action === 'fail') this.#world.history.withoutEffect.add(id);
+    if (action === 'fail') world.history.withoutEffect.add(id);
+    if (action === 'buy') world.history.seats.set(id, Math.floor(world.sim.now / SEAT_MS));
     try {
-      observer.onResult(id, await state.actions[action](id, this.#callOptions()));
+      const result = state.actions[action](id, this.#callOptions());
+      if (action === 'add' && world.chance(0.1)) this.#checkPreview(id);
+      observer.onResult(id, await result);
       return true;
     } catch (error) {
-      this.#onError(id, error as Error);
+      if ((error as Error).message === `taken ${id}`) observer.onRefusal(id);
+      else this.#onError(id, error as Error);
       return false;
     } finally {
       observer.pending.delete(id);
     }
   }
 
+  #createObserver(): Observer {
+    const world = this.#world;
+    const { id, engine } = this.node;
+    const name = `${id}#${world.history.observers.length}`;
+    return new Observer(world.history, name, engine.topology.device ?? id, !world.has('forking'));
+  }
+
+  #checkPreview(expected?: string): void {
+    const { state, observer } = this;
+    // Old code does not preview a newer state (R14), and a new version waits for its migration.
+    if (!state?.isReady || this.node.hasEnded || this.#world.has('versions')) return;
+    const { preview } = state;
+    this.#world.history.check(preview === state.preview, 'unstable-preview', observer.name);
+    observer.onPreview(preview.log, expected);
+  }
+
   #work(): void {
     const world = this.#world;
     if (world.phase === 'quiet' || this.node.hasEnded) return;
     for (let burst = world.pick([1, 1, 3]); burst > 0; burst--)
-      void this.call(world.pick(['add', 'add', 'add', 'add', 'read', 'fail']));
+      void this.call(world.pick(['add', 'add', 'add', 'buy', 'buy', 'read', 'fail']));
     world.later(this.node, world.between(10, this.gapMs), () => this.#work());
   }
 
@@ -97,7 +140,9 @@ export class Application {
     world.trace?.push(`${world.sim.now} ${id} rejected: ${message}`);
     history.counts.abandoned += 1;
     const isOutdated = code === 'outdated-version' && world.has('versions');
-    const isEvicted = code === 'leader-lost' && world.hasTinyCallerTable;
+    // A call that another member has replayed while its caller was away leaves no outcome.
+    const isEvicted =
+      code === 'leader-lost' && (world.hasTinyCallerTable || !this.observer.isStrict);
     const isExpected = isEvicted || ['timeout', 'left', ABORTED.code].includes(code);
     history.check(isExpected || isOutdated, 'unexpected-error', `${id} ${message}`);
     if (isOutdated || message.includes('did not run')) history.withoutEffect.add(id);
@@ -107,6 +152,7 @@ export class Application {
 interface State {
   version: number;
   log: string[];
+  sold: number[];
 }
 
 function openLog(world: World, node: SimNode, version: number) {
@@ -116,7 +162,11 @@ function openLog(world: World, node: SimNode, version: number) {
     const entry = `${id}:${world.executionCount++}`;
     return { index: draft.log.push(entry) - 1, entry };
   };
-  const initialValue: State = { version, log: [] };
+  const add = (draft: State, id: string, call: ActionContext): Receipt => {
+    if (hasTimer(id)) call.after(TIMER_MS, 'ring', { id, dueAt: sim.now + TIMER_MS });
+    return append(draft, id);
+  };
+  const initialValue: State = { version, log: [], sold: [] };
   return build.replicated(node, 'log', initialValue, {
     version,
     migrate(previous: State, previousVersion) {
@@ -125,9 +175,15 @@ function openLog(world: World, node: SimNode, version: number) {
       return { ...previous, version };
     },
     actions: {
-      add(draft, id: string, call: ActionContext) {
-        if (hasTimer(id)) call.after(TIMER_MS, 'ring', { id, dueAt: sim.now + TIMER_MS });
-        return append(draft, id);
+      add,
+      buy(draft, id: string, call: ActionContext) {
+        const seat = history.seats.get(id) as number;
+        if (draft.sold.includes(seat)) {
+          if (!call.isPreview) history.refused.add(id);
+          throw new Error(`taken ${id}`);
+        }
+        draft.sold.push(seat);
+        return add(draft, id, call);
       },
       ring(draft, { id, dueAt }: { id: string; dueAt: number }) {
         // The state's clock counts whole milliseconds.
@@ -144,4 +200,6 @@ function openLog(world: World, node: SimNode, version: number) {
 }
 
 const TIMER_MS = 4000;
+/** Everybody asks for the same seat for this long, so the sides of a partition conflict. */
+const SEAT_MS = 2500;
 const ABORTED = { code: 'aborted', message: 'aborted' };

@@ -8,8 +8,16 @@ import type { replicated } from '../../../src/features/replicated/index.ts';
 
 export interface Build {
   readonly replicated: typeof replicated;
-  /** Shrinks the caller table, so that a few members can overflow it. */
-  limitCallers(count: number): void;
+  /** Can be changed at any time. */
+  readonly limits: Limits;
+}
+
+/** Replaces bounds that a short schedule of a few members would never reach. */
+export interface Limits {
+  callers: number;
+  /** The calls in one chunk of the log. */
+  chunkCalls: number;
+  logChunks: number;
 }
 
 /** Replaces text that occurs exactly once in a file under `src/features/replicated`. */
@@ -23,18 +31,13 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     platform: 'node',
     format: 'cjs',
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [applyEdits([ADJUSTABLE_CALLER_TABLE, ...edits])],
+    plugins: [applyEdits([...ADJUSTABLE_LIMITS, ...edits])],
   });
   const module = { exports: {} as Pick<Build, 'replicated'> };
-  const testLimits = { callers: Infinity };
+  const limits = { callers: Infinity, chunkCalls: 64, logChunks: Infinity };
   const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
-  load(module, createRequire(SOURCE), testLimits);
-  return {
-    replicated: module.exports.replicated,
-    limitCallers(count) {
-      testLimits.callers = count;
-    },
-  };
+  load(module, createRequire(SOURCE), limits);
+  return { replicated: module.exports.replicated, limits };
 }
 
 function applyEdits(edits: readonly Edit[]): Plugin {
@@ -57,8 +60,16 @@ function applyEdits(edits: readonly Edit[]): Plugin {
 }
 
 const SOURCE = path.join(import.meta.dirname, '../../../src/features/replicated');
-const ADJUSTABLE_CALLER_TABLE: Edit = [
-  'protocol/coordinator/executor.ts',
-  '> MAX_CALLER_RECORDS',
-  '> Math.min(MAX_CALLER_RECORDS, testLimits.callers)',
+const ADJUSTABLE_LIMITS: readonly Edit[] = [
+  [
+    'protocol/callers.ts',
+    '> MAX_CALLER_RECORDS',
+    '> Math.min(MAX_CALLER_RECORDS, testLimits.callers)',
+  ],
+  ['protocol/log.ts', '>= CHUNK_CALLS || sizeOf(chunk) >= CHUNK_BYTES', '>= testLimits.chunkCalls'],
+  [
+    'protocol/log.ts',
+    'last - MAX_LOG_CHUNKS',
+    'last - Math.min(MAX_LOG_CHUNKS, testLimits.logChunks)',
+  ],
 ];

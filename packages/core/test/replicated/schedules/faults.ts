@@ -48,6 +48,29 @@ export const FAULTS = {
   restartAll({ sim }) {
     for (const id of sim.ids) sim.restart(id);
   },
+  /** Opens one page on every device that has none. */
+  reopen(world) {
+    for (const id of world.sim.ids) {
+      const { device } = world.on(id).observer;
+      if (world.running.every(({ observer }) => observer.device !== device)) world.sim.restart(id);
+    }
+  },
+  /** Unlike after `restart`, the others learn that the old page has gone. */
+  reload: onVictim(({ sim }, id) => {
+    sim.proof(id);
+    sim.restart(id);
+  }),
+  /** A browser is killed with all of its tabs. */
+  kill: onVictim((world, id) => {
+    const { device } = world.on(id).observer;
+    for (const { node, observer } of world.running)
+      if (observer.device === device) world.sim.crash(node.id);
+  }),
+  forget: onVictim((world, id) => void world.on(id).forget()),
+  /** Another tab opens, perhaps next to one that is frozen or closed. */
+  sibling(world) {
+    if (world.sim.ids.length < 6) world.addNode(world.pick(world.sim.ids));
+  },
   join(world) {
     if (world.sim.ids.length < 6) world.addNode();
   },
@@ -59,6 +82,7 @@ export const FAULTS = {
     for (const id of world.sim.ids) sides[world.pick([0, 0, 1, 1, 2])].push(id);
     world.sim.net.partition(sides);
   },
+  shatter: ({ sim }) => sim.net.partition(sim.ids.map((id) => [id])),
   heal: ({ sim }) => sim.net.heal(),
   noise(world) {
     const { net } = world.sim;

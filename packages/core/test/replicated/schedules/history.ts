@@ -2,7 +2,7 @@
 //
 // Actions append `id:salt` to a log, with a new salt for every execution. The log is therefore the
 // order of effects, and checking linearizability needs no search.
-import type { RolledBackCall } from '../../../src/features/replicated/index.ts';
+import type { RollbackEvent } from '../../../src/features/replicated/index.ts';
 
 export type Log = readonly string[];
 export interface Receipt {
@@ -17,43 +17,94 @@ export const hasTimer = (id: string): boolean => id.endsWith('4') && !isTimer(id
 export const timerOf = (id: string): string => `timer-${id}`;
 const isTimer = (id: string) => id.startsWith('timer-');
 const idOf = (entry: string) => entry.slice(0, entry.indexOf(':'));
+const idsOf = (log: Log) => new Set(log.map(idOf));
 
 export function pendingTimers(log: Log): string[] {
-  const ids = new Set(log.map(idOf));
+  const ids = idsOf(log);
   return [...ids].filter((id) => hasTimer(id) && !ids.has(timerOf(id)));
 }
 
 /** What all members of one schedule have observed. */
 export class History {
   readonly violations: string[] = [];
-  readonly counts = { writes: 0, reads: 0, abandoned: 0, rollbacks: 0, undone: 0, rerun: 0 };
-  /** Calls that threw, or that were reported as never sent. */
+  readonly counts = {
+    writes: 0,
+    reads: 0,
+    abandoned: 0,
+    merges: 0,
+    rejected: 0,
+    restored: 0,
+    truncated: 0,
+  };
+  readonly observers: Observer[] = [];
+  /** Calls that always throw, or that were reported as never sent. */
   readonly withoutEffect = new Set<string>();
+  /** The seat that each of the calls that can conflict asks for. */
+  readonly seats = new Map<string, number>();
+  /** Calls whose action has found its seat taken, on any fork. */
+  readonly refused = new Set<string>();
+  /** Whether the schedule can exceed the log or the caller table. */
+  mayTruncate = false;
   /** The longest log that a strict observer has seen. */
   agreed: Log = [];
 
   check(condition: boolean, kind: string, detail: string): void {
     if (!condition) this.violations.push(`${kind}: ${detail}`);
   }
+
+  pagesOf(device: string): Observer[] {
+    return this.observers.filter((observer) => observer.device === device);
+  }
+
+  /** A log has each call at most once, in its caller's order, and one owner for each seat. */
+  checkLog(log: Log): void {
+    const ids = new Set<string>();
+    const seats = new Set<number>();
+    const lastNumbers = new Map<string | undefined, number>();
+    for (const id of log.map(idOf)) {
+      this.check(!ids.has(id), 'ran-twice', id);
+      this.check(!this.withoutEffect.has(id), 'unexpected-effect', id);
+      ids.add(id);
+      if (isTimer(id)) continue;
+      const seat = this.seats.get(id);
+      if (seat !== undefined) {
+        this.check(!seats.has(seat), 'sold-twice', id);
+        seats.add(seat);
+      }
+      const [caller, number] = id.split('.');
+      this.check(Number(number) > (lastNumbers.get(caller) ?? 0), 'out-of-order', id);
+      lastNumbers.set(caller, Number(number));
+    }
+  }
 }
 
-/** Checks the observations of one node instance. Its calls have the ids `name.1`, `name.2`, … */
+/** Checks the observations of one page. Its calls have the ids `name.1`, `name.2`, … */
 export class Observer {
   readonly name: string;
-  /** Whether this member is promised linearizability. If not, it must be told what it loses. */
+  readonly device: string;
+  /** Whether this member is promised linearizability. If not, it must be told what changes. */
   isStrict: boolean;
   log: Log = [];
   /** For each unsettled call, the length of the agreed log when it was made. */
   readonly pending = new Map<string, number>();
   readonly #history: History;
-  readonly #acknowledged = new Map<string, string>();
-  readonly #fates = new Map<string, RolledBackCall['fate']>();
+  /** Whether each call that has settled with its action's outcome had succeeded. */
+  readonly #acknowledged = new Map<string, boolean>();
+  /** Whether each call has succeeded, according to this page's latest notice about it. */
+  readonly #told = new Map<string, boolean>();
+  /** Every notice that this page has had, as `id hasSucceeded`. */
+  readonly #notices = new Set<string>();
+  /** The entries that this page has seen before a merge replaced them. */
+  readonly #replaced = new Set<string>();
+  #isTruncated = false;
   #callCount = 0;
 
-  constructor(history: History, name: string, isStrict: boolean) {
+  constructor(history: History, name: string, device: string, isStrict: boolean) {
     this.#history = history;
     this.name = name;
+    this.device = device;
     this.isStrict = isStrict;
+    history.observers.push(this);
   }
 
   /** Returns the new call's id. */
@@ -70,54 +121,91 @@ export class Observer {
     history.check(!this.isStrict || index >= (this.pending.get(id) ?? 0), 'not-linearizable', id);
     history.counts[entry ? 'writes' : 'reads'] += 1;
     if (!entry) return;
-    history.check(this.log[index] === entry && idOf(entry) === id, 'own-write-unseen', id);
-    this.#acknowledged.set(id, entry);
+    // A merge can arrive while the call is being saved.
+    const isSeen = this.log[index] === entry || this.#replaced.has(entry);
+    history.check(isSeen && idOf(entry) === id, 'own-write-unseen', id);
+    this.#acknowledged.set(id, true);
   }
 
-  onChange(log: Log): void {
+  /** The call has rejected because its seat was taken. */
+  onRefusal(id: string): void {
+    this.#acknowledged.set(id, false);
+  }
+
+  /** Returns whether a merge has replaced entries. */
+  onChange(log: Log): boolean {
     const history = this.#history;
-    history.check(isPrefix(this.log, log), 'silent-rollback', this.name);
+    const isMerge = !isPrefix(this.log, log);
+    if (isMerge) {
+      history.counts.merges += 1;
+      history.check(!this.isStrict, 'rolled-back', this.name);
+      history.checkLog(this.log);
+      for (const entry of this.log) this.#replaced.add(entry);
+    }
     this.log = log;
-    if (!this.isStrict) return;
+    if (!this.isStrict) return isMerge;
     if (isPrefix(history.agreed, log)) history.agreed = log;
     else history.check(isPrefix(log, history.agreed), 'two-histories', this.name);
+    return isMerge;
   }
 
-  onRollback(log: Log, calls: readonly RolledBackCall[]): void {
+  /** @param log - The value at the time of the event, or `null` if a hot reload is hiding it. */
+  onRollback(log: Log | null, { calls, isTruncated }: RollbackEvent<unknown>): void {
     const history = this.#history;
-    history.counts.rollbacks += 1;
-    history.check(!this.isStrict, 'rolled-back', this.name);
-    this.checkLog();
-    this.log = log;
-    const ids = new Set(log.map(idOf));
-    for (const { input, fate } of calls.filter(({ name }) => name === 'add')) {
+    history.check(!this.isStrict || calls.length === 0, 'rolled-back', this.name);
+    history.check(!isTruncated || history.mayTruncate, 'spurious-truncation', this.name);
+    history.check(isTruncated || calls.length > 0, 'empty-notice', this.name);
+    if (isTruncated) history.counts.truncated += 1;
+    this.#isTruncated ||= isTruncated;
+    const ids = log && idsOf(log);
+    const pages = history.pagesOf(this.device);
+    for (const { input, fate, error } of calls) {
       const id = input as string;
-      this.#fates.set(id, fate);
-      if (fate === 'unknown') continue;
+      const hasSucceeded = fate === 'restored';
       history.counts[fate] += 1;
-      history.check(ids.has(id) === (fate === 'rerun'), 'wrong-fate', `${id} ${fate}`);
+      const isOwn = pages.some(({ name }) => id.startsWith(`${name}.`));
+      history.check(isOwn, 'wrong-recipient', `${this.name} was told about ${id}`);
+      const isTrue =
+        history.refused.has(id) &&
+        (ids?.has(id) ?? hasSucceeded) === hasSucceeded &&
+        (hasSucceeded || (error as Error).message === `taken ${id}`);
+      history.check(isTrue, 'wrong-fate', `${id} ${fate}`);
+      this.#told.set(id, hasSucceeded);
+      this.#notices.add(`${id} ${hasSucceeded}`);
     }
   }
 
-  /** The log has each call at most once, in order, and lacks only what was reported as lost. */
-  checkLog(): void {
+  /** A preview shows `expected`, and hides the gap between a merge and its replays. */
+  onPreview(preview: Log, expected: string | undefined): void {
     const history = this.#history;
-    const ids = new Set<string>();
-    const lastNumbers = new Map<string | undefined, number>();
-    for (const id of this.log.map(idOf)) {
-      history.check(!ids.has(id), 'ran-twice', id);
-      history.check(!history.withoutEffect.has(id), 'unexpected-effect', id);
-      ids.add(id);
-      if (isTimer(id)) continue;
-      const [caller, number] = id.split('.');
-      history.check(Number(number) > (lastNumbers.get(caller) ?? 0), 'out-of-order', id);
-      lastNumbers.set(caller, Number(number));
-    }
-    const entries = new Set(this.log);
-    for (const [id, entry] of this.#acknowledged) {
-      const fate = this.#fates.get(id);
-      if (!fate) history.check(entries.has(entry), 'unreported-loss', id);
-      if (fate === 'rerun') history.check(ids.has(id), 'unreported-loss', id);
+    const ids = idsOf(preview);
+    history.check(ids.size === preview.length, 'wrong-preview', `${this.name} has a duplicate`);
+    history.check(isPrefix(this.log, preview), 'wrong-preview', `${this.name} lacks its value`);
+    const acknowledged = history.mayTruncate ? [] : this.#acknowledged.keys();
+    for (const id of [...acknowledged, ...(expected ? [expected] : [])])
+      history.check(ids.has(id) || history.seats.has(id), 'wrong-preview', `${id} is missing`);
+  }
+
+  /** The device has deleted its copies, and with them the promise to keep these calls. */
+  release(): void {
+    this.#acknowledged.clear();
+    this.#told.clear();
+  }
+
+  /** Every acknowledged call has the outcome that its author knows, or else the author was warned. */
+  checkOutcomes(final: Log, isOpen: boolean): void {
+    const history = this.#history;
+    const ids = idsOf(final);
+    const pages = history.pagesOf(this.device);
+    if (pages.some((page) => page.#isTruncated)) return;
+    for (const [id, hadSucceeded] of this.#acknowledged) {
+      const hasSucceeded = ids.has(id);
+      history.check(hasSucceeded || history.refused.has(id), 'lost', id);
+      const isKnown = isOpen
+        ? (this.#told.get(id) ?? hadSucceeded) === hasSucceeded
+        : hadSucceeded === hasSucceeded ||
+          pages.some((page) => page.#notices.has(`${id} ${hasSucceeded}`));
+      history.check(isKnown, 'untold', `${id} has ${hasSucceeded ? 'succeeded' : 'failed'}`);
     }
   }
 }

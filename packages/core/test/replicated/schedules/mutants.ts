@@ -43,6 +43,10 @@ const FORKS = 'protocol/modes/forks.ts';
 const PROPOSER = 'protocol/coordinator/proposer.ts';
 const RECOVERY = 'protocol/coordinator/recovery.ts';
 const EXECUTOR = 'protocol/coordinator/executor.ts';
+const BACKLOG = 'protocol/client/backlog.ts';
+const CLIENT = 'protocol/client/client.ts';
+const CALLERS = 'protocol/callers.ts';
+const DRIVER = 'runtime/driver.ts';
 const HISTORY = 'protocol/history.ts';
 
 export const MUTANTS: readonly Mutant[] = [
@@ -155,7 +159,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R6: a wiped voter keeps its identity',
     profile: 'quorum-wipe',
     seed: 1,
-    edits: [['runtime/driver.ts', 'createVoter: () => `', 'createVoter: () => this.#node.id ?? `']],
+    edits: [[DRIVER, 'createVoter: () => `', 'createVoter: () => this.#node.id ?? `']],
   },
   {
     name: 'R6: recovery counts the voters of the election',
@@ -185,13 +189,16 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R7: a repeated call runs again',
     profile: 'quorum',
     seed: 1,
-    edits: [[EXECUTOR, 'call.id <= lastId', 'false']],
+    edits: [
+      [EXECUTOR, 'if (call.id <= lastId)', 'if (false)'],
+      [EXECUTOR, 'record && next.call.id <= record.id', 'false'],
+    ],
   },
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
     seed: 2,
-    edits: [[EXECUTOR, 'horizon = oldest.index;', '']],
+    edits: [[CALLERS, 'horizon = oldest.index;', '']],
   },
   {
     name: 'R9: an action that throws keeps its changes',
@@ -199,7 +206,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 1,
     edits: [
       [
-        'protocol/coordinator/actions.ts',
+        'protocol/actions.ts',
         'const action = findAction(definition, invocation.name);',
         'const action = (...args) => { try { return findAction(definition, invocation.name)(...args); } catch { return { index: 1e9 }; } };',
       ],
@@ -242,28 +249,28 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   {
-    name: 'R12: the election has no say in a merge',
-    profile: 'devices-tiebreaker',
-    seed: 1,
-    edits: [[REPLICA, 'this.#isDefeated ||= isDefeated;', '']],
-  },
-  {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
     seed: 1,
-    edits: [
-      [
-        FORKS,
-        'Number(a.isDefeated) -',
-        'parseInt(b.header.fork) - parseInt(a.header.fork) || Number(a.isDefeated) -',
-      ],
-    ],
+    edits: [[FORKS, 'agreedA.callCount - agreedB.callCount ||', 'compareStamps(a, b) ||']],
   },
   {
-    name: 'R12: actions count for more than devices',
-    profile: 'devices-leaderless',
+    name: 'R12: provisional calls count as agreed',
+    profile: 'devices-minority',
     seed: 1,
-    edits: [[FORKS, 'b.deviceCount - a.deviceCount ||', '']],
+    edits: [[FORKS, '[a.provisional ?? a, b.provisional ?? b]', '[a, b]']],
+  },
+  {
+    name: "R12: a cut-off leader's last step counts as agreed",
+    profile: 'devices-uncommitted',
+    seed: 1,
+    edits: [[RECOVERY, 'isCommitted ? found : (this.#history?.previous ?? found)', 'found']],
+  },
+  {
+    name: 'R12: a room stays provisional after its devices return',
+    profile: 'rooms-nights',
+    seed: 1,
+    edits: [[FORKS, '2 * returned.length > provisional.devices.length', 'false']],
   },
   {
     name: 'R12: a fork that answers late is overwritten',
@@ -278,22 +285,82 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [[DEVICES, 'if (isAnswerExpected &&', 'if (!winner && isAnswerExpected &&']],
   },
   {
-    name: 'R12: one leaderless member concedes for its whole side',
-    profile: 'devices-leaderless',
-    seed: 11,
-    edits: [[FORKS, ' && !wasLeaderless', '']],
-  },
-  {
-    name: 'R13: rollbacks are not reported',
-    profile: 'devices-merge',
+    name: 'R13: a losing fork is not replayed',
+    profile: 'rooms-merges',
     seed: 1,
-    edits: [['replicated.ts', 'if (rollback)', 'if (false)']],
+    edits: [[CLIENT, 'this.backlog.inherit(previous)', 'void 0']],
   },
   {
-    name: 'R13: every affected call is reported as undone',
-    profile: 'devices-minority',
-    seed: 46,
-    edits: [['protocol/client/resolved-calls.ts', 'id > record.id', 'true']],
+    name: 'R13: only its author replays a call',
+    profile: 'rooms-newcomer',
+    seed: 1,
+    edits: [
+      [
+        BACKLOG,
+        '...callsOf(former.log),',
+        '...callsOf(former.log).filter(({ from }) => from.user === this.#env.user),',
+      ],
+    ],
+  },
+  {
+    name: 'R13: a new call overtakes the backlog',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[CLIENT, 'return this.backlog.send(', 'this.backlog.send(']],
+  },
+  {
+    name: 'R13: a call is replayed once for each holder',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[EXECUTOR, 'lastId === null || call.id <= lastId', 'lastId === null']],
+  },
+  {
+    name: 'R13: a forgotten caller is replayed',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[CALLERS, 'time > horizonTime ? 0 : null', 'time > horizonTime ? 0 : 0']],
+  },
+  {
+    name: 'R13: a call that has failed runs again',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[EXECUTOR, 'call.error !== undefined\n', 'false\n']],
+  },
+  {
+    name: 'R13: rejections are not reported',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[CLIENT, 'if (revision)', 'if (revision?.isTruncated)']],
+  },
+  {
+    name: 'R13: every replay is reported',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[BACKLOG, 'keyOf(call, !hasFailed(call))', 'keyOf(call, hasFailed(call))']],
+  },
+  {
+    name: 'R13: every user is told of a rejection',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[BACKLOG, 'from.user === this.#env.user', 'true']],
+  },
+  {
+    name: 'R13: a short log loses calls silently',
+    profile: 'rooms-overflow',
+    seed: 1,
+    edits: [[BACKLOG, '      hasGap ||\n', '']],
+  },
+  {
+    name: 'R13: every merge is reported as truncated',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[BACKLOG, 'reached.set(instance, call.id)', 'void 0']],
+  },
+  {
+    name: 'R13: a newcomer does not fetch the log',
+    profile: 'rooms-newcomer',
+    seed: 1,
+    edits: [[REPLICA, 'this.#logFetcher.poll(current, this.#directory.replicas);', '']],
   },
   {
     name: 'R14: old code runs a newer state',
@@ -320,12 +387,6 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [[DEVICES, '[instance, this.#deviceOf(instance)]', '[instance, instance]']],
   },
   {
-    name: 'R16: the election counts tabs',
-    profile: 'devices-laptop',
-    seed: 2,
-    edits: [['runtime/registry.ts', 'if (device) return device;', '']],
-  },
-  {
     name: 'R17: only the leader coordinates',
     profile: 'tabs-lazy',
     seed: 3,
@@ -336,5 +397,53 @@ export const MUTANTS: readonly Mutant[] = [
     profile: 'quorum-disks',
     seed: 1,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
+  },
+  {
+    name: 'R21: a page ignores the copies on its device',
+    profile: 'rooms-nights',
+    seed: 1,
+    edits: [[REPLICA, 'if (!best) return;', 'if (best || !best) return;']],
+  },
+  {
+    name: 'R21: a call resolves before it is saved',
+    profile: 'rooms-pages',
+    seed: 1,
+    edits: [
+      [
+        DRIVER,
+        'void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs })).then(',
+        'void this.#savedCopies?.save({ ...saved, skewMs }); void Promise.resolve().then(',
+      ],
+    ],
+  },
+  {
+    name: 'R21: the backlog is not saved',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[CLIENT, 'backlog: this.backlog.calls }', 'backlog: [] }']],
+  },
+  {
+    name: 'R21: only the strongest copy is inherited',
+    profile: 'rooms-frozen',
+    seed: 1,
+    edits: [[REPLICA, 'for (const copy of ranked)', 'for (const copy of [best])']],
+  },
+  {
+    name: 'R21: a running page ignores a tab that has stopped',
+    profile: 'rooms-frozen',
+    seed: 1,
+    edits: [[DRIVER, 'if (this.#isStarted)', 'if (false)']],
+  },
+  {
+    name: 'R22: the preview lacks the backlog',
+    profile: 'rooms-merges',
+    seed: 1,
+    edits: [[REPLICA, 'current ? backlog.calls : []', '[]']],
+  },
+  {
+    name: 'R22: the preview lacks pending calls',
+    profile: 'tabs',
+    seed: 1,
+    edits: [['protocol/client/preview.ts', 'id > replayedId', 'false']],
   },
 ];

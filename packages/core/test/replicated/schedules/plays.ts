@@ -1,12 +1,12 @@
 // The sequences of faults that profiles are made of.
 import { FAULTS, type Fault, pickVictim } from './faults.ts';
-import { isPrefix } from './history.ts';
 import type { Script, World } from './world.ts';
 
 /** Overlapping faults. Each gap between two is at most one of `gapsMs`. */
 export const chaos =
-  (faults: readonly Fault[], gapsMs: readonly number[]) => async (world: World) => {
-    for (let count = 0; count < 12; count++) {
+  (faults: readonly Fault[], gapsMs: readonly number[], length = 12) =>
+  async (world: World) => {
+    for (let count = 0; count < length; count++) {
       if (world.chance(0.5)) await startStep(world);
       FAULTS[world.pick(faults)](world);
       await world.run(0, world.pick(gapsMs));
@@ -30,19 +30,24 @@ export const oneAtATime = (faults: readonly Fault[]) => async (world: World) => 
   }
 };
 
-/** A minority or a newcomer is cut off, does more than the rest, and returns with a higher epoch. */
+/** A minority is cut off, does more than the rest, and returns with a higher epoch or tiebreaker. */
 export const busyMinority =
   ({ flaps = 0, isMajorityLeaderless = false }) =>
   async (world: World) => {
     const { sim } = world;
-    const isNewcomer = world.chance(0.25);
-    const loner = isNewcomer ? world.addNode() : pickVictim(world);
+    const loner = pickVictim(world);
     const minority = [loner];
     if (sim.ids.length >= 5 && world.chance(0.5))
       minority.push(world.pick(allBut(world, minority)));
     const majority = allBut(world, minority);
     expectToLose(world, minority);
-    if (!isNewcomer) await world.run(0, 80);
+    if (world.chance(0.3))
+      for (const id of sim.ids)
+        sim.node(id).leadership.setTiebreaker(() => ({
+          nodeCount: minority.includes(id) ? 9 : 8,
+          createdAt: 1,
+        }));
+    await world.run(0, 80);
     sim.net.partition([minority]);
     await world.run(28_000, 36_000);
     for (let count = 2 * world.between(0, 4); count > 0; count--) {
@@ -51,7 +56,7 @@ export const busyMinority =
     }
     sim.net.loss(world.pick([0, 0.05]));
     if (isMajorityLeaderless) {
-      // The minority will lead without having won a merge, so the forks themselves must decide.
+      // The minority will lead, and its recovery has to find the stronger fork.
       for (const id of majority) sim.node(id).leadership.setCandidacy(false);
       await world.run(1000, 8000);
     }
@@ -67,37 +72,86 @@ export const busyMinority =
     }
   };
 
-/** The tiebreaker favors a side of any size, which must keep both its leader and its state. */
-export async function tiebreaker(world: World): Promise<void> {
-  const losers = pickSide(world);
-  const weaker = world.pick([{ nodeCount: 8, createdAt: 1 }, { nodeCount: 9, createdAt: 3 }, null]);
-  for (const { node } of world.running) {
-    const reading = losers.includes(node.id) ? weaker : { nodeCount: 9, createdAt: 2 };
-    node.leadership.setTiebreaker(() => reading);
-  }
-  expectToLose(world, losers);
-  // The winners can be a minority, which has yet to receive what the losers have seen so far.
-  await world.run(500, 1500);
-  await splitAndMerge(world, losers);
+/** A leader is cut off with a step in flight, which is as much as the majority goes on to commit. */
+export async function uncommittedStep(world: World): Promise<void> {
+  const { sim, leader = 'n1' } = world;
+  const loner = world.on(leader);
+  sim.net.partition([[leader]]);
+  expectToLose(world, [leader]);
+  await world.run(10_000);
+  void world.on(world.pick(allBut(world, [leader]))).call('add');
+  await world.run(25_000);
+  void loner.call('add');
+  await world.run(1000);
 }
 
-/** Whichever side wins the election keeps its state, even if the sides are equal. */
-export async function splitAndMerge(world: World, side = pickSide(world)): Promise<void> {
-  const { sim, running } = world;
-  sim.net.partition([side]);
-  await world.run(28_000, 36_000);
-  const logs = new Map(running.map(({ node, observer }) => [node.id, observer.log]));
-  sim.net.loss(world.pick([0, 0.05]));
-  for (let links = world.between(0, 2); links > 0; links--) {
-    sim.net.join(world.pick(side), world.pick(allBut(world, side)));
-    await world.run(0, world.pick([300, 3000]));
+/** Every side forks, and then the sides meet in turns that are cut short by further faults. */
+export async function interruptedMerges(world: World): Promise<void> {
+  const { sim } = world;
+  FAULTS[world.pick(['split', 'shatter'])](world);
+  await world.run(28_000, 34_000);
+  for (let count = 0; count < 3; count++) {
+    const { merges } = world.history.counts;
+    FAULTS[world.pick(['heal', 'split'])](world);
+    await world.runUntil(() => world.history.counts.merges > merges, 6000);
+    await world.run(0, 60);
+    FAULTS[world.pick(['split', 'shatter', 'restart', 'reload', 'kill', 'restartAll'])](world);
+    await world.run(0, world.pick([300, 8000]));
+    if (sim.running.length < 2) FAULTS.revive(world);
   }
+}
+
+/** Every page closes. In the morning only some return, and perhaps they meet only newcomers. */
+export async function nights(world: World): Promise<void> {
+  const { sim } = world;
+  for (let night = 0; night < 3; night++) {
+    while (sim.awake.length > 0) {
+      await startStep(world);
+      if (sim.awake.length > 0) FAULTS[world.pick(['leave', 'crash', 'kill'])](world);
+      await world.run(300, world.pick([300, 4000]));
+    }
+    await world.run(3_600_000, 36_000_000);
+    for (let count = world.between(1, 3); count > 0; count--) {
+      if (world.chance(0.25) && sim.ids.length < 6) world.addNode();
+      else sim.restart(world.pick(sim.ids));
+      await world.run(0, world.pick([100, 6000]));
+    }
+    await world.run(2000, 6000);
+  }
+}
+
+/** A tab freezes while its siblings come and go, so one device has copies of several forks. */
+export async function frozenTab(world: World): Promise<void> {
+  const { sim } = world;
+  const frozen = pickVictim(world);
+  await startStep(world);
+  sim[world.pick(['freeze', 'pause'])](frozen);
+  for (let count = 0; count < 2; count++) {
+    const sibling = world.addNode(frozen);
+    if (world.chance(0.6)) sim.net.partition([[frozen, sibling]]);
+    await world.run(4000, 15_000);
+    if (world.chance(0.5)) sim.resume(frozen);
+    await startStep(world);
+    sim[world.pick(['leave', 'crash', 'proof'])](sibling);
+    await world.run(0, 3000);
+  }
+}
+
+/** A newcomer is the last holder of a fork that loses, and has to replay what it has never seen run. */
+export async function lastHolder(world: World): Promise<void> {
+  const { sim } = world;
+  sim.net.partition([['n1']]);
+  world.on('n1').gapMs = 1500;
+  await world.run(30_000);
+  const newcomer = world.addNode();
+  sim.net.partition([['n1', newcomer]]);
+  const { observer } = world.on(newcomer);
+  await world.runUntil(() => observer.log.length > 0, 20_000);
+  await world.run(world.has('lossy') ? world.between(0, 100) : 5000);
+  sim.crash('n1');
+  await world.run(0, 5000);
   sim.net.heal();
-  await world.run(10_000);
-  const winning = logs.get(world.leader ?? '');
-  const isKept =
-    winning !== undefined && running.every(({ observer }) => isPrefix(winning, observer.log));
-  world.history.check(isKept, 'wrong-side', `${world.leader} won the election`);
+  await world.run(15_000);
 }
 
 /** The halves of a room meet again before the one without the leader has forked. */
@@ -110,12 +164,11 @@ export async function briefSplit(world: World): Promise<void> {
 /** A laptop has most of the members but only one vote, so the phones lose nothing with it. */
 export async function loseLaptop(world: World): Promise<void> {
   const { sim } = world;
-  const tabs = sim.ids.filter(
-    (id) => Reflect.get(sim.node(id).engine.topology, 'device') === 'laptop',
-  );
+  const tabs = sim.ids.filter((id) => world.on(id).observer.device === 'laptop');
   if (world.chance(0.5)) {
     expectToLose(world, tabs);
-    return splitAndMerge(world, tabs);
+    sim.net.partition([tabs]);
+    return world.run(28_000, 36_000);
   }
   await startStep(world);
   sim.net.partition([tabs]);
@@ -180,13 +233,6 @@ function expectToLose(world: World, ids: readonly string[]): void {
     application.gapMs = 800;
     void application.call('add');
   }
-}
-
-function pickSide(world: World): string[] {
-  const side: string[] = [];
-  for (let count = world.between(1, world.sim.ids.length - 1); count > 0; count--)
-    side.push(world.pick(allBut(world, side)));
-  return side;
 }
 
 const allBut = ({ sim }: World, ids: readonly string[]) =>

@@ -3,12 +3,15 @@ import {
   briefSplit,
   busyMinority,
   chaos,
+  frozenTab,
+  interruptedMerges,
+  lastHolder,
   longTail,
   loseLaptop,
+  nights,
   oneAtATime,
   shrinkingVoters,
-  splitAndMerge,
-  tiebreaker,
+  uncommittedStep,
   wipedVoter,
 } from './plays.ts';
 import type { Profile } from './world.ts';
@@ -28,6 +31,20 @@ const PROCESS: Fault[] = [
 const NETWORK: Fault[] = ['split', 'split', 'cut', 'heal', 'heal', 'noise'];
 const RESTARTS: Fault[] = ['restart', 'pause', 'wake', 'wake', 'restartAll'];
 const UPGRADES: Fault[] = [...PROCESS, 'restart', 'upgrade', 'upgrade'];
+
+const PAGES: Fault[] = [
+  ...DEPARTURES,
+  'reload',
+  'kill',
+  'restartAll',
+  'pause',
+  'freeze',
+  'wake',
+  'revive',
+  'sibling',
+  'join',
+];
+const PARTITIONS: Fault[] = ['split', 'split', 'shatter', 'heal', 'heal'];
 
 const tabs = {
   mode: 'tabs',
@@ -52,6 +69,7 @@ const forking = {
   traits: ['forking'],
   play: chaos([...PROCESS, ...NETWORK, 'split', 'away', 'vanish'], [300, 6000, 30_000]),
 } as const;
+const room = { mode: 'devices', size: [2, 3], traits: ['forking'] } as const;
 
 export const PROFILES = {
   tabs: { ...tabs, size: [1, 4] },
@@ -108,20 +126,44 @@ export const PROFILES = {
     play: busyMinority({ isMajorityLeaderless: true }),
   },
   'devices-flapping': { ...devices, size: [3, 5], play: busyMinority({ flaps: 4 }) },
-  'devices-tiebreaker': { ...devices, play: tiebreaker },
+  'devices-uncommitted': { ...devices, size: [3, 5], traits: ['idle'], play: uncommittedStep },
   'devices-laptop': {
     ...devices,
     size: [5, 5],
     devices: ['laptop', 'laptop', 'phone', 'laptop', 'other phone'],
     play: loseLaptop,
   },
-  'devices-merge': { ...forking, play: splitAndMerge },
   'devices-chaos': forking,
   'devices-selective': { ...forking, traits: ['forking', 'selective', 'impatient'] },
   'devices-mixed': {
     ...forking,
     devices: ['a', 'a', 'b', 'c'],
     traits: ['forking', 'lazy', 'versions'],
+  },
+
+  'rooms-pages': { ...room, size: [1, 3], play: chaos([...PAGES, ...PARTITIONS], [300, 8000], 10) },
+  'rooms-nights': { ...room, size: [1, 3], play: nights },
+  'rooms-frozen': { ...room, size: [1, 3], play: frozenTab },
+  'rooms-merges': { ...room, size: [3, 4], play: interruptedMerges },
+  'rooms-forget': {
+    ...room,
+    play: chaos(
+      ['forget', 'forget', 'forget', 'reload', 'sibling', ...PARTITIONS],
+      [300, 10_000],
+      8,
+    ),
+  },
+  'rooms-newcomer': { ...room, size: [3, 3], traits: ['forking', 'chunked'], play: lastHolder },
+  'rooms-unfetched': {
+    ...room,
+    size: [3, 3],
+    traits: ['forking', 'chunked', 'lossy'],
+    play: lastHolder,
+  },
+  'rooms-overflow': {
+    ...room,
+    traits: ['forking', 'chunked', 'short-log', 'lossy'],
+    play: interruptedMerges,
   },
 } satisfies Record<string, Profile>;
 

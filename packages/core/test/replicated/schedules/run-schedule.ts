@@ -14,7 +14,12 @@ export async function runSchedule(
 ): Promise<World> {
   const world = new World(build, PROFILES[name], seed, isTraced);
   const { violations } = world.history;
-  build.limitCallers(world.hasTinyCallerTable ? 3 : Infinity);
+  Object.assign(build.limits, {
+    callers: world.hasTinyCallerTable ? 3 : Infinity,
+    // With a single chunk, every member has the whole log, so nothing excuses a loss.
+    chunkCalls: world.has('chunked') ? 8 : Infinity,
+    logChunks: world.has('short-log') ? 3 : Infinity,
+  });
   try {
     await world.eventually('stuck', 'the state was not created', () =>
       world.running.every(({ state }) => state?.isReady ?? true),
@@ -24,7 +29,7 @@ export async function runSchedule(
     await world.profile.play(world);
     await heal(world);
     // With a tiny caller table, R8 could rightly reject the final calls.
-    build.limitCallers(Infinity);
+    build.limits.callers = Infinity;
     await checkOutcome(world);
   } catch (error) {
     if (violations.length === 0) violations.push(`exception: ${(error as Error).stack}`);
@@ -44,11 +49,17 @@ async function heal(world: World): Promise<void> {
   }
   FAULTS.wake(world);
   await world.run(1500);
-  if (profile.mode !== 'devices' || world.has('forking')) FAULTS.revive(world);
+  if (profile.mode !== 'devices') FAULTS.revive(world);
+  const version = world.has('versions') ? LATEST_VERSION : 0;
+  if (world.has('forking')) {
+    // Every device returns, if only with one page, and with code that can read its copies.
+    FAULTS.reopen(world);
+    for (const application of world.running) application.open(version);
+  }
   // Progress needs every voter to open the state, and one candidate that can run it.
   if (profile.mode === 'quorum') for (const application of world.running) application.open();
   const candidate = profile.mode === 'quorum' ? findVoter(world) : world.pick(world.running);
-  candidate.open(world.has('versions') ? LATEST_VERSION : 0);
+  candidate.open(version);
   await world.run(3000);
   world.phase = 'quiet';
 }
@@ -70,6 +81,7 @@ async function checkOutcome(world: World): Promise<void> {
     members.every(
       ({ state, observer }) =>
         state?.isReady &&
+        state.pending === 0 &&
         observer.pending.size === 0 &&
         observer.log.length === log().length &&
         isPrefix(observer.log, log()),
@@ -89,5 +101,20 @@ async function checkOutcome(world: World): Promise<void> {
     () => hasConverged() && pendingTimers(log()).length === 0,
   );
   history.check(isPrefix(history.agreed, log()), 'lost', 'the final log lacks a committed entry');
-  for (const { observer } of world.applications) observer.checkLog();
+  const open = members.map(({ observer }) => observer);
+  for (const observer of history.observers) {
+    history.checkLog(observer.log);
+    observer.checkOutcomes(log(), open.includes(observer));
+  }
+  // Where members never return, the others can be left waiting for them.
+  const isComplete = world.profile.mode !== 'devices' || world.has('forking');
+  const users = [...new Set(members.map(({ state }) => state?.user))].sort().join();
+  await world.eventually('unsettled', 'status, preview or online is wrong at rest', () =>
+    members.every(
+      ({ state }) =>
+        (state?.status === 'connected' || (state?.status === 'provisional' && !isComplete)) &&
+        state.preview === state.value &&
+        state.online.join() === users,
+    ),
+  );
 }

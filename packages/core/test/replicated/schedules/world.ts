@@ -19,8 +19,14 @@ export interface Profile {
 }
 
 type Trait =
-  /** Any member may be rolled back, as long as it is told. */
+  /** Any member's calls may be replayed and rejected, as long as it is told. */
   | 'forking'
+  /** The log has small chunks, so a newcomer has several to fetch. */
+  | 'chunked'
+  /** A merge can come before a newcomer has its log. Calls may be lost, but not silently. */
+  | 'lossy'
+  /** The log holds only a few calls. */
+  | 'short-log'
   /** Nodes are told at random who leads and who votes. */
   | 'lying'
   /** Single message types are dropped or delayed. */
@@ -46,6 +52,7 @@ export class World {
   readonly build: Build;
   readonly profile: Profile;
   readonly sim: Simulation;
+  readonly hasTinyCallerTable: boolean;
   readonly history = new History();
   /** One for every node instance that has ever started. */
   readonly applications: Application[] = [];
@@ -61,13 +68,17 @@ export class World {
   hasWiped = false;
   executionCount = 0;
   readonly #random: () => number;
+  /** How far each device's wall clock is ahead. */
+  readonly #wallClocks = new Map<string, number>();
   #eventCount = 0;
 
   constructor(build: Build, profile: Profile, seed: number, isTraced: boolean) {
     this.build = build;
     this.profile = profile;
+    this.hasTinyCallerTable = seed % 4 === 2;
     this.trace = isTraced ? [] : null;
     this.#random = seededRandom(seed, 2 ** 30);
+    this.history.mayTruncate = this.has('lossy') || this.hasTinyCallerTable;
     const size = this.between(...profile.size);
     const voters = ['n1', 'n2', 'n3', ...(size === 5 && this.chance(0.5) ? ['n4', 'n5'] : [])];
     // Under `highestId()`, every newcomer leads immediately, without any state.
@@ -82,22 +93,26 @@ export class World {
     while (this.sim.ids.length < size) this.addNode();
   }
 
-  addNode(): string {
+  /** @param sibling - A node in whose browser the new one is another tab. */
+  addNode(sibling?: string): string {
     const { sim, profile } = this;
-    const device = profile.devices?.[(sim.ids.length + sim.seed) % profile.devices.length];
-    const clock = profile.mode !== 'tabs' && { jumpMs: this.between(0, 60_000) };
-    return sim.add(`n${sim.ids.length + 1}`, { ...(clock && { clock }), ...(device && { device }) })
-      .id;
+    const id = `n${sim.ids.length + 1}`;
+    if (profile.mode === 'tabs') return sim.add(id).id;
+    const listed = profile.devices?.[(sim.ids.length + sim.seed) % profile.devices.length];
+    const device = sibling ? this.on(sibling).observer.device : (listed ?? id);
+    const jumpMs = this.#wallClocks.get(device) ?? this.between(0, 60_000);
+    this.#wallClocks.set(device, jumpMs);
+    return sim.add(id, { device, clock: { jumpMs } }).id;
   }
 
   /** Advances time by a random duration in the range. */
   async run(minMs: number, maxMs = minMs): Promise<void> {
-    await this.#runUntil(() => false, this.between(minMs, maxMs));
+    await this.runUntil(() => false, this.between(minMs, maxMs));
   }
 
   /** Records a violation unless the condition is met within a minute. */
   async eventually(kind: string, detail: string, isMet: () => boolean): Promise<void> {
-    await this.#runUntil(isMet, 60_000);
+    await this.runUntil(isMet, 60_000);
     this.history.check(isMet(), kind, detail);
   }
 
@@ -126,10 +141,6 @@ export class World {
     return this.applications.findLast(({ node }) => node.id === id) as Application;
   }
 
-  get hasTinyCallerTable(): boolean {
-    return this.sim.seed % 4 === 2;
-  }
-
   get running(): Application[] {
     return this.sim.running.map((id) => this.on(id));
   }
@@ -138,8 +149,8 @@ export class World {
     return this.sim.awake.find((id) => this.sim.node(id).leadership.isSelf);
   }
 
-  /** @throws at the first violation, which ends the schedule. */
-  async #runUntil(isMet: () => boolean, ms: number): Promise<void> {
+  /** Advances time by at most `ms`. @throws at the first violation, which ends the schedule. */
+  async runUntil(isMet: () => boolean, ms: number): Promise<void> {
     const { sim, history } = this;
     const deadline = sim.now + ms;
     let checkAt = sim.now;
