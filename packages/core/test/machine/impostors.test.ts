@@ -127,6 +127,35 @@ it('M18: merging groups agree on which of two nodes with the same id stays', () 
   expect(network.at('x-1').state).toBe('failed');
 });
 
+describe.each([
+  ['x-1', 'x-2'],
+  ['x-2', 'x-1'],
+])('M18b: a lone leader %s meets %s with the same id', (first, second) => {
+  it.each([
+    ['that has just started', false, 9000, 0],
+    ['whose clock is behind', false, 1, 0],
+    ['that already leads alone', false, 9000, 5000],
+    ['after a guest has come and gone', true, 9000, 0],
+  ])('and keeps its term: one %s', (_, hadGuest, startedAt, aloneMs) => {
+    const network = new MachineNetwork();
+    const host = network.add('x', first, 1000);
+    if (hadGuest) {
+      network.add('g', 'g-1', 2000);
+      network.link('g-1', first);
+      network.run(5000);
+      network.at('g-1').input(network.now, (it) => it.leave());
+    }
+    network.run(8000);
+    const { epoch } = host;
+    const double = network.add('x', second, startedAt);
+    network.run(aloneMs);
+    network.link(first, second);
+    network.run(30_000);
+    expect([host.leader?.instance, host.epoch]).toEqual([first, epoch]);
+    expect(double.leader).toBeNull();
+  });
+});
+
 it.each([
   'b-c@0 a1-b@500 b-d@4500 a2-d@4500 a1-c@4530',
   'a1-a2@0 b-c@0 a1-b@30 a2-d@30 a2-c@4030 c-d@8030',

@@ -76,7 +76,15 @@ export function compareText(a: string, b: string): number {
 
 /** Orders two live instances with the same id. Negative if `a` joined first (M18). */
 export function compareDuplicates(a: MemberRecord, b: MemberRecord): number {
-  return a.birth - b.birth || compareText(a.instance, b.instance);
+  // A node that has met no peer has a birth of 0, which says nothing about its age. Ranking by it
+  // would let a host's second tab depose the host (M18b).
+  const order =
+    a.birth > 0 && b.birth > 0
+      ? a.birth - b.birth
+      : b.birth - a.birth ||
+        Math.sign(b.claimed) - Math.sign(a.claimed) ||
+        a.startedAt - b.startedAt;
+  return order || compareText(a.instance, b.instance);
 }
 
 /** The roster digest XORs these hashes, so it is independent of order. */
