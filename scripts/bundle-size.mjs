@@ -19,6 +19,7 @@ export const APPS = {
   'mesh + quorum': { '@doyen/core': ['join', 'memory', 'quorum'] },
   'mesh + service + state': { '@doyen/core': ['join', 'memory'], ...SERVICE },
   'mesh + webrtc': { '@doyen/core': ['join'], '@doyen/webrtc': ['webrtc'] },
+  room: { '@doyen/webrtc/room': ['joinRoom'] },
 };
 
 /** Loaded only on plain HTTP or with a `secret`. Every other `import()` counts toward the size. */

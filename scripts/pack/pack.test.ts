@@ -122,7 +122,7 @@ describe('a blank project', () => {
     expect(await succeed(run('counter.js', [], folder))).toContain('result 3, value 3');
   });
 
-  test('bundles immer only for @doyen/core/replicated', async () => {
+  test('bundles immer only for replicated states and rooms', async () => {
     const usesImmer = async (entry: string) => {
       const { metafile } = await build({
         stdin: { contents: `export * from '${entry}';`, resolveDir: folder },
@@ -134,7 +134,7 @@ describe('a blank project', () => {
       return Object.keys(metafile.inputs).some((file) => file.includes('node_modules/immer/'));
     };
     expect(await usesImmer('@doyen/core/replicated')).toBe(true);
-    for (const entry of ['@doyen/core', '@doyen/core/shared', '@doyen/react'])
+    for (const entry of ['@doyen/core', '@doyen/core/shared', '@doyen/webrtc', '@doyen/react'])
       expect(await usesImmer(entry), entry).toBe(false);
   });
 
@@ -218,12 +218,14 @@ await node.leave();
 
 const VITE_MAIN = `import { join } from '@doyen/core';
 import { webrtc } from '@doyen/webrtc';
+import { joinRoom } from '@doyen/webrtc/room';
 import { doyenProvider } from '@doyen/yjs';
 import { hocuspocusProvider } from '@doyen/yjs/hocuspocus';
 import { Doc } from 'yjs';
 const transport = webrtc({ signaling: 'ws://localhost:1/v1' });
 const node = await join({ cluster: 'blank', transport });
 hocuspocusProvider(new Doc(), { node, room: 'other', url: 'ws://localhost:1', connect: false });
+void joinRoom({ cluster: 'room', signaling: 'ws://localhost:1/v1', initial: {}, actions: {} });
 document.title = doyenProvider(new Doc(), { node, room: 'blank' }).status;
 `;
 

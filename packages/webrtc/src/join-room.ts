@@ -1,0 +1,168 @@
+/**
+ * A room whose state belongs to everyone in it, opened with one call.
+ *
+ * @packageDocumentation
+ */
+import {
+  combine,
+  type DoyenNode,
+  type JoinOptions,
+  join,
+  type MeshNode,
+  type Transport,
+} from '@doyen/core';
+import {
+  ANYTHING,
+  checkRequired,
+  FUNCTION,
+  OBJECT,
+  type Rules,
+  SIGNAL,
+} from '@doyen/core/internal';
+import {
+  type Actions,
+  type Replicated,
+  type ReplicatedOptions,
+  replicated,
+} from '@doyen/core/replicated';
+import { tabs } from '@doyen/core/tabs';
+import type { WebRtcOptions } from './options.ts';
+import { webrtc } from './transport.ts';
+
+export type { RtcImplementation, WebRtcOptions } from './options.ts';
+
+/** Options for `joinRoom()`: its own, and those of `join()`, `webrtc()` and `replicated()`. */
+export interface RoomOptions<State, A extends Actions<State>>
+  extends Omit<JoinOptions, 'transport'>,
+    WebRtcOptions,
+    ReplicatedOptions<State, A> {
+  /** A JSON object or array, used if the room has no state yet. */
+  readonly initial: State;
+  /**
+   * Receives the room's transport and returns the one to use, for example to `combine()` it with
+   * `websocket()`. Pass the room's `secret` to every transport that you add.
+   */
+  readonly wrapTransport?: (transport: Transport) => Transport;
+  /**
+   * For hot reloading: the room that the old code opened. If it is still open and has the same
+   * `cluster`, `secret` and `user`, it is returned with the new `actions`, `version` and `migrate`.
+   * Otherwise it leaves. `useRoom()` passes this for you.
+   */
+  readonly previous?: { readonly node: DoyenNode };
+}
+
+/** A `replicated()` state with a node of its own, returned by {@link joinRoom}. */
+export interface Room<State, A = unknown> extends Replicated<State, A> {
+  /** Has the room's members, leadership, channels and faults. Call `node.leave()` to leave. */
+  readonly node: MeshNode;
+  /** Deletes what this device has saved of the room, and leaves. Other devices keep their copies. */
+  forget(): Promise<void>;
+}
+
+/**
+ * Joins a room and waits for its state. This is `join()` with `combine(tabs(), webrtc())`, followed by
+ * `replicated()` with the name `room`.
+ *
+ * Each device saves the state, so the room outlives its host and its pages. It stays available in a
+ * network partition, and replays one side's calls afterward. An action can reject its replay, so only
+ * `quorum()` makes a result final.
+ *
+ * @param options - See {@link RoomOptions}. `cluster`, `signaling`, `initial` and `actions` are required.
+ * @returns The room, once it is ready. A page that finds nobody continues from this device's copy, or
+ * from `initial`. There is no timeout: pass `signal` to give up, or to leave later.
+ * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
+ * @throws `DoyenError` as from `join()`, `replicated()` and `ready()`, such as `unsupported`,
+ * `duplicate-id` or `migration-failed`. A rejected call leaves no new node open.
+ * @example
+ * const room = await joinRoom({
+ *   cluster: 'counter',
+ *   signaling: 'wss://signal.example/v1',
+ *   initial: { count: 0 },
+ *   actions: { add: (draft) => ++draft.count },
+ * });
+ * room.subscribe(() => render(room.preview.count));
+ * await room.actions.add();
+ */
+export async function joinRoom<State extends object, A extends Actions<State>>(
+  options: RoomOptions<State, A>,
+): Promise<Room<State, A>> {
+  checkRequired(RULES, options, ['initial', 'actions'], 'joinRoom()');
+  const { cluster, secret, user, initial, previous, signal } = options;
+  const identity = JSON.stringify([cluster, secret, user]);
+  const kept = previous && OPEN_ROOMS.get(previous.node);
+  const isKept = kept?.identity === identity && !['left', 'failed'].includes(kept.node.state);
+  // Wait, because the new node may have the same id.
+  if (previous && !isKept) await previous.node.leave();
+  const node = isKept ? kept.node : await joinCluster(options);
+  try {
+    const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
+    await state.ready(signal && { signal });
+    if (isKept) return state as Room<State, A>;
+    OPEN_ROOMS.set(node, { node, identity });
+    const forget = state.forget.bind(state);
+    return Object.assign(state, { node, forget: () => forget().finally(() => node.leave()) });
+  } catch (error) {
+    if (!isKept) await node.leave();
+    signal?.throwIfAborted();
+    throw error;
+  }
+}
+
+function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
+  const transport = combine(tabs(), webrtc(pick(options, WEBRTC_RULES)));
+  return join({
+    ...pick(options, JOIN_RULES),
+    transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
+  });
+}
+
+/** Keeps an explicit `undefined`, so that `webrtc()` still refuses a missing secret. */
+function pick<Options, Name extends keyof Options>(options: Options, names: Record<Name, unknown>) {
+  const entries = Object.entries(options as object).filter(([name]) => Object.hasOwn(names, name));
+  return Object.fromEntries(entries) as Pick<Options, Name>;
+}
+
+type AnyOptions = RoomOptions<unknown, Actions<unknown>>;
+
+const OPEN_ROOMS = new WeakMap<DoyenNode, { node: MeshNode; identity: string }>();
+
+// The function that receives an option checks its value. The types keep these lists complete.
+const JOIN_RULES: Rules<Omit<JoinOptions, 'transport'>> = {
+  cluster: ANYTHING,
+  election: ANYTHING,
+  detection: ANYTHING,
+  id: ANYTHING,
+  startedAt: ANYTHING,
+  meta: ANYTHING,
+  minEpoch: ANYTHING,
+  store: ANYTHING,
+  joinGraceMs: ANYTHING,
+  candidate: ANYTHING,
+  preferVisible: ANYTHING,
+  signal: SIGNAL,
+  debug: ANYTHING,
+};
+const WEBRTC_RULES: Rules<WebRtcOptions> = {
+  signaling: ANYTHING,
+  secret: ANYTHING,
+  token: ANYTHING,
+  iceServers: ANYTHING,
+  maxLinks: ANYTHING,
+  rtc: ANYTHING,
+  WebSocket: ANYTHING,
+};
+const STATE_RULES: Rules<ReplicatedOptions<unknown, Actions<unknown>>> = {
+  actions: OBJECT,
+  version: ANYTHING,
+  migrate: ANYTHING,
+  user: ANYTHING,
+  persist: ANYTHING,
+};
+const RULES: Rules<AnyOptions> = {
+  ...JOIN_RULES,
+  ...WEBRTC_RULES,
+  ...STATE_RULES,
+  initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
+  wrapTransport: FUNCTION,
+  previous: { expected: 'a room', isMet: (value) => Object(value).node !== undefined },
+};

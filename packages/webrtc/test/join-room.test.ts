@@ -1,0 +1,72 @@
+import { MemoryNetwork, memory } from '@doyen/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { createSecret } from '../src/index.ts';
+import { joinRoom } from '../src/join-room.ts';
+
+function counter(step = 1, network = new MemoryNetwork()) {
+  const finished = new AbortController();
+  onTestFinished(() => finished.abort());
+  return {
+    cluster: 'counter',
+    signaling: 'ws://127.0.0.1:9/v1',
+    signal: finished.signal,
+    wrapTransport: () => memory({ network }),
+    initial: { count: 0 },
+    actions: { add: (draft: { count: number }) => (draft.count += step) },
+  };
+}
+
+test('resolves with the current state, and passes on the options of the node and the state', async () => {
+  const options = counter();
+  const host = await joinRoom({ ...options, id: 'host', user: 'ada' });
+  await host.actions.add();
+  const guest = await joinRoom({ ...options, user: 'bob' });
+  expect(guest.value.count).toBe(1);
+  expect(guest.node.leadership.current?.id).toBe('host');
+  await expect.poll(() => [...host.online].sort()).toEqual(['ada', 'bob']);
+});
+
+test.each([
+  [{ signalling: '' }, /joinRoom\(\): unknown option "signalling"/],
+  [{ initial: undefined }, /joinRoom\(\): initial must be/],
+  [{ signaling: 'https://example.com' }, /signaling must be/],
+  [{ secret: undefined }, /secret/],
+  [{ version: -1 }, /version must be/],
+])('rejects %o and leaves nothing open', async (invalid, message) => {
+  const transport = memory({ network: new MemoryNetwork() });
+  const [start, close] = [vi.spyOn(transport, 'start'), vi.spyOn(transport, 'close')];
+  const options = { ...counter(), wrapTransport: () => transport, ...invalid };
+  await expect(joinRoom(options as ReturnType<typeof counter>)).rejects.toThrow(message);
+  expect(close.mock.calls.length > 0).toBe(start.mock.calls.length > 0);
+});
+
+test('an abort while waiting for the state rejects with its reason', async () => {
+  const signal = AbortSignal.timeout(50);
+  const joining = joinRoom({ ...counter(), candidate: false, signal });
+  await expect(joining).rejects.toMatchObject({ name: 'TimeoutError' });
+});
+
+test('forget() also leaves', async () => {
+  const room = await joinRoom(counter());
+  await room.forget();
+  expect(room.node.state).toBe('left');
+  await expect(room.actions.add()).rejects.toMatchObject({ code: 'left' });
+});
+
+test('`previous` keeps the room and replaces its actions', async () => {
+  const previous = await joinRoom(counter());
+  await previous.actions.add();
+  const room = await joinRoom({ ...counter(10), previous });
+  expect(room).toBe(previous);
+  expect(await room.actions.add()).toBe(11);
+});
+
+test.each([{ cluster: 'other' }, { secret: createSecret() }, { user: 'bob' }])(
+  '`previous` leaves instead if its cluster, secret or user differs (%#)',
+  async (change) => {
+    const previous = await joinRoom(counter());
+    await previous.actions.add();
+    const room = await joinRoom({ ...counter(), ...change, previous });
+    expect([previous.node.state, room.value.count]).toEqual(['left', 0]);
+  },
+);
