@@ -1,5 +1,5 @@
 /**
- * React hooks for shared resources, and for the nodes, services and state beneath them.
+ * React hooks for shared resources and rooms, and for the nodes, services and state beneath them.
  *
  * @packageDocumentation
  */
@@ -8,7 +8,9 @@ export { useLeader } from './use-leader.ts';
 export { useMembers } from './use-members.ts';
 export { type Join, useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';
+export { useNow } from './use-now.ts';
 export { useReplicated, useReplicatedReady } from './use-replicated.ts';
+export { type AnyRoom, type RoomJoinOptions, type RoomSnapshot, useRoom } from './use-room.ts';
 export { useService } from './use-service.ts';
 export { type IdleSnapshot, useShared } from './use-shared.ts';
 export { useSharedState } from './use-shared-state.ts';

@@ -1,9 +1,12 @@
 import type { DoyenNode } from '@doyen/core';
 import { join as joinTabs } from '@doyen/core/tabs';
-import { useCallback, useSyncExternalStore } from 'react';
-import { type Join, outcomeOf, subscribe } from './shared-node.ts';
+import { type Pool, useJoined } from './use-joined.ts';
 
-export type { Join };
+/** Joins a cluster; the node leaves when `signal` aborts. */
+export type Join = (options: {
+  readonly cluster: string;
+  readonly signal: AbortSignal;
+}) => Promise<DoyenNode>;
 
 /**
  * Joins a cluster. Components that use the same cluster name share one node, which leaves when the
@@ -19,14 +22,7 @@ export type { Join };
  * const node = useNode('orders');
  */
 export function useNode(cluster: string, join: Join = joinTabs): DoyenNode | null {
-  // Do not rejoin when `join` changes: most callers create a new function on every render.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: see above
-  const use = useCallback((changed: () => void) => subscribe(cluster, join, changed), [cluster]);
-  const outcome = useSyncExternalStore(
-    use,
-    () => outcomeOf(cluster),
-    () => null,
-  );
-  if (outcome instanceof Error) throw outcome;
-  return outcome;
+  return useJoined(nodes, cluster, join);
 }
+
+const nodes: Pool<DoyenNode> = { hook: 'useNode()', entries: new Map(), nodeOf: (node) => node };

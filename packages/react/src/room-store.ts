@@ -1,0 +1,81 @@
+import type { Replicated, RollbackEvent } from '@doyen/core/replicated';
+
+type Observed = (typeof OBSERVED)[number];
+type Source = Pick<Replicated<unknown>, Observed | 'subscribe'> & { readonly actions: object };
+type Call = (...parameters: unknown[]) => Promise<unknown>;
+
+/** Adapts a room to `useSyncExternalStore()`, and keeps the latest error of its calls. */
+export class RoomStore<Room extends Source> {
+  readonly room: Room;
+  readonly #listeners = new Set<() => void>();
+  #actions: Record<string, Call> = {};
+  #error: Error | undefined;
+  /** The call whose rejection in a merge is `#error`. A later merge may restore it. */
+  #rejectedCall: string | undefined;
+  #snapshot: Record<string, unknown> = {};
+
+  constructor(room: Room) {
+    this.room = room;
+    this.bindActions();
+    room.subscribe(() => this.#notify());
+    (room as unknown as Replicated<unknown>).addEventListener('rollback', (event) =>
+      this.#onRollback(event),
+    );
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  /** Wraps the actions that the room has gained. Existing functions keep their identity. */
+  bindActions(): void {
+    for (const [name, action] of Object.entries(this.room.actions as Record<string, Call>)) {
+      if (Object.hasOwn(this.#actions, name)) continue;
+      const call: Call = (...parameters) => {
+        const result = action(...parameters);
+        result.catch((error) => this.#setError(error));
+        this.#setError(undefined);
+        return result;
+      };
+      this.#actions = { ...this.#actions, [name]: call };
+    }
+    this.#notify();
+  }
+
+  /** The same object until one of its properties changes. */
+  get snapshot(): object {
+    const next: Record<string, unknown> = {
+      ...Object.fromEntries(OBSERVED.map((name) => [name, this.room[name]])),
+      actions: this.#actions,
+      error: this.#error,
+      room: this.room,
+    };
+    if (Object.keys(next).some((name) => next[name] !== this.#snapshot[name]))
+      this.#snapshot = next;
+    return this.#snapshot;
+  }
+
+  #onRollback({ calls, isTruncated }: RollbackEvent<unknown>): void {
+    if (isTruncated)
+      this.#setError(new Error('Some earlier changes were lost while reconnecting.'));
+    for (const { name, input, fate, error } of calls) {
+      const call = JSON.stringify([name, input]);
+      if (fate === 'rejected') this.#setError(error, call);
+      else if (call === this.#rejectedCall) this.#setError(undefined);
+    }
+  }
+
+  #setError(error: unknown, rejectedCall?: string): void {
+    const isError = error === undefined || error instanceof Error;
+    this.#error = isError ? error : new Error(String(error), { cause: error });
+    this.#rejectedCall = rejectedCall;
+    this.#notify();
+  }
+
+  #notify(): void {
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+const OBSERVED = ['value', 'preview', 'pending', 'status', 'user', 'online'] as const;

@@ -1,0 +1,135 @@
+import type { DoyenNode } from '@doyen/core';
+import { useCallback, useSyncExternalStore } from 'react';
+
+/** The nodes or the rooms that components are using. */
+export interface Pool<Joined> {
+  /** The hook to name in errors. */
+  readonly hook: string;
+  /** By cluster name. Empty on a server, which renders for many users and must not share them. */
+  readonly entries: Map<string, Entry<Joined>>;
+  readonly nodeOf: (joined: Joined) => DoyenNode;
+  /** Whether a new join function is called with the previous result, to update its code. */
+  readonly canReload?: boolean;
+}
+
+type JoinFunction<Joined> = (options: {
+  readonly cluster: string;
+  readonly signal: AbortSignal;
+  readonly previous?: Joined;
+}) => Promise<Joined>;
+
+/** Returns what `join` resolved with, or `null` until then. Throws the error that ended it. */
+export function useJoined<Joined>(
+  pool: Pool<Joined>,
+  cluster: string,
+  join: JoinFunction<Joined>,
+): Joined | null {
+  // Do not rejoin when `join` changes: most callers create a new function on every render. A hot
+  // reload ignores the dependencies, and so subscribes again with the new code.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: see above
+  const subscribe = useCallback(
+    (changed: () => void) => {
+      const entry = find(pool, cluster) ?? new Entry(pool, cluster);
+      pool.entries.set(cluster, entry);
+      return entry.use(join, changed);
+    },
+    [cluster],
+  );
+  const outcome = useSyncExternalStore(
+    subscribe,
+    () => find(pool, cluster)?.outcome ?? null,
+    () => null,
+  );
+  if (outcome instanceof Error) throw outcome;
+  return outcome;
+}
+
+function find<Joined>(pool: Pool<Joined>, cluster: string): Entry<Joined> | undefined {
+  const entry = pool.entries.get(cluster);
+  return entry?.isSpent ? undefined : entry;
+}
+
+/** A reference count: joins for the first component and leaves after the last one. */
+class Entry<Joined> {
+  /** The node or room, the error that ended it, or `null` while joining. */
+  outcome: Joined | Error | null = null;
+  readonly #pool: Pool<Joined>;
+  readonly #cluster: string;
+  readonly #users = new Set<() => void>();
+  readonly #end = new AbortController();
+  #latestJoin: JoinFunction<Joined> | null = null;
+  #isJoining = false;
+
+  constructor(pool: Pool<Joined>, cluster: string) {
+    this.#pool = pool;
+    this.#cluster = cluster;
+  }
+
+  /** The node has ended and its components have unmounted, so the next one needs a new node. */
+  get isSpent(): boolean {
+    const { outcome } = this;
+    if (this.#users.size > 0 || outcome === null) return false;
+    return outcome instanceof Error || this.#pool.nodeOf(outcome).state === 'left';
+  }
+
+  use(join: JoinFunction<Joined>, changed: () => void): () => void {
+    // In a hot reload, all the components unsubscribe before the first one subscribes again.
+    const isReload = this.#pool.canReload && this.#users.size === 0 && join !== this.#latestJoin;
+    if (isReload || !this.#latestJoin) {
+      this.#latestJoin = join;
+      if (!this.#isJoining) void this.#join(join);
+    }
+    // Wrap the callback, because React may pass the same one twice.
+    const user = () => changed();
+    this.#users.add(user);
+    return () => {
+      this.#users.delete(user);
+      // React may unmount and remount within one task, and always does in StrictMode.
+      setTimeout(() => this.#leaveIfUnused());
+    };
+  }
+
+  async #join(join: JoinFunction<Joined>): Promise<void> {
+    const { signal } = this.#end;
+    const previous = this.outcome instanceof Error ? null : this.outcome;
+    this.#isJoining = true;
+    try {
+      const joined = await join({ cluster: this.#cluster, signal, ...(previous && { previous }) });
+      const node = this.#pool.nodeOf(joined);
+      const previousNode = previous && this.#pool.nodeOf(previous);
+      if (node !== previousNode) {
+        // A join function that does not pass `previous` on has opened a second node.
+        void previousNode?.leave();
+        await this.#watch(node);
+      }
+      this.#publish(joined);
+    } catch (error) {
+      if (!signal.aborted) this.#publish(error instanceof Error ? error : new Error(String(error)));
+    }
+    this.#isJoining = false;
+    const latest = this.#latestJoin;
+    if (latest && latest !== join && !signal.aborted) await this.#join(latest);
+  }
+
+  async #watch(node: DoyenNode): Promise<void> {
+    // A custom `join` may resolve after the node has failed. `ready()` usually still has the reason.
+    if (node.state === 'failed') {
+      await node.ready();
+      throw new Error(`${this.#pool.hook}: the node for "${this.#cluster}" failed while joining.`);
+    }
+    const { signal } = this.#end;
+    node.addEventListener('statechange', ({ error }) => error && this.#publish(error), { signal });
+  }
+
+  #publish(outcome: Joined | Error): void {
+    this.outcome = outcome;
+    for (const changed of this.#users) changed();
+  }
+
+  #leaveIfUnused(): void {
+    if (this.#users.size > 0 || this.#end.signal.aborted) return;
+    const { entries } = this.#pool;
+    if (entries.get(this.#cluster) === this) entries.delete(this.#cluster);
+    this.#end.abort();
+  }
+}

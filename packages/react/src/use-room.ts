@@ -1,0 +1,104 @@
+// Import only types, so that applications without rooms bundle neither immer nor WebRTC.
+import type { DoyenNode } from '@doyen/core';
+import type { Replicated } from '@doyen/core/replicated';
+import { useSyncExternalStore } from 'react';
+import { RoomStore } from './room-store.ts';
+import { type Pool, useJoined } from './use-joined.ts';
+
+/** A room of any state and actions: a `replicated()` state with the node that it runs on. */
+export interface AnyRoom
+  extends Pick<
+    Replicated<unknown>,
+    'value' | 'preview' | 'pending' | 'status' | 'user' | 'online' | 'subscribe'
+  > {
+  readonly actions: object;
+  readonly node: DoyenNode;
+}
+
+/** What {@link useRoom} passes to its join function. Spread it into the options of `joinRoom()`. */
+export interface RoomJoinOptions {
+  readonly cluster: string;
+  /** Aborts after the last component has unmounted. */
+  readonly signal: AbortSignal;
+  /** In a hot reload, the room that is already open. */
+  readonly previous?: { readonly node: DoyenNode };
+}
+
+/** The result of {@link useRoom}: the room's properties as of this render. */
+export interface RoomSnapshot<Room extends AnyRoom> {
+  /** The committed value. */
+  readonly value: Room['value'];
+  /** `value` with this page's pending calls applied. Render this for an immediate interface. */
+  readonly preview: Room['preview'];
+  /** How many calls `preview` is ahead of `value`. */
+  readonly pending: number;
+  readonly status: Room['status'];
+  readonly user: string;
+  /** The users who have a responsive page. */
+  readonly online: readonly string[];
+  /** The room's actions. A failure sets `error`, so their promises can be ignored. */
+  readonly actions: Room['actions'];
+  /**
+   * Why the latest call failed, or why a merge later rejected or lost one. The next call through
+   * `actions` clears it.
+   */
+  readonly error: Error | undefined;
+  /** The room itself, for `useNow()`, `forget()` and `node`. */
+  readonly room: Room;
+}
+
+/**
+ * Joins a room and subscribes to it. Components that use the same cluster name share one room, which
+ * leaves when the last of them unmounts. A hot reload replaces the actions without leaving.
+ *
+ * @param cluster - The cluster name. It alone identifies the room, so give rooms with different
+ * secrets or users different names.
+ * @param join - Calls `joinRoom()` with the options that it receives. It may be inline. Only the
+ * first component's function is used.
+ * @returns A {@link RoomSnapshot}, or `null` until the room is ready and during server rendering.
+ * @throws To the nearest error boundary if `join` rejects, or if the node fails later.
+ * @example
+ * const counter = useRoom('counter', (options) =>
+ *   joinRoom({ ...options, signaling, initial: { count: 0 }, actions: { add: (draft) => ++draft.count } }),
+ * );
+ * return <button onClick={() => counter?.actions.add()}>{counter?.preview.count}</button>;
+ */
+export function useRoom<Room extends AnyRoom>(
+  cluster: string,
+  join: (options: RoomJoinOptions) => Promise<Room>,
+): RoomSnapshot<Room> | null {
+  const store = useJoined(rooms, cluster, joinStore(join));
+  const snapshot = useSyncExternalStore(
+    store?.subscribe ?? ignore,
+    () => store?.snapshot ?? null,
+    () => null,
+  );
+  return snapshot as RoomSnapshot<Room> | null;
+}
+
+function joinStore(join: (options: RoomJoinOptions) => Promise<AnyRoom>): JoinStore {
+  // The pool compares functions to recognize new code, so the same one must get the same wrapper.
+  const known = wrappers.get(join);
+  if (known) return known;
+  const wrapper: JoinStore = async ({ previous, ...options }) => {
+    const room = await join({ ...options, ...(previous && { previous: previous.room }) });
+    if (room !== previous?.room) return new RoomStore(room);
+    previous.bindActions();
+    return previous;
+  };
+  wrappers.set(join, wrapper);
+  return wrapper;
+}
+
+type JoinStore = (
+  options: Omit<RoomJoinOptions, 'previous'> & { readonly previous?: RoomStore<AnyRoom> },
+) => Promise<RoomStore<AnyRoom>>;
+
+const wrappers = new WeakMap<object, JoinStore>();
+const rooms: Pool<RoomStore<AnyRoom>> = {
+  hook: 'useRoom()',
+  entries: new Map(),
+  nodeOf: ({ room }) => room.node,
+  canReload: true,
+};
+const ignore = () => () => undefined;

@@ -1,0 +1,169 @@
+// @vitest-environment jsdom
+import { MemoryNetwork, memory } from '@doyen/core';
+import type { ActionContext } from '@doyen/core/replicated';
+import { type RoomJoinOptions, useNow, useRoom } from '@doyen/react';
+import { joinRoom } from '@doyen/webrtc/room';
+import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
+import { createElement } from 'react';
+import { renderToString } from 'react-dom/server';
+import { afterEach, beforeEach, expect, expectTypeOf, test, vi } from 'vitest';
+
+configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
+
+let network: MemoryNetwork;
+let cluster: string;
+beforeEach(() => {
+  network = new MemoryNetwork();
+  cluster = crypto.randomUUID();
+});
+afterEach(cleanup);
+
+const settings = () => ({
+  signaling: 'ws://127.0.0.1:9/v1',
+  wrapTransport: () => memory({ network }),
+});
+
+const counterOf = (factor: number) => (options: RoomJoinOptions) =>
+  joinRoom({
+    ...options,
+    ...settings(),
+    initial: { count: 0 },
+    actions: {
+      add(draft, amount: number) {
+        if (amount < 0) throw new Error('Negative');
+        draft.count += factor * amount;
+        return draft.count;
+      },
+    },
+  });
+
+async function mount(join = counterOf(1)) {
+  const view = renderHook(() => useRoom(cluster, join));
+  await waitFor(() => expect(view.result.current).not.toBeNull());
+  return { ...view, latest: () => view.result.current ?? expect.fail('No room') };
+}
+
+test('infers its types from an inline join function, and does not rejoin for a new one', async () => {
+  const joined = vi.fn();
+  const { result, rerender } = renderHook(() =>
+    useRoom(cluster, (options) => {
+      joined();
+      return joinRoom({
+        ...options,
+        ...settings(),
+        initial: { names: [] as string[] },
+        actions: { sit: (draft, name: string, call) => draft.names.push(name + call.from.user) },
+      });
+    }),
+  );
+  expect(result.current).toBeNull();
+  await waitFor(() => expect(result.current).not.toBeNull());
+  const snapshot = result.current ?? expect.fail('No room');
+  expectTypeOf(snapshot.preview.names).toEqualTypeOf<readonly string[]>();
+  expectTypeOf(snapshot.actions.sit).parameter(0).toEqualTypeOf<string>();
+  expectTypeOf(snapshot.actions.sit).returns.toEqualTypeOf<Promise<number>>();
+  rerender();
+  expect(result.current).toBe(snapshot);
+  expect(joined).toHaveBeenCalledOnce();
+});
+
+test('shows a call in the same render, and commits it later', async () => {
+  const { latest } = await mount();
+  const { actions, user } = latest();
+  act(() => void actions.add(2));
+  expect(latest()).toMatchObject({ value: { count: 0 }, preview: { count: 2 }, pending: 1 });
+  await waitFor(() => expect(latest().pending).toBe(0));
+  expect(latest()).toMatchObject({ value: { count: 2 }, status: 'connected', online: [user] });
+  expect(latest().actions).toBe(actions);
+});
+
+test('reports an ignored failure as error until the next call', async () => {
+  const { latest } = await mount();
+  act(() => void latest().actions.add(-1));
+  await waitFor(() => expect(latest().error?.message).toBe('Negative'));
+  await act(() => latest().actions.add(1));
+  expect(latest().error).toBeUndefined();
+  await act(() => expect(latest().actions.add(-1)).rejects.toThrow('Negative'));
+});
+
+test('reports a call that a merge rejects, until it is restored, and a truncated merge', async () => {
+  const { latest } = await mount();
+  const rollBack = (calls: object[], isTruncated = false) =>
+    act(() =>
+      latest().room.dispatchEvent(Object.assign(new Event('rollback'), { calls, isTruncated })),
+    );
+  const call = { name: 'add', input: 1, error: new Error('Taken') };
+  rollBack([{ ...call, fate: 'rejected' }]);
+  rollBack([{ ...call, input: 2, fate: 'restored' }]);
+  expect(latest().error).toBe(call.error);
+  rollBack([{ ...call, fate: 'restored' }]);
+  expect(latest().error).toBeUndefined();
+  rollBack([], true);
+  expect(latest().error?.message).toContain('lost');
+});
+
+test('components share a room, which leaves after the last one unmounts', async () => {
+  const [first, second] = [await mount(), await mount(counterOf(10))];
+  const { room } = first.latest();
+  expect(second.latest().room).toBe(room);
+  first.unmount();
+  expect(await act(() => second.latest().actions.add(1))).toBe(1);
+  second.unmount();
+  await waitFor(() => expect(room.node.state).toBe('left'));
+});
+
+test('a remount with new code keeps the room and gains its actions', async () => {
+  const before = await mount();
+  const { room } = before.latest();
+  await act(() => room.actions.add(1));
+  before.unmount();
+  const actions = {
+    add: (draft: { count: number }) => (draft.count += 10),
+    who: (_draft: unknown, _input: undefined, call: ActionContext) => call.from.user,
+  };
+  const { result } = renderHook(() =>
+    useRoom(cluster, (options) =>
+      joinRoom({ ...options, ...settings(), initial: { count: 0 }, actions }),
+    ),
+  );
+  await waitFor(() => expect(result.current?.actions.who).toBeDefined());
+  expect(result.current?.room).toBe(room);
+  expect(await act(async () => result.current?.actions.add())).toBe(11);
+});
+
+test('new code that drops `previous` replaces the node instead of leaking it', async () => {
+  const before = await mount();
+  const { room } = before.latest();
+  await act(() => room.actions.add(1));
+  before.unmount();
+  const after = await mount(({ signal }) => counterOf(10)({ cluster, signal }));
+  await waitFor(() => expect(room.node.state).toBe('left'));
+  expect(await act(() => after.latest().actions.add(1))).toBe(11);
+});
+
+function Counter({ join }: { join: ReturnType<typeof counterOf> }) {
+  const counter = useRoom(cluster, join);
+  return `${counter} at ${useNow(counter?.room)}`;
+}
+
+test('renders on the server without joining', () => {
+  const join = vi.fn(counterOf(1));
+  expect(renderToString(createElement(Counter, { join }))).toBe('null at 0');
+  expect(join).not.toHaveBeenCalled();
+});
+
+test("useNow() follows the room's clock until it unmounts", () => {
+  vi.useFakeTimers();
+  try {
+    const room = { now: 1000 };
+    const { result, unmount } = renderHook(() => useNow(room));
+    expect(result.current).toBe(1000);
+    room.now = 1250;
+    act(() => vi.advanceTimersByTime(250));
+    expect(result.current).toBe(1250);
+    unmount();
+    expect(vi.getTimerCount()).toBe(0);
+  } finally {
+    vi.useRealTimers();
+  }
+});
