@@ -1,24 +1,7 @@
 // The buttons that break things. An application needs none of this.
-import type { DoyenNode, Transport } from '@doyen/core';
+import type { DoyenNode } from '@doyen/core';
 import { element } from '../page.ts';
-
-let isOffline = false;
-
-/** Wraps a transport so that it silently loses every message while this tab is offline. */
-export function withOfflineSwitch(transport: Transport): Transport {
-  return {
-    start: (handler, options) =>
-      transport.start(
-        {
-          ...handler,
-          message: (peer, bytes) => isOffline || handler.message(peer, bytes),
-        },
-        options,
-      ),
-    send: (peer, bytes, lane) => (isOffline ? 'sent' : transport.send(peer, bytes, lane)),
-    close: () => transport.close(),
-  };
-}
+import { network } from './offline-switch.ts';
 
 export function addFaultButtons(node: DoyenNode): void {
   const orders = node.channel('kill');
@@ -29,7 +12,8 @@ export function addFaultButtons(node: DoyenNode): void {
     else if (current) orders.send(current.id, new Uint8Array());
   };
   element('#offline').onclick = () => {
-    isOffline = !isOffline;
+    const isOffline = !network.isOffline;
+    network.isOffline = isOffline;
     element('#offline').textContent = isOffline ? 'Go back online' : 'Take this tab offline';
     element('#offline-hint').hidden = !isOffline;
   };
@@ -37,6 +21,6 @@ export function addFaultButtons(node: DoyenNode): void {
 
 /** Goes offline first, so that the host cannot say goodbye or hand over. */
 function die(): void {
-  isOffline = true;
+  network.isOffline = true;
   location.replace('killed.html');
 }

@@ -1,29 +1,22 @@
-import { join } from '@doyen/core';
 import { tabKey } from '@doyen/core/tabs';
-import { webrtc } from '@doyen/webrtc';
-import { addFaultButtons, withOfflineSwitch } from './faults.ts';
-import { openSeats } from './seats.ts';
+import { addFaultButtons } from './faults.ts';
+import { withOfflineSwitch } from './offline-switch.ts';
+import { joinSeats } from './seats.ts';
 import { showNotice, showRoom, showSeats } from './view.ts';
 
-const signaling = `${location.origin.replace('http', 'ws')}/v1`;
-const transport = withOfflineSwitch(webrtc({ signaling }));
-// The tab's key survives reloads, so a visitor keeps their seats. It needs HTTPS or localhost.
-const identity = isSecureContext ? { id: await tabKey() } : {};
-export const node = await join({ cluster: 'seats', transport, ...identity });
-export const seats = openSeats(node);
-
-seats.addEventListener('rollback', ({ calls }) => {
-  const bought = calls.filter(({ name }) => name === 'buy').map(({ input }) => String(input));
-  // A call that was in flight when the network failed may have succeeded on both sides.
-  const lost = bought.filter(
-    (seat) => seats.value[seat]?.owner !== node.id || seats.value[seat].heldUntil,
-  );
-  showNotice(lost);
+export const seats = await joinSeats({
+  signaling: `${location.origin.replace('http', 'ws')}/v1`,
+  // By default a browser is one user. Here each tab is a customer, which needs HTTPS or localhost.
+  ...(isSecureContext && { user: await tabKey() }),
+  wrapTransport: withOfflineSwitch,
 });
 
-showRoom(node);
-addFaultButtons(node);
-await seats.ready();
-showSeats(seats, node.id, (seat) =>
-  seats.value[seat] ? seats.actions.buy(seat) : seats.actions.hold(seat),
+seats.addEventListener('rollback', ({ calls }) => {
+  for (const { name, input, fate } of calls) if (name === 'buy') showNotice(input, fate);
+});
+
+showRoom(seats.node);
+addFaultButtons(seats.node);
+showSeats(seats, (seat) =>
+  seats.preview[seat] ? seats.actions.buy(seat) : seats.actions.hold(seat),
 );

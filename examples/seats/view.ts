@@ -23,16 +23,16 @@ export function showRoom(node: DoyenNode): void {
 
 export function showSeats(
   seats: Replicated<Record<string, Booking>>,
-  self: string,
   onPick: (seat: string) => Promise<void>,
 ): void {
-  const pending = new Set<string>();
+  const self = seats.user;
   const buttons = new Map(SEATS.map((seat) => [seat, document.createElement('button')]));
   const describe = (seat: string): [state: string, label: string] => {
-    const booking = seats.value[seat];
-    if (pending.has(seat)) return ['pending', 'Wait…'];
+    const booking = seats.preview[seat];
     if (!booking) return ['free', 'Free'];
     const { owner, heldUntil } = booking;
+    // A hold shows immediately, but a purchase only once it is committed.
+    if (!heldUntil && seats.value[seat]?.heldUntil !== null) return ['pending', 'Wait…'];
     if (!heldUntil) return owner === self ? ['yours', 'Yours'] : ['sold', 'Sold'];
     const left = `${Math.max(0, Math.ceil((heldUntil - seats.now) / 1000))}s`;
     return owner === self ? ['holding', `Buy ${left}`] : ['held', `Held ${left}`];
@@ -50,10 +50,7 @@ export function showSeats(
   for (const [seat, button] of buttons) {
     button.id = seat;
     button.onclick = () => {
-      if (button.ariaDisabled === 'true') return;
-      pending.add(seat);
-      attempt(() => onPick(seat).finally(() => pending.delete(seat) && render()));
-      render();
+      if (button.ariaDisabled !== 'true') attempt(() => onPick(seat));
     };
   }
   element('#seats').replaceChildren(...buttons.values());
@@ -64,11 +61,10 @@ export function showSeats(
   render();
 }
 
-export function showNotice(lostSeats: readonly string[]): void {
-  const outcome =
-    lostSeats.length > 0
-      ? `Your purchase of ${lostSeats.join(', ')} was undone.`
-      : 'Your purchases are unaffected.';
-  const textContent = `The room carried on while this tab was disconnected. ${outcome}`;
+export function showNotice(seat: string, fate: 'rejected' | 'restored'): void {
+  const textContent =
+    fate === 'rejected'
+      ? `Your purchase of ${seat} was undone: someone else took it while the room was split.`
+      : `Your purchase of ${seat} went through after all.`;
   element('#notice').append(Object.assign(document.createElement('p'), { textContent }));
 }

@@ -24,7 +24,7 @@ afterEach(async () => {
 });
 afterAll(() => browser.close());
 
-const idOf = (page: Page) => page.evaluate(() => customer.node.id);
+const idOf = (page: Page) => page.evaluate(() => customer.user);
 const buy = (page: Page, seat: string) => page.evaluate((name) => customer.buy(name), seat);
 const soldOn = (page: Page) => page.evaluate(() => customer.sold());
 const startShopping = (page: Page) => page.evaluate(() => customer.startShopping());
@@ -51,7 +51,7 @@ async function replaceHost(how: 'close' | 'crash' | 'reload', pages = () => room
 }
 
 describe('five devices that all buy seats over WebRTC', () => {
-  it('R7, R11, R13: keep every purchase down to the last device, except what a cut-off guest is told it lost', async () => {
+  it('R7, R11, R13: keep every purchase down to the last device, except the conflicts that a cut-off guest is told about', async () => {
     for (let count = 0; count < 4; count += 1) await startShopping(await room.enter());
     const guest = await room.enter();
     const setOffline = await installNetworkSwitch(guest);
@@ -85,8 +85,8 @@ describe('five devices that all buy seats over WebRTC', () => {
     const guestId = await idOf(guest);
 
     const rollbacks = room.reports('rollback');
-    expect(rollbacks.map(({ owner }) => owner)).toEqual([guestId]);
-    const told = rollbacks.flatMap(({ undone, rerun }) => [...undone, ...rerun]);
+    expect(new Set(rollbacks.map(({ owner }) => owner))).toEqual(new Set([guestId]));
+    const told = rollbacks.flatMap(({ rejected }) => rejected);
     const lost = room.reports('bought').filter(({ seat, owner }) => sold[seat] !== owner);
     const shown = (await guest.textContent('#notice'))?.match(/\d+/g);
     expect(lost.length).toBeGreaterThan(0);
@@ -96,8 +96,8 @@ describe('five devices that all buy seats over WebRTC', () => {
       expect(told).toContain(purchase.seat);
       expect(shown).toContain(purchase.seat);
     }
-    // The guest owns a seat that was reported as undone only if it bought that seat again.
-    for (const seat of rollbacks.flatMap(({ undone }) => undone)) {
+    // The guest owns a seat that was reported as rejected only if it bought that seat again.
+    for (const seat of told) {
       const own = room
         .reports('bought')
         .filter((each) => each.seat === seat && each.owner === guestId);

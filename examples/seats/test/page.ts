@@ -1,15 +1,15 @@
 // The example's page, plus a customer that reports to the test.
 import { identifyDevice } from '../../../packages/core/src/features/replicated/runtime/device.ts';
-import { node, seats } from '../main.ts';
+import { seats } from '../main.ts';
 
 export type Report =
   | { type: 'bought'; owner: string; seat: string }
-  | { type: 'rollback'; owner: string; undone: string[]; rerun: string[] }
+  | { type: 'rollback'; owner: string; rejected: string[]; restored: string[] }
   | { type: 'error'; owner: string; message: string };
 
 declare const report: (entry: Report) => void;
 
-const owner = node.id;
+const { node, user: owner } = seats;
 let shopping: Promise<void> | null = null;
 
 async function buy(seat: string): Promise<void> {
@@ -35,7 +35,7 @@ seats.addEventListener('rollback', ({ calls }) => {
     calls
       .filter(({ name, fate }) => name === 'buy' && fate === wanted)
       .map(({ input }) => String(input));
-  report({ type: 'rollback', owner, undone: bought('undone'), rerun: bought('rerun') });
+  report({ type: 'rollback', owner, rejected: bought('rejected'), restored: bought('restored') });
 });
 node.addEventListener('violation', (event) =>
   report({ type: 'error', owner, message: JSON.stringify(event) }),
@@ -43,6 +43,7 @@ node.addEventListener('violation', (event) =>
 
 const customer = {
   node,
+  user: owner,
   buy,
   device: () => identifyDevice(node),
   startShopping() {

@@ -23,7 +23,7 @@ describe('seat booking in the tabs of one browser', () => {
     await page.waitForSelector(`#${seat}.yours`);
   }
 
-  it('keeps purchases and holds when the host is killed, and reports a rollback', async () => {
+  it('keeps purchases and holds when the host is killed, and rejects only a conflict after a split', async () => {
     const [killed, first, second] = await tabs.trio();
     await buy(killed, 'A1');
     await first.click('#B2');
@@ -38,6 +38,8 @@ describe('seat booking in the tabs of one browser', () => {
       : [second, first];
     await guest.click('#offline');
     await Promise.all([buy(guest, 'C3'), buy(host, 'C3')]);
+    await buy(guest, 'D4');
+    await buy(host, 'D5');
     await host.waitForSelector('#B2.free');
     await killed.click('a');
     await killed.waitForSelector('#A1.yours');
@@ -45,6 +47,8 @@ describe('seat booking in the tabs of one browser', () => {
     await guest.click('#offline');
     await expect.poll(() => guest.textContent('#notice'), PATIENTLY).toContain('C3 was undone');
     await guest.waitForSelector('#C3.sold');
+    await host.waitForSelector('#D4.sold');
+    await guest.waitForSelector('#D4.yours');
     expect(await host.getAttribute('#C3', 'class')).toBe('yours');
     expect(await host.textContent('#notice')).toBe('');
   });
