@@ -37,6 +37,8 @@ export function openJob(node: DoyenNode, firstPicture: Picture) {
     refusedStale: 0,
   };
   return replicated(node, 'job', initial, {
+    // A visitor comes to watch a picture being rendered, not to find yesterday's finished one.
+    persist: false,
     actions: {
       beginTerm(job: JobState, epoch: number) {
         job.epoch = Math.max(job.epoch, epoch);
@@ -51,7 +53,9 @@ export function openJob(node: DoyenNode, firstPicture: Picture) {
         if (!isStale) job.tiles[tile] ??= { epoch, by: call.from.id, pixels };
       },
 
-      restart(job: JobState) {
+      restart(job: JobState, _input: undefined, call) {
+        // After a merge, it would erase the picture that the other side has rendered since.
+        if (call.isReplay) return;
         job.picture = { ...job.picture, revision: job.picture.revision + 1 };
         job.tiles = {};
         job.attempts = {};
