@@ -13,8 +13,8 @@ import { readSnippet } from '../../../../test-support/snippet.ts';
 const signalingUrl = setUpSignaling();
 
 /** Bundles the snippet with its own imports. Only the signaling server's address differs. */
-async function bundleSnippet(): Promise<string> {
-  const snippet = readSnippet('README.md', 'leadership.lead(');
+async function bundleSnippet(marker: string): Promise<string> {
+  const snippet = readSnippet('README.md', marker);
   const { outputFiles } = await build({
     stdin: {
       contents: snippet.replace('ws://127.0.0.1:8787/v1', signalingUrl()),
@@ -58,7 +58,7 @@ test("the README's election moves its work to a survivor after a crash and after
   onTestFinished(() => site.close());
   const browser = await ChromiumFixture.launch(site.origin, 'app');
   onTestFinished(() => browser.close());
-  const content = await bundleSnippet();
+  const content = await bundleSnippet('leadership.lead(');
   let devices: Page[] = [];
   for (let count = 0; count < 3; count += 1) {
     const device = await browser.openDevice();
@@ -75,4 +75,30 @@ test("the README's election moves its work to a survivor after a crash and after
     expect(leader.epoch).toBeGreaterThan(previous.epoch);
   }
   expect(browser.pageErrors).toEqual([]);
+}, 120_000);
+
+test("the README's room keeps its seat after its host closes and after everyone reloads", async () => {
+  const site = await openSite(new URL('readme-app.ts', import.meta.url));
+  onTestFinished(() => site.close());
+  const browser = await ChromiumFixture.launch(site.origin, 'app');
+  onTestFinished(() => browser.close());
+  const content = `${await bundleSnippet('joinRoom(')}\nconsole.log('bought');`;
+  const rendered = (device: Page) => device.evaluate('app.leaders.at(-1)');
+  const host = await browser.openDevice();
+  await host.addScriptTag({ content, type: 'module' });
+  await expect.poll(() => workOn(host), EVENTUALLY).toEqual(['bought']);
+  const seats = await rendered(host);
+  expect(seats).toEqual({ sold: { A1: expect.any(String) } });
+
+  const expectTaken = async (device: Page) => {
+    await device.addScriptTag({ content, type: 'module' });
+    await expect.poll(() => browser.pageErrors, EVENTUALLY).toEqual(['Seat taken']);
+    browser.pageErrors.length = 0;
+    expect(await rendered(device)).toEqual(seats);
+  };
+  const guest = await browser.openDevice();
+  await expectTaken(guest);
+  await host.close();
+  await browser.load(guest);
+  await expectTaken(guest);
 }, 120_000);

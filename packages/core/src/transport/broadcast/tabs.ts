@@ -21,7 +21,7 @@ import { type ResolvedOptions, resolveOptions, type TabsOptions } from './option
  *
  * Use it in `combine()`, for a cluster that also spans devices. For the tabs of one browser, use
  * `join()` from `@doyen/core/tabs`, which takes no transport. A node with this transport counts as a
- * device, so without `quorum()`, `replicated()` keeps its state only in memory.
+ * device, so without `quorum()`, `replicated()` can fork and its results are not final.
  *
  * If another of the node's transports has a `secret`, only nodes with the same secrets are linked.
  *

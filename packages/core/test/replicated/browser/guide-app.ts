@@ -1,7 +1,6 @@
-import * as webrtc from '../../../../webrtc/src/index.ts';
+import { joinRoom } from '../../../../webrtc/src/join-room.ts';
 import * as tabs from '../../../src/engines/tabs/index.ts';
 import * as replicated from '../../../src/features/replicated/index.ts';
-import * as core from '../../../src/index.ts';
 
 const LATENCY_MS = 40;
 
@@ -17,8 +16,7 @@ const show = (value: unknown) => void output.push(value);
 // What the snippets import or leave to the application.
 Object.assign(globalThis, {
   app: { output, joinTabs: tabs.join },
-  join: core.join,
-  webrtc: (options: webrtc.WebRtcOptions) => webrtc.webrtc({ ...options, iceServers: [] }),
+  joinRoom,
   replicated: replicated.replicated,
   render: show,
   alert: (error: unknown) => show(String(error)),

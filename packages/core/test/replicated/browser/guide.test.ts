@@ -28,22 +28,18 @@ const lastOutput = (tab: Page) => expect.poll(() => tab.evaluate('app.output.at(
 
 const GUIDE = [
   "document.body.innerHTML = '<input value=A1><button></button><output></output>';",
-  guide('// seats.ts'),
+  guide('// room.ts'),
   guide('// main.ts'),
   "await document.querySelector('button').onclick();",
   'if (app.output.length === 0) app.output.push(output.value);',
 ];
-const README = ['try {', readSnippet('README.md', "'seats'"), '} catch (error) { alert(error); }'];
 
-test.each([
-  ['the guide', GUIDE, 'Sold: A1'],
-  ['the README', README, { sold: { A1: expect.any(String) } }],
-])('a seat in %s stays sold after its buyer has closed', async (_name, snippets, rendered) => {
-  const host = await run('host', ...snippets);
-  await lastOutput(host).toEqual(rendered);
-  await lastOutput(await run('guest', ...snippets)).toBe('Error: Seat taken');
+test('a seat in the guide stays sold after its buyer has closed', async () => {
+  const host = await run('host', ...GUIDE);
+  await lastOutput(host).toEqual('Sold: A1');
+  await lastOutput(await run('guest', ...GUIDE)).toBe('Error: Seat taken');
   await host.close();
-  await lastOutput(await run('latecomer', ...snippets)).toBe('Error: Seat taken');
+  await lastOutput(await run('latecomer', ...GUIDE)).toBe('Error: Seat taken');
 });
 
 test("the guide's outbox is sent by a later leader", async () => {
