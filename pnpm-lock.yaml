@@ -353,6 +353,31 @@ importers:
         specifier: workspace:*
         version: link:../../packages/core
 
+  examples/poker:
+    dependencies:
+      '@doyen/react':
+        specifier: workspace:*
+        version: link:../../packages/react
+      '@doyen/webrtc':
+        specifier: workspace:*
+        version: link:../../packages/webrtc
+      react:
+        specifier: 19.3.1
+        version: 19.3.1
+      react-dom:
+        specifier: 19.3.1
+        version: 19.3.1(react@19.3.1)
+    devDependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@types/react':
+        specifier: 19.3.4
+        version: 19.3.4
+      '@types/react-dom':
+        specifier: 19.3.0
+        version: 19.3.0(@types/react@19.3.4)
+
   examples/seats:
     dependencies:
       '@doyen/core':
@@ -413,6 +438,9 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../core
+      '@doyen/webrtc':
+        specifier: workspace:*
+        version: link:../webrtc
       '@testing-library/dom':
         specifier: 10.4.2
         version: 10.4.2
@@ -431,6 +459,9 @@ importers:
       react-dom:
         specifier: 19.3.1
         version: 19.3.1(react@19.3.1)
+      react-refresh:
+        specifier: 0.18.0
+        version: 0.18.0
 
   packages/signaling:
     dependencies:
@@ -4119,6 +4150,10 @@ packages:
 
   react-is@17.0.2:
     resolution: {integrity: sha512-w2GsyukL62IJnlaff/nRegPQR94C/XXamvMWmSHRJ4y7Ts/4ocGRmTHvOs8PSE6pB3dWOrD/nueuU5sduBsQ4w==}
+
+  react-refresh@0.18.0:
+    resolution: {integrity: sha512-QgT5//D3jfjJb6Gsjxv0Slpj23ip+HtOpnNgnb2S5zU3CB26G/IDPGoy4RJB42wzFE46DRsstbW6tKHoKbhAxw==}
+    engines: {node: '>=0.10.0'}
 
   react@19.3.1:
     resolution: {integrity: sha512-QNhWdt7nrgVWWQG58QuGsAR3jv3Hbe4mb4vz7w2csnHavciZJgda1CPNaldF6eVxv90ud3jUXpKlHL69gO38yw==}
@@ -8384,6 +8419,8 @@ snapshots:
       scheduler: 0.28.0
 
   react-is@17.0.2: {}
+
+  react-refresh@0.18.0: {}
 
   react@19.3.1: {}
 

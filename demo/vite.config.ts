@@ -16,7 +16,7 @@ export default defineConfig(({ command }) => ({
   build: {
     target: 'es2022',
     rolldownOptions: {
-      input: ['index.html', 'editor.html', 'database.html'].map((page) => here(page)),
+      input: ['index.html', 'editor.html', 'database.html', 'poker.html'].map((page) => here(page)),
     },
   },
 }));

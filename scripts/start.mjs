@@ -22,7 +22,7 @@ async function main() {
 /** The servers always need a build. The page needs one only outside dev mode. */
 async function build({ dev }) {
   console.log('Building…');
-  const names = ['webrtc', 'signaling', 'yjs'].map((name) => `packages/${name}`);
+  const names = ['webrtc', 'signaling', 'yjs', 'react'].map((name) => `packages/${name}`);
   const packages = await run('typescript', 'tsc', ['-b', ...names]);
   return packages && (dev || (await run('vite', 'vite', ['build', 'demo', '--logLevel', 'warn'])));
 }

@@ -1,0 +1,69 @@
+import type { Page } from '@playwright/test';
+import { expectAccessible } from './accessibility.ts';
+import { expect, test } from './browsers.ts';
+
+const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+const players = (page: Page) => page.locator('.players .name');
+const saved = (page: Page) => expect(page.getByText('Nothing pending')).toBeVisible();
+
+async function submit(page: Page, label: string, text: string): Promise<void> {
+  await page.getByLabel(label).fill(text);
+  await page.keyboard.press('Enter');
+}
+
+test('a round of poker survives an outage, its host and a reload of everyone, and is accessible', async ({
+  browser,
+  demo,
+  room,
+}) => {
+  const contexts = [await browser.newContext(), await browser.newContext()] as const;
+  const errors: Error[] = [];
+  for (const context of contexts) context.on('weberror', (event) => errors.push(event.error()));
+  const [ada, bob] = [await contexts[0].newPage(), await contexts[1].newPage()];
+  await ada.goto(`http://localhost:${demo.port}/editor.html#${room}`);
+  await ada.getByRole('link', { name: 'Poker' }).click();
+  await ada.getByLabel('Your name').waitFor();
+  await expectAccessible(ada);
+  await submit(ada, 'Your name', 'Ada');
+  await bob.goto(ada.url());
+  await submit(bob, 'Your name', 'Bob');
+  await click(ada, 'Start voting');
+  await click(ada, '5');
+
+  const secondTab = await contexts[0].newPage();
+  await secondTab.goto(ada.url());
+  await expect(secondTab.getByRole('button', { pressed: true })).toHaveText('5');
+  await expect(players(secondTab)).toHaveText(['Ada', 'Bob']);
+  await secondTab.close();
+
+  await click(bob, 'Go offline');
+  await click(bob, '8');
+  await submit(bob, 'New story', 'Written offline');
+  await expect(bob.getByRole('button', { pressed: true })).toHaveText('8');
+  await expect(bob.getByText('Saving 2…')).toBeVisible();
+  await click(bob, 'Go back online');
+  await expect(ada.getByText('Written offline')).toBeVisible();
+
+  await click(bob, 'Close the host');
+  await expect(bob.getByText('This tab is the host')).toBeVisible();
+  await ada.getByRole('link', { name: 'Rejoin' }).click();
+  await expect(ada.getByText('This tab is a guest')).toBeVisible();
+  await Promise.all([ada, bob].map(saved));
+  await Promise.all([
+    ada.waitForEvent('load'),
+    bob.waitForEvent('load'),
+    click(bob, 'Reload everyone'),
+  ]);
+  await expect(bob.getByRole('timer')).toBeVisible();
+  await expectAccessible(bob);
+
+  await click(bob, 'Reveal cards');
+  await expect(ada.locator('.players .up')).toHaveText(['5', '8']);
+  await ada.setViewportSize({ width: 390, height: 844 });
+  await expectAccessible(ada);
+  expect(await ada.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+  await click(ada, 'Accept 8 points');
+  await expect(bob.getByText('8 points so far')).toBeVisible();
+  expect(errors).toEqual([]);
+  for (const context of contexts) await context.close();
+});

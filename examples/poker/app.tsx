@@ -1,0 +1,64 @@
+import { useRoom } from '@doyen/react';
+import { Controls } from './controls.tsx';
+import { joinPoker, type PokerOptions } from './poker.ts';
+import { Stories } from './stories.tsx';
+import { type Poker, Table } from './table.tsx';
+import { TextForm } from './text-form.tsx';
+
+export function App({ cluster, ...settings }: PokerOptions) {
+  const poker = useRoom(cluster, (options) => joinPoker({ ...settings, ...options }));
+  if (!poker) {
+    return (
+      <p className="card notice" role="status">
+        Joining the room…
+      </p>
+    );
+  }
+  return (
+    <>
+      <section className="card game" aria-label="Planning poker">
+        <Status {...poker} />
+        {poker.preview.players[poker.user] ? <Table {...poker} /> : <Welcome {...poker} />}
+      </section>
+      <div className="side">
+        <Stories {...poker} />
+        <Controls node={poker.room.node} />
+      </div>
+    </>
+  );
+}
+
+const STATUSES = {
+  connecting: 'Reconnecting…',
+  connected: 'Connected',
+  provisional: 'Continuing without some players',
+};
+
+function Status({ status, pending, error }: Poker) {
+  return (
+    <>
+      <p className="status quiet" data-status={status}>
+        <span role="status">{STATUSES[status]}</span>
+        <span>{pending > 0 ? `Saving ${pending}…` : 'Nothing pending'}</span>
+      </p>
+      <p className="error" role="alert">
+        {error?.message}
+      </p>
+    </>
+  );
+}
+
+function Welcome({ actions }: Poker) {
+  return (
+    <div className="welcome">
+      <div className="fan" aria-hidden="true">
+        <span className="playing-card">3</span>
+        <span className="playing-card">5</span>
+        <span className="playing-card">8</span>
+      </div>
+      <h2>Estimate together</h2>
+      <p className="quiet">No account and no database. The room lives on the players’ devices.</p>
+      <TextForm label="Your name" button="Take a seat" maxLength={24} onSubmit={actions.sit} />
+    </div>
+  );
+}

@@ -1,0 +1,77 @@
+// The buttons that break things. An application needs none of this.
+import type { DoyenNode } from '@doyen/core';
+import { useLeader } from '@doyen/react';
+import { useEffect, useState } from 'react';
+import { network } from '../seats/offline-switch.ts';
+
+export function Controls({ node }: { node: DoyenNode }) {
+  const host = useLeader(node);
+  const [isOffline, setOffline] = useState(network.isOffline);
+  useEffect(() => obey(node), [node]);
+  const toggle = () => {
+    network.isOffline = !isOffline;
+    setOffline(!isOffline);
+  };
+  const closeHost = () => {
+    if (host?.id === node.id) close();
+    else if (host) node.channel('close').send(host.id, new Uint8Array());
+  };
+  const reloadEveryone = () => {
+    node.channel('reload').broadcast(new Uint8Array());
+    reload();
+  };
+  const role = host?.id === node.id ? 'This tab is the host' : 'This tab is a guest';
+  return (
+    <section className="card faults" aria-labelledby="faults-title">
+      <h2 id="faults-title">
+        Try to break it <span className="quiet">{host ? role : 'Choosing a host…'}</span>
+      </h2>
+      <p>
+        <button
+          type="button"
+          className="button small danger"
+          disabled={!host || isOffline}
+          onClick={closeHost}
+        >
+          Close the host
+        </button>
+        <button type="button" className="button small" onClick={toggle}>
+          {isOffline ? 'Go back online' : 'Go offline'}
+        </button>
+        <button
+          type="button"
+          className="button small"
+          disabled={isOffline}
+          onClick={reloadEveryone}
+        >
+          Reload everyone
+        </button>
+      </p>
+      <p className="quiet">
+        {isOffline
+          ? 'This tab is offline. Keep playing: it carries on alone within about 20 seconds, and its changes merge when it returns.'
+          : 'Add a player and start a round first. The votes, stories and timer survive all three.'}
+      </p>
+    </section>
+  );
+}
+
+/** Follows other tabs' orders. Returns a function that stops. */
+function obey(node: DoyenNode): () => void {
+  const mounted = new AbortController();
+  node.channel('close').addEventListener('message', close, { signal: mounted.signal });
+  node.channel('reload').addEventListener('message', reload, { signal: mounted.signal });
+  return () => mounted.abort();
+}
+
+/** A script cannot close a tab that the user opened, so this leaves the page instead. */
+function close(): void {
+  const url = new URL(location.href);
+  url.searchParams.set('closed', '');
+  location.assign(url);
+}
+
+/** Waits for the order to reach the other tabs. */
+function reload(): void {
+  setTimeout(() => location.reload(), 200);
+}

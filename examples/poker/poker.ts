@@ -1,0 +1,90 @@
+import { joinRoom, type RoomOptions } from '@doyen/webrtc/room';
+
+export const DECK = [1, 2, 3, 5, 8, 13, 21];
+export const ROUND_MS = 60_000;
+
+export interface Story {
+  id: string;
+  title: string;
+  estimate: number | null;
+}
+
+export interface Round {
+  id: string;
+  story: string;
+  endsAt: number;
+  isRevealed: boolean;
+  /** Points, by user. */
+  votes: Record<string, number>;
+}
+
+interface Poker {
+  /** Names, by user. */
+  players: Record<string, string>;
+  stories: Story[];
+  round: Round | null;
+}
+
+const initial: Poker = {
+  players: {},
+  stories: [
+    { id: 'passkeys', title: 'Sign in with a passkey', estimate: null },
+    { id: 'export', title: 'Export a report as CSV', estimate: null },
+    { id: 'search', title: 'Search across projects', estimate: null },
+  ],
+  round: null,
+};
+
+export type PokerRoom = Awaited<ReturnType<typeof joinPoker>>;
+export type PokerOptions = Omit<RoomOptions<Poker, never>, 'initial' | 'actions'>;
+
+// Every input names its story or round, so a call that is replayed after a merge cannot hit another.
+export const joinPoker = (options: PokerOptions) =>
+  joinRoom({
+    ...options,
+    initial,
+    actions: {
+      sit(poker, name: string, call) {
+        poker.players[call.from.user] = name;
+      },
+      add(poker, title: string, call) {
+        poker.stories.push({ id: call.id, title, estimate: null });
+      },
+      moveToTop(poker, story: string) {
+        const moved = storyOf(poker, story);
+        poker.stories = [moved, ...poker.stories.filter(({ id }) => id !== story)];
+      },
+      remove(poker, story: string, call) {
+        poker.stories = poker.stories.filter(({ id }) => id !== story);
+        if (poker.round?.story !== story) return;
+        poker.round = null;
+        call.cancel('reveal');
+      },
+      start(poker, { story, after }: { story: string; after: string | null }, call) {
+        const { id } = storyOf(poker, story);
+        if (poker.round && poker.round.id !== after) throw new Error('Another round has started.');
+        const endsAt = call.now + ROUND_MS;
+        poker.round = { id: call.id, story: id, endsAt, isRevealed: false, votes: {} };
+        call.cancel('reveal');
+        call.after(ROUND_MS, 'reveal', call.id);
+      },
+      vote(poker, { round, points }: { round: string; points: number }, call) {
+        if (poker.round?.id !== round || poker.round.isRevealed)
+          throw new Error('Your vote arrived after the round had ended.');
+        poker.round.votes[call.from.user] = points;
+      },
+      reveal(poker, round: string) {
+        if (poker.round?.id === round) poker.round.isRevealed = true;
+      },
+      accept(poker, { story, points }: { story: string; points: number }) {
+        storyOf(poker, story).estimate = points;
+        if (poker.round?.story === story && poker.round.isRevealed) poker.round = null;
+      },
+    },
+  });
+
+function storyOf({ stories }: Poker, id: string): Story {
+  const story = stories.find((each) => each.id === id);
+  if (!story) throw new Error('That story has been removed.');
+  return story;
+}

@@ -1,0 +1,80 @@
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import {
+  EVENTUALLY,
+  setUpChromium,
+  setUpSignaling,
+} from '../../../../test-support/browsers/chromium-fixture.ts';
+import { readSnippet } from '../../../../test-support/snippet.ts';
+import type { App } from './app/blank.ts';
+
+declare const app: App;
+
+const openTab = setUpChromium(new URL('app/blank.ts', import.meta.url));
+const signalingUrl = setUpSignaling();
+
+/** The guide's component, and a `hotReload()` that has Fast Refresh swap in one that doubles bids. */
+async function bundle(extraOptions: string): Promise<string> {
+  const auction = readSnippet('docs/guide/frameworks.md', 'function Auction')
+    .replace('ws://127.0.0.1:8787/v1', signalingUrl())
+    .replace('...options,', `...options, ${extraOptions}`);
+  const edited = auction
+    .replace(/^import .*/gm, '')
+    .replace('Auction', 'Edited')
+    .replace('{ price, endsAt', '{ price: 2 * price, endsAt');
+  const contents = `${auction}${edited}
+    import { StrictMode } from 'react';
+    import refresh from 'react-refresh/runtime';
+    refresh.injectIntoGlobalHook(window);
+    refresh.register(Auction, 'Auction');
+    globalThis.hotReload = () => {
+      refresh.register(Edited, 'Auction');
+      refresh.performReactRefresh();
+    };
+    // React DOM must load after the hook is in place.
+    require('react-dom/client').createRoot(document.body).render(<StrictMode><Auction /></StrictMode>);`;
+  const { outputFiles } = await build({
+    stdin: { contents, loader: 'tsx', resolveDir: fileURLToPath(new URL('.', import.meta.url)) },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    jsx: 'automatic',
+    conditions: ['doyen-source'],
+  });
+  return outputFiles[0]?.text ?? '';
+}
+
+async function open(script: string): Promise<Page> {
+  const tab = await openTab();
+  await tab.evaluate((code) => app.run(code), script);
+  return tab;
+}
+
+const bid = (tab: Page, price: number) => tab.getByText(`Bid ${price}`, { exact: true }).click();
+const shows = (tab: Page, text: string) =>
+  expect.poll(() => tab.textContent('body'), EVENTUALLY).toContain(text);
+
+test("Fast Refresh replaces the actions of the guide's room, which exists only in memory", async () => {
+  const tab = await open(await bundle('persist: false,'));
+  await bid(tab, 1);
+  await shows(tab, '59 s left');
+  await tab.evaluate('hotReload()');
+  await bid(tab, 2);
+  await shows(tab, 'Bid 5');
+});
+
+test('M18b: a lone host keeps its room when it opens a second tab with the same id', async () => {
+  const script = await bundle("id: 'host',");
+  const host = await open(script);
+  await bid(host, 1);
+  const refused = host.waitForEvent('console', (message) => message.text().includes('Two nodes'));
+  const second = await open(script);
+  await refused;
+  await bid(host, 2);
+  await shows(host, '58 s left');
+  await shows(second, 'Connecting');
+  await host.close();
+  await shows(second, 'Bid 3');
+});
