@@ -50,6 +50,20 @@ describe('saved copies', () => {
     expect(faults).toEqual([]);
   });
 
+  it('a waiting tab takes over with the latest copy of a tab that it has never met', async () => {
+    const { sim, start, list, add, read } = laptop();
+    start('a');
+    await add('a', 'early');
+    start('b').leadership.setCandidacy(false);
+    sim.net.partition([['a'], ['b']]);
+    list('b');
+    await sim.run(5000);
+    await add('a', 'late');
+    sim.crash('a');
+    sim.node('b').leadership.setCandidacy(true);
+    expect(await read('b')).toEqual(['early', 'late']);
+  });
+
   it('keeps devices apart', async () => {
     const { sim, start, add, read } = laptop();
     start('a');

@@ -19,6 +19,8 @@ const signalingUrl = setUpSignaling();
 async function bundle(extraOptions: string): Promise<string> {
   const auction = readSnippet('docs/guide/frameworks.md', 'function Auction')
     .replace('ws://127.0.0.1:8787/v1', signalingUrl())
+    // Rendering the committed value lets the tests wait for a commit.
+    .replace('const { preview,', 'const { value: preview,')
     .replace('...options,', `...options, ${extraOptions}`);
   const edited = auction
     .replace(/^import .*/gm, '')
@@ -59,7 +61,7 @@ const shows = (tab: Page, text: string) =>
 test("Fast Refresh replaces the actions of the guide's room, which exists only in memory", async () => {
   const tab = await open(await bundle('persist: false,'));
   await bid(tab, 1);
-  await shows(tab, '59 s left');
+  await shows(tab, 'Bid 2');
   await tab.evaluate('hotReload()');
   await bid(tab, 2);
   await shows(tab, 'Bid 5');
@@ -73,7 +75,7 @@ test('M18b: a lone host keeps its room when it opens a second tab with the same 
   const second = await open(script);
   await refused;
   await bid(host, 2);
-  await shows(host, '58 s left');
+  await shows(host, 'Bid 3');
   await shows(second, 'Connecting');
   await host.close();
   await shows(second, 'Bid 3');

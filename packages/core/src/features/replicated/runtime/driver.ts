@@ -124,7 +124,7 @@ export class ReplicaDriver implements Environment {
   }
 
   /** A page that has stopped may have saved calls that this one lacks. */
-  onMemberLost(): void {
+  reloadCopies(): void {
     if (this.#isStarted) void this.#savedCopies?.load().then(() => this.loop.schedule());
   }
 

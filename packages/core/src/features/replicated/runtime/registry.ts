@@ -91,9 +91,12 @@ class Registry implements Feature {
     if (event.type === 'statechange' && hasEnded(event.state)) return this.#close(event.error);
     if (event.type === 'memberjoin') this.#departed.delete(event.member.instance);
     if (event.type === 'memberleave' && event.reason !== 'evicted') this.#onDeparture(event.member);
+    const isLoss = event.type === 'memberleave' || event.type === 'membersuspect';
+    // The previous leader may be a tab that was never a member here, such as one with the same id.
+    const isPromotion = event.type === 'change' && event.leader?.instance === this.#node.instance;
     for (const driver of this.#running) {
       const { loop, replica } = driver;
-      if (event.type === 'memberleave' || event.type === 'membersuspect') driver.onMemberLost();
+      if (isLoss || isPromotion) driver.reloadCopies();
       if (event.type !== 'change') loop.schedule();
       else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null));
     }
