@@ -242,9 +242,9 @@ export class ReplicaDriver implements Environment {
   }
 
   save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void {
-    // Rounding keeps the jitter of the estimate out of the saved deltas.
+    // Rounding keeps the estimate's jitter out of the saved deltas. Rounding up would fire timers early.
     const skewMs =
-      Math.round((this.replica.time - this.wallNow()) / SKEW_STEP_MS) * SKEW_STEP_MS || 0;
+      Math.floor((this.replica.time - this.wallNow()) / SKEW_STEP_MS) * SKEW_STEP_MS || 0;
     void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs })).then(() => {
       onSaved();
       this.listener?.onUpdate();
