@@ -1,5 +1,6 @@
 // Decides which history continues when forks meet. The calls of the others are replayed on it (R12).
 import { compareStamps } from '../ballot.ts';
+import { missingChunkOf } from '../log.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
 import { isQuorum } from '../voters.ts';
 import { newestHeader, type Report, votesOf } from './mode.ts';
@@ -54,6 +55,7 @@ export function reviewProvisional(snapshot: Snapshot): Snapshot {
   const loggedCount = Object.values(log.chunks).reduce((sum, { calls }) => sum + calls.length, 0);
   const isOver =
     2 * returned.length > provisional.devices.length ||
-    callCount - provisional.callCount > loggedCount;
+    // A newcomer's log is short only because it has yet to fetch the rest.
+    (callCount - provisional.callCount > loggedCount && missingChunkOf(log) === undefined);
   return isOver ? { ...snapshot, provisional: null } : snapshot;
 }
