@@ -26,6 +26,8 @@ export class Backlog {
   readonly #retry: Retry;
   /** The snapshots that have been given up since the last `reconcile()`. */
   #formers: Snapshot[] = [];
+  /** The calls that some history has certainly lacked, as opposed to the rest of a former's log. */
+  #awaited: readonly LoggedCall[] = NO_CALLS;
   #sent: { readonly ballot: Ballot; readonly first: LoggedCall } | null = null;
   #sendAt = -Infinity;
 
@@ -37,6 +39,7 @@ export class Backlog {
   /** Takes on the calls of a history that this member is leaving, or of a copy that it has found. */
   inherit(former: Snapshot, backlog: readonly LoggedCall[] = []): void {
     this.#formers.push(former);
+    this.#awaited = [...this.#awaited, ...backlog];
     this.calls = orderByCaller([...callsOf(former.log), ...this.calls, ...backlog]);
   }
 
@@ -57,8 +60,9 @@ export class Backlog {
     const isTruncated =
       hasGap ||
       kept.length < missing.length ||
+      hasForgottenCaller(next, this.#awaited) ||
       formers.some((former) => hasUnloggedRevisions(former, next, own, logged));
-    this.calls = kept.length > 0 ? kept : NO_CALLS;
+    this.calls = this.#awaited = kept.length > 0 ? kept : NO_CALLS;
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;
   }
 
@@ -102,10 +106,24 @@ function hasUnloggedCalls(
     const lastId = reached.get(instance) ?? records.get(instance)?.id ?? 0;
     if (previousIdOf(call) <= lastId) reached.set(instance, call.id);
   }
-  return former.callers.some(
-    ({ instance, id, time }) =>
-      id > (reached.get(instance) ?? lastIdOf(next, records.get(instance), time) ?? 0),
-  );
+  // In an old room, every new page evicts a caller. That loses nothing from before the forks parted.
+  const sharedIndex = former.callers.reduce((shared, { instance, id, index, time }) => {
+    const twin = records.get(instance);
+    const isShared = twin?.id === id && twin.index === index && twin.time === time;
+    return isShared ? Math.max(shared, index) : shared;
+  }, 0);
+  // The callers that `former` has evicted since then cannot be checked.
+  if (former.horizon > sharedIndex) return true;
+  return former.callers.some(({ instance, id, index, time }) => {
+    const lastId = reached.get(instance) ?? lastIdOf(next, records.get(instance), time);
+    return lastId === null ? index > sharedIndex : id > lastId;
+  });
+}
+
+/** Whether an eviction keeps any of these calls from being replayed (R8). */
+function hasForgottenCaller(next: Snapshot, calls: readonly LoggedCall[]): boolean {
+  const records = indexCallers(next);
+  return calls.some(({ from, time }) => lastIdOf(next, records.get(from.instance), time) === null);
 }
 
 /** Whether a replay undid a call of this user while it was away, and the log no longer says which. */
