@@ -5,7 +5,7 @@ import type { Environment } from '../environment.ts';
 import { callsOf, previousIdOf } from '../log.ts';
 import { windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
-import type { LoggedCall, Snapshot } from '../snapshot.ts';
+import type { LoggedCall, Saved, Snapshot } from '../snapshot.ts';
 
 /** What a merge has changed for this member's user. */
 export interface Revision {
@@ -24,10 +24,8 @@ export class Backlog {
   calls: readonly LoggedCall[] = NO_CALLS;
   readonly #env: Environment;
   readonly #retry: Retry;
-  /** The snapshots that have been given up since the last `reconcile()`. */
-  #formers: Snapshot[] = [];
-  /** The calls that some history has certainly lacked, as opposed to the rest of a former's log. */
-  #awaited: readonly LoggedCall[] = NO_CALLS;
+  /** What has been taken on since the last `reconcile()`. Most of it is not missing. */
+  readonly #inherited: Pick<Saved, 'snapshot' | 'backlog'>[] = [];
   #sent: { readonly ballot: Ballot; readonly first: LoggedCall } | null = null;
   #sendAt = -Infinity;
 
@@ -38,18 +36,22 @@ export class Backlog {
 
   /** Takes on the calls of a history that this member is leaving, or of a copy that it has found. */
   inherit(former: Snapshot, backlog: readonly LoggedCall[] = []): void {
-    this.#formers.push(former);
-    this.#awaited = [...this.#awaited, ...backlog];
-    this.calls = orderByCaller([...callsOf(former.log), ...this.calls, ...backlog]);
+    this.#inherited.unshift({ snapshot: former, backlog });
   }
 
   /** Drops the calls that `next` contains. Returns `null` if the user has nothing to be told. */
   reconcile(next: Snapshot): Revision | null {
-    const formers = this.#formers.splice(0);
-    if (this.calls.length === 0 && formers.length === 0) return null;
-    const missing = missingFrom(next, this.calls);
-    if (missing.length === this.calls.length && formers.length === 0) return null;
-    const own = this.calls.filter(({ from }) => from.user === this.#env.user);
+    const inherited = this.#inherited.splice(0);
+    if (this.calls.length === 0 && inherited.length === 0) return null;
+    const formers = inherited.map(({ snapshot }) => snapshot);
+    const awaited = [...this.calls, ...inherited.flatMap(({ backlog }) => backlog)];
+    const known =
+      formers.length > 0
+        ? orderByCaller([...formers.flatMap(({ log }) => callsOf(log)), ...awaited])
+        : awaited;
+    const missing = missingFrom(next, known);
+    if (missing.length === known.length && formers.length === 0) return null;
+    const own = known.filter(({ from }) => from.user === this.#env.user);
     const logged = own.length > 0 ? callsOf(next.log) : [];
     const seen = new Set(own.map((call) => keyOf(call, hasFailed(call))));
     const calls = logged.filter((call) => seen.has(keyOf(call, !hasFailed(call))));
@@ -60,9 +62,9 @@ export class Backlog {
     const isTruncated =
       hasGap ||
       kept.length < missing.length ||
-      hasForgottenCaller(next, this.#awaited) ||
+      hasForgottenCaller(next, awaited) ||
       formers.some((former) => hasUnloggedRevisions(former, next, own, logged));
-    this.calls = this.#awaited = kept.length > 0 ? kept : NO_CALLS;
+    this.calls = kept.length > 0 ? kept : NO_CALLS;
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;
   }
 
