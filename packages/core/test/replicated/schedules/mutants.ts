@@ -297,8 +297,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         BACKLOG,
-        '...callsOf(former.log),',
-        '...callsOf(former.log).filter(({ from }) => from.user === this.#env.user),',
+        'callsOf(log))',
+        'callsOf(log).filter(({ from }) => from.user === this.#env.user))',
       ],
     ],
   },
@@ -432,7 +432,10 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R21: a running page ignores a tab that has stopped',
     profile: 'rooms-frozen',
     seed: 1,
-    edits: [[DRIVER, 'if (this.#isStarted)', 'if (false)']],
+    edits: [
+      [DRIVER, 'if (this.#isStarted)', 'if (false)'],
+      ['runtime/copies.ts', 'this.#offerStrangers(journal);', ''],
+    ],
   },
   {
     name: 'R22: the preview lacks the backlog',

@@ -95,6 +95,8 @@ async function checkOutcome(world: World): Promise<void> {
     void member.call('add').then((hasSucceeded) => history.check(hasSucceeded, 'stuck', detail));
   }
   await world.eventually('stuck', 'the last calls did not reach everyone', hasConverged);
+  // Saving them can reveal the copy of a closed tab, which starts another merge.
+  if (world.has('forking')) await world.run(5000);
   await world.eventually(
     'timer-lost',
     'a timer never ran',

@@ -34,7 +34,7 @@ export interface Copies {
 export interface CopiesListener {
   /** Called once per outage, and whenever damaged copies are discarded. */
   onFailure(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void;
-  /** Copies have been read after `load()` gave up waiting. */
+  /** Copies have been read after `load()` gave up waiting, or without it. */
   onLoaded(): void;
 }
 
@@ -88,6 +88,8 @@ class DeviceCopies implements Copies {
   #work: Work | null = null;
   #wait: Wait | null = null;
   #running: Promise<void> | null = null;
+  /** When the copies of unknown pages may next be offered. */
+  #strangersAt = -Infinity;
   #retryCount = 0;
   #cancelRetry: (() => void) | null = null;
   #cancelUpkeep: (() => void) | null = null;
@@ -327,9 +329,7 @@ class DeviceCopies implements Copies {
     const { needsLoad, needsUpkeep, write } = work;
     if (needsLoad || !journal.isRead) await journal.read();
     if (needsLoad) {
-      this.#offers = journal
-        .usableCopies(node.instance)
-        .filter(({ page, sequence }) => this.#taken.get(page)?.sequence !== sequence);
+      this.#offerCopies(journal);
       if (!this.#isClosed && (this.#isFailing || !wait)) listener.onLoaded();
     }
     if (write) {
@@ -337,10 +337,37 @@ class DeviceCopies implements Copies {
       // A copy that the index does not list would never expire.
       if (needsUpkeep || !journal.copies.has(node.instance)) await this.#index.add(journal.key);
       await journal.write({ ...write, page: node.instance, nextSequence: this.#nextSequence });
+      this.#offerStrangers(journal);
     }
     wait?.end();
     for (const page of this.#taken.keys()) if (!journal.copies.has(page)) this.#taken.delete(page);
     await journal.tidy(node.instance);
+  }
+
+  #offerCopies(journal: CopiesJournal): void {
+    this.#offers = journal
+      .usableCopies(this.#setup.node.instance)
+      .filter((copy) => !this.#isTaken(copy));
+  }
+
+  /** A tab can come and go while this one is frozen. Only the entries before a write reveal that. */
+  #offerStrangers(journal: CopiesJournal): void {
+    const { node, listener } = this.#setup;
+    const now = node.engine.host.now();
+    const isStranger = (copy: Copy) =>
+      !node.members.some(({ instance }) => instance === copy.page) &&
+      !this.#isTaken(copy) &&
+      !this.#offers.includes(copy);
+    if (this.#isClosed || now < this.#strangersAt) return;
+    if (![...journal.copies.values()].some(isStranger)) return;
+    // Inheriting causes a write, so two running tabs that cannot reach each other would never stop.
+    this.#strangersAt = now + STRANGERS_MS;
+    this.#offerCopies(journal);
+    listener.onLoaded();
+  }
+
+  #isTaken({ page, sequence }: Copy): boolean {
+    return this.#taken.get(page)?.sequence === sequence;
   }
 
   /** Starts from the clock, so that a state that is forgotten and reopened does not repeat a number. */
@@ -390,5 +417,6 @@ const FORGET_SECONDS = 10;
 const ABANDON_SECONDS = 20;
 const MAX_RETRY_MS = 4000;
 const SCOPE_CHECK_MS = 20;
+const STRANGERS_MS = 1000;
 const FIRST_UPKEEP_MS = 10_000;
 const UPKEEP_MS = 24 * 60 * 60 * 1000;
