@@ -8,7 +8,7 @@ const USAGE = `Checks replicated() under random faults in virtual time:
 
   npm run sim:replicated -- [--count 500] [--profile REGEX] [--first-seed 1]
   npm run sim:replicated -- --replay quorum-lying:17
-  npm run sim:replicated -- --mutants REGEX
+  npm run sim:replicated -- --mutants REGEX [--count 500]
 
 --replay prints one schedule's events and messages. --mutants prints a seed that catches each mutant.
 Profiles: ${PROFILE_NAMES.join(', ')}`;
@@ -75,7 +75,7 @@ async function replay(schedule: string): Promise<void> {
 async function catchMutants(pattern: string): Promise<void> {
   const original = await buildReplicated();
   for (const mutant of MUTANTS.filter(({ name }) => name.match(pattern))) {
-    const found = await findCounterexample(mutant, original);
+    const found = await findCounterexample(mutant, original, positive(values.count));
     if (found) print(`${mutant.name}: seed ${found.seed}, ${found.violation}`);
     else fail(`${mutant.name}: survived`);
   }

@@ -18,9 +18,10 @@ export interface Mutant {
 export async function findCounterexample(
   { profile, seed: recorded, edits }: Mutant,
   original: Build,
+  searchedSeeds = 400,
 ): Promise<{ seed: number; violation: string } | null> {
   const mutated = await buildReplicated(edits);
-  const others = Array.from({ length: SEARCHED_SEEDS }, (_, index) => index + 1);
+  const others = Array.from({ length: searchedSeeds }, (_, index) => index + 1);
   for (const seed of new Set([recorded, ...others])) {
     const [violation] = (await runSchedule(mutated, profile, seed)).history.violations;
     if (!violation) continue;
@@ -31,8 +32,6 @@ export async function findCounterexample(
   }
   return null;
 }
-
-const SEARCHED_SEEDS = 400;
 
 const REPLICA = 'protocol/replica.ts';
 const ACCEPTOR = 'protocol/acceptor.ts';

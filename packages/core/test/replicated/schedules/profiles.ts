@@ -35,6 +35,7 @@ const UPGRADES: Fault[] = [...PROCESS, 'restart', 'upgrade', 'upgrade'];
 const PAGES: Fault[] = [
   ...DEPARTURES,
   'reload',
+  'vanish',
   'kill',
   'restartAll',
   'pause',
@@ -141,7 +142,7 @@ export const PROFILES = {
     traits: ['forking', 'lazy', 'versions'],
   },
 
-  'rooms-pages': { ...room, size: [1, 3], play: chaos([...PAGES, ...PARTITIONS], [300, 8000], 10) },
+  'rooms-pages': { ...room, size: [1, 3], play: chaos([...PAGES, ...PARTITIONS], [300, 8000, 25_000], 10) },
   'rooms-nights': { ...room, size: [1, 3], play: nights },
   'rooms-frozen': { ...room, size: [1, 3], play: frozenTab },
   'rooms-merges': { ...room, size: [3, 4], play: interruptedMerges },
