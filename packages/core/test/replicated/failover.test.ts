@@ -19,16 +19,13 @@ describe.each(MODES)('%s', (mode) => {
   );
 });
 
-test.each(['tabs', 'quorum'] as const)(
-  'R2 the state survives a restart of all (%s)',
-  async (mode) => {
-    const { sim, list, add } = await room(mode);
-    await add('n2', 'kept');
-    for (const id of sim.ids) sim.restart(id);
-    await drive(sim, Promise.all(sim.ids.map((id) => list(id).ready())));
-    for (const id of sim.ids) expect(list(id).value).toEqual(['kept']);
-  },
-);
+test.each(MODES)('R2, R21: the state survives a restart of all (%s)', async (mode) => {
+  const { sim, list, add } = await room(mode);
+  await add('n2', 'kept');
+  for (const id of sim.ids) sim.restart(id);
+  await drive(sim, Promise.all(sim.ids.map((id) => list(id).ready())));
+  for (const id of sim.ids) expect(list(id).value).toEqual(['kept']);
+});
 
 test.each([
   ['n1', 'n2'],
@@ -44,26 +41,3 @@ test.each([
     expect(list(survivor).value).toEqual(['before', 'after']);
   },
 );
-
-test('R13 a guest that was offline is told which of its calls were undone', async () => {
-  const { sim, list, add } = await room('devices');
-  const rollbacks: unknown[] = [];
-  for (const id of sim.ids)
-    list(id).addEventListener('rollback', ({ previous, calls }) =>
-      rollbacks.push({ id, previous, calls }),
-    );
-  await add('n3', 'shared');
-  sim.net.partition([['n3']]);
-  await add('n2', 'room');
-  await add('n3', 'guest');
-  sim.net.heal();
-  await sim.run(10_000);
-  for (const id of sim.ids) expect(list(id).value).toEqual(['shared', 'room']);
-  expect(rollbacks).toEqual([
-    {
-      id: 'n3',
-      previous: ['shared', 'guest'],
-      calls: [{ name: 'add', input: 'guest', fate: 'undone' }],
-    },
-  ]);
-});

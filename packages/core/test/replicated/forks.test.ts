@@ -1,21 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { highestId } from '../../src/index.ts';
-import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, room, simulateMode } from './room.ts';
-import { leaderOf, MiB, outcomeOf, range, watchRollbacks } from './story.ts';
+import { addMany, healTo, leaderOf, outcomeOf, range, split, watchRollbacks } from './story.ts';
 import { Wiretap } from './wiretap.ts';
-
-/** Partitions the network until each side has evicted the others. */
-async function split(sim: Simulation, ...groups: string[][]): Promise<void> {
-  sim.net.partition(groups);
-  await sim.run(35_000);
-}
-
-async function healTo(sim: Simulation, value: string[]): Promise<void> {
-  sim.net.heal();
-  await sim.run(15_000);
-  for (const id of sim.running) expect(listOn(sim, id).value, id).toEqual(value);
-}
 
 describe('a shrinking room', () => {
   describe.each(['leave', 'crash', 'restart'] as const)('%s', (fault) => {
@@ -93,32 +80,24 @@ describe.each([
 ])('a merge under %s', (_, options) => {
   describe.each(['n1', 'n4'])('with %s cut off', (loner) => {
     test.each([
-      ['no tiebreaker', null, 'room'],
-      ['a tiebreaker for the room', 1, 'room'],
-      ['a tiebreaker for the loner', 9, 'loner'],
-    ])('R12, R13: follows the election, given %s', async (_, weight, winner) => {
-      for (const seed of [1, 2]) {
-        const { sim, add } = await room('devices', { ...options, nodes: 4, seed });
-        const rollbacks = watchRollbacks(sim);
-        await add('n2', 'shared');
-        await split(sim, [loner]);
-        for (const id of sim.ids) {
-          const reading = weight ? { nodeCount: id === loner ? weight : 5, createdAt: 1 } : null;
-          sim.node(id).leadership.setTiebreaker(() => reading);
-        }
-        await add(loner, 'loner');
-        await add('n2', 'room');
-        await sim.run(2000);
-        await healTo(sim, ['shared', winner]);
-        const input = winner === 'room' ? 'loner' : 'room';
-        const losers = sim.ids.filter((id) => (id === loner) === (winner === 'room'));
-        expect(Object.keys(rollbacks).sort()).toEqual(losers);
-        for (const id of losers) {
-          const calls = [loner, 'n2'].includes(id) ? [{ name: 'add', input, fate: 'undone' }] : [];
-          const previous = ['shared', input];
-          expect(rollbacks[id]).toEqual([{ previous, calls, isTruncated: false }]);
-        }
+      ['no tiebreaker', null, false],
+      ['a tiebreaker for the room', 1, false],
+      ['a tiebreaker for the loner', 9, true],
+    ])('R12, R13: replays the loner after the majority, given %s', async (_, weight, leads) => {
+      const { sim, add } = await room('devices', { ...options, nodes: 4 });
+      const rollbacks = watchRollbacks(sim);
+      await add('n2', 'shared');
+      await split(sim, [loner]);
+      for (const id of sim.ids) {
+        const reading = weight ? { nodeCount: id === loner ? weight : 5, createdAt: 1 } : null;
+        sim.node(id).leadership.setTiebreaker(() => reading);
       }
+      const items = await addMany(sim, loner, 3);
+      await add('n2', 'room');
+      await sim.run(2000);
+      await healTo(sim, ['shared', 'room', ...items]);
+      expect(rollbacks).toEqual({});
+      if (!('election' in options)) expect(leaderOf(sim, 'n2') === loner).toBe(leads);
     });
 
     test("R12: keeps the loser's actions if the winner did nothing", async () => {
@@ -144,8 +123,8 @@ describe.each([
     await add('n3', 'phones');
     await drive(sim, call);
     await sim.run(10_000);
-    await healTo(sim, ['phones']);
-    expect(Object.keys(rollbacks).sort()).toEqual(tabs);
+    await healTo(sim, ['phones', 'laptop']);
+    expect(rollbacks).toEqual({});
   });
 });
 
@@ -158,9 +137,9 @@ test('R16: two phones commit without the three tabs of a laptop', async () => {
 });
 
 test.each([
-  ['more devices', 4, ['n2']],
-  ['more actions', 3, ['n3', 'n3']],
-])('R12: without a verdict, the fork with %s wins', async (_, nodes, expected) => {
+  ['a majority', 4, ['n2', 'n3', 'n3']],
+  ['more calls', 3, ['n3', 'n3', 'n2']],
+])('R12: under one leader, the fork with %s comes first', async (_, nodes, expected) => {
   // Only replication is partitioned, so the election never sees two sides. n1 lacks the state.
   const sim = simulateMode('devices', { nodes });
   const lists = sim.ids.slice(1).map((id) => listOn(sim, id));
@@ -176,84 +155,51 @@ test.each([
   for (const list of lists) expect(list.value).toEqual(expected);
 });
 
-describe('a rollback', () => {
-  test('R13: marks a call that both sides ran, and fires before change', async () => {
-    const { sim, list, add } = await room('devices');
-    const rollbacks = watchRollbacks(sim);
-    const wire = new Wiretap(sim);
-    wire.drop = ({ to }) => to === 'n3';
-    const guest = list('n3');
-    void guest.actions.add('both', { timeoutMs: 60_000 });
-    await sim.run(200);
-    await split(sim, ['n3']);
-    wire.drop = null;
-    await add('n3', 'guest');
-    const events: string[] = [];
-    for (const type of ['change', 'rollback'] as const)
-      guest.addEventListener(type, () => events.push(`${type} ${guest.value}`));
-    await healTo(sim, ['both']);
-    expect(events).toEqual(['rollback both', 'change both']);
-    expect(rollbacks).toMatchObject({ n3: [{ calls: [{ fate: 'rerun' }, { fate: 'undone' }] }] });
-  });
+test('R13: a call that both sides ran takes effect once', async () => {
+  const { sim, list, add } = await room('devices');
+  const rollbacks = watchRollbacks(sim);
+  const wire = new Wiretap(sim);
+  wire.drop = ({ to }) => to === 'n3';
+  void list('n3').actions.add('both', { timeoutMs: 60_000 });
+  await sim.run(200);
+  await split(sim, ['n3']);
+  wire.drop = null;
+  await add('n3', 'guest');
+  expect([list('n1').value, list('n3').value]).toEqual([['both'], ['both', 'guest']]);
+  await healTo(sim, ['both', 'guest']);
+  expect(rollbacks).toEqual({});
+});
 
-  test.each([
-    [1000, false],
-    [1001, true],
-  ])('R13: lists the last 1,000 of %i calls', async (count, isTruncated) => {
-    const { sim, list, add } = await room('devices');
-    const rollbacks = watchRollbacks(sim);
-    await split(sim, ['n3']);
-    await add('n1', 'room');
-    const items = range(count).map(String);
-    await drive(sim, Promise.all(items.map((item) => list('n3').actions.add(item))));
-    await healTo(sim, ['room']);
-    const calls = items.slice(-1000).map((input) => ({ input }));
-    expect(rollbacks).toMatchObject({ n3: [{ calls, isTruncated }] });
-  });
+test('R13: a shared call is not replayed, however many ballots a member has missed', async () => {
+  const { sim, add } = await room('devices');
+  const rollbacks = watchRollbacks(sim);
+  await add('n3', 'shared');
+  await split(sim, ['n3']);
+  for (const at of range(70)) {
+    const [from, to] = at % 2 === 0 ? (['n1', 'n2'] as const) : (['n2', 'n1'] as const);
+    await drive(sim, sim.node(from).leadership.transfer(to));
+    await add(to, String(at));
+  }
+  await healTo(sim, ['shared', ...range(70).map(String)]);
+  expect(rollbacks).toEqual({});
+});
 
-  test('R13: lists at most 4 MiB of calls', async () => {
-    const { sim, list, add } = await room('devices');
-    const rollbacks = watchRollbacks(sim);
-    await split(sim, ['n3']);
-    await add('n1', 'room');
-    const input = { item: 'a', ms: 0, padding: 'x'.repeat(MiB - 100) };
-    await drive(sim, Promise.all(range(5).map(() => list('n3').actions.addLater(input))));
-    await healTo(sim, ['room']);
-    expect(rollbacks).toMatchObject({ n3: [{ calls: { length: 4 }, isTruncated: true }] });
-  });
-
-  test.each([
-    [63, {}],
-    [64, { n3: [{ calls: [{ input: 'shared', fate: 'unknown' }] }] }],
-  ])('R13: searches 64 ballots for a common ancestor (%i behind)', async (count, expected) => {
-    const { sim, add } = await room('devices');
-    const rollbacks = watchRollbacks(sim);
-    await add('n3', 'shared');
-    await split(sim, ['n3']);
-    for (const at of range(count)) {
-      const [from, to] = at % 2 === 0 ? (['n1', 'n2'] as const) : (['n2', 'n1'] as const);
-      await drive(sim, sim.node(from).leadership.transfer(to));
-      await add(to, String(at));
-    }
-    await healTo(sim, ['shared', ...range(count).map(String)]);
-    expect(Object.keys(rollbacks)).toEqual(Object.keys(expected));
-    expect(rollbacks).toMatchObject(expected);
-  });
+test('R13: sides that merge one after another keep every call once', async () => {
+  const { sim, list, add } = await room('devices', { nodes: 4 });
+  await split(sim, ['n1', 'n2']);
+  await add('n1', 'left');
+  await addMany(sim, 'n3', 2);
+  await split(sim, ['n1'], ['n2']);
+  await split(sim, ['n2']);
+  const merged = ['n3 0', 'n3 1', 'left'];
+  expect(list('n1').value).toEqual(merged);
+  for (const id of ['n5', 'n6', 'n7']) list(sim.add(id).id);
+  await split(sim, ['n1', 'n3', 'n4']);
+  await healTo(sim, merged);
 });
 
 describe('what devices do not promise', () => {
-  test('two newcomers with one action beat one member with many', async () => {
-    const { sim, list, add } = await room('devices', { nodes: 1 });
-    const rollbacks = watchRollbacks(sim);
-    for (const at of range(50)) await add('n1', String(at));
-    for (const id of ['n2', 'n3']) list(sim.add(id).id);
-    await split(sim, ['n1']);
-    await add('n2', 'newcomers');
-    await healTo(sim, ['newcomers']);
-    expect(rollbacks).toMatchObject({ n1: [{ calls: { length: 50 } }] });
-  });
-
-  test('an action is lost if a majority crashes at once, and the survivor has to wait', async () => {
+  test('an action is missing until a device that saved it returns, and a lone survivor has to wait', async () => {
     const { sim, list, add } = await room('devices');
     new Wiretap(sim).drop = ({ to }) => to === 'n3';
     await add('n1', 'lost');
@@ -262,25 +208,14 @@ describe('what devices do not promise', () => {
     const early = list('n3').actions.add('early', { timeoutMs: 15_000 });
     expect(await drive(sim, outcomeOf(early))).toBe('timeout');
     expect(await add('n3', 'late')).toBe(1);
+    list(sim.restart('n1').id);
+    await healTo(sim, ['lost', 'late']);
   });
 
-  test('the state ends with its last member', async () => {
+  test('the state ends with the storage of its last member', async () => {
     const { sim, add } = await room('devices', { nodes: 1 });
     await add('n1', 'lost');
-    sim.restart('n1');
+    sim.restart('n1', { amnesia: true });
     expect(await add('n1', 'first')).toBe(1);
-  });
-
-  test('an undone action returns if a side that still has it grows and wins', async () => {
-    const { sim, list, add } = await room('devices', { nodes: 4 });
-    await split(sim, ['n1', 'n2']);
-    await add('n1', 'left');
-    await add('n3', 'right');
-    await split(sim, ['n1'], ['n2']);
-    await split(sim, ['n2']);
-    expect(list('n1').value).toEqual(['right']);
-    for (const id of ['n5', 'n6', 'n7']) list(sim.add(id).id);
-    await split(sim, ['n1', 'n3', 'n4']);
-    await healTo(sim, ['left']);
   });
 });

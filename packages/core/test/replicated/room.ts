@@ -34,6 +34,13 @@ export function listOn(sim: Simulation, id: string) {
   return replicated(sim.node(id), 'list', [] as string[], {
     actions: {
       add: (list, item: string) => list.push(item),
+      claim(list, item: string) {
+        if (list.includes(item)) throw new Error(`${item} is taken`);
+        list.push(item);
+      },
+      remove: (list, item: string) => void list.splice(list.indexOf(item), 1),
+      /** Changes nothing, whatever the size of its input and result. */
+      read: (_list, input?: { padding?: string; bytes?: number }) => 'x'.repeat(input?.bytes ?? 0),
       addLater(_list, { item, ms }: { item: string; ms: number }, call: ActionContext) {
         call.after(ms, 'add', item);
       },

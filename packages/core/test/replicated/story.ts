@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import {
   type Actions,
   type RollbackEvent,
@@ -34,12 +35,40 @@ export const leaderOf = (sim: Simulation, id: string) =>
   sim.node(id).leadership.current?.id as string;
 
 /** Collects the list's `rollback` events by node. Nodes that had none are absent. */
-export function watchRollbacks(sim: Simulation) {
+export function watchRollbacks(sim: Simulation, ids = sim.running) {
   const rollbacks: Record<string, Omit<RollbackEvent<string[]>, keyof Event>[]> = {};
-  for (const id of sim.running) {
+  for (const id of ids) {
     listOn(sim, id).addEventListener('rollback', ({ previous, calls, isTruncated }) => {
       rollbacks[id] = [...(rollbacks[id] ?? []), { previous, calls, isTruncated }];
     });
   }
   return rollbacks;
+}
+
+/** Partitions the network until each side has evicted the others. */
+export async function split(sim: Simulation, ...groups: string[][]): Promise<void> {
+  sim.net.partition(groups);
+  await sim.run(35_000);
+}
+
+export async function heal(sim: Simulation): Promise<void> {
+  sim.net.heal();
+  await sim.run(15_000);
+}
+
+/** Heals the network, and expects every running node's list to settle on `value`. */
+export async function healTo(sim: Simulation, value: readonly string[]): Promise<void> {
+  await heal(sim);
+  for (const id of sim.running) {
+    const { value: actual, pending } = listOn(sim, id);
+    expect({ value: actual, pending }, id).toEqual({ value, pending: 0 });
+  }
+}
+
+/** Adds `count` numbered items to the list without waiting in between, and returns them. */
+export async function addMany(sim: Simulation, id: string, count: number, prefix = id) {
+  const items = range(count).map((at) => `${prefix} ${at}`);
+  const { add } = listOn(sim, id).actions;
+  await drive(sim, Promise.all(items.map((item) => add(item))));
+  return items;
 }

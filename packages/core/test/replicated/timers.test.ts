@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ActionContext } from '../../src/features/replicated/index.ts';
+import { DISK_MS } from '../../src/testing/simulator/sim-store.ts';
 import { drive, MODES, room, simulateMode } from './room.ts';
-import { codesOf, openApp } from './story.ts';
+import { codesOf, openApp, outcomeOf } from './story.ts';
 
 const HOUR = 3_600_000;
 
@@ -38,6 +39,38 @@ describe.each(MODES)('%s', (mode) => {
     expect(await drive(sim, app('n2').actions.now())).toBeGreaterThanOrEqual(before);
   });
 
+  test('R10: cancel() removes all timers of an action, or those with an equal input', async () => {
+    const sim = simulateMode(mode);
+    const app = await openApp(sim, [] as unknown[], {
+      start(_log, _: undefined, call: ActionContext) {
+        for (const seat of [1, 2]) call.after(1000, 'ring', { seat });
+        for (const seat of [3, 4]) call.after(1000, 'knock', { seat });
+      },
+      stop(_log, fails: boolean, call: ActionContext) {
+        call.cancel('ring', { seat: fails ? 2 : 1 });
+        call.cancel(fails ? 'unknown' : 'knock');
+      },
+      ring: (log, input: unknown) => log.push(input),
+      knock: (log, input: unknown) => log.push(input),
+    });
+    const { start, stop } = app('n2').actions;
+    const outcomes = await drive(
+      sim,
+      Promise.all([start(), stop(true), stop(false)].map(outcomeOf)),
+    );
+    expect(outcomes).toEqual([undefined, 'method-not-found', undefined]);
+    await sim.run(2000);
+    expect(app('n1').value).toEqual([{ seat: 2 }]);
+  });
+
+  test('R10: a timer is on time when every wall clock is set back', async () => {
+    const { sim, list, leader } = await room(mode);
+    const replica = list(leader);
+    await drive(sim, replica.actions.addLater({ item: 'due', ms: 20_000 }));
+    for (const id of sim.ids) sim.clock(id, { jumpMs: -HOUR });
+    expect(await sim.runUntil(() => replica.value.length > 0)).toBeCloseTo(20_000, -3);
+  });
+
   test('an outbox performs each effect at least once across a failover', async () => {
     const { sim, leader, followers } = await room(mode);
     const app = await openApp(sim, [] as string[], {
@@ -69,18 +102,22 @@ describe.each(MODES)('%s', (mode) => {
 
 test.each([
   ['tabs', ['due']],
+  ['devices', ['due']],
   ['quorum', []],
-] as const)('R10: only tabs count the time for which all were down (%s)', async (mode, early) => {
-  const { sim, list } = await room(mode);
-  await drive(sim, list('n1').actions.addLater({ item: 'due', ms: 30_000 }));
-  for (const id of sim.ids) sim.crash(id);
-  await sim.run(HOUR);
-  for (const id of sim.ids) list(sim.restart(id).id);
-  await sim.run(15_000);
-  expect(list('n1').value).toEqual(early);
-  await sim.run(30_000);
-  expect(list('n1').value).toEqual(['due']);
-});
+] as const)(
+  'R10: only quorum() does not count the time for which all were down (%s)',
+  async (mode, early) => {
+    const { sim, list } = await room(mode);
+    await drive(sim, list('n1').actions.addLater({ item: 'due', ms: 30_000 }));
+    for (const id of sim.ids) sim.crash(id);
+    await sim.run(HOUR);
+    for (const id of sim.ids) list(sim.restart(id).id);
+    await sim.run(15_000);
+    expect(list('n1').value).toEqual(early);
+    await sim.run(30_000);
+    expect(list('n1').value).toEqual(['due']);
+  },
+);
 
 test.each([
   ['a successor', 'n2'],
@@ -98,6 +135,19 @@ test.each([
   expect(list('n2').value).toEqual(['due']);
 });
 
+test('R10: a successor whose clock has jumped forward is corrected by the next step', async () => {
+  const { sim, list, add } = await room('devices', { nodes: 2 });
+  const guest = list('n2');
+  await drive(sim, guest.actions.addLater({ item: 'due', ms: 20_000 }));
+  const startedAt = sim.now;
+  sim.clock('n2', { jumpMs: HOUR });
+  await sim.run(5000);
+  await add('n1', 'step');
+  sim.leave('n1');
+  await sim.runUntil(() => guest.value.includes('due'));
+  expect(sim.now - startedAt).toBeCloseTo(20_000, -3);
+});
+
 test('R10: timers run in order for their caller, and one that throws is reported once', async () => {
   const nodes = ['n1', { id: 'n2', meta: { name: 'Ada' } }];
   const sim = simulateMode('devices', { nodes });
@@ -113,7 +163,12 @@ test('R10: timers run in order for their caller, and one that throws is reported
       if (label === 'bad') throw new Error('bug');
     },
   });
-  const from = { id: 'n2', instance: sim.node('n2').instance, meta: { name: 'Ada' } };
+  const from = {
+    id: 'n2',
+    instance: sim.node('n2').instance,
+    user: app('n2').user,
+    meta: { name: 'Ada' },
+  };
   expect(await drive(sim, app('n2').actions.start())).toEqual({ from, isTimer: false });
   sim.leave('n2');
   await sim.run(10_000);
@@ -136,5 +191,7 @@ test('R10: a timer that keeps rescheduling itself does not starve calls', async 
   );
   await drive(sim, app('n1').actions.tick());
   await sim.run(50);
-  expect(await drive(sim, app('n1').actions.tick(), 10)).toBeGreaterThan(10);
+  // The call waits for the write that is under way, and then for its own.
+  const withinMs = 10 + 2 * DISK_MS[1];
+  expect(await drive(sim, app('n1').actions.tick(), withinMs)).toBeGreaterThan(10);
 });

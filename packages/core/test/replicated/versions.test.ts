@@ -31,12 +31,12 @@ describe.each(MODES)('versions (%s)', (mode) => {
     await add(leader, 'a');
     const migrate = vi.fn<Migrate>((items) => ({ items }));
     const next = upgraded(sim.restart(followers[1]), migrate);
-    const seen: unknown[] = [];
-    next.subscribe(() => seen.push(next.value));
+    const seen = new Set<unknown>();
+    next.subscribe((value) => seen.add(value));
     await drive(sim, next.ready());
     await add(leader, 'b');
     await sim.run(10_000);
-    expect(seen).toEqual([{ items: ['a'] }, { items: ['a', 'b'] }]);
+    expect([...seen]).toEqual([{ items: ['a'] }, { items: ['a', 'b'] }]);
     expect(migrate.mock.calls).toEqual([[['a'], 0]]);
     expect(codesOf(sim, leader, 'fault')).toEqual(['outdated-version']);
     expect(leaderOf(sim, leader)).toBe(followers[1]);

@@ -38,6 +38,11 @@ export class Wiretap {
     ) as unknown as Packet<Type>[];
   }
 
+  /** The ballot of the last `accept` that a node was sent. */
+  ballotOf(id: string): string {
+    return this.ofType('accept', id).at(-1)?.message.ballot as string;
+  }
+
   updatesTo(id: string) {
     return this.ofType('accept', id).flatMap(({ message }) => message.update ?? []);
   }
