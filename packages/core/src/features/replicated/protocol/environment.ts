@@ -49,6 +49,8 @@ export interface Counters {
   callId: number;
   ballot: number;
   revision: number;
+  /** Names journals, so that a voter that has deleted its own returns as a different voter (R6). */
+  journal: number;
 }
 
 /** The address, and the voter id, of the journal that all tabs share. */

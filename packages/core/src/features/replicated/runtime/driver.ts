@@ -52,7 +52,7 @@ export class ReplicaDriver implements Environment {
   readonly counters: Counters;
   device = '';
   listener: DriverListener | undefined;
-  /** Set once the node has left or failed. */
+  /** Set once the node has left or failed, or the state has been forgotten. */
   closed: DoyenError | null = null;
   /** Set once `forget()` has been called. */
   deletion: Promise<unknown> | undefined;
@@ -109,6 +109,7 @@ export class ReplicaDriver implements Environment {
     this.#isStarted = true;
     this.#inheritCopies(() => true);
     this.loop.start();
+    this.listener?.onUpdate();
   }
 
   /** Replaces the application's code, as a hot reload does. */
@@ -135,8 +136,14 @@ export class ReplicaDriver implements Environment {
       for (const member of this.members) if (member.link !== 'self') this.sendClosed(member);
       this.close(new DoyenError('left', message));
     }
-    const storages = [this.#ownStorage.delete(), this.#sharedStorage?.delete()];
-    this.deletion = Promise.all([this.#copies?.forget(), ...storages]);
+    const remove = () =>
+      Promise.all([
+        this.#copies?.forget(),
+        this.#ownStorage.delete(),
+        this.#sharedStorage?.delete(),
+      ]);
+    // After a deletion has succeeded, whatever is stored belongs to a replica that has reopened the state.
+    this.deletion = this.deletion?.catch(remove) ?? remove();
     await this.deletion.catch((cause) => {
       const problem = `${this.name}.forget(): the saved state could not be deleted. Try again. ${String(cause)}`;
       throw new DoyenError('storage-failed', problem, { cause });
@@ -332,11 +339,10 @@ export class ReplicaDriver implements Environment {
         "replicated(): this node's store has no journal() method. Implement it, or use a store from @doyen/core/store.",
       );
     }
-    let journalCount = 0;
     return new JournalStorage({
       ...listener,
       open: () => open(`${this.#node.cluster}\n${this.#node.id}\n${this.name}`),
-      createVoter: () => `${this.self}.${++journalCount}`,
+      createVoter: () => `${this.self}.${++this.counters.journal}`,
       now: () => this.now(),
       onFailure: (code, cause) => this.#reportStorageError(code, cause),
     });

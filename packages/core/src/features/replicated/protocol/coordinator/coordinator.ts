@@ -34,8 +34,10 @@ export class Coordinator {
     if (order > 0) this.end ??= 'preempted';
     // The sender may have ignored `prepare` because it had not heard of this coordinator yet.
     if (message.type === 'nack') this.#prepareRetries.delete(from);
-    if (order !== 0 || this.end) return;
     const phase = this.#phase;
+    // A follower that has reopened the state has lost its promise, and an idle ballot would never notice.
+    if (message.type === 'nack' && phase instanceof Proposer) phase.followers.delete(from);
+    if (order !== 0 || this.end) return;
     if (message.type === 'promise') this.#onReport({ ...message, instance: from });
     else if (phase instanceof Recovery) {
       if (message.type === 'fetched') phase.onFetched(from, message.update);
