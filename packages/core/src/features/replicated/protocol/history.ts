@@ -50,11 +50,15 @@ export function updateSince({ head, previous, deltas }: History, base: Stamp): U
   return { snapshot: head, deltas: [] };
 }
 
-/** Like {@link updateSince}, but a member without any snapshot gets the bulk of the log only later. */
-export function updateForFollower(history: History, base: Stamp): Update {
-  const update = updateSince(history, base);
-  if (!update.snapshot || !isSameStamp(base, NO_STAMP)) return update;
-  return { ...update, snapshot: withoutFullChunks(update.snapshot) };
+/**
+ * Like {@link updateSince}, but a member without any snapshot gets the bulk of the log only later. If the
+ * head is committed, it is also spared the last delta, which can contain large inputs and results.
+ */
+export function updateForFollower(history: History, base: Stamp, committed: number): Update {
+  const { head } = history;
+  if (!isSameStamp(base, NO_STAMP)) return updateSince(history, base);
+  const update = updateSince(committed === head.step ? startHistory(head) : history, base);
+  return { ...update, snapshot: withoutFullChunks(update.snapshot ?? head) };
 }
 
 /** Adds a chunk that a newcomer has fetched. That changes no stamp, because it completes both snapshots. */

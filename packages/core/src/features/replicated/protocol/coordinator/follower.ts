@@ -65,7 +65,9 @@ export class Follower {
     // A replica whose storage has failed may be able to vote again by now.
     const isVoteWanted = this.voter === null && committed < stamp.step;
     if (!hasNews && !(isVoteWanted && this.#probe.attempt())) return null;
-    const update = isBehind ? updateForFollower(history, this.#expected.stamp) : undefined;
+    const update = isBehind
+      ? updateForFollower(history, this.#expected.stamp, committed)
+      : undefined;
     const sequence = ++this.#sequence;
     this.#expected = { stamp, committed };
     this.#inFlight.push({ sequence, stamp, bytes: update ? sizeOf(update) : 0 });
