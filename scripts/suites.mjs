@@ -43,7 +43,7 @@ export const PROJECTS = [
       'packages/core/test/service/random/*.test.ts',
       'packages/core/test/sim/{random-faults-*,regressions}.test.ts',
       'packages/core/test/rules/{forgotten,large-clusters,storms}.test.ts',
-      'packages/core/test/replicated/{costs,durability,limits}.test.ts',
+      'packages/core/test/replicated/{costs,durability,limits,log}.test.ts',
       'scripts/test/sim.test.ts',
     ],
   },

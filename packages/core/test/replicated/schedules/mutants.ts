@@ -43,6 +43,7 @@ const PROPOSER = 'protocol/coordinator/proposer.ts';
 const RECOVERY = 'protocol/coordinator/recovery.ts';
 const EXECUTOR = 'protocol/coordinator/executor.ts';
 const BACKLOG = 'protocol/client/backlog.ts';
+const LOSSES = 'protocol/client/losses.ts';
 const CLIENT = 'protocol/client/client.ts';
 const CALLERS = 'protocol/callers.ts';
 const DRIVER = 'runtime/driver.ts';
@@ -296,8 +297,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         BACKLOG,
-        'callsOf(log))',
-        'callsOf(log).filter(({ from }) => from.user === this.#env.user))',
+        '({ log }) => callsOf(log)',
+        '({ log }) => callsOf(log).filter(({ from }) => from.user === this.#env.user)',
       ],
     ],
   },
@@ -341,7 +342,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R13: every user is told of a rejection',
     profile: 'rooms-merges',
     seed: 1,
-    edits: [[BACKLOG, 'from.user === this.#env.user', 'true']],
+    edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
     name: 'R13: a short log loses calls silently',
@@ -353,7 +354,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R13: every merge is reported as truncated',
     profile: 'rooms-merges',
     seed: 1,
-    edits: [[BACKLOG, 'reached.set(instance, call.id)', 'void 0']],
+    edits: [[LOSSES, 'reached.set(instance, call.id)', 'void 0']],
   },
   {
     name: 'R13: a newcomer does not fetch the log',

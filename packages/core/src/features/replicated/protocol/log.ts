@@ -62,10 +62,12 @@ export function withoutFullChunks(snapshot: Snapshot): Snapshot {
   return { ...snapshot, log: { ...log, chunks } };
 }
 
-/** Puts back a chunk that {@link withoutFullChunks} left out. Returns the same object if it is not missing. */
+/** Puts back a chunk that {@link withoutFullChunks} left out. Returns the same object if it does not belong. */
 export function withChunk(snapshot: Snapshot, number: number, chunk: Chunk): Snapshot {
   const { log } = snapshot;
   if (missingChunkOf(log) !== number) return snapshot;
+  // Any member can send a chunk, and an oversized snapshot could be neither sent nor saved (R18).
+  if (!isFull(chunk) || sizeOf(log) + sizeOf(chunk) > MAX_LOG_BYTES) return snapshot;
   return { ...snapshot, log: { ...log, chunks: { ...log.chunks, [number]: chunk } } };
 }
 

@@ -106,3 +106,5 @@ export function windowOf<T>(items: Iterable<T>, sizeOf: (item: T) => number): T[
 /** A caller stops sending once this many calls or bytes are unanswered. */
 export const MAX_WINDOW_CALLS = 256;
 export const MAX_WINDOW_BYTES = 1024 * 1024;
+/** A forged replay raises its caller's next id, which has to leave room for more. */
+export const MAX_REPLAYED_ID = 2 ** 48;

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
 import { MAX_LOG_CHUNKS } from './log.ts';
-import { MAX_WINDOW_CALLS, type Message } from './messages.ts';
+import { MAX_REPLAYED_ID, MAX_WINDOW_CALLS, type Message } from './messages.ts';
 import { MAX_ACTION_BYTES, type Snapshot } from './snapshot.ts';
 
 /** Skips immutable objects that have passed before, so that validating a step costs little. */
@@ -36,8 +36,7 @@ const header = v.object({
 /** What a call carries ends up in the log, where an oversized value would make every snapshot invalid. */
 const payload = (maxBytes: number) =>
   v.optional(v.custom((value) => sizeOf(value) <= maxBytes && depthOf(value) <= MAX_VALUE_DEPTH));
-/** A forged replay raises its caller's next id, which has to leave room for more. */
-const callId = v.pipe(count, v.maxValue(2 ** 48));
+const callId = v.pipe(count, v.maxValue(MAX_REPLAYED_ID));
 const call = { id: count, name: text, input: payload(MAX_ACTION_BYTES) };
 const caller = v.strictObject({ id: text, instance: text, user: text, meta: payload(4096) });
 const logged = {
@@ -72,6 +71,7 @@ const record = v.object({
   index: count,
   time: count,
   undoneId: v.optional(count),
+  skippedId: v.optional(count),
   outcomes: v.array(v.object({ id: count })),
 });
 export const snapshotSchema = v.object({

@@ -51,6 +51,8 @@ export type CallerRecord = {
   readonly time: number;
   /** The last call that a replay has rejected, or has skipped because nobody present had it. */
   readonly undoneId?: number;
+  /** The last call that a replay has skipped. */
+  readonly skippedId?: number;
   /** Outcomes that the caller may not have seen yet. */
   readonly outcomes: readonly Outcome[];
 };

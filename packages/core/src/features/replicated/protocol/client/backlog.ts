@@ -1,11 +1,18 @@
 import { sizeOf } from '../../value/json.ts';
 import { type Ballot, ownerOf } from '../ballot.ts';
-import { indexCallers, lastIdOf, missingFrom } from '../callers.ts';
+import { missingFrom } from '../callers.ts';
 import type { Environment } from '../environment.ts';
-import { callsOf, previousIdOf } from '../log.ts';
-import { windowOf } from '../messages.ts';
+import { callsOf } from '../log.ts';
+import { MAX_REPLAYED_ID, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
 import type { LoggedCall, Saved, Snapshot } from '../snapshot.ts';
+import {
+  hasForgottenCalls,
+  hasSkippedCalls,
+  hasUnloggedCalls,
+  hasUnloggedRevisions,
+  revisableCalls,
+} from './losses.ts';
 
 /** What a merge has changed for this member's user. */
 export interface Revision {
@@ -24,8 +31,11 @@ export class Backlog {
   calls: readonly LoggedCall[] = NO_CALLS;
   readonly #env: Environment;
   readonly #retry: Retry;
-  /** What has been taken on since the last `reconcile()`. Most of it is not missing. */
-  readonly #inherited: Pick<Saved, 'snapshot' | 'backlog'>[] = [];
+  /**
+   * What has been inherited since the last `reconcile()`. It is kept apart from `calls`, because the
+   * current history probably contains most of it, and a preview would apply those calls twice.
+   */
+  #formers: Omit<Saved, 'skewMs'>[] = [];
   #sent: { readonly ballot: Ballot; readonly first: LoggedCall } | null = null;
   #sendAt = -Infinity;
 
@@ -36,22 +46,23 @@ export class Backlog {
 
   /** Takes on the calls of a history that this member is leaving, or of a copy that it has found. */
   inherit(former: Snapshot, backlog: readonly LoggedCall[] = []): void {
-    this.#inherited.unshift({ snapshot: former, backlog });
+    this.#formers.push({ snapshot: former, backlog });
   }
 
   /** Drops the calls that `next` contains. Returns `null` if the user has nothing to be told. */
   reconcile(next: Snapshot): Revision | null {
-    const inherited = this.#inherited.splice(0);
+    const inherited = this.#formers.splice(0);
     if (this.calls.length === 0 && inherited.length === 0) return null;
     const formers = inherited.map(({ snapshot }) => snapshot);
     const awaited = [...this.calls, ...inherited.flatMap(({ backlog }) => backlog)];
-    const known =
-      formers.length > 0
-        ? orderByCaller([...formers.flatMap(({ log }) => callsOf(log)), ...awaited])
-        : awaited;
-    const missing = missingFrom(next, known);
-    if (missing.length === known.length && formers.length === 0) return null;
-    const own = known.filter(({ from }) => from.user === this.#env.user);
+    const all = orderByCaller([
+      ...formers.reverse().flatMap(({ log }) => callsOf(log)),
+      ...awaited,
+    ]);
+    const missing = missingFrom(next, all);
+    if (missing.length === all.length && formers.length === 0) return null;
+    const { user } = this.#env;
+    const own = all.filter(({ from }) => from.user === user);
     const logged = own.length > 0 ? callsOf(next.log) : [];
     const seen = new Set(own.map((call) => keyOf(call, hasFailed(call))));
     const calls = logged.filter((call) => seen.has(keyOf(call, !hasFailed(call))));
@@ -59,11 +70,13 @@ export class Backlog {
     const hasGap = formers.some((former) => hasUnloggedCalls(former, next, missing));
     // Replaying a later call makes the earlier ones impossible, and another member may still have them.
     if (hasGap) this.#sendAt = this.#env.now() + GAP_WAIT_MS;
+    const suspects = [...awaited, ...formers.flatMap((former) => revisableCalls(former, next))];
     const isTruncated =
       hasGap ||
       kept.length < missing.length ||
-      hasForgottenCaller(next, awaited) ||
-      formers.some((former) => hasUnloggedRevisions(former, next, own, logged));
+      hasForgottenCalls(next, awaited) ||
+      formers.some((former) => hasSkippedCalls(former, next)) ||
+      hasUnloggedRevisions(next, suspects, user, logged);
     this.calls = kept.length > 0 ? kept : NO_CALLS;
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;
   }
@@ -93,63 +106,13 @@ function orderByCaller(all: readonly LoggedCall[]): LoggedCall[] {
   return calls.map(({ from }) => queues.get(from.instance)?.pop() as LoggedCall);
 }
 
-/** Whether `former` ran calls that `next` may lack, and that cannot be replayed. */
-function hasUnloggedCalls(
-  former: Snapshot,
-  next: Snapshot,
-  missing: readonly LoggedCall[],
-): boolean {
-  // Within a fork, one snapshot is the ancestor of the other. A caller can only have been evicted.
-  if (former.fork === next.fork && former.index <= next.index) return false;
-  const records = indexCallers(next);
-  const reached = new Map<string, number>();
-  for (const call of missing) {
-    const { instance } = call.from;
-    const lastId = reached.get(instance) ?? records.get(instance)?.id ?? 0;
-    if (previousIdOf(call) <= lastId) reached.set(instance, call.id);
-  }
-  // In an old room, every new page evicts a caller. That loses nothing from before the forks parted.
-  const sharedIndex = former.callers.reduce((shared, { instance, id, index, time }) => {
-    const twin = records.get(instance);
-    const isShared = twin?.id === id && twin.index === index && twin.time === time;
-    return isShared ? Math.max(shared, index) : shared;
-  }, 0);
-  // The callers that `former` has evicted since then cannot be checked.
-  if (former.horizon > sharedIndex) return true;
-  return former.callers.some(({ instance, id, index, time }) => {
-    const lastId = reached.get(instance) ?? lastIdOf(next, records.get(instance), time);
-    return lastId === null ? index > sharedIndex : id > lastId;
-  });
-}
-
-/** Whether an eviction keeps any of these calls from being replayed (R8). */
-function hasForgottenCaller(next: Snapshot, calls: readonly LoggedCall[]): boolean {
-  const records = indexCallers(next);
-  return calls.some(({ from, time }) => lastIdOf(next, records.get(from.instance), time) === null);
-}
-
-/** Whether a replay undid a call of this user while it was away, and the log no longer says which. */
-function hasUnloggedRevisions(
-  former: Snapshot,
-  next: Snapshot,
-  own: readonly LoggedCall[],
-  logged: readonly LoggedCall[],
-): boolean {
-  const [before, after] = [indexCallers(former), indexCallers(next)];
-  const loggedKeys = new Set(logged.map((call) => keyOf(call, false)));
-  const isUnexplained = (call: LoggedCall) =>
-    call.id > (before.get(call.from.instance)?.undoneId ?? 0) &&
-    call.id <= (after.get(call.from.instance)?.undoneId ?? 0) &&
-    !loggedKeys.has(keyOf(call, false));
-  return own.some(isUnexplained);
-}
-
 /** Keeps the oldest calls, because later ones may depend on them. */
 function truncate(calls: readonly LoggedCall[]): LoggedCall[] {
   let bytes = 0;
   return calls.filter((call) => {
     bytes += sizeOf(call);
-    return bytes <= MAX_BACKLOG_BYTES;
+    // The coordinator would refuse every message with such an id, and the backlog would never drain.
+    return bytes <= MAX_BACKLOG_BYTES && call.id <= MAX_REPLAYED_ID;
   });
 }
 

@@ -165,17 +165,17 @@ export class Executor {
     const old = findCaller(snapshot, from.instance);
     const previousId = old?.id ?? 0;
     const skippedId = isReplay && previousIdOf(call) > previousId ? previousIdOf(call) : undefined;
-    const undoneId =
-      isReplay && failure && call.error === undefined ? id : (skippedId ?? old?.undoneId);
-    // An absent caller has had its result, or has stopped waiting for it.
-    const outcomes = !isReplay || this.#isPresent(from.instance) ? [{ id, ...outcome }] : [];
+    const undoneId = isReplay && failure && call.error === undefined ? id : skippedId;
+    const outcomes = !isReplay || this.#mayAwait(call, old) ? [{ id, ...outcome }] : [];
     const record: CallerRecord = {
+      ...old,
       instance: from.instance,
       id,
       index: snapshot.index,
       time: Math.max(old?.time ?? 0, recordTimeOf(snapshot, call)),
       outcomes: [...(old?.outcomes ?? []), ...outcomes],
       ...(undoneId !== undefined && { undoneId }),
+      ...(skippedId !== undefined && { skippedId }),
     };
     const counted = { ...withRecord(snapshot, record), callCount: snapshot.callCount + 1 };
     if (!mode.canFork) return counted;
@@ -185,6 +185,15 @@ export class Executor {
     };
     const entry = { id, name, from, time, ...optional, ...failure };
     return { ...counted, log: appendToLog(snapshot.log, entry) };
+  }
+
+  /**
+   * Whether the caller of a replayed call may not have had its result. Keeping every result would fill
+   * the caller table, and evict the very caller whose calls are being replayed.
+   */
+  #mayAwait({ id, from: { instance } }: LoggedCall, record: CallerRecord | undefined): boolean {
+    const hasRoom = !record || sizeOf(record.outcomes) <= MAX_ACTION_BYTES;
+    return hasRoom && this.#isPresent(instance) && id > (this.#settledIds.get(instance) ?? 0);
   }
 
   /** A caller that was only evicted may return and ask for its outcome, so it gets some time. */
