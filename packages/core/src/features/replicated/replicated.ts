@@ -30,6 +30,7 @@ import type {
   ReplicatedOptions,
   ReplicatedStatus,
 } from './types.ts';
+import type { Json } from './value/json.ts';
 
 /**
  * Opens a state that every member can read and change, and that survives the loss of its leader.
@@ -44,7 +45,7 @@ import type {
  *
  * The protocol is Paxos on a single value (Lamport, "Paxos Made Simple", section 2), sent as deltas.
  *
- * @param node - The node that `join()` resolved with. The state stays open until it leaves.
+ * @param node - The node that `join()` resolved with. The state stays open until it leaves, or until `forget()`.
  * @param name - Identifies the state within the cluster: 1 to 128 bytes of UTF-8.
  * @param initialValue - A JSON object or array, used if the state does not exist yet. A state can
  * grow to 4 MiB.
@@ -140,7 +141,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   get preview(): Immutable<State> {
     const { replica } = this.#driver;
     const isCurrent = replica.version === this.#initial.version;
-    return isCurrent && this.pending > 0 ? (replica.preview as Immutable<State>) : this.value;
+    if (!isCurrent || this.pending === 0) return this.value;
+    return replica.preview(this.#initial.value as Json) as Immutable<State>;
   }
 
   /** How many of this page's calls have not settled, plus the calls that it is replaying after a merge. */
@@ -198,7 +200,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /**
-   * Calls `listener` with `value` after every `change` event, but not immediately. Several actions can arrive as one change. Needs no `this`.
+   * Calls `listener` with `value` after every `change` event, but not immediately. `value` can be the
+   * same as before, and several actions can arrive as one change. Needs no `this`.
    *
    * @returns A function that unsubscribes.
    * @throws TypeError if `listener` is not a function.
@@ -294,7 +297,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       online,
       isReady,
       isOutdated,
-      isReady && this.user,
+      (isReady || pending > 0) && this.user,
       ...calls,
     ];
     const previous = this.#announced;

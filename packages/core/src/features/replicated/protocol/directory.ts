@@ -63,10 +63,6 @@ export class ReplicaDirectory {
     return this.profileOf(instance)?.device ?? instance;
   }
 
-  userOf(instance: string): string {
-    return this.profileOf(instance)?.user ?? instance;
-  }
-
   /** Whether a member has certainly stopped using the state. */
   hasDeparted(instance: string): boolean {
     const peer = this.#peers.get(instance);
@@ -79,7 +75,8 @@ export class ReplicaDirectory {
     const { changeCount } = this;
     const known = this.#online;
     if (known?.members === members && known.changeCount === changeCount) return known.users;
-    const current = [...new Set(this.replicas.map((instance) => this.userOf(instance)))].sort();
+    const all = this.replicas.flatMap((instance) => this.profileOf(instance)?.user ?? []);
+    const current = [...new Set(all)].sort();
     const users = known && equalFlat(known.users, current) ? known.users : Object.freeze(current);
     this.#online = { users, members, changeCount };
     return users;
@@ -116,8 +113,7 @@ export class ReplicaDirectory {
     peer.missedProbes = 0;
     this.changeCount += 1;
     if (message.type === 'absent') {
-      // A state stays open until its node leaves, so an `absent` that follows a profile is
-      // outdated.
+      // A member that closes the state says `closed`, so an `absent` that follows a profile is outdated.
       peer.profile ??= null;
       return;
     }

@@ -98,11 +98,11 @@ export class Replica {
     return current.provisional ? 'provisional' : 'connected';
   }
 
-  /** The value with the backlog and this member's pending calls applied (R22). */
-  get preview(): Json {
+  /** The value, or until it is ready `initialValue`, with the backlog and the pending calls applied (R22). */
+  preview(initialValue: Json): Json {
     const { current, time } = this;
     const definition = this.#definition;
-    const base = current ?? initialSnapshot(definition, NO_BALLOT, time);
+    const base = current ?? initialSnapshot({ ...definition, initialValue }, NO_BALLOT, time);
     const { members, self, user } = this.#env;
     const member = members.find(({ instance }) => instance === self);
     // Old actions must not run on a newer state, even as a trial (R14).

@@ -19,7 +19,7 @@ export interface PreviewInput {
  * its last result, which is therefore stable, and which a further call only extends.
  */
 export class Preview {
-  #last: { base: Snapshot; calls: readonly Call[]; result: Snapshot } | undefined;
+  #last: { base: Snapshot; user: string; calls: readonly Call[]; result: Snapshot } | undefined;
 
   valueOf({ base, definition, backlog, pending, self, online, time }: PreviewInput): Json {
     // A call of this page is also in the backlog if a sibling tab saw it commit before a merge.
@@ -30,7 +30,9 @@ export class Preview {
     ];
     const last = this.#last;
     const canExtend =
-      last?.base.value === base.value && last.calls.every((call, at) => call === calls[at]);
+      last?.base.value === base.value &&
+      last.user === self.user &&
+      last.calls.every((call, at) => call === calls[at]);
     let result = canExtend ? last.result : base;
     for (const call of calls.slice(canExtend ? last.calls.length : 0)) {
       const replay = 'from' in call ? call : undefined;
@@ -44,7 +46,7 @@ export class Preview {
         firstRunAt: replay?.time ?? time,
       }));
     }
-    this.#last = { base, calls, result };
+    this.#last = { base, user: self.user, calls, result };
     return result.value;
   }
 }

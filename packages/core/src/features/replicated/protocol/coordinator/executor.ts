@@ -46,7 +46,10 @@ export class Executor {
   /** Calls that are out of order or do not fit are dropped. The caller sends them again. */
   enqueue(member: Member, message: Message<'calls'>, head: Snapshot): void {
     const { instance } = member;
-    const from = callerOf(member, this.#context.directory.userOf(instance));
+    const profile = this.#context.directory.profileOf(instance);
+    // A member that returns from an eviction can call before it has said who its user is (R25).
+    if (!profile) return;
+    const from = callerOf(member, profile.user);
     const queue = this.#queues.get(instance) ?? { from, calls: [], bytes: 0 };
     let lastId = queue.calls.at(-1)?.call.id ?? findCaller(head, instance)?.id ?? 0;
     // An earlier message was lost. The table keeps only a caller's last id, so if these calls ran
