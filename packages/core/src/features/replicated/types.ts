@@ -79,7 +79,8 @@ export interface ActionContext {
 
 /**
  * A state's actions, by name. Each one modifies `draft` synchronously and may return a result. If it
- * throws, nothing changes. It also runs for `preview`, and again after a failover or a merge, so it must not have side effects.
+ * throws, nothing changes. It also runs for `preview`, and again after a failover or a merge, so it
+ * must not have side effects.
  */
 export interface Actions<State> {
   // biome-ignore lint/suspicious/noExplicitAny: each action declares its own input type.
@@ -174,7 +175,7 @@ export interface RollbackEvent<State, A = unknown> extends Event {
   readonly calls: readonly RolledBackCallOf<A>[];
   /**
    * Whether calls, by any user, may have been lost or changed without being listed. That takes about
-   * 2,000 calls on both sides of a partition, or calls from 1,024 other pages during an absence.
+   * 2,000 calls (fewer with large inputs) that this device has missed, or calls from 1,024 other pages.
    */
   readonly isTruncated: boolean;
 }
