@@ -355,6 +355,9 @@ importers:
 
   examples/poker:
     dependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../../packages/core
       '@doyen/react':
         specifier: workspace:*
         version: link:../../packages/react
@@ -368,9 +371,6 @@ importers:
         specifier: 19.3.1
         version: 19.3.1(react@19.3.1)
     devDependencies:
-      '@doyen/core':
-        specifier: workspace:*
-        version: link:../../packages/core
       '@types/react':
         specifier: 19.3.4
         version: 19.3.4
