@@ -37,19 +37,23 @@ describe('seat booking in the tabs of one browser', () => {
       ? [first, second]
       : [second, first];
     await guest.click('#offline');
+    // Tabs share their storage, so they diverge only once each has given up on the other.
+    await Promise.all([buy(guest, 'D4'), buy(host, 'D5')]);
+    for (const page of [guest, host]) await page.getByText('1 in the room').waitFor();
     await Promise.all([buy(guest, 'C3'), buy(host, 'C3')]);
-    await buy(guest, 'D4');
-    await buy(host, 'D5');
+    await buy(guest, 'D3');
+    // The side with more calls keeps its state.
+    for (const seat of ['C4', 'C5', 'C6']) await buy(host, seat);
     await host.waitForSelector('#B2.free');
-    await killed.click('a');
-    await killed.waitForSelector('#A1.yours');
 
     await guest.click('#offline');
     await expect.poll(() => guest.textContent('#notice'), PATIENTLY).toContain('C3 was undone');
     await guest.waitForSelector('#C3.sold');
-    await host.waitForSelector('#D4.sold');
-    await guest.waitForSelector('#D4.yours');
+    await host.waitForSelector('#D3.sold');
+    await guest.waitForSelector('#D3.yours');
     expect(await host.getAttribute('#C3', 'class')).toBe('yours');
     expect(await host.textContent('#notice')).toBe('');
+    await killed.click('a');
+    await killed.waitForSelector('#A1.yours');
   });
 });
