@@ -191,7 +191,8 @@ function openLog(world: World, node: SimNode, version: number) {
         append(draft, timerOf(id));
       },
       read: ({ log }, _id: string): Receipt => ({ index: log.length }),
-      fail(draft, id: string): Receipt {
+      fail(draft, id: string, call: ActionContext): Receipt {
+        history.check(!call.isReplay, 'failure-replayed', id);
         append(draft, id);
         throw new Error(`refused ${id}`);
       },

@@ -17,8 +17,7 @@ export function interpose(world: World, node: SimNode): SimNode {
 /** An operation can be slow, and can fail or be cut short by a crash before or after its effect. */
 function replaceDisk(world: World, node: SimNode): void {
   const { topology } = node.engine;
-  if (topology.kind === 'devices') return;
-  const place = topology.kind === 'tabs' ? 'browser' : node.id;
+  const place = topology.kind === 'tabs' ? 'browser' : (topology.device ?? node.id);
   const journals = world.disks.get(place) ?? new MemoryJournals();
   world.disks.set(place, journals);
   const access = async (ms: number) => {
@@ -33,7 +32,7 @@ function replaceDisk(world: World, node: SimNode): void {
     return result;
   };
   const journal = (key: string) => journals.open(key, disk);
-  const storage = topology.kind === 'tabs' ? { journal } : { store: { journal } };
+  const storage = topology.kind === 'quorum' ? { store: { journal } } : { journal };
   Object.defineProperty(node.engine, 'topology', { value: { ...topology, ...storage } });
 }
 

@@ -304,7 +304,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'R13: a new call overtakes the backlog',
-    profile: 'rooms-merges',
+    profile: 'rooms-backlogs',
     seed: 1,
     edits: [[CLIENT, 'return this.backlog.send(', 'this.backlog.send(']],
   },
@@ -406,7 +406,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'R21: a call resolves before it is saved',
-    profile: 'rooms-pages',
+    profile: 'rooms-nights',
     seed: 1,
     edits: [
       [
@@ -418,7 +418,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'R21: the backlog is not saved',
-    profile: 'rooms-merges',
+    profile: 'rooms-backlogs',
     seed: 1,
     edits: [[CLIENT, 'backlog: this.backlog.calls }', 'backlog: [] }']],
   },

@@ -93,7 +93,7 @@ export async function interruptedMerges(world: World): Promise<void> {
   for (let count = 0; count < 3; count++) {
     const { merges } = world.history.counts;
     FAULTS[world.pick(['heal', 'split'])](world);
-    await world.runUntil(() => world.history.counts.merges > merges, 6000);
+    await world.runUntil(() => world.history.counts.merges > merges, 6000, 0);
     await world.run(0, 60);
     FAULTS[world.pick(['split', 'shatter', 'restart', 'reload', 'kill', 'restartAll'])](world);
     await world.run(0, world.pick([300, 8000]));
@@ -101,12 +101,18 @@ export async function interruptedMerges(world: World): Promise<void> {
   }
 }
 
+/** No replay arrives until the end, so backlogs pile up across forks and reloads. */
+export function lostReplays(world: World): Promise<void> {
+  world.script = { leader: null, isLost: (_from, _to, type) => type === 'replay' };
+  return interruptedMerges(world);
+}
+
 /** Every page closes. In the morning only some return, and perhaps they meet only newcomers. */
 export async function nights(world: World): Promise<void> {
   const { sim } = world;
   for (let night = 0; night < 3; night++) {
     while (sim.awake.length > 0) {
-      await startStep(world);
+      await (world.chance(0.5) ? startStep(world) : finishCalls(world, [world.pick(sim.awake)]));
       if (sim.awake.length > 0) FAULTS[world.pick(['leave', 'crash', 'kill'])](world);
       await world.run(300, world.pick([300, 4000]));
     }
@@ -135,6 +141,14 @@ export async function frozenTab(world: World): Promise<void> {
     sim[world.pick(['leave', 'crash', 'proof'])](sibling);
     await world.run(0, 3000);
   }
+  if (world.chance(0.5)) return;
+  // Two tabs that cannot reach each other are killed together, each with a call of its own.
+  sim.resume(frozen);
+  const tabs = [frozen, world.addNode(frozen)];
+  FAULTS.shatter(world);
+  await world.run(6000);
+  await finishCalls(world, tabs);
+  for (const id of tabs) sim.crash(id);
 }
 
 /** A newcomer is the last holder of a fork that loses, and has to replay what it has never seen run. */
@@ -146,7 +160,7 @@ export async function lastHolder(world: World): Promise<void> {
   const newcomer = world.addNode();
   sim.net.partition([['n1', newcomer]]);
   const { observer } = world.on(newcomer);
-  await world.runUntil(() => observer.log.length > 0, 20_000);
+  await world.runUntil(() => observer.log.length > 0, 20_000, 0);
   await world.run(world.has('lossy') ? world.between(0, 100) : 5000);
   sim.crash('n1');
   await world.run(0, 5000);
@@ -224,6 +238,15 @@ async function startStep(world: World): Promise<void> {
   const { awake, isOfTabs } = world.sim;
   if (awake.length > 0) void world.on(world.pick(awake)).call('add');
   await world.run(0, isOfTabs ? 12 : 80);
+}
+
+/** Stops at the moment when each of these nodes has had the result of a call. */
+async function finishCalls(world: World, ids: readonly string[]): Promise<void> {
+  let isOver = false;
+  void Promise.all(ids.map((id) => world.on(id).call('add'))).then(() => {
+    isOver = true;
+  });
+  await world.runUntil(() => isOver, 10_000, 0);
 }
 
 /** The losers are also the busiest, so that counting actions would pick the wrong side. */

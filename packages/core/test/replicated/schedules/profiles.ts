@@ -8,6 +8,7 @@ import {
   lastHolder,
   longTail,
   loseLaptop,
+  lostReplays,
   nights,
   oneAtATime,
   shrinkingVoters,
@@ -142,10 +143,15 @@ export const PROFILES = {
     traits: ['forking', 'lazy', 'versions'],
   },
 
-  'rooms-pages': { ...room, size: [1, 3], play: chaos([...PAGES, ...PARTITIONS], [300, 8000, 25_000], 10) },
+  'rooms-pages': {
+    ...room,
+    size: [1, 3],
+    play: chaos([...PAGES, ...PARTITIONS], [300, 8000, 25_000], 10),
+  },
   'rooms-nights': { ...room, size: [1, 3], play: nights },
   'rooms-frozen': { ...room, size: [1, 3], play: frozenTab },
   'rooms-merges': { ...room, size: [3, 4], play: interruptedMerges },
+  'rooms-backlogs': { ...room, traits: ['forking', 'selective'], play: lostReplays },
   'rooms-forget': {
     ...room,
     play: chaos(

@@ -150,7 +150,7 @@ export class World {
   }
 
   /** Advances time by at most `ms`. @throws at the first violation, which ends the schedule. */
-  async runUntil(isMet: () => boolean, ms: number): Promise<void> {
+  async runUntil(isMet: () => boolean, ms: number, intervalMs = 100): Promise<void> {
     const { sim, history } = this;
     const deadline = sim.now + ms;
     let checkAt = sim.now;
@@ -159,7 +159,7 @@ export class World {
       history.check(++this.#eventCount < LIVELOCK_EVENTS, 'livelock', 'too many events');
       if (history.violations.length > 0) throw new Error('The history is invalid.');
       if (sim.now < checkAt) return sim.now >= deadline;
-      checkAt = sim.now + 100;
+      checkAt = sim.now + intervalMs;
       return sim.now >= deadline || isMet();
     };
     await sim.runUntil(isOver, { withinMs: ms + 1 });
