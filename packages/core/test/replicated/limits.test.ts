@@ -134,8 +134,10 @@ test.each([
   await sim.run(200);
   // Starting this many nodes would be slow, so the leader is handed their calls directly.
   const [node, leader] = [sim.node('n1'), list('n1')];
-  const packet = ['list', wire.ofType('calls')[0]?.message];
-  const data = new TextEncoder().encode(JSON.stringify(packet));
+  const hello = { type: 'hello', profile: { revision: 1, version: 0, device: 'v', user: 'v' } };
+  const packets = [hello, wire.ofType('calls')[0]?.message].map((message) =>
+    new TextEncoder().encode(JSON.stringify(['list', message])),
+  );
   const visitors = range(others).map((at) => ({ id: `v${at}`, instance: `v${at}` }));
   const value = [...node.members, ...visitors];
   const members = vi
@@ -143,7 +145,8 @@ test.each([
     .mockReturnValue(value as never);
   onTestFinished(() => members.mockRestore());
   for (const from of visitors)
-    node.features.onEvent({ type: 'message', channel: REPLICATION_CHANNEL, from, data } as never);
+    for (const data of packets)
+      node.features.onEvent({ type: 'message', channel: REPLICATION_CHANNEL, from, data } as never);
   await sim.runUntil(() => leader.value.length > others);
   members.mockRestore();
   await sim.run(3000);
