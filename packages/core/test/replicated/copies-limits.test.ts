@@ -1,0 +1,156 @@
+import { describe, expect, it } from 'vitest';
+import type { Saved } from '../../src/features/replicated/protocol/snapshot.ts';
+import { type Copies, openCopies } from '../../src/features/replicated/runtime/copies.ts';
+import type { Json } from '../../src/features/replicated/value/json.ts';
+import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
+import { drive, simulateMode } from './room.ts';
+
+const MIB = 1024 * 1024;
+const DAY_MS = 24 * 60 * 60 * 1000;
+
+function savedOf(value: Json, callCount = 0): Saved {
+  const ballot = '1/a';
+  const header = { ballot, step: callCount, fork: ballot, voters: [{ a: 'a' }], version: 0 };
+  const progress = { index: callCount, callCount, provisional: null };
+  const tables = { timers: [], callers: [], log: { first: 0, last: 0, chunks: {} } };
+  const times = { time: 0, horizon: 0, horizonTime: 0 };
+  return {
+    snapshot: { ...header, ...progress, ...tables, ...times, value: [value] },
+    backlog: [],
+    skewMs: 0,
+  };
+}
+
+const valuesOf = (copies: Copies) =>
+  copies.take(() => true).map(({ snapshot }) => (snapshot.value as Json[])[0]);
+
+/** Pages of one device that use the storage layer directly. Each believes that it is another instance. */
+async function device(seed = 1) {
+  const sim = simulateMode('devices', { nodes: 1, seed });
+  await sim.runUntil(() => sim.node('n1').leadership.isSelf);
+  const { engine, cluster, members, leadership } = sim.node('n1');
+  const faults: string[] = [];
+  const listener = { onFailure: (code: string) => faults.push(code), onLoaded: () => undefined };
+  const open = async (instance: string) => {
+    const node = { engine, cluster, members, leadership, instance };
+    const copies = openCopies(node as never, 'state', listener) as Copies;
+    await drive(sim, copies.load());
+    return copies;
+  };
+  return {
+    sim,
+    faults,
+    open,
+    save: (copies: Copies, value: Json, count = 0) =>
+      drive(sim, copies.save(savedOf(value, count))),
+    entries: () => Object.values(sim.store('n1').journals).flat(),
+  };
+}
+
+describe('the journal of saved copies', () => {
+  it('replaces only the copies that were taken before a save and are not stronger', async () => {
+    const { sim, open, save, faults } = await device();
+    for (const [page, count] of Object.entries({ weak: 1, strong: 9, skipped: 1, late: 1 }))
+      await save(await open(page), page, count);
+    const copies = await open('self');
+    expect(copies.take((page) => page === 'weak' || page === 'strong')).toHaveLength(2);
+    const saving = copies.save(savedOf('self', 5));
+    expect(copies.take((page) => page !== 'skipped')).toHaveLength(1);
+    await drive(sim, saving);
+    await drive(sim, copies.load());
+    expect(valuesOf(copies)).toEqual(['skipped']);
+    expect(valuesOf(await open('next'))).toEqual(['strong', 'skipped', 'late', 'self']);
+    expect(faults).toEqual([]);
+  });
+
+  it('keeps a version that was saved after the one that is replaced', async () => {
+    const { open, save } = await device();
+    const one = await open('one');
+    await save(one, 'old');
+    const two = await open('two');
+    valuesOf(two);
+    await save(one, 'new');
+    await save(two, 'two');
+    expect(valuesOf(await open('next'))).toEqual(['new', 'two']);
+  });
+
+  it.each([1, 2, 3, 4])(
+    'has the last save of each page after any interleaving (%i)',
+    async (seed) => {
+      const { sim, open, entries, faults } = await device(seed);
+      const random = seededRandom(seed, 0);
+      const pages = [await open('a'), await open('b'), await open('c')];
+      let longest = 0;
+      const work = pages.map(async (copies, page) => {
+        for (let count = 1; count <= 300; count += 1) {
+          if (random() < 0.1) await copies.load().then(() => count < 250 && valuesOf(copies));
+          // Others may replace a copy until they stop taking any.
+          await copies.save(savedOf([page, count, `${count}`.padEnd(2000)], count));
+          longest = Math.max(longest, entries().join('').length);
+        }
+      });
+      await drive(sim, Promise.all(work));
+      const values = valuesOf(await open('next')) as [number, number][];
+      expect(values.map(([page, count]) => `${page} ${count}`).sort()).toEqual([
+        '0 300',
+        '1 300',
+        '2 300',
+      ]);
+      expect(longest).toBeLessThan(100_000);
+      expect(faults).toEqual([]);
+    },
+  );
+
+  it('compacts three different copies of 8 MiB without an entry above 16 MiB', async () => {
+    const { sim, open, save, entries, faults } = await device();
+    const pages = [await open('a'), await open('b'), await open('c')];
+    const large = (name: string) => [name, name.padEnd(8 * MIB)];
+    for (let round = 0; round < 3; round += 1) {
+      for (const [page, copies] of pages.entries()) {
+        await save(copies, large(`${page}.${round}`));
+        await sim.run(100);
+        const lengths = entries().map(({ length }) => length);
+        expect(Math.max(...lengths)).toBeLessThanOrEqual(16 * MIB);
+        expect(lengths.reduce((sum, length) => sum + length)).toBeLessThan(50 * MIB);
+      }
+    }
+    expect(entries().some((entry) => entry.startsWith('{"type":"parts"'))).toBe(true);
+    const values = valuesOf(await open('next')) as string[][];
+    expect(values.map(([name]) => name).sort()).toEqual(['0.2', '1.2', '2.2']);
+    expect(faults).toEqual([]);
+  });
+
+  it('keeps the latest 32 copies, and reports the loss of another', async () => {
+    const { sim, open, save, faults } = await device();
+    for (let page = 0; page < 33; page += 1) {
+      expect(faults).toEqual([]);
+      await save(await open(`page-${page}`), page);
+      await sim.run(50);
+    }
+    expect(faults).toEqual(['storage-failed']);
+    expect(valuesOf(await open('next'))).toEqual(Array.from({ length: 32 }, (_, at) => at + 1));
+  });
+
+  it('R20: discards a malformed copy once, and keeps the others', async () => {
+    const { sim, open, save, faults } = await device();
+    await save(await open('good'), 'good');
+    await drive(sim, (await open('bad')).save({ ...savedOf('bad'), backlog: 1 as never }));
+    expect(valuesOf(await open('next'))).toEqual(['good']);
+    await sim.run(100);
+    expect(valuesOf(await open('last'))).toEqual(['good']);
+    expect(faults).toEqual(['storage-corrupt']);
+  });
+
+  it('R21: the copy of a page that stays open but idle does not expire', async () => {
+    const { sim, open, save } = await device();
+    await save(await open('idle'), 'idle');
+    await sim.run(15_000);
+    for (let count = 0; count < 2; count += 1) {
+      sim.pause('n1');
+      await sim.run(20 * DAY_MS);
+      sim.resume('n1');
+      await sim.run(1000);
+    }
+    expect(valuesOf(await open('next'))).toEqual(['idle']);
+  });
+});
