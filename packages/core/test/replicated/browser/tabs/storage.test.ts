@@ -99,9 +99,10 @@ describe('IndexedDB failures in Chromium', () => {
     const tab = await open('a');
     const session = await tab.context().newCDPSession(tab);
     const { origin } = observer.site;
-    await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 100_000 });
+    // The three empty databases already take over 200 kB.
+    await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 500_000 });
     await tab.evaluate(() => page.add('x'));
-    const large = Array.from({ length: 5000 }, () => crypto.randomUUID()).join('');
+    const large = Array.from({ length: 25_000 }, () => crypto.randomUUID()).join('');
     await tab.evaluate((item) => void page.add(item), large);
     await observer.until('fault');
     expect(observer.all('added')).toHaveLength(1);
