@@ -131,7 +131,7 @@ describe('the journal of saved copies', () => {
     expect(valuesOf(await open('next'))).toEqual(Array.from({ length: 32 }, (_, at) => at + 1));
   });
 
-  it('R20: discards a malformed copy once, and keeps the others', async () => {
+  it('R29: discards a malformed copy once, and keeps the others', async () => {
     const { sim, open, save, faults } = await device();
     await save(await open('good'), 'good');
     await drive(sim, (await open('bad')).save({ ...savedOf('bad'), backlog: 1 as never }));
@@ -141,7 +141,7 @@ describe('the journal of saved copies', () => {
     expect(faults).toEqual(['storage-corrupt']);
   });
 
-  it('R21: the copy of a page that stays open but idle does not expire', async () => {
+  it('R28: the copy of a page that stays open but idle does not expire', async () => {
     const { sim, open, save } = await device();
     await save(await open('idle'), 'idle');
     await sim.run(15_000);

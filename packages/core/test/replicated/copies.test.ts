@@ -73,7 +73,7 @@ describe('saved copies', () => {
     expect(await read('phone')).toEqual([]);
   });
 
-  it('forget() and persist: false leave nothing of a state, and keep the others', async () => {
+  it('R26: forget() and persist: false leave nothing of a state, and keep the others', async () => {
     const { sim, start, add, list, store, stored, faults } = laptop();
     start('a');
     await add('a', 'kept', 'other');
@@ -92,7 +92,7 @@ describe('saved copies', () => {
     expect(faults).toEqual([]);
   });
 
-  it('forget() waits for a write in progress, and rejects if it cannot delete', async () => {
+  it('R26: forget() waits for a write in progress, and rejects if it cannot delete', async () => {
     const { sim, start, add, list, store } = laptop();
     start('a');
     await add('a', 'x');
@@ -109,7 +109,7 @@ describe('saved copies', () => {
     expect(store().journals).toEqual({});
   });
 
-  it("a sibling tab survives another's forget() without a fault", async () => {
+  it("R29: a sibling tab survives another's forget() without a fault", async () => {
     const { sim, start, add, list, read, faults } = laptop();
     start('a');
     start('b');
@@ -130,7 +130,7 @@ describe('expiry', () => {
   it.each([
     [29, ['old']],
     [31, []],
-  ])('a room that is opened after %i days has %j', async (day, expected) => {
+  ])('R28: a room that is opened after %i days has %j', async (day, expected) => {
     const { sim, start, add, read, stored } = laptop();
     start('a');
     await add('a', 'old');
@@ -140,7 +140,7 @@ describe('expiry', () => {
     expect(stored().includes('\\"old\\"')).toBe(day < 30);
   });
 
-  it('deletes a room that is never opened again', async () => {
+  it('R28: deletes a room that is never opened again', async () => {
     const { sim, start, add, list, store, faults } = laptop();
     start('a');
     await add('a', 'old');
@@ -153,7 +153,7 @@ describe('expiry', () => {
     expect(faults).toEqual([]);
   });
 
-  it('deletes only the stale copies of such a room', async () => {
+  it('R28: deletes only the stale copies of such a room', async () => {
     const { sim, start, add, list, stored } = laptop();
     start('newer');
     await drive(sim, list('newer', 'list', { version: 2 }).actions.add('day 0'));
@@ -176,7 +176,7 @@ describe('expiry', () => {
 
 describe('failing storage', () => {
   it.each(['write', 'torn', 'hang'] as const)(
-    'R20: reports "%s" once, continues in memory, and saves when it ends',
+    'R29: reports "%s" once, continues in memory, and saves when it ends',
     async (failure) => {
       const { sim, start, add, list, read, store, faults } = laptop();
       start('a');
@@ -196,7 +196,7 @@ describe('failing storage', () => {
   );
 
   it.each(['read', 'hang'] as const)(
-    'R20: starts without a copy during "%s", and merges it afterward',
+    'R29: starts without a copy during "%s", and merges it afterward',
     async (failure) => {
       const { sim, start, add, list, read, store, faults } = laptop();
       start('a');
@@ -212,7 +212,7 @@ describe('failing storage', () => {
     },
   );
 
-  it('R20: reports an eviction, and saves everything again', async () => {
+  it('R29: reports an eviction, and saves everything again', async () => {
     const { sim, start, add, read, store, faults } = laptop();
     start('a');
     await add('a', 'x');
@@ -224,7 +224,7 @@ describe('failing storage', () => {
     expect(await read('b')).toEqual(['x', 'y']);
   });
 
-  it('R20: keeps what precedes a damaged entry, and repairs the journal', async () => {
+  it('R29: keeps what precedes a damaged entry, and repairs the journal', async () => {
     const { sim, start, add, read, store, faults } = laptop();
     start('a');
     await add('a', 'intact');

@@ -71,7 +71,7 @@ describe('saved copies in a file store', () => {
     expect(faults).toEqual([]);
   });
 
-  it('R20: reports damaged files, and saves again', async () => {
+  it('R29: reports damaged files, and saves again', async () => {
     await (await restart(alone())).actions.add('lost');
     await node?.leave();
     for (const file of await journals()) await writeFile(file, 'damaged');
@@ -80,7 +80,7 @@ describe('saved copies in a file store', () => {
     expect((await restart(alone())).value).toEqual(['kept']);
   });
 
-  it('R21: a copy belongs to the secret, whichever transport declares it', async () => {
+  it('R27: a copy belongs to the secret, whichever transport declares it', async () => {
     const [one, two] = [createSecret(), createSecret()];
     await (await restart(alone())).actions.add('public');
     await (await restart(tabs({ secret: one }))).actions.add('one');
@@ -107,7 +107,7 @@ describe('saved copies in a file store', () => {
     expect(faults).toEqual([]);
   });
 
-  it('R21: stops saving if a secret is declared after the state was used', async () => {
+  it('R27: stops saving if a secret is declared after the state was used', async () => {
     const { promise, resolve: start } = withResolvers<void>();
     const transport = delayed(tabs({ secret: createSecret() }), promise);
     await (await restart(alone())).actions.add('public');

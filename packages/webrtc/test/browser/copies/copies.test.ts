@@ -85,7 +85,7 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
   });
 
   describe.each(NAMES)('in %s', (name) => {
-    it('R21: rooms with different secrets stay apart, and unused ones expire', async () => {
+    it('R27, R28: rooms with different secrets stay apart, and unused ones expire', async () => {
       const [one, two] = [createSecret(), createSecret()];
       const tab = await browsers[name].open(site.origin);
       await join(tab, { cluster, secret: one });
@@ -103,7 +103,7 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       expect(await valueIn(tab)).toEqual(['one', 'again']);
     });
 
-    it('R21: forget() and persist: false leave no database, and a sibling carries on', async () => {
+    it('R26: forget() and persist: false leave no database, and a sibling carries on', async () => {
       const tab = await browsers[name].open(site.origin);
       const sibling = await browsers[name].open(site.origin);
       await join(sibling, { cluster });
@@ -145,7 +145,7 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
     });
   });
 
-  it('R20: reports full, evicted and corrupt storage, and saves again afterward', async () => {
+  it('R29: reports full, evicted and corrupt storage, and saves again afterward', async () => {
     const browser = await ChromiumFixture.launch(site.origin);
     onTestFinished(() => browser.close());
     const { origin } = site;

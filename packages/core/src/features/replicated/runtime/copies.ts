@@ -48,6 +48,7 @@ export function openCopies(node: DoyenNode, name: string, listener: CopiesListen
   return new DeviceCopies({ node, topology, name, device, listener });
 }
 
+/** A copy is not a vote, so it need not wait for a flush. It still survives a killed browser. */
 const openInBrowser = (key: string): Journal => indexedDbJournal(key, { durability: 'relaxed' });
 
 interface Setup {
