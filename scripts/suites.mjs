@@ -125,7 +125,7 @@ export const PROJECTS = [
   {
     name: 'replication',
     description: 'random schedules and mutants of replicated()',
-    include: ['packages/core/test/replicated/schedules.test.ts'],
+    include: ['packages/core/test/replicated/{schedules,mutants}.test.ts'],
   },
   {
     name: 'fuzz',

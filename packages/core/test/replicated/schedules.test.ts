@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { buildReplicated } from './schedules/build.ts';
-import { findCounterexample, MUTANTS } from './schedules/mutants.ts';
-import { PROFILE_NAMES } from './schedules/profiles.ts';
+import { PROFILE_NAMES, PROFILES } from './schedules/profiles.ts';
 import { runSchedule } from './schedules/run-schedule.ts';
 
 const build = await buildReplicated();
 
 describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
   it.each(PROFILE_NAMES)('%s keeps its guarantees', async (profile) => {
-    for (let seed = 1; seed <= 2 * SCHEDULES; seed++) {
+    // Devices have the most profiles, and the longest schedules.
+    const seeds = PROFILES[profile].mode === 'devices' ? Math.max(2, SCHEDULES) : 2 * SCHEDULES;
+    for (let seed = 1; seed <= seeds; seed++) {
       const { history } = await runSchedule(build, profile, seed);
       expect(history.violations, `npm run sim:replicated -- --replay ${profile}:${seed}`).toEqual(
         [],
@@ -23,11 +24,5 @@ describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
     const second = await runSchedule(build, 'quorum', 1, { isTraced: true });
     expect(second.sim.trace()).toBe(first.sim.trace());
     expect(second.history.agreed).toEqual(first.history.agreed);
-  });
-});
-
-describe('the checker catches a mutant', { timeout: 600_000 }, () => {
-  it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))('%s', async (_name, mutant) => {
-    expect(await findCounterexample(mutant, build)).not.toBeNull();
   });
 });

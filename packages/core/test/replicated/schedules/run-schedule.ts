@@ -17,7 +17,7 @@ export async function runSchedule(
   Object.assign(build.limits, {
     callers: world.hasTinyCallerTable ? 3 : Infinity,
     // With a single chunk, every member has the whole log, so nothing excuses a loss.
-    chunkCalls: world.has('chunked') ? 8 : Infinity,
+    chunkCalls: world.has('chunked') ? 8 : world.has('forking') ? Infinity : 64,
     logChunks: world.has('short-log') ? 3 : Infinity,
   });
   try {
