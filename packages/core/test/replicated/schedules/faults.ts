@@ -25,9 +25,13 @@ export const FAULTS = {
   }),
   /** The member only loses its signaling connection. */
   away: onVictim(({ sim }, id) => sim.hint(id, 'away')),
-  upgrade: onVictim((world, id) =>
-    world.on(id).open(Math.min(world.on(id).version + 1, LATEST_VERSION)),
-  ),
+  /** A hot reload, perhaps while a call of the old code is in flight. */
+  upgrade: onVictim((world, id) => {
+    const application = world.on(id);
+    const version = () => Math.min(application.version + 1, LATEST_VERSION);
+    void application.call('add');
+    world.later(application.node, world.between(0, 40), () => application.open(version()));
+  }),
   cut: onVictim((world, from) => {
     for (const to of world.sim.ids)
       if (to !== from && world.chance(0.7)) world.sim.net.cut(from, to, { oneWay: true });

@@ -53,7 +53,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R1: a term has only one ballot',
     profile: 'devices-minority',
-    seed: 2,
+    seed: 3,
     edits: [[REPLICA, ' || this.#coordinator.end', '']],
   },
   {
@@ -89,7 +89,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R3: the first snapshot is recovered',
     profile: 'quorum-tail',
-    seed: 1,
+    seed: 2,
     edits: [[DURABLE, 'newestHeader(reports)', 'reports[0]?.header ?? newestHeader(reports)']],
   },
   {
@@ -131,7 +131,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R4: a step is visible before its commit',
     profile: 'quorum',
-    seed: 2,
+    seed: 4,
     edits: [[REPLICA, ' && each.step <= committed', '']],
   },
   {
@@ -176,13 +176,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R7: the caller table is lost in a failover',
     profile: 'tabs',
-    seed: 1,
+    seed: 4,
     edits: [[RECOVERY, '...found, ...fork,', '...found, ...fork, callers: [],']],
   },
   {
     name: 'R7: a call can overtake a lost one',
     profile: 'quorum-impatient',
-    seed: 23,
+    seed: 12,
     edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
   },
   {
@@ -197,7 +197,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
-    seed: 2,
+    seed: 14,
     edits: [[CALLERS, 'horizon = oldest.index;', '']],
   },
   {
@@ -227,19 +227,19 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a coordinator never forks',
     profile: 'devices',
-    seed: 1,
+    seed: 2,
     edits: [[DEVICES, 'if (mustWait)', 'if (mustWait || winner)']],
   },
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 7,
+    seed: 8,
     edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
   },
   {
     name: 'R11: a newcomer does not wait for the state',
     profile: 'devices',
-    seed: 2,
+    seed: 20,
     edits: [
       [
         DEVICES,
@@ -251,7 +251,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
-    seed: 1,
+    seed: 2,
     edits: [[FORKS, 'agreedA.callCount - agreedB.callCount ||', 'compareStamps(a, b) ||']],
   },
   {
@@ -305,19 +305,19 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a new call overtakes the backlog',
     profile: 'rooms-backlogs',
-    seed: 1,
+    seed: 13,
     edits: [[CLIENT, 'return this.backlog.send(', 'this.backlog.send(']],
   },
   {
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
-    seed: 1,
+    seed: 19,
     edits: [[EXECUTOR, 'lastId === null || call.id <= lastId', 'lastId === null']],
   },
   {
     name: 'R13: a forgotten caller is replayed',
     profile: 'rooms-merges',
-    seed: 1,
+    seed: 2,
     edits: [[CALLERS, 'time > horizonTime ? 0 : null', 'time > horizonTime ? 0 : 0']],
   },
   {
@@ -341,13 +341,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: every user is told of a rejection',
     profile: 'rooms-merges',
-    seed: 1,
+    seed: 5,
     edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
     name: 'R13: a short log loses calls silently',
     profile: 'rooms-overflow',
-    seed: 1,
+    seed: 4,
     edits: [[BACKLOG, '      hasGap ||\n', '']],
   },
   {
@@ -395,7 +395,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 1,
+    seed: 6,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
@@ -425,13 +425,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R21: only the strongest copy is inherited',
     profile: 'rooms-frozen',
-    seed: 1,
+    seed: 3,
     edits: [[REPLICA, 'for (const copy of ranked)', 'for (const copy of [best])']],
   },
   {
     name: 'R21: a running page ignores a tab that has stopped',
     profile: 'rooms-frozen',
-    seed: 1,
+    seed: 4,
     edits: [
       [DRIVER, 'if (this.#isStarted)', 'if (false)'],
       ['runtime/copies.ts', 'this.#offerStrangers(journal);', ''],
