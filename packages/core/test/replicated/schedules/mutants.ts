@@ -267,7 +267,7 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [[RECOVERY, 'isCommitted ? found : (this.#history?.previous ?? found)', 'found']],
   },
   {
-    name: 'R12: a room stays provisional after its devices return',
+    name: 'R24: a room stays provisional after its devices return',
     profile: 'rooms-nights',
     seed: 1,
     edits: [[FORKS, '2 * returned.length > provisional.devices.length', 'false']],
@@ -327,31 +327,31 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [[EXECUTOR, 'call.error !== undefined\n', 'false\n']],
   },
   {
-    name: 'R13: rejections are not reported',
+    name: 'R23: rejections are not reported',
     profile: 'rooms-merges',
     seed: 1,
     edits: [[CLIENT, 'if (revision)', 'if (revision?.isTruncated)']],
   },
   {
-    name: 'R13: every replay is reported',
+    name: 'R23: every replay is reported',
     profile: 'rooms-merges',
     seed: 1,
     edits: [[BACKLOG, 'keyOf(call, !hasFailed(call))', 'keyOf(call, hasFailed(call))']],
   },
   {
-    name: 'R13: every user is told of a rejection',
+    name: 'R23: every user is told of a rejection',
     profile: 'rooms-merges',
     seed: 5,
     edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
-    name: 'R13: a short log loses calls silently',
+    name: 'R23: a short log loses calls silently',
     profile: 'rooms-overflow',
     seed: 4,
     edits: [[BACKLOG, '      hasGap ||\n', '']],
   },
   {
-    name: 'R13: every merge is reported as truncated',
+    name: 'R23: every merge is reported as truncated',
     profile: 'rooms-merges',
     seed: 1,
     edits: [[LOSSES, 'reached.set(instance, call.id)', 'void 0']],
@@ -371,8 +371,11 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R14: new code sees an older state',
     profile: 'quorum-versions',
-    seed: 96,
-    edits: [[REPLICA, 'snapshot.version < this.#definition.version', 'false']],
+    seed: 2,
+    edits: [
+      [REPLICA, 'snapshot.version < this.#definition.version', 'false'],
+      ['replicated.ts', 'published.version >= this.#initial.version', 'published.version >= 0'],
+    ],
   },
   {
     name: 'R15: a tab ignores the entries of other tabs',
