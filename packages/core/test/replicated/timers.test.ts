@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ActionContext } from '../../src/features/replicated/index.ts';
 import { DISK_MS } from '../../src/testing/simulator/sim-store.ts';
-import { drive, MODES, room, simulateMode } from './room.ts';
+import { drive, listOn, MODES, room, simulateMode } from './room.ts';
 import { codesOf, openApp, outcomeOf } from './story.ts';
 
 const HOUR = 3_600_000;
@@ -146,6 +146,21 @@ test('R10: a successor whose clock has jumped forward is corrected by the next s
   sim.leave('n1');
   await sim.runUntil(() => guest.value.includes('due'));
   expect(sim.now - startedAt).toBeCloseTo(20_000, -3);
+});
+
+test('R10: a timer is on time if an idle device reloads after its clock was set back', async () => {
+  const sim = simulateMode('devices', { nodes: 0 });
+  const open = (id: string) => listOn(sim, sim.add(id, { device: 'laptop' }).id);
+  await drive(sim, open('old').actions.addLater({ item: 'due', ms: 60_000 }));
+  const startedAt = sim.now;
+  await sim.run(15_000);
+  sim.clock('old', { jumpMs: -HOUR });
+  await sim.run(5000);
+  sim.crash('old');
+  const list = open('new');
+  sim.clock('new', { jumpMs: -HOUR });
+  await sim.runUntil(() => list.value.includes('due'), { withinMs: 120_000 });
+  expect(sim.now - startedAt).toBeCloseTo(60_000, -3);
 });
 
 test('R10: timers run in order for their caller, and one that throws is reported once', async () => {

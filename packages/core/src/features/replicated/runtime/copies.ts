@@ -25,6 +25,8 @@ export interface Copies {
    * during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
    */
   save(saved: Saved): Promise<void>;
+  /** Saves the last copy again if the wall clock has been set since, which would mislead the next page. */
+  correctSkew(skewMs: number): void;
   /** Lets queued writes finish. */
   close(): void;
   /** Closes, and deletes every page's copy. @throws DoyenError `storage-failed` */
@@ -126,6 +128,13 @@ class DeviceCopies implements Copies {
     this.#lastWrite = { saved, replaces };
     if (!this.#isClosed) this.#cancelUpkeep ??= this.#scheduleUpkeep(FIRST_UPKEEP_MS);
     return this.#request({ write: this.#lastWrite });
+  }
+
+  correctSkew(skewMs: number): void {
+    const last = this.#lastWrite;
+    if (!last || Math.abs(skewMs - last.saved.skewMs) <= MAX_SKEW_ERROR_MS) return;
+    this.#lastWrite = { ...last, saved: { ...last.saved, skewMs } };
+    void this.#request({ write: this.#lastWrite });
   }
 
   close(): void {
@@ -417,6 +426,7 @@ const FORGET_SECONDS = 10;
 /** An operation that takes this long may never finish, so the next attempt uses a new handle. */
 const ABANDON_SECONDS = 20;
 const MAX_RETRY_MS = 4000;
+const MAX_SKEW_ERROR_MS = 2000;
 const SCOPE_CHECK_MS = 20;
 const STRANGERS_MS = 1000;
 const FIRST_UPKEEP_MS = 10_000;

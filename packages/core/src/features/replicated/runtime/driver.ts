@@ -95,6 +95,7 @@ export class ReplicaDriver implements Environment {
       const isEmpty = !this.replica.client.published;
       this.#inheritCopies((page) => isEmpty || this.#findMember(page)?.status !== 'alive');
       this.replica.poll();
+      this.#savedCopies?.correctSkew(this.#skewMs);
       this.listener?.onUpdate();
       const { failure } = this.replica;
       if (failure) this.listener?.onFailure(failure);
@@ -249,10 +250,7 @@ export class ReplicaDriver implements Environment {
   }
 
   save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void {
-    // Rounding keeps the estimate's jitter out of the saved deltas. Rounding up would fire timers early.
-    const skewMs =
-      Math.floor((this.replica.time - this.wallNow()) / SKEW_STEP_MS) * SKEW_STEP_MS || 0;
-    void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs })).then(() => {
+    void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs: this.#skewMs })).then(() => {
       onSaved();
       this.listener?.onUpdate();
     });
@@ -281,6 +279,11 @@ export class ReplicaDriver implements Environment {
 
   get #savedCopies(): Copies | null {
     return this.#definition.persist ? this.#copies : null;
+  }
+
+  /** Rounding keeps the estimate's jitter out of the saved deltas. Rounding up would fire timers early. */
+  get #skewMs(): number {
+    return Math.floor((this.replica.time - this.wallNow()) / SKEW_STEP_MS) * SKEW_STEP_MS || 0;
   }
 
   async #loadCopies(): Promise<void> {
