@@ -1,7 +1,11 @@
+import type { DoyenNode } from '@doyen/core';
 import type { Replicated, RollbackEvent } from '@doyen/core/replicated';
 
 type Observed = (typeof OBSERVED)[number];
-type Source = Pick<Replicated<unknown>, Observed | 'subscribe'> & { readonly actions: object };
+type Source = Pick<Replicated<unknown>, Observed | 'subscribe'> & {
+  readonly actions: object;
+  readonly node: DoyenNode;
+};
 type Call = (...parameters: unknown[]) => Promise<unknown>;
 
 /** Adapts a room to `useSyncExternalStore()`, and keeps the latest error of its calls. */
@@ -18,6 +22,7 @@ export class RoomStore<Room extends Source> {
     this.room = room;
     this.bindActions();
     room.subscribe(() => this.#notify());
+    room.node.addEventListener('statechange', () => this.#notify());
     (room as unknown as Replicated<unknown>).addEventListener('rollback', (event) =>
       this.#onRollback(event),
     );

@@ -55,7 +55,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
  * secrets or users different names.
  * @param join - Calls `joinRoom()` with the options that it receives. It may be inline. Only the
  * first component's function is used.
- * @returns A {@link RoomSnapshot}, or `null` until the room is ready and during server rendering.
+ * @returns A {@link RoomSnapshot}, or `null` until the room is ready, after `forget()` and during
+ * server rendering.
  * @throws To the nearest error boundary if `join` rejects, or if the node fails later.
  * @example
  * const counter = useRoom('counter', (options) =>
@@ -70,7 +71,8 @@ export function useRoom<Room extends AnyRoom>(
   const store = useJoined(rooms, cluster, joinStore(join));
   const snapshot = useSyncExternalStore(
     store?.subscribe ?? ignore,
-    () => store?.snapshot ?? null,
+    // A room that was forgotten on logout must not stay on the screen.
+    () => (store && store.room.node.state !== 'left' ? store.snapshot : null),
     () => null,
   );
   return snapshot as RoomSnapshot<Room> | null;

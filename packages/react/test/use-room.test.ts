@@ -67,6 +67,12 @@ test('infers its types from an inline join function, and does not rejoin for a n
   expect(joined).toHaveBeenCalledOnce();
 });
 
+test('stops showing a room that has been forgotten', async () => {
+  const { result, latest } = await mount();
+  await act(() => latest().room.forget());
+  expect(result.current).toBeNull();
+});
+
 test('shows a call in the same render, and commits it later', async () => {
   const { latest } = await mount();
   const { actions, user } = latest();

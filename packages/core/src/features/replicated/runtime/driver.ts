@@ -132,7 +132,7 @@ export class ReplicaDriver implements Environment {
 
   /** Closes the state, and deletes what this device has stored of it. */
   async forget(): Promise<void> {
-    const message = `${formatValue(this.name)} was closed by forget(). Call replicated() to open it again.`;
+    const message = `${formatValue(this.name)} was closed by forget(). To use it again, call joinRoom() or replicated().`;
     if (!this.closed) {
       for (const member of this.members) if (member.link !== 'self') this.sendClosed(member);
       this.close(new DoyenError('left', message));
