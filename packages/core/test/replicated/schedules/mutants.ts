@@ -414,8 +414,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         DRIVER,
-        'void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs })).then(',
-        'void this.#savedCopies?.save({ ...saved, skewMs }); void Promise.resolve().then(',
+        'void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs: this.#skewMs })).then(',
+        'void this.#savedCopies?.save({ ...saved, skewMs: this.#skewMs }); void Promise.resolve().then(',
       ],
     ],
   },
