@@ -132,6 +132,25 @@ describe.each(MODES)('%s', (mode) => {
     expect(await drive(sim, second.actions.look())).toEqual(['cy', ['bo', 'cy']]);
     expect(first.online).toEqual(['bo', 'cy']);
   });
+
+  test('R25: a pending call keeps its user when another one logs in', async () => {
+    const sim = simulateMode(mode);
+    const actions = {
+      sign(draft: { users: string[] }, _: undefined, { from }: ActionContext) {
+        draft.users.push(from.user);
+      },
+    };
+    const open = (id: string, user: string) =>
+      replicated(sim.node(id), 'app', { users: [] as string[] }, { actions, user });
+    const [, state] = [open('n1', 'bo'), open('n2', 'al'), open('n3', 'bo')];
+    await sim.run(8000);
+    const before = state.actions.sign();
+    open('n2', 'cy');
+    const after = state.actions.sign();
+    expect(state.preview.users).toEqual(['al', 'cy']);
+    await drive(sim, Promise.all([before, after]));
+    expect(state.value.users).toEqual(['al', 'cy']);
+  });
 });
 
 test.each(['devices', 'quorum'] as const)(

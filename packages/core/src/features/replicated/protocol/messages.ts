@@ -72,6 +72,8 @@ interface Messages {
     seenIndex: number;
     /** The pending call that must run before these, or 0. */
     previousId: number;
+    /** Who made these calls. The sender's profile may already name someone else. */
+    user: string;
     calls: readonly Call[];
   };
   /** The oldest calls that the sender has seen run, and that this ballot lacks. */

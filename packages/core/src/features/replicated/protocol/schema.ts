@@ -140,6 +140,7 @@ const messageSchema = v.variant('type', [
     ballot,
     seenIndex: count,
     previousId: count,
+    user: text,
     calls: v.array(v.strictObject(call)),
   }),
   message('replay', {

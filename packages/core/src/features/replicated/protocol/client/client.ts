@@ -8,6 +8,7 @@ import { MAX_WINDOW_BYTES, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
 import { type Call, findCaller, type Invocation, type Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
+import type { OwnCall } from './preview.ts';
 
 export interface Waiter {
   readonly timeoutMs: number;
@@ -17,6 +18,8 @@ export interface Waiter {
 
 interface PendingCall extends Waiter {
   readonly call: Call;
+  /** The user when the call was made, or `''` if the device was not known yet. */
+  readonly user: string;
   deadline: number;
   /**
    * The last committed action when the call was first sent, or `null` if it never was. The call can
@@ -59,8 +62,8 @@ export class ActionClient {
   }
 
   /** This member's calls that `published` does not contain. */
-  get pendingCalls(): Call[] {
-    return Array.from(this.#pending, ({ call }) => call);
+  get pendingCalls(): OwnCall[] {
+    return Array.from(this.#pending, (each) => ({ call: each.call, user: this.#userOf(each) }));
   }
 
   /** The id up to which every call has settled. */
@@ -85,7 +88,7 @@ export class ActionClient {
     }
     this.#discountPause();
     const deadline = this.#env.now() + waiter.timeoutMs;
-    const pending = { ...waiter, call, deadline, sentAfterIndex: null };
+    const pending = { ...waiter, call, user: this.#env.user, deadline, sentAfterIndex: null };
     this.#pending.add(pending);
     this.#pendingBytes = bytes;
     this.#nextDeadline = Math.min(this.#nextDeadline, deadline);
@@ -126,17 +129,20 @@ export class ActionClient {
     if (this.#sentId <= this.settledId) this.#retry.restart(bytes);
     else if (this.#retry.attempt(bytes)) this.#sentId = 0;
     const start = window.findIndex(({ call }) => call.id > this.#sentId);
-    if (start < 0) return;
+    const first = window[start];
+    if (!first) return;
+    const user = this.#userOf(first);
     const seenIndex = published.index;
     const calls: Call[] = [];
     for (const pending of window.slice(start)) {
+      if (this.#userOf(pending) !== user) break;
       pending.sentAfterIndex ??= seenIndex;
       calls.push(pending.call);
       this.#sentId = pending.call.id;
     }
     const previousId = window[start - 1]?.call.id ?? 0;
     const { ballot } = published;
-    this.#env.send(coordinator, { type: 'calls', ballot, seenIndex, previousId, calls });
+    this.#env.send(coordinator, { type: 'calls', ballot, seenIndex, previousId, user, calls });
   }
 
   /** Rejects overdue calls. `explain` returns a sentence about the likely cause. */
@@ -211,6 +217,10 @@ export class ActionClient {
     const pausedMs = now - this.#activeAt - PAUSE_THRESHOLD_MS;
     this.#activeAt = now;
     if (pausedMs > 0) for (const pending of this.#pending) pending.deadline += pausedMs;
+  }
+
+  #userOf({ user }: PendingCall): string {
+    return user || this.#env.user;
   }
 
   #remove(pending: PendingCall): Waiter {

@@ -3,12 +3,18 @@ import { runAction } from '../actions.ts';
 import type { Definition } from '../definition.ts';
 import type { Call, Caller, LoggedCall, Snapshot } from '../snapshot.ts';
 
+/** A pending call of this member, and the user who made it. */
+export interface OwnCall {
+  readonly call: Call;
+  readonly user: string;
+}
+
 /** Everything that a preview depends on. */
 export interface PreviewInput {
   readonly base: Snapshot;
   readonly definition: Definition;
   readonly backlog: readonly LoggedCall[];
-  readonly pending: readonly Call[];
+  readonly pending: readonly OwnCall[];
   readonly self: Caller;
   readonly online: readonly string[];
   readonly time: number;
@@ -24,9 +30,10 @@ export class Preview {
   valueOf({ base, definition, backlog, pending, self, online, time }: PreviewInput): Json {
     // A call of this page is also in the backlog if a sibling tab saw it commit before a merge.
     const replayedId = backlog.findLast(({ from }) => from.instance === self.instance)?.id ?? 0;
+    const users = new Map(pending.map(({ call, user }) => [call, user]));
     const calls: readonly (Call | LoggedCall)[] = [
       ...backlog.filter(({ error }) => error === undefined),
-      ...pending.filter(({ id }) => id > replayedId),
+      ...[...users.keys()].filter(({ id }) => id > replayedId),
     ];
     const last = this.#last;
     const canExtend =
@@ -36,7 +43,7 @@ export class Preview {
     let result = canExtend ? last.result : base;
     for (const call of calls.slice(canExtend ? last.calls.length : 0)) {
       const replay = 'from' in call ? call : undefined;
-      const from = replay?.from ?? self;
+      const from = replay?.from ?? { ...self, user: users.get(call) ?? self.user };
       ({ snapshot: result } = runAction({ ...result, time }, definition, call, {
         id: `${from.instance}/${call.id}`,
         from,

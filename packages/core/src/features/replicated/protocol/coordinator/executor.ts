@@ -24,8 +24,7 @@ import {
 import type { BallotContext } from './context.ts';
 
 interface Queue {
-  readonly from: Caller;
-  readonly calls: { readonly call: Call; readonly seenIndex: number }[];
+  readonly calls: { readonly call: Call; readonly from: Caller; readonly seenIndex: number }[];
   bytes: number;
 }
 
@@ -46,11 +45,10 @@ export class Executor {
   /** Calls that are out of order or do not fit are dropped. The caller sends them again. */
   enqueue(member: Member, message: Message<'calls'>, head: Snapshot): void {
     const { instance } = member;
-    const profile = this.#context.directory.profileOf(instance);
-    // A member that returns from an eviction can call before it has said who its user is (R25).
-    if (!profile) return;
-    const from = callerOf(member, profile.user);
-    const queue = this.#queues.get(instance) ?? { from, calls: [], bytes: 0 };
+    // A member that returns from an eviction can call before its hello, and `call.online` would lack it.
+    if (!this.#context.directory.profileOf(instance)) return;
+    const from = callerOf(member, message.user);
+    const queue = this.#queues.get(instance) ?? { calls: [], bytes: 0 };
     let lastId = queue.calls.at(-1)?.call.id ?? findCaller(head, instance)?.id ?? 0;
     // An earlier message was lost. The table keeps only a caller's last id, so if these calls ran
     // first, the lost ones would later be taken for duplicates and never run.
@@ -58,7 +56,7 @@ export class Executor {
     for (const call of message.calls) {
       if (call.id <= lastId) continue;
       if (queue.calls.length >= MAX_WINDOW_CALLS || queue.bytes >= MAX_WINDOW_BYTES) break;
-      queue.calls.push({ call, seenIndex: message.seenIndex });
+      queue.calls.push({ call, from, seenIndex: message.seenIndex });
       queue.bytes += sizeOf(call);
       lastId = call.id;
       this.#queues.set(instance, queue);
@@ -143,7 +141,7 @@ export class Executor {
       if (queue.calls.length > 0) this.#queues.set(instance, queue);
       // Another member may have replayed the call while it was queued.
       if (record && next.call.id <= record.id) continue;
-      const call = { ...next.call, from: queue.from, time: snapshot.time };
+      const call = { ...next.call, from: next.from, time: snapshot.time };
       snapshot = this.#runCall(snapshot, call, { isReplay: false });
       budget.spend(sizeOf(next.call) + sizeOf(findCaller(snapshot, instance)?.outcomes.at(-1)));
     }
