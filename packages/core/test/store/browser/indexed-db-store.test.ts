@@ -307,8 +307,8 @@ describe('indexedDbStore() with missing or failing IndexedDB', () => {
     const cause = new DOMException('not in this window', 'InvalidStateError');
     const refusing = {
       open: () => {
-        const request = { error: cause, onerror: () => undefined };
-        queueMicrotask(() => request.onerror());
+        const request = { error: cause, onerror: (_: Event) => undefined };
+        queueMicrotask(() => request.onerror(new Event('error')));
         return request;
       },
     } as unknown as IDBFactory;
