@@ -64,6 +64,9 @@ export async function runSchedule(
     const allowanceEnd = sim.now + (plan.profile === 'mixed' ? OUTAGE_ALLOWANCE_MS : 0);
     while (sim.now < allowanceEnd && isPending()) await sim.run(RECOVERY_MS);
     const survivors = members.filter((member) => member.isAlive);
+    // A resumable stream waits through failing factories, until a healthy member gets its turn (L6).
+    const backoffEnd = sim.now + (injects(plan, 'factories') ? MAX_BACKOFF_MS : 0);
+    while (sim.now < backoffEnd && survivors.some(awaitsFlakyStream)) await sim.run(RECOVERY_MS);
     for (const member of survivors) checkSettled(member);
     checkState(world, survivors);
     if (hasOnlyOutages(plan) && survivors.some(({ node }) => node.inspect().handovers.length > 0))
@@ -84,6 +87,10 @@ export async function runSchedule(
 
 function isReopening(node: Member['node']): boolean {
   return node.inspect().services.some(({ status }) => status !== 'opened');
+}
+
+function awaitsFlakyStream({ pending }: Member): boolean {
+  return [...pending].some((label) => /\/flaky.* \(resumable\)$/.test(label));
 }
 
 function checkSettled({
