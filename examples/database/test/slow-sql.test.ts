@@ -18,7 +18,7 @@ it('H7, H8: an 8 s migration and a 6 s query each run once with default options'
   const browser = await launchHeadless();
   onTestFinished(() => browser.close());
   const context = await browser.newContext();
-  await context.route('**/schema.ts', async (route) => {
+  await context.route(new URL('schema.ts', site.local[0]).href, async (route) => {
     const response = await route.fetch();
     // With `resultRows`, exec() steps through every row.
     const migration = JSON.stringify({ sql: countFor(8), resultRows: [] });
