@@ -54,7 +54,7 @@ test('a reader follows the guides during the build, and continues on the built s
   await page.getByRole('navigation').getByRole('link', { name: 'One WebSocket' }).click();
   const group = page.locator('.vp-code-group').first();
   await group.getByText('server.ts', { exact: true }).click();
-  await expect(group.locator('pre:visible')).toContainText('class ChatServer');
+  await expect(group.locator('pre:visible')).toContainText('function createBackend');
 
   await page.getByRole('navigation').getByRole('link', { name: 'Guarantees' }).click();
   await expect(page.getByText('The node determines the mode')).toBeVisible();
