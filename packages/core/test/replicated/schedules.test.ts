@@ -19,6 +19,14 @@ describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
     }
   });
 
+  it.each([
+    ['R23: reports a rejected call that has left the log of its author', 'rooms-overflow', 2028],
+    ['R23: reports such a call after a crash', 'rooms-overflow', 3109],
+  ] as const)('%s', async (_, profile, seed) => {
+    const { history } = await runSchedule(build, profile, seed);
+    expect(history.violations).toEqual([]);
+  });
+
   it('replays a seed exactly, with or without a trace', async () => {
     const first = await runSchedule(build, 'quorum', 1);
     const second = await runSchedule(build, 'quorum', 1, { isTraced: true });

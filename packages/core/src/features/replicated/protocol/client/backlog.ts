@@ -9,6 +9,7 @@ import type { LoggedCall, Saved, Snapshot } from '../snapshot.ts';
 import {
   hasForgottenCalls,
   hasSkippedCalls,
+  hasUndoneUnloggedCalls,
   hasUnloggedCalls,
   hasUnloggedRevisions,
   revisableCalls,
@@ -76,6 +77,7 @@ export class Backlog {
       kept.length < missing.length ||
       hasForgottenCalls(next, awaited) ||
       formers.some((former) => hasSkippedCalls(former, next)) ||
+      formers.some((former) => hasUndoneUnloggedCalls(former, next)) ||
       hasUnloggedRevisions(next, suspects, user, logged);
     this.calls = kept.length > 0 ? kept : NO_CALLS;
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;

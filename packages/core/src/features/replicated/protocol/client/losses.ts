@@ -38,6 +38,17 @@ export function hasSkippedCalls(former: Snapshot, next: Snapshot): boolean {
   );
 }
 
+/** Whether another member's replay has undone a call of `former` that its log no longer had. */
+export function hasUndoneUnloggedCalls(former: Snapshot, next: Snapshot): boolean {
+  if (isAncestor(former, next)) return false;
+  const records = indexCallers(next);
+  const logged = new Set(callsOf(former.log).map(keyOf));
+  return former.callers.some(({ instance, id: lastId, undoneId: knownId = 0 }) => {
+    const id = records.get(instance)?.undoneId ?? 0;
+    return id > knownId && id <= lastId && !logged.has(keyOf({ id, from: { instance } }));
+  });
+}
+
 /** Whether the caller table has moved past calls while they were waiting to be replayed (R8). */
 export function hasForgottenCalls(next: Snapshot, awaited: readonly LoggedCall[]): boolean {
   const records = indexCallers(next);
@@ -91,4 +102,5 @@ function lastSharedIndex(former: Snapshot, records: ReadonlyMap<string, CallerRe
   return shared.reduce((latest, { index }) => Math.max(latest, index), 0);
 }
 
-const keyOf = ({ id, from }: LoggedCall) => `${id} ${from.instance}`;
+const keyOf = ({ id, from }: { id: number; from: { instance: string } }) =>
+  `${id} ${from.instance}`;
