@@ -22,6 +22,7 @@ describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
   it.each([
     ['R23: reports a rejected call that has left the log of its author', 'rooms-overflow', 2028],
     ['R23: reports such a call after a crash', 'rooms-overflow', 3109],
+    ['R8: does not replay a call that the other fork ran earlier and forgot', 'rooms-merges', 2002],
   ] as const)('%s', async (_, profile, seed) => {
     const { history } = await runSchedule(build, profile, seed);
     expect(history.violations).toEqual([]);

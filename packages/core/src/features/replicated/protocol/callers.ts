@@ -14,6 +14,11 @@ export function lastIdOf(
   return record?.id ?? (horizonTime === 0 || time > horizonTime ? 0 : null);
 }
 
+/** The earliest time at which any fork can have run a call. */
+export function earliestTimeOf({ sentAt = Infinity, time }: LoggedCall): number {
+  return Math.min(sentAt, time);
+}
+
 /** Looks records up by instance. */
 export function indexCallers({ callers }: Snapshot): Map<string, CallerRecord> {
   return new Map(callers.map((record) => [record.instance, record]));
@@ -22,9 +27,10 @@ export function indexCallers({ callers }: Snapshot): Map<string, CallerRecord> {
 /** The calls that a snapshot certainly lacks. */
 export function missingFrom(snapshot: Snapshot, calls: readonly LoggedCall[]): LoggedCall[] {
   const records = indexCallers(snapshot);
-  return calls.filter(
-    ({ id, from, time }) => id > (lastIdOf(snapshot, records.get(from.instance), time) ?? Infinity),
-  );
+  return calls.filter((call) => {
+    const lastId = lastIdOf(snapshot, records.get(call.from.instance), earliestTimeOf(call));
+    return call.id > (lastId ?? Infinity);
+  });
 }
 
 export function withRecord(snapshot: Snapshot, record: CallerRecord): Snapshot {

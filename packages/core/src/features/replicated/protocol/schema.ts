@@ -37,7 +37,7 @@ const header = v.object({
 const payload = (maxBytes: number) =>
   v.optional(v.custom((value) => sizeOf(value) <= maxBytes && depthOf(value) <= MAX_VALUE_DEPTH));
 const callId = v.pipe(count, v.maxValue(MAX_REPLAYED_ID));
-const call = { id: count, name: text, input: payload(MAX_ACTION_BYTES) };
+const call = { id: count, name: text, input: payload(MAX_ACTION_BYTES), sentAt: v.optional(count) };
 const caller = v.strictObject({ id: text, instance: text, user: text, meta: payload(4096) });
 const logged = {
   ...call,

@@ -66,7 +66,11 @@ export type Outcome = {
 
 export type Invocation = { readonly name: string; readonly input?: Json };
 /** A caller numbers its calls from 1. Abandoned calls leave gaps. */
-export type Call = Invocation & { readonly id: number };
+export type Call = Invocation & {
+  readonly id: number;
+  /** Set if an earlier ballot was sent the call too. Its fork may have run it at this time or later. */
+  readonly sentAt?: number;
+};
 export type Caller = {
   readonly id: string;
   readonly instance: string;

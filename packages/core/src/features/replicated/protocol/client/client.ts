@@ -26,6 +26,8 @@ interface PendingCall extends Waiter {
    * only have run after that index. Sent calls always precede unsent ones.
    */
   sentAfterIndex: number | null;
+  /** Where the history stood when the call was first sent. */
+  firstSend?: Pick<Snapshot, 'ballot' | 'time'>;
 }
 
 /**
@@ -132,16 +134,19 @@ export class ActionClient {
     const first = window[start];
     if (!first) return;
     const user = this.#userOf(first);
-    const seenIndex = published.index;
+    const { ballot, index: seenIndex, time } = published;
     const calls: Call[] = [];
     for (const pending of window.slice(start)) {
       if (this.#userOf(pending) !== user) break;
       pending.sentAfterIndex ??= seenIndex;
-      calls.push(pending.call);
+      pending.firstSend ??= { ballot, time };
+      // The log would otherwise date the call by its second run. A fork that ran it first and has since
+      // evicted this caller would then take it for a new call, and replay it (R8).
+      const mayHaveRun = this.#canFork && pending.firstSend.ballot !== ballot;
+      calls.push(mayHaveRun ? { ...pending.call, sentAt: pending.firstSend.time } : pending.call);
       this.#sentId = pending.call.id;
     }
     const previousId = window[start - 1]?.call.id ?? 0;
-    const { ballot } = published;
     this.#env.send(coordinator, { type: 'calls', ballot, seenIndex, previousId, user, calls });
   }
 

@@ -1,7 +1,7 @@
 // The ways in which a merge can lose a call, or change it unnoticed. Each sets `isTruncated` (R23).
 // `former` is a history that this device has followed, and `next` is the one that it follows now.
 import { equalityDeep } from 'lib0/function';
-import { indexCallers, lastIdOf } from '../callers.ts';
+import { earliestTimeOf, indexCallers, lastIdOf } from '../callers.ts';
 import { callsOf, previousIdOf } from '../log.ts';
 import type { CallerRecord, LoggedCall, Snapshot } from '../snapshot.ts';
 
@@ -53,7 +53,7 @@ export function hasUndoneUnloggedCalls(former: Snapshot, next: Snapshot): boolea
 export function hasForgottenCalls(next: Snapshot, awaited: readonly LoggedCall[]): boolean {
   const records = indexCallers(next);
   return awaited.some(
-    ({ from, time }) => lastIdOf(next, records.get(from.instance), time) === null,
+    (call) => lastIdOf(next, records.get(call.from.instance), earliestTimeOf(call)) === null,
   );
 }
 

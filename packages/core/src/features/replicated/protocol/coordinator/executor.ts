@@ -2,6 +2,7 @@ import type { Member } from '../../../../base/member.ts';
 import { sizeOf } from '../../value/json.ts';
 import { type Execution, messageOf, runAction, skipAction } from '../actions.ts';
 import {
+  earliestTimeOf,
   evictCallers,
   lastIdOf,
   MAX_CALLER_RECORDS,
@@ -112,7 +113,8 @@ export class Executor {
     let snapshot = start;
     for (const call of [...this.#replays.values()].flat()) {
       if (budget.isSpent) break;
-      const lastId = lastIdOf(snapshot, findCaller(snapshot, call.from.instance), call.time);
+      const record = findCaller(snapshot, call.from.instance);
+      const lastId = lastIdOf(snapshot, record, earliestTimeOf(call));
       if (lastId === null || call.id <= lastId) continue;
       snapshot = this.#runCall(snapshot, call, { isReplay: true });
       budget.spend(sizeOf(call));
@@ -182,6 +184,7 @@ export class Executor {
     if (!mode.canFork) return counted;
     const optional = {
       ...(input !== undefined && { input }),
+      ...(call.sentAt !== undefined && { sentAt: call.sentAt }),
       ...(previousId !== id - 1 && { previousId }),
     };
     const entry = { id, name, from, time, ...optional, ...failure };
