@@ -80,7 +80,7 @@ test('R18: senseless replays run at most once and block nobody', async () => {
   await healTo(sim, ['a', 'forged', 'b', 'c']);
 });
 
-test('R18: a forged call id cannot block its victim, or whoever has to replay it', async () => {
+test('R18: a forged call id cannot block its victim, or the member that replays it', async () => {
   const { sim, add, wire } = await tappedRoom('devices', { nodes: 5 });
   await split(sim, ['n4', 'n5']);
   await add('n1', 'b');

@@ -174,7 +174,7 @@ class DeviceCopies implements Copies {
 
   /**
    * A wrapper can start a private transport late, so a room that looks public may not be. Its copies are
-   * held back until the node has finished its discovery, met someone or given up and taken the lead.
+   * held back until the node has finished discovery, found a peer or become the leader.
    * A state can do nothing before that anyway.
    */
   get #isScopeSettled(): boolean {

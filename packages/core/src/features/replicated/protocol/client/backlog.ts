@@ -24,8 +24,8 @@ export interface Revision {
 }
 
 /**
- * The calls that this device has seen run, whoever made them, and that its current history lacks. It
- * sends them in again until that history contains them (R13).
+ * The calls, from any caller, that this device has seen run and that its current history lacks. It
+ * resubmits them until that history contains them (R13).
  */
 export class Backlog {
   /** In the order in which they ran, which is in order of id for each caller. */
