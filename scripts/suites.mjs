@@ -84,6 +84,7 @@ export const PROJECTS = [
       'packages/core/test/replicated/browser/tabs/durability.test.ts',
       'packages/webrtc/test/browser/firefox.test.ts',
       'packages/webrtc/test/browser/copies/copies.test.ts',
+      'packages/core/test/shared/browser/shared-worker.test.ts',
       'packages/core/test/shared/browser/worker/worker.test.ts',
     ],
   },

@@ -38,6 +38,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     group('Share across tabs', 'guide', {
       'getting-started': 'Getting started with shared()',
       websocket: 'One WebSocket',
+      'shared-worker': 'No reconnects with a SharedWorker',
       database: 'One database',
       'token-refresh': 'Token refresh',
     }),

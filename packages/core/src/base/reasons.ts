@@ -72,6 +72,7 @@ export type Failure = { readonly code: FailureCode; readonly message: string };
  * - `outdated-version`: another member has migrated a replicated state to a newer version.
  * - `work-stuck`: its `lead()` work from an earlier term has not settled.
  * - `hidden`: its page is hidden, and `preferVisible` is set.
+ * - `shared-worker`: a SharedWorker uses the same `shared()` resource, and outlives this tab.
  */
 export type HandoverReason =
   | 'service-failed'
@@ -79,4 +80,5 @@ export type HandoverReason =
   | 'provider-disconnected'
   | 'outdated-version'
   | 'work-stuck'
-  | 'hidden';
+  | 'hidden'
+  | 'shared-worker';

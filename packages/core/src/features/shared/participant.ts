@@ -15,12 +15,15 @@ import {
 import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
 import { checkFailOptions } from './fail-options.ts';
+import { SharedWorkerPreference } from './prefer-shared-worker.ts';
 import { resourceError } from './resource-error.ts';
 import type { FailOptions, Snapshot } from './types.ts';
 
 /** What each tab says about itself. */
 interface Meta {
   readonly version: number;
+  /** Whether this is a SharedWorker that should take over. */
+  readonly isPreferred: boolean;
 }
 
 /** One tab's part in a resource: a service, a state, and candidacy that follows the version. */
@@ -31,6 +34,7 @@ export class Participant {
   readonly #onChange: (snapshot: Snapshot<unknown>) => void;
   readonly #service: ServiceHandle;
   readonly #state: SharedState<unknown>;
+  readonly #preference: SharedWorkerPreference;
   readonly #warnings = new FaultWarnings();
   #hasValue = false;
   #isCandidate = false;
@@ -66,6 +70,9 @@ export class Participant {
       mayRecover: () => this.#isAwaitingTurn,
       onStatusChange: review,
     });
+    this.#preference = node.features.add(
+      new SharedWorkerPreference(node.featureHost, () => this.#failure !== undefined),
+    );
     this.#state.subscribe(() => this.#notify());
     for (const type of NODE_EVENTS) node.addEventListener(type, review);
     node.addEventListener('fault', (fault) => this.#warn(fault));
@@ -139,9 +146,12 @@ export class Participant {
     this.#highestVersionSeen = Math.max(this.#highestVersionSeen, highestVersionOf(node.members));
     // Until the other tabs have introduced themselves, one of them may have a higher version.
     this.#setCandidacy(node.state !== 'joining' && !this.#isBehind && !this.#isClosing);
+    if (this.#preference.update({ isCandidate: this.#isCandidate, isLeader: this.#isLeader }))
+      this.#announce();
     // A leader that left immediately would interrupt the other tabs' running calls (H4).
     if (this.#isClosing && !this.#isLeader) void node.leave();
     this.#notify();
+    node.featureHost.handover.review();
   }
 
   #notify(): void {
@@ -198,6 +208,7 @@ export class Participant {
   #announce(): void {
     this.node.setMeta({
       version: this.#definition.version,
+      isPreferred: this.#preference.isPreferred,
     } satisfies Meta);
   }
 

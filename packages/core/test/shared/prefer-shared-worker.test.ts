@@ -1,0 +1,91 @@
+import { describe, expect, it, vi } from 'vitest';
+import { service } from '../../src/features/service/index.ts';
+import { clusterOf } from '../../src/features/shared/definition.ts';
+import { type Context, shared } from '../../src/features/shared/index.ts';
+import { fakeTabsAndTime } from './fake-time.ts';
+
+/** Long enough for the handover policy to try again three times. */
+const SETTLE_MS = 40_000;
+let lastId = 0;
+
+/** A resource that one tab leads. `runs` has the epoch of each run of its factory. */
+async function setUp() {
+  const { tabs, pass, finish } = fakeTabsAndTime();
+  const name = `preferred-${++lastId}`;
+  const runs: number[] = [];
+  const server = { onOpen: (): void => undefined, drop: (): void => undefined };
+  const feed = shared(name, (context: Context) => {
+    runs.push(context.epoch);
+    server.drop = () => context.fail(new Error('Offline'));
+    server.onOpen();
+  });
+  const tab = await finish(tabs.open().use(feed));
+  async function startWorker() {
+    vi.stubGlobal('SharedWorkerGlobalScope', class {});
+    const page = tabs.open();
+    const using = page.use(feed);
+    await pass(50);
+    Reflect.deleteProperty(globalThis, 'SharedWorkerGlobalScope');
+    await pass(SETTLE_MS);
+    return { page, using };
+  }
+  const leads = async ({ using }: Awaited<ReturnType<typeof startWorker>>) =>
+    (await finish(using)).getSnapshot().isLeader;
+  const cluster = clusterOf(name, '');
+  return { tabs, pass, finish, name, cluster, runs, server, tab, startWorker, leads };
+}
+
+describe('a SharedWorker', () => {
+  it('H14: keeps leading beside the worker of another deploy, which succeeds it', async () => {
+    const { pass, runs, startWorker, leads } = await setUp();
+    const [old, next] = [await startWorker(), await startWorker()];
+    expect([await leads(old), runs.length]).toEqual([true, 2]);
+    old.page.close();
+    await pass(SETTLE_MS);
+    expect(await leads(next)).toBe(true);
+  });
+
+  it('H14a: is not preferred again after its factory has failed', async () => {
+    const { runs, server, tab, startWorker } = await setUp();
+    server.onOpen = () => {
+      if (runs.length === 2) throw new Error('Broken');
+    };
+    await startWorker();
+    expect(tab.getSnapshot()).toMatchObject({ status: 'ready', isLeader: true });
+    expect(runs).toHaveLength(3);
+  });
+
+  it('H14a: is preferred again after making way for a higher version', async () => {
+    const { tabs, pass, finish, cluster, startWorker, leads } = await setUp();
+    const worker = await startWorker();
+    const newer = tabs.open();
+    await finish(newer.join({ cluster, meta: { version: 1 } }));
+    await pass(1000);
+    expect(await leads(worker)).toBe(false);
+    newer.close();
+    await pass(SETTLE_MS);
+    expect(await leads(worker)).toBe(true);
+  });
+
+  it('H14: takes over only once an outage has ended', async () => {
+    const { pass, runs, server, startWorker, leads } = await setUp();
+    server.onOpen = () => server.drop();
+    server.drop();
+    const worker = await startWorker();
+    expect(new Set(runs).size).toBe(1);
+    server.onOpen = () => undefined;
+    await pass(SETTLE_MS);
+    expect(await leads(worker)).toBe(true);
+  });
+
+  it('H14: gets no second handover after it has failed to take over', async () => {
+    const { tabs, pass, finish, name, cluster, runs, tab } = await setUp();
+    // It is a responsive candidate, but cannot lead while minEpoch() is pending.
+    const minEpoch = () => new Promise<number>(() => undefined);
+    const node = await finish(tabs.open().join({ cluster, meta: { isPreferred: true }, minEpoch }));
+    service(node, name, () => ({}));
+    await pass(SETTLE_MS);
+    expect(tab.getSnapshot()).toMatchObject({ status: 'ready', isLeader: true });
+    expect(runs).toHaveLength(2);
+  });
+});
