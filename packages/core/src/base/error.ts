@@ -31,7 +31,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `resource-failed`: the factory threw or called `fail()`. Check the `cause`. After
  *   `fail(error, { retry: false })`, call `reopen()`.
  * - `hung`: a worker blocked for `workerHangTimeoutMs`. Fix the loop or raise the timeout.
- * - `worker-failed`: the worker did not load or never called `expose()`. Check its URL and the CSP.
+ * - `worker-failed`: the worker did not load or has not called `expose()`. Check its URL and the CSP.
+ *   While `status` is `connecting`, the script may still be downloading.
  * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
  *
  * Replicated states:

@@ -5,13 +5,14 @@ import { type Endpoint, endpointOf } from './endpoint.ts';
 import type { FailureKind, StatusMessage } from './protocol/messages.ts';
 import { unpackError } from './protocol/remote-error.ts';
 import type { Invocation, Route } from './proxy.ts';
-import type { HostedService } from './server/hosted-service.ts';
+import type { Delay, HostedService } from './server/hosted-service.ts';
 import type { Methods, ServiceFactory } from './types.ts';
 
 // `shared()` creates its proxy before it has a node, and queues calls until it has a handle.
 export { copyArguments, METHOD_NAMES } from './client/arguments.ts';
 export type { Scope } from './client/call.ts';
 export { createProxy, type Invocation, type Route } from './proxy.ts';
+export type { Delay } from './server/hosted-service.ts';
 
 /** The options of a {@link ServiceHandle}. They are read on each use, so a hot reload can change them. */
 export interface ServiceConfig {
@@ -75,6 +76,11 @@ export class ServiceHandle implements Route {
   /** Reports that what the factory opened on this node has lost its server (H6, H10). */
   fail(error: DoyenError, options = { retry: true }): void {
     this.#hosted?.fail(error, options);
+  }
+
+  /** Suspends the deadline of the factory that is running on this node until `event` settles (H8a). */
+  waitFor(event: Promise<void>, delay: Delay): Promise<void> {
+    return this.#hosted?.waitFor(event, delay) ?? event;
   }
 
   /** Asks the leader to skip its backoff or to end a stop. Resolves once it has. */

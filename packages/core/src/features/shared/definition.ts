@@ -1,4 +1,5 @@
 import type { DoyenError } from '../../base/error.ts';
+import type { Delay } from '../service/handle.ts';
 import type { Context } from './types.ts';
 
 /** The arguments of `shared()`, with defaults. A hot reload updates this object in place. */
@@ -21,6 +22,8 @@ export interface HostContext extends Context<unknown> {
   readonly cluster: string;
   readonly openTimeoutMs: number;
   readonly workerHangTimeoutMs: number;
+  /** Waits without using up `openTimeoutMs`. If that takes long, every tab's `error` says why. */
+  readonly waitFor: (event: Promise<void>, delay: Delay) => Promise<void>;
   /** Runs the factory again without a backoff. Calls that have not started wait for it. */
   readonly restart: (reason: DoyenError) => void;
 }

@@ -158,8 +158,9 @@ export class Participant {
     if (this.#isClosing) return;
     const { status } = this.#service;
     // The error stays while the factory is retried, so that the status does not flicker.
-    const isStopOver = this.#failure?.status.kind === 'stopped' && status.type === 'opening';
-    if (status.type === 'opened' || isStopOver) this.#failure = undefined;
+    const kind = this.#failure?.status.kind;
+    const isOver = (kind === 'stopped' || kind === 'delayed') && status.type === 'opening';
+    if (status.type === 'opened' || isOver) this.#failure = undefined;
     else if (
       status.type === 'failed' &&
       status !== this.#failure?.status &&
@@ -176,7 +177,7 @@ export class Participant {
       const { status: failed, error } = this.#failure;
       this.#onChange({
         ...common,
-        status: failed.kind === 'outage' ? 'connecting' : 'error',
+        status: failed.kind === 'outage' || failed.kind === 'delayed' ? 'connecting' : 'error',
         error,
       });
     } else
@@ -184,7 +185,7 @@ export class Participant {
   }
 
   #concernsThisTab({ kind }: ServiceStatus & { type: 'failed' }): boolean {
-    return kind === 'outage' || kind === 'stopped' || !this.#isAwaitingTurn;
+    return (kind !== 'threw' && kind !== 'timeout') || !this.#isAwaitingTurn;
   }
 
   /** The default warning refers to a cluster and a node, which users of `shared()` never see. */
@@ -236,6 +237,7 @@ export class Participant {
         cluster: this.node.cluster,
         openTimeoutMs,
         workerHangTimeoutMs,
+        waitFor: (event, delay) => (signal.aborted ? event : this.#service.waitFor(event, delay)),
         restart: (reason) => {
           if (!signal.aborted) this.#service.restart(reason);
         },

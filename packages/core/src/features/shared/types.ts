@@ -83,6 +83,7 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
   readonly keepAliveMs?: number;
   /**
    * How long the factory may take before it counts as failed, in milliseconds. Doubles after each timeout.
+   * With `inWorker()` it starts once the script has loaded, which may take four times as long.
    * @defaultValue 25000
    */
   readonly openTimeoutMs?: number;
@@ -105,7 +106,8 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
 
 /**
  * A resource as one tab sees it. `status` is `error` if the factory fails in every tab that may lead,
- * or after `fail(error, { retry: false })`. While it is `connecting`, `error` is why the last connection was lost, if one was.
+ * or after `fail(error, { retry: false })`. While it is `connecting`, `error` is why the last connection
+ * was lost, or what a worker is waiting for, if anything.
  */
 export type Snapshot<Value> = {
   /** The last published value, or `initial`. */

@@ -61,7 +61,7 @@ export class Directory {
       const error = unpackError(payloads, status.payload, name);
       return {
         name,
-        status: 'failed',
+        status: status.kind === 'delayed' ? 'opening' : 'failed',
         error: describeThrown(error),
       };
     });
@@ -78,9 +78,11 @@ export class Directory {
       return `${subject} has no service ${formatValue(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
     }
     const status = this.statusOf(leader, service);
-    if (status?.type === 'failed' && status.kind === 'outage') {
-      const error = unpackError(this.#context.payloads, status.payload, service);
-      return `${subject} is waiting to reconnect. The last error was: ${describeThrown(error)}`;
+    if (status?.type === 'failed' && (status.kind === 'outage' || status.kind === 'delayed')) {
+      const error = describeThrown(unpackError(this.#context.payloads, status.payload, service));
+      return status.kind === 'outage'
+        ? `${subject} is waiting to reconnect. The last error was: ${error}`
+        : `${subject} is still opening the service. ${error}`;
     }
     const type = status?.type;
     if (type === 'opening' || type === 'failed') {

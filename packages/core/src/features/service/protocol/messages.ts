@@ -81,9 +81,10 @@ export type StatusBody =
  * - `threw`, `timeout`: the factory failed, and no other member can take over (L6).
  * - `outage`: the resource has lost its server, and the leader keeps reopening it (H6).
  * - `stopped`: the same, but nothing happens until a member sends `reopen` (H10).
+ * - `delayed`: the factory is still running, and is waiting for what the error describes (H8a).
  */
 export type FailureKind = (typeof FAILURE_KINDS)[number];
-const FAILURE_KINDS = ['threw', 'timeout', 'outage', 'stopped'] as const;
+const FAILURE_KINDS = ['threw', 'timeout', 'outage', 'stopped', 'delayed'] as const;
 
 export type ReopenMessage =
   /** Asks the leader to skip its backoff, or to end a stop. */

@@ -1,7 +1,7 @@
-import { type DoyenError, fencedEpochOf } from '../../../base/error.ts';
+import { DoyenError, fencedEpochOf } from '../../../base/error.ts';
 import { abortable } from '../../../base/promise.ts';
 import { describeThrown } from '../../../base/thrown.ts';
-import { formatValue } from '../../../base/validation.ts';
+import { formatDuration, formatValue } from '../../../base/validation.ts';
 import type { LeadTerm } from '../../../node/term.ts';
 import type { Context } from '../context.ts';
 import type { FailureKind, StatusBody, StatusMessage } from '../protocol/messages.ts';
@@ -26,6 +26,12 @@ export interface ServiceOwner {
   interrupt(activation: Activation, reason: DoyenError): void;
   /** The number of consecutive failures has changed. */
   onCatalogChange(): void;
+}
+
+/** What a factory is waiting for. Members hear of it once the wait has lasted `afterMs`. */
+export interface Delay {
+  readonly reason: DoyenError;
+  readonly afterMs: number;
 }
 
 /** Why the service is not open. */
@@ -68,6 +74,8 @@ export class HostedService {
   /** Unsubscribing a stream can close the socket synchronously, which calls `fail()` again. */
   #isFailing = false;
   #cancelRetry: (() => void) | undefined;
+  /** The deadline of the running factory. */
+  #deadline: { readonly startedAt: number; cancel(): void } | undefined;
 
   constructor(context: Context, owner: ServiceOwner, definition: ServiceDefinition) {
     this.#context = context;
@@ -138,6 +146,29 @@ export class HostedService {
     this.#endAttempt(term, error, retry ? 'outage' : 'stopped');
   }
 
+  /**
+   * Lets the running factory wait for something that neither another attempt nor another member would
+   * speed up. Its deadline is suspended meanwhile, and starts over afterward (H8a).
+   */
+  async waitFor(event: Promise<void>, { reason, afterMs }: Delay): Promise<void> {
+    const term = this.#term;
+    const isOpening = () => !this.activation && !term?.signal.aborted;
+    if (!term || !isOpening()) return event;
+    this.#deadline?.cancel();
+    const cancelReport = this.#context.engine.host.timer(() => {
+      if (isOpening())
+        this.#setStatus(term, { type: 'failed', kind: 'delayed', payload: this.#pack(reason) });
+    }, afterMs);
+    try {
+      await abortable(event, term.signal);
+    } finally {
+      cancelReport();
+      if (isOpening()) this.#startDeadline(term);
+      if (isOpening() && this.status?.type !== 'opening')
+        this.#setStatus(term, { type: 'opening' });
+    }
+  }
+
   /** Skips the backoff, or ends a stop. Does nothing while the service is open. */
   reopen(): void {
     if (this.activation) return;
@@ -189,22 +220,13 @@ export class HostedService {
       do await abortable(Promise.resolve(this.#owner.readiness()), term.signal);
       while (this.#owner.readiness());
       term.signal.throwIfAborted();
-      const timeoutMs = openTimeoutMs() * 2 ** this.#timeouts;
-      const startedAt = this.#now;
-      const onTimeout = (error: DoyenError): void => {
-        this.#timeouts = Math.min(this.#timeouts + 1, MAX_DOUBLINGS);
-        this.#onFactoryFailed(term, error, 'timeout');
-      };
-      const methods = await runFactory(this.#context, {
-        name,
-        factory,
-        term,
-        timeoutMs,
-        onTimeout,
-      });
+      this.#startDeadline(term);
+      term.signal.addEventListener('abort', () => this.#deadline?.cancel());
+      const methods = await runFactory(this.#context, { name, factory, term });
       term.signal.throwIfAborted();
+      this.#deadline?.cancel();
       // A factory that hung and was not slow must not leave the next hang undetected for hours.
-      if (this.#now - startedAt < openTimeoutMs() / 2) this.#timeouts = 0;
+      if (this.#now - (this.#deadline?.startedAt ?? 0) < openTimeoutMs() / 2) this.#timeouts = 0;
       this.#onOpened(term, methods);
     } catch (error) {
       const fencedEpoch = fencedEpochOf(error);
@@ -212,6 +234,17 @@ export class HostedService {
       // Whatever ended the attempt has dealt with it already.
       if (!term.signal.aborted) this.#onFactoryFailed(term, error, 'threw');
     }
+  }
+
+  #startDeadline(term: LeadTerm): void {
+    const timeoutMs = this.#definition.openTimeoutMs() * 2 ** this.#timeouts;
+    this.#deadline?.cancel();
+    const cancel = this.#context.engine.host.timer(() => {
+      const message = `The factory of service ${formatValue(this.name)} did not resolve within ${formatDuration(timeoutMs)}. The next attempt gets twice as long. Raise openTimeoutMs if it is always this slow.`;
+      this.#timeouts = Math.min(this.#timeouts + 1, MAX_DOUBLINGS);
+      this.#onFactoryFailed(term, new DoyenError('timeout', message), 'timeout');
+    }, timeoutMs);
+    this.#deadline = { startedAt: this.#now, cancel };
   }
 
   #onOpened(term: LeadTerm, methods: Methods): void {

@@ -28,7 +28,7 @@ export function inWorker<Exposed extends (context: never) => unknown>(
   const factory = async (context: HostContext): Promise<WorkerHost> => {
     const host = new WorkerHost(start(create, context), context);
     // A slow download looks the same as a missing `expose()`, so each attempt allows more time.
-    await host.open(Math.min(EXPOSE_TIMEOUT_MS * 2 ** failedStarts++, 0.9 * context.openTimeoutMs));
+    await host.open(context.openTimeoutMs * LOAD_FACTOR * 2 ** failedStarts++);
     failedStarts = 0;
     return host;
   };
@@ -47,4 +47,5 @@ function start(create: () => Worker, { name }: HostContext): Worker {
 }
 
 const CREATE: Rule = { type: 'function', expected: 'a function that returns a new Worker' };
-const EXPOSE_TIMEOUT_MS = 8000;
+/** Giving up on a download only starts it again, so loading gets several times `openTimeoutMs`. */
+const LOAD_FACTOR = 4;

@@ -1,4 +1,4 @@
-import { DoyenError } from '../../../base/error.ts';
+import { DoyenError, type DoyenErrorCode } from '../../../base/error.ts';
 import { abortable, type Deferred, withResolvers } from '../../../base/promise.ts';
 import { formatDuration, formatValue } from '../../../base/validation.ts';
 import { Alarm } from '../../../platform/worker-timer.ts';
@@ -30,6 +30,7 @@ interface Request {
 export class WorkerHost extends Delegate {
   readonly #worker: Worker;
   readonly #context: HostContext;
+  readonly #loaded = withResolvers<void>();
   readonly #opened = withResolvers<void>();
   readonly #requests = new Map<number, Request>();
   readonly #scopes = new WeakSet<CallScope>();
@@ -60,11 +61,10 @@ export class WorkerHost extends Delegate {
 
   /** Resolves when the worker's factory has. */
   async open(exposeTimeoutMs: number): Promise<void> {
-    this.#timer = new Alarm(() => {
-      this.#failToOpen(
-        `did not call expose() within ${formatDuration(exposeTimeoutMs)}. Call it at the top level of the script, and move slow setup into its factory.`,
-      );
-    }, exposeTimeoutMs);
+    const { waitFor, openTimeoutMs, signal } = this.#context;
+    const describe = (ms: number): string =>
+      `did not call expose() within ${formatDuration(ms)}. Unless its script is still downloading, call expose() at the top level, and move slow setup into its factory.`;
+    this.#timer = new Alarm(() => this.#failToOpen(describe(exposeTimeoutMs)), exposeTimeoutMs);
     // Once the worker is open, an uncaught error is only logged, as it would be in a page.
     this.#worker.addEventListener('error', ({ message }) => {
       this.#failToOpen(
@@ -73,7 +73,11 @@ export class WorkerHost extends Delegate {
           : "script did not load. Check its URL and the Content Security Policy's worker-src. After a deploy, reload the page.",
       );
     });
-    await abortable(this.#opened.promise, this.#context.signal);
+    await waitFor(Promise.race([this.#loaded.promise, this.#opened.promise]), {
+      reason: this.#error('worker-failed', describe(openTimeoutMs)),
+      afterMs: openTimeoutMs,
+    });
+    await abortable(this.#opened.promise, signal);
     this.#watch();
   }
 
@@ -149,6 +153,7 @@ export class WorkerHost extends Delegate {
     switch (message.type) {
       case 'hello':
         this.#timer?.cancel();
+        this.#loaded.resolve();
         return this.#post({ type: 'open', name, cluster, key, epoch, previous });
       case 'opened':
         this.#heardAt = performance.now();
@@ -248,8 +253,14 @@ export class WorkerHost extends Delegate {
   }
 
   #failToOpen(problem: string): void {
-    const message = `shared(${formatValue(this.#context.name)}): the worker ${problem}`;
-    this.#opened.reject(new DoyenError('worker-failed', message));
+    this.#opened.reject(this.#error('worker-failed', problem));
+  }
+
+  #error(code: DoyenErrorCode, problem: string): DoyenError {
+    return new DoyenError(
+      code,
+      `shared(${formatValue(this.#context.name)}): the worker ${problem}`,
+    );
   }
 
   #post(message: PageMessage): void {

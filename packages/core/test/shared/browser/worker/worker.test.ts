@@ -16,6 +16,10 @@ const HANG_TIMEOUT_MS = 4000;
 const BAD_SCRIPTS: Record<string, [status: number, source: string]> = {
   '/missing.js': [404, ''],
   '/throws.js': [200, 'throw new Error("broken import")'],
+  '/rejects.js': [
+    200,
+    'await new Promise((resolve) => setTimeout(resolve)); throw new Error("broken setup")',
+  ],
   '/silent.js': [200, ''],
 };
 
@@ -205,6 +209,9 @@ describe.runIf(process.platform === 'linux').each([
     const tryScript = (url: string) => page.tryScript(url);
     expect(await tab.evaluate(tryScript, '/missing.js')).toMatchObject(failure('Check its URL'));
     expect(await tab.evaluate(tryScript, '/throws.js')).toMatchObject(failure('broken import'));
+    // WebKit does not report an error that follows a top-level await to the page.
+    if (name !== 'WebKit')
+      expect(await tab.evaluate(tryScript, '/rejects.js')).toMatchObject(failure('broken setup'));
     expect(await strict.evaluate(tryScript, '/database.js')).toMatchObject(failure('worker-src'));
     expect(await strict.evaluate(() => page.plain.api.ping())).toBe('pong');
   });
@@ -226,7 +233,7 @@ describe.runIf(process.platform === 'linux').each([
 
   it('reports a script that never calls expose()', async () => {
     const tab = await browser.open(site.origin);
-    expect(await tab.evaluate(() => page.tryScript('/silent.js', 2000))).toMatchObject(
+    expect(await tab.evaluate(() => page.tryScript('/silent.js', 500))).toMatchObject(
       failure('did not call expose()'),
     );
   });
