@@ -54,6 +54,6 @@ describe('seat booking in the tabs of one browser', () => {
     expect(await host.getAttribute('#C3', 'class')).toBe('yours');
     expect(await host.textContent('#notice')).toBe('');
     await killed.click('a');
-    await killed.waitForSelector('#A1.yours');
+    await expect.poll(() => killed.getAttribute('#A1', 'class'), PATIENTLY).toBe('yours');
   });
 });

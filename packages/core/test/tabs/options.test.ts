@@ -91,20 +91,22 @@ it('B4, B6: tabKey() rejects as unsupported without Web Locks', async () => {
   }
 });
 
-it('B4: a new tab key waits for a busy browser to grant its lock', async () => {
+it.each([
+  ['a new tab key', null],
+  ['a stored tab key that no page holds', 'a'.repeat(21)],
+])('B4: %s waits for a busy browser to grant its lock', async (name, stored) => {
   vi.useFakeTimers();
   const request = async (_: string, { signal }: LockOptions, take: () => unknown) => {
     await new Promise((resolve) => setTimeout(resolve, 5_000));
     signal?.throwIfAborted();
     return take();
   };
-  vi.stubGlobal('navigator', { locks: { request } });
-  vi.stubGlobal('sessionStorage', { getItem: () => null, setItem: () => undefined });
+  vi.stubGlobal('navigator', { locks: { request, query: async () => ({ held: [] }) } });
+  vi.stubGlobal('sessionStorage', { getItem: () => stored, setItem: () => undefined });
   vi.stubGlobal('addEventListener', () => undefined);
   try {
-    const key = tabKey('busy');
-    const [text] = await Promise.all([key, vi.advanceTimersByTimeAsync(5_000)]);
-    expect(text).toMatch(/^[0-9a-z]{21}$/);
+    const [key] = await Promise.all([tabKey(name), vi.advanceTimersByTimeAsync(10_000)]);
+    expect(key).toMatch(stored ?? /^[0-9a-z]{21}$/);
   } finally {
     vi.unstubAllGlobals();
     vi.useRealTimers();

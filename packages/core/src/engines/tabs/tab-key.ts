@@ -31,8 +31,13 @@ async function claimKey(name: string): Promise<string> {
   // A frame shares its tab's session storage, but is a separate member.
   const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
   const stored = storage.getItem(entry);
-  if (stored !== null && KEY.test(stored) && (await claim(locks, `${entry}/${stored}`, RELOAD_MS)))
-    return stored;
+  if (stored !== null && KEY.test(stored)) {
+    const lock = `${entry}/${stored}`;
+    // A page that is busy loading can miss the short deadline even for a free lock. It would then
+    // take itself for a duplicate, and lose its key.
+    const waitMs = (await isHeld(locks, lock)) ? RELOAD_MS : GRANT_MS;
+    if (await claim(locks, lock, waitMs)) return stored;
+  }
   const key = randomKey();
   // Claim before storing, or a duplicated tab could claim the key first.
   if (!(await claim(locks, `${entry}/${key}`, GRANT_MS)))
@@ -59,6 +64,12 @@ async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolea
   return true;
 }
 
+async function isHeld(locks: Locks, lock: string): Promise<boolean> {
+  // Where locks are blocked, the claim fails as well and reports it.
+  const snapshot = await locks.query().catch(() => undefined);
+  return snapshot?.held?.some(({ name }) => name === lock) === true;
+}
+
 function platform(): { readonly storage: Storage; readonly locks: Locks } {
   const locks = globalThis.navigator?.locks;
   if (!locks) throw unsupported('Web Locks are unavailable. Serve the page over HTTPS');
@@ -81,5 +92,5 @@ const KEY = /^[0-9a-z]{21}$/;
 /** How long a busy browser may take to release the previous page's lock after a reload. */
 const RELOAD_MS = 250;
 
-/** A new key's lock is uncontended, so only an overloaded browser is slow to grant it. */
+/** Only an overloaded browser is slow to grant an uncontended lock. */
 const GRANT_MS = 10_000;
