@@ -125,6 +125,9 @@ importers:
         specifier: 5.12.1
         version: 5.12.1
     devDependencies:
+      '@electric-sql/pglite':
+        specifier: 0.6.4
+        version: 0.6.4
       '@y/websocket-server':
         specifier: 0.1.1
         version: 0.1.1(yjs@13.6.33)
@@ -352,6 +355,15 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../../packages/core
+
+  examples/pglite:
+    dependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@electric-sql/pglite':
+        specifier: 0.6.4
+        version: 0.6.4
 
   examples/poker:
     dependencies:
@@ -912,6 +924,9 @@ packages:
         optional: true
       search-insights:
         optional: true
+
+  '@electric-sql/pglite@0.6.4':
+    resolution: {integrity: sha512-iRuBmkwJ0/vjJ9YQDJC1kk5s1eZI+hiNE9bvLXF7FaO0nvLyYc31l4sek+oDmBkBYz8rJp/XK6gg3SnTdNs0vQ==}
 
   '@emnapi/core@2.0.0-beta.2':
     resolution: {integrity: sha512-MzCVoWtcg4Pm2B3je5mMvYMvj3MmBKw+fU7vbsJc9/iT8ip6/eYIHo/Dsm/mr+wsHB6SEyJDuxB09Yy6r/8+4A==}
@@ -5441,6 +5456,8 @@ snapshots:
       search-insights: 2.17.3
     transitivePeerDependencies:
       - '@algolia/client-search'
+
+  '@electric-sql/pglite@0.6.4': {}
 
   '@emnapi/core@2.0.0-beta.2':
     dependencies:

@@ -27,8 +27,11 @@ export async function serve(name, { port = 5180, handle, attach } = {}) {
     // Use the packages' sources.
     resolve: { conditions: ['doyen-source', 'module', 'browser', 'development|production'] },
     cacheDir: path.join(root, name, 'node_modules/.vite'),
-    // SQLite finds its .wasm file relative to its own URL, so it must not be prebundled.
-    optimizeDeps: { entries: `${name}/*.html`, exclude: ['@sqlite.org/sqlite-wasm'] },
+    // The databases find their .wasm files relative to their own URLs, so they must not be prebundled.
+    optimizeDeps: {
+      entries: `${name}/*.html`,
+      exclude: ['@sqlite.org/sqlite-wasm', '@electric-sql/pglite'],
+    },
     plugins: [
       { name: 'example', configureServer: ({ middlewares }) => answer(middlewares, handle) },
     ],

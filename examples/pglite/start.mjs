@@ -1,0 +1,3 @@
+import { serveForever } from '../serve.mjs';
+
+await serveForever('pglite');
