@@ -21,6 +21,7 @@ const PARTS = [
   'takeover',
   'calls',
   'shared',
+  'pglite',
   'streams',
   'replicated',
   'signaling',

@@ -1,3 +1,4 @@
+import { createReadStream } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
 import { gate } from '@doyen/yjs/server';
@@ -6,14 +7,26 @@ import { build } from 'esbuild';
 import { WebSocketServer } from 'ws';
 import { root } from '../../scripts/workspace.mjs';
 
-const PAGES = ['election', 'document', 'calls', 'broker', 'shared', 'resource', 'streams'];
-const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker'];
+const PAGES = [
+  'election',
+  'document',
+  'calls',
+  'broker',
+  'shared',
+  'resource',
+  'streams',
+  'pglite',
+];
+const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker', 'pglite-worker'];
+/** PGlite fetches these files from beside its script. */
+const PGLITE_FILES = ['pglite.wasm', 'pglite.data', 'initdb.wasm'];
 
 /** Serves the pages and a gated y-websocket server on one port. */
 export async function openSite() {
   const scripts = await buildScripts();
   const http = createServer(({ url }, response) => {
     const [page] = url.slice(1).split('?');
+    if (PGLITE_FILES.includes(page)) return sendPgliteFile(page, response);
     const script = scripts.get(page);
     response.setHeader('content-type', script ? 'text/javascript' : 'text/html');
     if (page === 'calls' || page === 'broker.js') {
@@ -74,6 +87,14 @@ class Site {
   }
 }
 
+/** Lets the browser cache the file, as a production server would. */
+function sendPgliteFile(name, response) {
+  response.setHeader('cache-control', 'max-age=3600');
+  if (name.endsWith('.wasm')) response.setHeader('content-type', 'application/wasm');
+  const file = path.join(root, 'bench/node_modules/@electric-sql/pglite/dist', name);
+  createReadStream(file).pipe(response);
+}
+
 /** Bundles the built packages as an application would. */
 async function buildScripts() {
   const { outputFiles } = await build({
@@ -85,6 +106,8 @@ async function buildScripts() {
     format: 'esm',
     platform: 'browser',
     target: 'es2022',
+    // PGlite imports this only when it runs in Node.
+    external: ['node:module'],
   });
   return new Map(outputFiles.map(({ path: file, contents }) => [path.basename(file), contents]));
 }
