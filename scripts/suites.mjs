@@ -86,6 +86,7 @@ export const PROJECTS = [
       'packages/webrtc/test/browser/copies/copies.test.ts',
       'packages/core/test/shared/browser/shared-worker.test.ts',
       'packages/core/test/shared/browser/worker/worker.test.ts',
+      'packages/core/test/shared/browser/storage/engines.test.ts',
     ],
   },
   {

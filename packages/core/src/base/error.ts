@@ -33,6 +33,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `hung`: a worker blocked for `workerHangTimeoutMs`. Fix the loop or raise the timeout.
  * - `worker-failed`: the worker did not load or has not called `expose()`. Check its URL and the CSP.
  *   While `status` is `connecting`, the script may still be downloading.
+ * - `storage-locked`: the previous leader's worker is blocked and could still write. Wait, or close its tab.
  * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
  *
  * Replicated states:
@@ -66,6 +67,7 @@ export type DoyenErrorCode =
   | 'resource-failed'
   | 'hung'
   | 'worker-failed'
+  | 'storage-locked'
   | 'invalid-key'
   | 'async-action'
   | 'invalid-value'

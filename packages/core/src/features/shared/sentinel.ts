@@ -1,31 +1,96 @@
-/** An idle connection, which the browser closes when it clears the origin's storage. */
-let sentinel: IDBOpenDBRequest | undefined;
+import { randomKey } from '../../platform/random-key.ts';
+
+/** The name of an empty database, and of the channel on which its creation is announced. */
+export const SENTINEL = 'doyen-sentinel';
+
+let sentinel: Sentinel | undefined;
 const listeners = new Set<() => void>();
 
 /** Calls `listener` the next time that site data is cleared. */
 export function watchStorage(listener: () => void): void {
   listeners.add(listener);
-  if (sentinel) return;
-  try {
-    const request = indexedDB.open('doyen-sentinel');
-    sentinel = request;
-    request.onsuccess = () => {
-      request.result.onclose = () => {
-        if (sentinel === request) for (const notify of listeners) notify();
+  sentinel ??= new Sentinel();
+}
+
+/** Stops watching, so that the next `watchStorage()` starts from what is stored then. */
+export function forgetSentinel(): void {
+  sentinel?.close();
+  sentinel = undefined;
+}
+
+/**
+ * An idle connection, which the browser closes when it clears the origin's storage. It also does that
+ * for other reasons, such as a crash of its storage process, so only a different database proves a
+ * clearing (B8d). Each one is identified by the random name of its only object store.
+ */
+class Sentinel {
+  #id: string | undefined;
+  #database: IDBDatabase | undefined;
+  #channel: BroadcastChannel | undefined;
+  #isClosed = false;
+
+  constructor() {
+    this.#connect(0);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#database?.close();
+    this.#channel?.close();
+  }
+
+  #connect(failures: number): void {
+    if (this.#isClosed) return;
+    try {
+      const request = indexedDB.open(SENTINEL);
+      let isNew = false;
+      request.onupgradeneeded = () => {
+        isNew = true;
+        request.result.createObjectStore(randomKey());
       };
-      // An open connection would block an application that deletes all of its databases.
-      request.result.onversionchange = () => {
-        request.result.close();
-        forgetSentinel();
+      request.onsuccess = () => this.#onConnected(request.result, isNew);
+      request.onerror = (event) => {
+        // Firefox would also report this as an uncaught error.
+        event.preventDefault();
+        this.#onFailed(failures);
       };
-    };
-  } catch (error) {
-    // Where storage is blocked, there is nothing to clear.
-    if (!(error instanceof DOMException)) throw error;
+    } catch (error) {
+      if (!(error instanceof DOMException)) throw error;
+      this.#onFailed(failures);
+    }
+  }
+
+  #onConnected(database: IDBDatabase, isNew: boolean): void {
+    if (this.#isClosed) return database.close();
+    const id = database.objectStoreNames[0] ?? '';
+    this.#database = database;
+    this.#id ??= id;
+    database.onclose = () => this.#connect(0);
+    // An open connection would block an application that deletes all of its databases.
+    database.onversionchange = forgetSentinel;
+    // A tab that was hung finds this message as soon as it wakes. While it was reconnecting to find
+    // out for itself, it could pass the logged-out user's value to the others.
+    this.#channel ??= new BroadcastChannel(SENTINEL);
+    this.#channel.onmessage = ({ data }) => data === this.#id || this.#onCleared();
+    if (isNew) this.#channel.postMessage(id);
+    if (id !== this.#id) this.#onCleared();
+  }
+
+  #onFailed(failures: number): void {
+    if (failures < MAX_RECONNECTS)
+      setTimeout(() => this.#connect(failures + 1), RECONNECT_MS * 2 ** failures);
+    // The data is out of reach, as after clearing and blocking it, and a logout must not be missed.
+    // Where storage was blocked from the start, there is nothing to clear.
+    else if (this.#id !== undefined) this.#onCleared();
+  }
+
+  #onCleared(): void {
+    if (this.#isClosed) return;
+    forgetSentinel();
+    for (const notify of listeners) notify();
   }
 }
 
-/** Ignores the current connection, so that the next `watchStorage()` opens a new one. */
-export function forgetSentinel(): void {
-  sentinel = undefined;
-}
+/** About 13 s in total. */
+const MAX_RECONNECTS = 7;
+const RECONNECT_MS = 100;

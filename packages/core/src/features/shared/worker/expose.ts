@@ -20,8 +20,10 @@ import { takeOver } from './takeover.ts';
  * Serves a factory to the page that started this worker with `inWorker()`. Outside a dedicated worker
  * it does nothing.
  *
- * Opening an OPFS file waits until the previous leader's worker has released it, so it needs no retry
- * loop. The page usually terminates the worker without aborting `signal`, so do not rely on cleanup,
+ * A previous leader's worker cannot overwrite what this one stores in OPFS, IndexedDB or Cache Storage,
+ * and opening a file needs no retry loop. Read and write storage inside the factory, not before it.
+ *
+ * The page usually terminates the worker without aborting `signal`, so do not rely on cleanup,
  * including a function that the factory returns.
  *
  * @param factory - The same kind of function that `shared()` takes.
@@ -92,13 +94,16 @@ class WorkerServer {
     const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
     this.#name = name;
     try {
-      await takeOver(cluster, epoch, (reason) => {
-        post({ type: reason });
-        this.#lifetime.abort(
-          reason === 'cleared'
-            ? new DoyenError('storage-cleared', 'Site data was cleared.')
-            : new DoyenError('higher-epoch', 'A newer leader has taken over.'),
-        );
+      await takeOver(cluster, epoch, {
+        onExit: (reason) => {
+          post({ type: reason });
+          this.#lifetime.abort(
+            reason === 'cleared'
+              ? new DoyenError('storage-cleared', 'Site data was cleared.')
+              : new DoyenError('higher-epoch', 'A newer leader has taken over.'),
+          );
+        },
+        onBlocked: (isBlocked) => post({ type: isBlocked ? 'blocked' : 'unblocked' }),
       });
       const result = await this.#factory({ key, epoch, previous, signal, publish, fail });
       this.#methods = methodsOf(result, signal);

@@ -41,7 +41,7 @@ function start(create: () => Worker, { name }: HostContext): Worker {
     if (hasMethods(worker, 'postMessage', 'terminate')) return worker;
     throw new TypeError(`the callback returned ${formatValue(worker)}`);
   } catch (cause) {
-    const message = `shared(${formatValue(name)}): the worker could not be created (${cause}). Return a dedicated Worker, and allow its URL in the Content Security Policy's worker-src.`;
+    const message = `shared(${formatValue(name)}): the worker could not be created (${cause}). Return a dedicated Worker, and allow its URL in the Content Security Policy's worker-src. Under Trusted Types, create the URL with a policy.`;
     throw new DoyenError('worker-failed', message, { cause });
   }
 }

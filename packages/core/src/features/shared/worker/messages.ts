@@ -42,6 +42,8 @@ export type WorkerMessage =
   | ReplyMessage
   /** `hello`: `expose()` has run. `superseded`: a newer leader's worker has made this one exit. */
   | { type: 'hello' | 'opened' | 'superseded' }
+  /** The worker is waiting for a previous one that may still write to storage, or no longer is. */
+  | { type: 'blocked' | 'unblocked' }
   /** The worker has exited because site data was cleared. */
   | { type: 'cleared' }
   /** The event loop got past a `ping`, or past a `call` or `next` that has no reply yet. */

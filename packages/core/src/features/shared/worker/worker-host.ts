@@ -38,6 +38,7 @@ export class WorkerHost extends Delegate {
   readonly #turns = new Map<number, Turn>();
   /** The turn that the next call waits for. Until it ends, calls stay in the dispatcher's queue. */
   #gate: { id: number; passed: Deferred<void> } | null = null;
+  #unblocked: Deferred<void> | undefined;
   #lastId = 0;
   /** When the worker last finished a turn, or opened. 0 until it has opened. */
   #heardAt = 0;
@@ -164,6 +165,12 @@ export class WorkerHost extends Delegate {
         return fail(fromPostedError(message.error, name), { retry: message.retry });
       case 'threw':
         return this.#opened.reject(fromPostedError(message.error, name));
+      case 'blocked':
+        return this.#onBlocked();
+      case 'unblocked':
+        this.#unblocked?.resolve();
+        this.#unblocked = undefined;
+        return;
       case 'superseded':
         return this.#onSuperseded();
       case 'cleared':
@@ -181,6 +188,19 @@ export class WorkerHost extends Delegate {
     if (message.type !== 'error') request?.reply.resolve(message);
     else request?.reply.reject(fromPostedError(message.error, request.operation));
     this.#endTurn(message.id);
+  }
+
+  #onBlocked(): void {
+    if (this.#unblocked) return;
+    this.#unblocked = withResolvers();
+    const reason = this.#error(
+      'storage-locked',
+      "is waiting for the previous leader's worker, which is blocked and could still write to storage. Close that tab if it does not recover.",
+    );
+    // The wait rejects only when the resource closes, which `open()` reports.
+    this.#context
+      .waitFor(this.#unblocked.promise, { reason, afterMs: BLOCKED_MS })
+      .catch(() => undefined);
   }
 
   /** Usually this page was blocked, and is about to learn that its term has ended. */
@@ -270,3 +290,5 @@ export class WorkerHost extends Delegate {
 
 const QUIET_MS = 50;
 const WATCH_MS = 1000;
+/** Even a lock that is free takes a moment to acquire. */
+const BLOCKED_MS = 500;
