@@ -41,8 +41,8 @@
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.
- * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow `worker-src blob:`,
- *   or call `setTimerWorker()`.
+ * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow `worker-src blob:`
+ *   and the Trusted Types policy `doyen`, or call `setTimerWorker()`.
  * - `lock-stolen`: other code stole one of Doyen's Web Locks. The tab recovers. Leave locks named `doyen/…` alone.
  * - `lock-failed`: the browser rejected a Web Lock request, which is retried. Check the `cause` if it persists.
  * - `channel-failed`: a BroadcastChannel failed, and the tab rejoins. Reload the page if it persists.

@@ -14,7 +14,8 @@ export const WORKER_SCRIPT =
 
 /**
  * Chooses how this page starts the worker that keeps timers accurate while it is hidden. Use it if
- * your Content Security Policy does not allow the default, a worker from a `blob:` URL.
+ * your Content Security Policy does not allow the default, a worker from a `blob:` URL that a Trusted
+ * Types policy named `doyen` approves.
  *
  * It applies to `shared()`, both `join()` functions, every transport and the signaling client. Call it
  * before using any of them, because those that already exist keep the previous setting.
@@ -128,11 +129,24 @@ export class Alarm {
 export function blobWorker(): TimerWorker {
   const url = URL.createObjectURL(new Blob([WORKER_SCRIPT], { type: 'text/javascript' }));
   try {
-    return new Worker(url, { name: 'doyen timers' });
+    return new Worker(trust(url), { name: 'doyen timers' });
   } finally {
     URL.revokeObjectURL(url);
   }
 }
+
+/** Under Trusted Types, `new Worker()` refuses a plain string. The policy never leaves this module. */
+function trust(url: string): string {
+  try {
+    policy ??= Object(globalThis).trustedTypes?.createPolicy('doyen', { createScriptURL: String });
+  } catch {
+    // The page does not allow the name. If it enforces Trusted Types, starting the worker reports that.
+    policy = { createScriptURL: String };
+  }
+  return policy?.createScriptURL(url) ?? url;
+}
+
+let policy: { createScriptURL(url: string): string } | undefined;
 
 interface ThreadClient {
   onTimeout(id: number): void;
@@ -190,4 +204,4 @@ class TimerThread {
 }
 
 const BLOCKED_ADVICE =
-  'Timers will be throttled while the page is hidden. Allow "worker-src blob:" in the Content Security Policy, or serve the script yourself and call setTimerWorker() first.';
+  'Timers will be throttled while the page is hidden. In the Content Security Policy, allow "worker-src blob:", and add "doyen" to "trusted-types" if it has that directive. Or serve the script yourself and call setTimerWorker() first.';

@@ -1,4 +1,4 @@
-import { shared } from '@doyen/core/shared';
+import { inWorker, shared } from '@doyen/core/shared';
 import { join, setTimerWorker } from '@doyen/core/tabs';
 
 const seen = { ticks: 0, faults: [] as string[], violations: [] as string[] };
@@ -16,6 +16,26 @@ const page = {
       worker.addEventListener('message', () => (seen.ticks += 1));
       return worker;
     });
+  },
+  /** Counts the ticks of the default timer worker. */
+  watchWorkers(): void {
+    globalThis.Worker = class extends Worker {
+      constructor(url: string | URL, options?: WorkerOptions) {
+        super(url, options);
+        if (options?.name) this.addEventListener('message', () => (seen.ticks += 1));
+      }
+    };
+  },
+  /** The setup that the troubleshooting guide recommends. */
+  async useOwnPolicy(timers: string | undefined): Promise<unknown> {
+    const policy = Object(globalThis).trustedTypes.createPolicy('app', { createScriptURL: String });
+    if (timers) page.useScript(policy.createScriptURL(timers));
+    const factory = inWorker<() => { ping(): string }>(
+      () => new Worker(policy.createScriptURL('/strict-worker.js'), { type: 'module' }),
+    );
+    const resource = shared('trusted', factory);
+    resource.subscribe(() => undefined);
+    return resource.api.ping();
   },
   async join(): Promise<void> {
     const node = await join({ cluster: 'strict' });

@@ -1,0 +1,3 @@
+import { expose } from '@doyen/core/shared';
+
+expose(() => ({ ping: () => 'pong' }));
