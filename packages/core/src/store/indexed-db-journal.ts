@@ -123,10 +123,31 @@ class IndexedDbJournal implements Journal {
     const transaction = database.transaction(ENTRIES, mode, { durability });
     const requests = issue(transaction.objectStore(ENTRIES));
     transaction.commit();
-    await untilCommitted(transaction);
+    try {
+      await untilCommitted(transaction);
+    } catch (error) {
+      if (Object(error).name === 'QuotaExceededError') await recountUsage(database);
+      throw error;
+    }
     // A request can fail too late to abort a transaction that was committed explicitly.
     for (const { error } of requests) if (error) throw error;
     return requests;
+  }
+}
+
+/**
+ * Chromium can measure its usage in the middle of a write that it then refuses. It keeps that figure
+ * until the next commit, and so refuses every later write too. A deletion needs no room to commit.
+ */
+async function recountUsage(database: IDBDatabase): Promise<void> {
+  try {
+    const transaction = database.transaction(ENTRIES, 'readwrite');
+    // Keys start at 1, so this deletes nothing.
+    transaction.objectStore(ENTRIES).delete(0);
+    transaction.commit();
+    await untilCommitted(transaction);
+  } catch {
+    // The caller reports the refused write, and the next one finds out whether the database works.
   }
 }
 

@@ -65,6 +65,8 @@ interface Messages {
   };
   /** The sender has promised `ballot`, rather than the recipient's. */
   nack: { ballot: Ballot };
+  /** The shared journal had no room for an uncommitted step, and has not stored it. Never leaves a tab. */
+  full: { ballot: Ballot; sequence: number; reason: string };
 
   calls: {
     ballot: Ballot;
@@ -76,6 +78,8 @@ interface Messages {
     user: string;
     calls: readonly Call[];
   };
+  /** The call did not fit into the shared journal, and this ballot will never run it (R20a). */
+  refused: { ballot: Ballot; id: number; reason: string };
   /** The oldest calls that the sender has seen run, and that this ballot lacks. */
   replay: { ballot: Ballot; calls: readonly LoggedCall[] };
 

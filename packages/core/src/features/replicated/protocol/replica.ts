@@ -191,7 +191,9 @@ export class Replica {
       if (this.#shouldAnswer(from, message)) this.#env.store(message);
     } else if (message.type === 'fetch-chunk') return this.#sendChunk(from, message);
     else if (message.type === 'chunk') return void (this.#mode.canFork && this.#env.store(message));
-    else this.#coordinator?.receive(from, message);
+    else if (message.type !== 'refused') this.#coordinator?.receive(from, message);
+    else if (this.#mode.isSingleMachine && ownerOf(message.ballot) === from)
+      this.client.onRefused(message);
     const { counters } = this.#env;
     counters.ballot = Math.max(counters.ballot, number);
   }

@@ -143,6 +143,7 @@ const messageSchema = v.variant('type', [
     user: text,
     calls: v.array(v.strictObject(call)),
   }),
+  message('refused', { ballot, id: count, reason: text }),
   message('replay', {
     ballot,
     calls: v.pipe(

@@ -359,6 +359,13 @@ export class ReplicaDriver implements Environment {
       onStored: (request, state) =>
         this.receive(SHARED_STORAGE, replyTo(request as Request, state)),
       onInvalid: this.#onInvalid,
+      onFull: ({ ballot, sequence }, { message }) =>
+        this.receive(SHARED_STORAGE, {
+          type: 'full',
+          ballot,
+          sequence,
+          reason: message.slice(0, MAX_REASON_LENGTH),
+        }),
       onFailure: (code, cause) => {
         const error = this.#reportStorageError(code, cause);
         if (code === 'storage-corrupt') this.loop.push(() => this.replica.disqualify(error));
@@ -384,4 +391,5 @@ export class ReplicaDriver implements Environment {
   }
 }
 
+const MAX_REASON_LENGTH = 200;
 const SKEW_STEP_MS = 250;

@@ -4,7 +4,7 @@ import type { Journal } from '../../../base/journal.ts';
 import { type AcceptorState, applyRequest, emptyAcceptor } from '../protocol/acceptor.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import { startHistory } from '../protocol/history.ts';
-import type { Request, Write } from '../protocol/messages.ts';
+import type { Message, Request, Write } from '../protocol/messages.ts';
 import { ballotSchema, parse, requestSchema, snapshotSchema } from '../protocol/schema.ts';
 import type { Snapshot } from '../protocol/snapshot.ts';
 
@@ -43,6 +43,8 @@ export interface JournalStorageOptions extends StorageListener {
   /** Names a journal that turns out to be empty. A voter that lost its data is a new voter (R6). */
   createVoter(): string;
   now(): number;
+  /** Replaces `onStored()` for an uncommitted step that exceeds the quota. The journal keeps its vote. */
+  onFull?(request: Message<'accept'>, cause: Error): void;
   /** Called once per outage. */
   onFailure(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void;
 }
@@ -65,6 +67,7 @@ export class JournalStorage implements Storage {
   #state = emptyAcceptor(null);
   #journal: Journal | null = null;
   #reopenAt = -Infinity;
+  #compactAt = -Infinity;
   #isFailing = false;
   #isClosed = false;
   #drained = Promise.resolve();
@@ -99,7 +102,7 @@ export class JournalStorage implements Storage {
       if (!this.#journal && this.#options.now() >= this.#reopenAt)
         await this.#load().catch(this.#fail);
       await this.#apply(request);
-      await this.#compactIfDue().catch(this.#fail);
+      await this.#compactIfDue().catch(this.#onCompactionFailed);
       this.#queue.shift();
     }
     if (this.#isClosed) this.#journal?.close();
@@ -124,8 +127,26 @@ export class JournalStorage implements Storage {
     } catch (error) {
       return this.#options.onInvalid(request, error);
     }
-    if (this.#state !== before) await this.#append(request, before).catch(this.#fail);
+    try {
+      if (this.#state !== before) await this.#append(request, before);
+    } catch (error) {
+      if (this.#refuse(request, before, error)) return;
+      this.#fail(error);
+    }
     this.#options.onStored(request, this.#state);
+  }
+
+  /** After any other error, the entry may have been written. A ballot's first step cannot be taken back. */
+  #refuse(request: Write, before: AcceptorState, error: unknown): boolean {
+    const { onFull, onFailure } = this.#options;
+    if (!onFull || !isQuotaError(error) || request.type !== 'accept') return false;
+    const step = this.#state.history?.head.step ?? 0;
+    if (request.committed === 0 || step <= request.committed) return false;
+    this.#state = before;
+    if (!this.#isFailing) onFailure('storage-failed', error);
+    this.#isFailing = true;
+    onFull(request, error);
+    return true;
   }
 
   async #append(request: Write, before: AcceptorState): Promise<void> {
@@ -143,6 +164,7 @@ export class JournalStorage implements Storage {
     const { voter, promised, history } = this.#state;
     const threshold = Math.max(this.#checkpointLength, MIN_COMPACTION_LENGTH);
     if (!this.#journal || voter === null || this.#tailLength < threshold) return;
+    if (this.#options.now() < this.#compactAt) return;
     const entry: Entry = { type: 'checkpoint', voter, promised, snapshot: history?.head ?? null };
     const text = JSON.stringify(entry);
     await this.#journal.compact(text);
@@ -168,6 +190,12 @@ export class JournalStorage implements Storage {
     }
   };
 
+  /** Small entries may still fit where a checkpoint does not. */
+  readonly #onCompactionFailed = (error: unknown): void => {
+    if (isQuotaError(error)) this.#compactAt = this.#options.now() + REOPEN_MS;
+    else this.#fail(error);
+  };
+
   readonly #fail = (error: unknown): void => {
     const isCorrupt = Object(error).code === 'storage-corrupt';
     this.#journal?.close();
@@ -179,6 +207,10 @@ export class JournalStorage implements Storage {
       this.#options.onFailure(isCorrupt ? 'storage-corrupt' : 'storage-failed', error);
     this.#isFailing = true;
   };
+}
+
+function isQuotaError(error: unknown): error is Error {
+  return Object(error).name === 'QuotaExceededError';
 }
 
 const entrySchema = v.variant('type', [

@@ -95,7 +95,7 @@ describe('IndexedDB failures in Chromium', () => {
     expect(await (await open('b')).evaluate(() => page.read())).toEqual([]);
   });
 
-  it('R20: an action waits while the quota is full, and then takes effect once', async () => {
+  it('R20a: an action that exceeds the quota rejects, never takes effect, and blocks no other', async () => {
     const tab = await open('a');
     const session = await tab.context().newCDPSession(tab);
     const { origin } = observer.site;
@@ -103,15 +103,27 @@ describe('IndexedDB failures in Chromium', () => {
     await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 500_000 });
     await tab.evaluate(() => page.add('x'));
     const large = Array.from({ length: 25_000 }, () => crypto.randomUUID()).join('');
-    await tab.evaluate((item) => void page.add(item), large);
-    await observer.until('fault');
-    expect(observer.all('added')).toHaveLength(1);
+    const follower = await open('b');
+    const outcomes = await follower.evaluate(
+      (items) =>
+        Promise.all(
+          items.map((item) =>
+            page.add(item).then(
+              () => 'added',
+              ({ code, cause }) => `${code} ${cause?.name}`,
+            ),
+          ),
+        ),
+      ['y', large, 'z'],
+    );
+    expect(outcomes).toEqual(['added', 'storage-failed QuotaExceededError', 'added']);
     await session.send('Storage.overrideQuotaForOrigin', { origin });
-    await observer.until('added', 2);
-    expect(faults()).toEqual(['storage-failed']);
     await tab.close();
-    await browser.open(observer.url('b', 'reader'));
-    await observer.expectNothingLostOrDoubled();
+    expect(await follower.evaluate(() => page.read())).toEqual(['x', 'y', 'z']);
+    await follower.close();
+    const reopened = await open('c');
+    expect(await reopened.evaluate(() => page.read())).toEqual(['x', 'y', 'z']);
+    await reopened.evaluate((item) => page.add(item), large);
   });
 
   it('R15: survives a crash and closing every tab over plain HTTP', async () => {

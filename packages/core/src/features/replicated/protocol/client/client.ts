@@ -4,7 +4,7 @@ import type { RolledBackCall } from '../../types.ts';
 import { type Json, mutableCopy, sizeOf } from '../../value/json.ts';
 import { ownerOf } from '../ballot.ts';
 import type { Environment } from '../environment.ts';
-import { MAX_WINDOW_BYTES, windowOf } from '../messages.ts';
+import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
 import { type Call, findCaller, type Invocation, type Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
@@ -148,6 +148,16 @@ export class ActionClient {
     }
     const previousId = window[start - 1]?.call.id ?? 0;
     this.#env.send(coordinator, { type: 'calls', ballot, seenIndex, previousId, user, calls });
+  }
+
+  onRefused({ ballot, id, reason }: Message<'refused'>): void {
+    // The call may have been sent to a newer ballot since, which decides for itself.
+    if (ballot !== this.published?.ballot) return;
+    const pending = [...this.#pending].find(({ call }) => call.id === id);
+    if (!pending) return;
+    const message = `${this.#describe(pending.call)} did not take effect, because it exceeds the browser's storage quota. Store less, or free up space and call it again.`;
+    const cause = new DOMException(reason, 'QuotaExceededError');
+    this.#remove(pending).reject(new DoyenError('storage-failed', message, { cause }));
   }
 
   /** Rejects overdue calls. `explain` returns a sentence about the likely cause. */

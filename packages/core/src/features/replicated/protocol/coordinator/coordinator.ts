@@ -10,7 +10,9 @@ import type { BallotContext } from './context.ts';
 import { Proposer } from './proposer.ts';
 import { Recovery } from './recovery.ts';
 
-export type Reply = Message<'promise' | 'fetched' | 'accepted' | 'nack' | 'calls' | 'replay'>;
+export type Reply = Message<
+  'promise' | 'fetched' | 'accepted' | 'nack' | 'full' | 'calls' | 'replay'
+>;
 
 /** Leads one ballot, first recovering the state and then extending it. A term can have many (R1). */
 export class Coordinator {
@@ -45,7 +47,8 @@ export class Coordinator {
       // The follower has a step that was never proposed, and only a new ballot can replace it.
       if (compareStamps(message.stamp, phase.head) > 0) this.end = 'preempted';
       else phase.onAccepted(from, message);
-    } else if (message.type === 'calls') {
+    } else if (message.type === 'full') phase.onFull(message);
+    else if (message.type === 'calls') {
       const caller = this.#context.env.members.find(({ instance }) => instance === from);
       if (caller) phase.onCalls(caller, message);
     } else if (message.type === 'replay' && this.#context.mode.canFork)

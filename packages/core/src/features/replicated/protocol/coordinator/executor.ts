@@ -24,8 +24,14 @@ import {
 } from '../snapshot.ts';
 import type { BallotContext } from './context.ts';
 
+interface QueuedCall {
+  readonly call: Call;
+  readonly from: Caller;
+  readonly seenIndex: number;
+}
+
 interface Queue {
-  readonly calls: { readonly call: Call; readonly from: Caller; readonly seenIndex: number }[];
+  readonly calls: QueuedCall[];
   bytes: number;
 }
 
@@ -38,6 +44,13 @@ export class Executor {
   readonly #replays = new Map<string, readonly LoggedCall[]>();
   /** The id up to which each caller no longer needs its outcomes. It outlives the caller's membership. */
   readonly #settledIds = new Map<string, number>();
+  /** What the latest step has run. */
+  #step = { calls: [] as QueuedCall[], hasTimers: false };
+  /** Each caller's last call that did not fit into the journal. */
+  readonly #refusals = new Map<string, Message<'refused'>>();
+  /** How many more calls get a step of their own, to find the one that does not fit. */
+  #suspects = 0;
+  #pausedUntil = -Infinity;
 
   constructor(context: BallotContext) {
     this.#context = context;
@@ -50,11 +63,15 @@ export class Executor {
     if (!this.#context.directory.profileOf(instance)) return;
     const from = callerOf(member, message.user);
     const queue = this.#queues.get(instance) ?? { calls: [], bytes: 0 };
-    let lastId = queue.calls.at(-1)?.call.id ?? findCaller(head, instance)?.id ?? 0;
+    const ranId = findCaller(head, instance)?.id ?? 0;
+    const refusal = this.#refusals.get(instance);
+    let lastId = queue.calls.at(-1)?.call.id ?? Math.max(ranId, refusal?.id ?? 0);
     // An earlier message was lost. The table keeps only a caller's last id, so if these calls ran
     // first, the lost ones would later be taken for duplicates and never run.
     if (message.previousId > lastId) return;
     for (const call of message.calls) {
+      if (refusal && call.id > ranId && call.id <= refusal.id)
+        this.#context.env.send(instance, { ...refusal, id: call.id });
       if (call.id <= lastId) continue;
       if (queue.calls.length >= MAX_WINDOW_CALLS || queue.bytes >= MAX_WINDOW_BYTES) break;
       queue.calls.push({ call, from, seenIndex: message.seenIndex });
@@ -73,11 +90,46 @@ export class Executor {
     if (oldest && this.#settledIds.size > MAX_CALLER_RECORDS) this.#settledIds.delete(oldest);
   }
 
+  /**
+   * The latest step did not fit into the journal, and has been discarded. A call that had the step to
+   * itself is refused. Other calls run again one at a time, and timers wait for room (R20a).
+   */
+  undo(reason: string): void {
+    const { env, ballot } = this.#context;
+    const { calls, hasTimers } = this.#step;
+    const [first] = calls;
+    if (!first) this.#pausedUntil = env.now() + PAUSE_MS;
+    else if (calls.length === 1 && !hasTimers) {
+      const refusal = { type: 'refused', ballot, id: first.call.id, reason } as const;
+      const [oldest] = this.#refusals.set(first.from.instance, refusal).keys();
+      if (oldest && this.#refusals.size > MAX_CALLER_RECORDS) this.#refusals.delete(oldest);
+      env.send(first.from.instance, refusal);
+    } else {
+      this.#suspects = calls.length;
+      for (const queued of calls.reverse()) {
+        const queue = this.#queues.get(queued.from.instance) ?? { calls: [], bytes: 0 };
+        queue.calls.unshift(queued);
+        queue.bytes += sizeOf(queued.call);
+        this.#queues.set(queued.from.instance, queue);
+      }
+    }
+  }
+
+  /** Whether only calls can start a step, because one without any did not fit into the journal. */
+  get isPaused(): boolean {
+    return !this.#context.env.isDue(this.#pausedUntil);
+  }
+
   /** Runs one step's worth of due timers, replays and queued calls. */
   run(start: Snapshot): Snapshot {
     const hasCalls = this.#queues.size + this.#replays.size > 0;
+    const { isPaused } = this;
+    if (isPaused && !hasCalls) return start;
+    const afterTimers = isPaused ? start : this.#runTimers(start);
+    this.#step = { calls: [], hasTimers: afterTimers !== start };
+    if (this.#step.hasTimers && this.#suspects > 0) return afterTimers;
     // A step just to release a present caller's outcome would double the traffic of a quiet room.
-    const snapshot = releaseOutcomes(this.#runTimers(start), (record) =>
+    const snapshot = releaseOutcomes(afterTimers, (record) =>
       hasCalls || !this.#isPresent(record.instance) ? this.#settledIdOf(record, start) : 0,
     );
     if (!hasCalls) return snapshot;
@@ -146,6 +198,10 @@ export class Executor {
       const call = { ...next.call, from: next.from, time: snapshot.time };
       snapshot = this.#runCall(snapshot, call, { isReplay: false });
       budget.spend(sizeOf(next.call) + sizeOf(findCaller(snapshot, instance)?.outcomes.at(-1)));
+      this.#step.calls.push(next);
+      if (this.#suspects === 0) continue;
+      this.#suspects -= 1;
+      break;
     }
     return snapshot;
   }
@@ -240,6 +296,7 @@ function recordTimeOf(snapshot: Snapshot, call: LoggedCall): number {
   return Math.ceil(time / RECORD_TIME_MS) * RECORD_TIME_MS;
 }
 
+const PAUSE_MS = 1000;
 const STEP_MS = 25;
 const STEP_BYTES = 256 * 1024;
 const RECORD_TIME_MS = 1000;

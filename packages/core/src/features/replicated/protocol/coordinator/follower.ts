@@ -51,6 +51,14 @@ export class Follower {
     this.#expected = { stamp: needsSnapshot ? NO_STAMP : stamp, committed: 0 };
   }
 
+  /** Forgets the updates in flight, if `sequence` is one of them. Returns whether it was. */
+  rewind(sequence: number): boolean {
+    if (!this.#inFlight.some((message) => message.sequence === sequence)) return false;
+    this.#inFlight = [];
+    this.#expected = { stamp: this.stamp, committed: 0 };
+    return true;
+  }
+
   /** Returns the contents of the next `accept` message, if one is due. */
   next(history: History, committed: number): { sequence: number; update?: Update } | null {
     const stamp = stampOf(history.head);

@@ -1,5 +1,6 @@
 import type { Member } from '../../../../base/member.ts';
 import { isSameStamp } from '../ballot.ts';
+import { SHARED_STORAGE } from '../environment.ts';
 import { extendHistory, type History } from '../history.ts';
 import type { Message } from '../messages.ts';
 import { reviewProvisional } from '../modes/forks.ts';
@@ -30,6 +31,8 @@ export class Proposer {
    */
   #clockOffset: number;
   #history: History;
+  /** The history up to `committed`. */
+  #committedHistory: History | null = null;
 
   constructor(context: BallotContext, history: History) {
     this.#context = context;
@@ -60,18 +63,32 @@ export class Proposer {
     if (this.followers.has(from)) this.#executor.onSettled(from, message.settledId);
   }
 
+  /** Takes back the step in flight. Nothing holds it, so its stamp can be used again (R20a). */
+  onFull({ sequence, reason }: Message<'full'>): void {
+    const committed = this.#committedHistory;
+    if (!committed || committed === this.#history) return;
+    if (!this.followers.get(SHARED_STORAGE)?.rewind(sequence)) return;
+    this.#history = committed;
+    this.#executor.undo(reason);
+  }
+
   poll(): void {
-    const { env, ballot } = this.#context;
+    const { env, mode, ballot } = this.#context;
     const followers = [...this.followers.values()];
     const holders = followers.filter(({ stamp }) => isSameStamp(stamp, this.head));
     if (this.committed === this.head.step || isQuorum(this.head.voters, votesOf(holders))) {
       this.committed = this.head.step;
+      this.#committedHistory = this.#history;
       this.proposedAt = Infinity;
       this.#propose();
     }
     const { committed } = this;
     for (const follower of followers) {
-      const next = follower.next(this.#history, committed);
+      // Tabs have no vote, but a recovery can adopt what they hold. A step that reached one of them
+      // could therefore not be taken back.
+      const isLearner = mode.isSingleMachine && follower.instance !== SHARED_STORAGE;
+      const history = isLearner ? this.#committedHistory : this.#history;
+      const next = history && follower.next(history, committed);
       if (next)
         env.send(follower.instance, {
           type: 'accept',
@@ -99,7 +116,8 @@ export class Proposer {
     if (next.voters !== head.voters || next.callers !== head.callers || next.index > head.index) {
       this.#history = extendHistory(this.#history, next);
       this.proposedAt = env.now();
-    } else if (head.timers[0]) env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
+    } else if (head.timers[0] && !this.#executor.isPaused)
+      env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
   }
 
   /**
