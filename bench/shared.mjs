@@ -11,16 +11,16 @@ const SETUPS = {
   sharedWorker: 'SharedWorker and comlink',
 };
 const PARALLEL = 32;
-const FULL = { runs: 5, calls: 1000, idleTabs: 10, names: 10, windowMs: 5000, failoverTabs: 50 };
+const FULL = { runs: 5, calls: 4000, idleTabs: 10, names: 10, windowMs: 5000, failoverTabs: 50 };
 const SMOKE = { runs: 1, calls: 32, idleTabs: 2, names: 2, windowMs: 300, failoverTabs: 2 };
 
-/** Measures `shared()`: throughput, idle cost and failover among many tabs. */
+/** Measures `shared()`: throughput, large results, idle cost and failover among many tabs. */
 export async function run({ isSmoke }) {
   const browser = await launchBrowser();
   const site = await openSite();
   const openTab = () => browser.open(site.url('resource'), () => undefined);
   try {
-    for (const print of [printThroughput, printIdleCost, printFailover]) {
+    for (const print of [printThroughput, printLargeResults, printIdleCost, printFailover]) {
       await print(openTab, isSmoke ? SMOKE : FULL);
       await browser.closeTabs();
     }
@@ -59,6 +59,33 @@ async function printThroughput(openTab, { runs, calls }) {
   table(
     ['calls per second', 'sequential', `${PARALLEL} in flight`, `${PARALLEL}, from the leader`],
     rows.map(({ setup, rates }) => [SETUPS[setup], ...rates.map((values) => spread(values))]),
+  );
+}
+
+async function printLargeResults(openTab, { runs }) {
+  const [leader, follower] = [await openTab(), await openTab()];
+  const setups = ['worker', 'comlinkWorker', 'sharedWorker'];
+  const rows = setups.map((setup) => ({ setup, times: [], leaderTimes: [] }));
+  for (const { setup } of rows) {
+    for (const tab of [leader, follower]) await ask(tab, 'open', setup);
+    await ask(follower, 'timeRows', setup, runs);
+  }
+  for (let turn = 0; turn < runs; turn += 1) {
+    for (const { setup, times, leaderTimes } of rows) {
+      const cpuMs = await leader.mainThreadMs(async () => {
+        times.push(await ask(follower, 'timeRows', setup, runs));
+      });
+      leaderTimes.push(cpuMs / runs);
+    }
+  }
+  console.log('\nMilliseconds per result of 10,000 rows.\n');
+  table(
+    ['', 'until the follower has it', "CPU of the leader's main thread"],
+    rows.map(({ setup, times, leaderTimes }) => [
+      SETUPS[setup],
+      spread(times),
+      spread(leaderTimes, 1),
+    ]),
   );
 }
 

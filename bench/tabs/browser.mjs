@@ -85,6 +85,16 @@ class Tab {
     return usedSize;
   }
 
+  /** The CPU time that the tab's main thread spends on tasks while `work` runs. */
+  async mainThreadMs(work) {
+    const session = await this.#page.createCDPSession();
+    await session.send('Performance.enable', { timeDomain: 'threadTicks' });
+    await work();
+    const { metrics } = await session.send('Performance.getMetrics');
+    await session.detach();
+    return 1000 * metrics.find(({ name }) => name === 'TaskDuration').value;
+  }
+
   /** Brings the tab to the foreground. */
   async show() {
     await this.#page.bringToFront();

@@ -2,7 +2,14 @@ import { expose } from '@doyen/core/shared';
 import * as comlink from 'comlink';
 
 const me = crypto.randomUUID();
-const methods = { echo: (value) => value, who: () => me };
+const rows = Array.from({ length: 10_000 }, (_, id) => ({
+  id,
+  name: `Customer ${id}`,
+  email: `${id}@example.com`,
+  total: id / 7,
+  isPaid: true,
+}));
+const methods = { echo: (value) => value, who: () => me, rows: () => rows };
 const serve = ({ ports: [port] }) => comlink.expose(methods, port);
 
 if (globalThis.name === 'doyen') expose(() => methods);

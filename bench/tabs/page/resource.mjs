@@ -51,6 +51,11 @@ globalThis.bench = {
     await apis.get(name).echo(0);
   },
   callRate: (name, ...args) => measureRate(apis.get(name).echo, ...args),
+  async timeRows(name, count) {
+    const startedAt = performance.now();
+    for (let turn = 0; turn < count; turn += 1) await apis.get(name).rows();
+    return (performance.now() - startedAt) / count;
+  },
   messageRate: measureMessageRate,
   isLeader: () => resources.get('worker').getSnapshot().isLeader,
   who: () => apis.get('worker').who(),
