@@ -2,21 +2,45 @@
 // node, so a worker's bundle stays small.
 
 import { DoyenError } from '../../base/error.ts';
+import type { ReturnAddress } from './protocol/parcel.ts';
 import type { Payload } from './protocol/payload.ts';
 import { Payloads } from './protocol/payload.ts';
 import { packError, unpackError } from './protocol/remote-error.ts';
 import type { CallContext, Methods } from './types.ts';
 
 export { ITEM_OVERHEAD_BYTES, STREAM_WINDOW_BYTES } from './protocol/messages.ts';
-export { sizeOfPayload } from './protocol/payload.ts';
+export type { Parcel, ReturnAddress } from './protocol/parcel.ts';
+export { type Payload, sizeOfPayload } from './protocol/payload.ts';
 
 export type Method = (input: unknown, call: CallContext) => unknown;
 
+export interface DelegatedCall {
+  readonly method: string;
+  readonly input: unknown;
+  readonly context: CallContext;
+  /** `undefined` if the caller cannot receive parcels. */
+  readonly returnAddress: ReturnAddress | undefined;
+}
+
 /** A factory returns this in place of methods when they run elsewhere. */
 export abstract class Delegate {
-  abstract method(name: string): Method;
+  /** Whether more results are likely to follow immediately, and should share a packet. */
+  abstract readonly isMidBatch: boolean;
+  /** Resolves to a {@link Packed} result, or to an async iterable of packed items. */
+  abstract call(call: DelegatedCall): Promise<unknown>;
   /** Returns a promise while the next call has to wait. */
   abstract readiness(): Promise<void> | undefined;
+  /** Whether a call was accepted but has certainly not started, and will not once it is aborted. */
+  abstract isUnstarted(callId: string): boolean;
+}
+
+/** A value from a delegate, which is already a private copy or a ticket. */
+export class Packed {
+  readonly payload: Payload;
+
+  constructor(payload: Payload) {
+    this.payload = payload;
+  }
 }
 
 /** A thrown value in a form that survives `postMessage()` with its class and fields. */

@@ -9,6 +9,7 @@ import type { ServiceInspection } from '../../node/inspection.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
 import { Client } from './client/client.ts';
+import { ParcelInbox } from './client/parcel-inbox.ts';
 import type { Context } from './context.ts';
 import type { Message } from './protocol/messages.ts';
 import { Payloads } from './protocol/payload.ts';
@@ -41,6 +42,7 @@ export class Endpoint implements Feature {
   readonly server: Server;
   readonly stateSync: StateSync;
   readonly payloads: Payloads;
+  readonly inbox: ParcelInbox;
   readonly #context: Context;
   /** Waits for acknowledgments before a handover or a leave. */
   #flushing: Wait | null = null;
@@ -50,9 +52,14 @@ export class Endpoint implements Feature {
 
   constructor(host: FeatureHost) {
     const { engine } = host;
-    const sessions = new Sessions(engine, {
+    this.inbox = new ParcelInbox(engine.host, {
+      parcelsOf: (attempt) => this.client.parcelsOf(attempt),
       onMessage: (session, message) => this.#onMessage(session, message),
+    });
+    const sessions = new Sessions(engine, {
+      onMessage: (session, message) => this.inbox.onMessage(session, message),
       onClose: (session) => {
+        this.inbox.onClose(session);
         this.client.onClose(session);
         this.server.onClose(session);
         this.stateSync.onClose(session);

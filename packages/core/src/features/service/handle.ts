@@ -11,6 +11,7 @@ import type { Methods, ServiceFactory } from './types.ts';
 // `shared()` creates its proxy before it has a node, and queues calls until it has a handle.
 export { copyArguments, METHOD_NAMES } from './client/arguments.ts';
 export type { Scope } from './client/call.ts';
+export { parcelChannelOf } from './protocol/parcel.ts';
 export { createProxy, type Invocation, type Route } from './proxy.ts';
 export type { Delay } from './server/hosted-service.ts';
 
@@ -71,6 +72,11 @@ export class ServiceHandle implements Route {
 
   closeScope(scope: Scope): void {
     this.#endpoint.client.closeScope(scope);
+  }
+
+  /** Returns the listener for the channel that `parcelChannelOf()` names for this node. */
+  receiveParcels(): (data: unknown) => void {
+    return this.#endpoint.inbox.open();
   }
 
   /** Reports that what the factory opened on this node has lost its server (H6, H10). */

@@ -9,4 +9,11 @@ export const environment = {
   isBrowser: (): boolean => Boolean(testDouble.join ?? globalThis.indexedDB),
   join: (options: JoinTabsOptions): Promise<DoyenNode> =>
     (testDouble.join ?? joinCurrentTabs)(options),
+  /** Listens on a BroadcastChannel until `signal` aborts. Fake tabs have no workers to hear from. */
+  listen(name: string, listener: (data: unknown) => void, signal: AbortSignal): void {
+    if (testDouble.join || signal.aborted) return;
+    const channel = new BroadcastChannel(name);
+    channel.onmessage = ({ data }) => listener(data);
+    signal.addEventListener('abort', () => channel.close());
+  },
 };

@@ -8,12 +8,14 @@ import type { Term } from '../../node/term.ts';
 import { cloneValue } from '../service/delegate.ts';
 import {
   type Invocation,
+  parcelChannelOf,
   type Scope,
   ServiceHandle,
   type ServiceStatus,
 } from '../service/handle.ts';
 import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
+import { environment } from './environment.ts';
 import { checkFailOptions } from './fail-options.ts';
 import { SharedWorkerPreference } from './prefer-shared-worker.ts';
 import { resourceError } from './resource-error.ts';
@@ -80,6 +82,8 @@ export class Participant {
     // Only the leader acts on this, so ten tabs that come online make one attempt.
     const { signal } = node.engine.lifetime;
     globalThis.addEventListener?.('online', () => this.#service.skipBackoff(), { signal });
+    const channel = parcelChannelOf(node.featureHost.instance);
+    environment.listen(channel, this.#service.receiveParcels(), signal);
     this.#state.ready().then(() => {
       this.#hasValue = true;
       this.#notify();

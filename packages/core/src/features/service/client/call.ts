@@ -9,6 +9,7 @@ import { unpackError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
 import type { AnyCallOptions } from './arguments.ts';
 import type { Outcome } from './outcome.ts';
+import { Parcels } from './parcel-inbox.ts';
 
 /** One handle of a service. */
 export interface Target {
@@ -79,6 +80,7 @@ interface Attempt {
    * because only retries get a `started` receipt.
    */
   status: 'sent' | 'refused' | 'started' | 'streaming' | 'interrupted';
+  parcels?: Parcels;
 }
 
 /** One call on the caller's side, across all its attempts. */
@@ -114,6 +116,12 @@ export class Call {
   /** Where the call has been sent, or `undefined` while it is waiting. */
   get destination(): Destination | undefined {
     return this.#attempt?.destination;
+  }
+
+  /** The current attempt's parcels. */
+  get parcels(): Parcels | undefined {
+    if (this.#attempt) this.#attempt.parcels ??= new Parcels();
+    return this.#attempt?.parcels;
   }
 
   inspect(): InspectedCall {

@@ -2,6 +2,7 @@ import { DoyenError } from '../../../base/error.ts';
 import type { ServiceInspection } from '../../../node/inspection.ts';
 import type { Context } from '../context.ts';
 import {
+  type Attempt,
   type CatalogMessage,
   MAX_CALLS,
   type Reply,
@@ -22,6 +23,7 @@ import {
   type Target,
 } from './call.ts';
 import { Directory } from './directory.ts';
+import type { Parcels } from './parcel-inbox.ts';
 import { ReopenRequests } from './reopen-requests.ts';
 
 /** The activation that currently has a service's calls. */
@@ -186,6 +188,13 @@ export class Client implements CallOwner {
     if (!isStale || !('payload' in reply)) call.onReply(reply);
     else if (staleReplies.push(reply) > MAX_STALE_REPLIES)
       this.#unbind(binding, { kind: 'failed', isAccountedFor: false });
+  }
+
+  parcelsOf({ callId, epoch, activation }: Attempt): Parcels | undefined {
+    const call = this.#calls.get(callId);
+    const isCurrent =
+      call?.destination?.epoch === epoch && call.destination.activation === activation;
+    return isCurrent ? call.parcels : undefined;
   }
 
   onClose(session: Session): void {

@@ -5,8 +5,20 @@ import { explainCloneFailure } from './clone-failure.ts';
 /**
  * A snapshot of an application value, so that later mutations do not affect what is sent: bytes between
  * devices, a boxed clone between tabs. `null` replaces a payload that the receiver could not deserialize.
+ * A ticket stands for a value that takes another route.
  */
-export type Payload = Uint8Array | readonly [unknown] | null;
+export type Payload = Uint8Array | readonly [unknown] | Ticket | null;
+
+/** Names a parcel: see parcel.ts. */
+interface Ticket {
+  readonly parcelId: number;
+  /** The value's estimated size, which counts toward a stream's window. */
+  readonly sizeBytes: number;
+}
+
+export function isTicket(payload: unknown): payload is Ticket {
+  return typeof payload === 'object' && payload !== null && 'parcelId' in payload;
+}
 
 /** Converts application values to payloads and back. `operation` and `path` label errors. */
 export class Payloads {
@@ -35,6 +47,11 @@ export class Payloads {
 
   /** @throws TypeError if the payload is malformed or cannot be deserialized in this context. */
   unpack(payload: Payload, operation: string, path: string): unknown {
+    if (isTicket(payload)) {
+      throw new TypeError(
+        `${operation}: the ${path} did not arrive from the leader's worker, or could not be deserialized. Objects such as WebAssembly.Module and SharedArrayBuffer cannot leave their tab; send their bytes instead.`,
+      );
+    }
     try {
       if (this.#codec) return this.#codec.decode(payload as Uint8Array);
       if (Array.isArray(payload)) return payload[0];
@@ -64,8 +81,13 @@ function unreadable(operation: string, path: string, options?: ErrorOptions): Ty
 /** Room for the message and the packet around a payload. */
 const HEADER_BYTES = 4096;
 
-/** Estimates the memory that a payload takes. It is exact between devices. */
-export function sizeOfPayload(payload: Payload): number {
+/**
+ * Estimates the memory that a payload takes. It is exact between devices.
+ *
+ * @param limitBytes - Counting stops once the estimate has reached this.
+ */
+export function sizeOfPayload(payload: Payload, limitBytes = Infinity): number {
+  if (isTicket(payload)) return payload.sizeBytes;
   if (!Array.isArray(payload)) return payload?.length ?? 0;
   // Iterating a set also visits what is added meanwhile, and visits a shared or cyclic object once.
   const objects = new Set<object>([payload]);
@@ -75,6 +97,7 @@ export function sizeOfPayload(payload: Payload): number {
     sizeBytes += typeof value === 'string' ? value.length : WORD_BYTES;
   };
   for (const object of objects) {
+    if (sizeBytes >= limitBytes) break;
     // Cloning a view copies its whole buffer.
     if (ArrayBuffer.isView(object)) count(object.buffer);
     else if (object instanceof ArrayBuffer) sizeBytes += object.byteLength;

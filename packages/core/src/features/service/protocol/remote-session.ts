@@ -127,6 +127,10 @@ export class RemoteSession implements Session {
     this.#scheduleFlush();
   }
 
+  cork(): void {
+    this.#scheduleFlush((flush) => this.#engine.host.nextTask(flush));
+  }
+
   probe(): void {
     if (this.#isProbing || this.isAbsent) return;
     this.#isProbing = true;
@@ -263,10 +267,10 @@ export class RemoteSession implements Session {
     return batch;
   }
 
-  #scheduleFlush(): void {
+  #scheduleFlush(defer = (flush: () => void): unknown => Promise.resolve().then(flush)): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    void Promise.resolve().then(() => {
+    defer(() => {
       this.#isFlushScheduled = false;
       this.flush();
     });

@@ -16,6 +16,8 @@ export interface Session {
   readonly isAbsent: boolean;
   /** Queues a message. Messages that are queued in the same microtask share a packet. */
   send(message: Message, onAcknowledged?: () => void): void;
+  /** Lets the messages of this task share a packet with those of the tasks that are already queued. */
+  cork(): void;
   /** Transmits queued messages now. */
   flush(): void;
   /** Asks for an immediate acknowledgment. */
@@ -44,6 +46,10 @@ export class LocalSession implements Session {
       this.#deliver(message);
       onAcknowledged?.();
     });
+  }
+
+  cork(): void {
+    // There are no packets to save.
   }
 
   flush(): void {

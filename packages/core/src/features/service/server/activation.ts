@@ -5,6 +5,8 @@ import type { Methods } from '../types.ts';
 export class Activation {
   readonly id: number;
   readonly epoch: number;
+  /** Runs the methods, unless they run on this thread. */
+  readonly delegate: Delegate | undefined;
   readonly #methods: Methods;
   /** How many more quick runs each method needs before its replies are batched. */
   readonly #probation = new Map<string, number>();
@@ -13,22 +15,17 @@ export class Activation {
     this.id = id;
     this.epoch = epoch;
     this.#methods = methods;
+    this.delegate = methods instanceof Delegate ? methods : undefined;
   }
 
   method(name: string, operation: string): Method {
-    return this.#methods instanceof Delegate
-      ? this.#methods.method(name)
-      : findMethod(this.#methods, name, operation);
-  }
-
-  /** While this returns a promise, calls stay queued, so they can still move to another leader. */
-  readiness(): Promise<void> | undefined {
-    return this.#methods instanceof Delegate ? this.#methods.readiness() : undefined;
+    return findMethod(this.#methods, name, operation);
   }
 
   /** Whether a method has been so consistently quick that finished replies may wait for it. */
   isQuick(name: string): boolean {
-    return this.#probation.get(name) === 0;
+    // A delegate's methods cannot block this thread.
+    return this.delegate !== undefined || this.#probation.get(name) === 0;
   }
 
   recordDuration(name: string, ms: number): void {

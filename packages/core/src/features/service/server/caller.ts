@@ -149,7 +149,8 @@ export class Caller implements ExecutionOwner {
       execution.flush();
       // At-most-once rests on this reply: after `closed`, the caller resends every call that it has
       // heard nothing about (L3).
-      if (execution.status !== 'queued') this.reply(execution.request, { type: 'interrupted' });
+      if (execution.status !== 'queued')
+        this.reply(execution.request, { type: execution.isUnstarted ? 'refused' : 'interrupted' });
       execution.abort(reason);
     }
     for (const [id, scope] of this.#scopes) if (isAffected(scope)) this.#closeScope(id, reason);

@@ -43,7 +43,9 @@ export class Dispatcher {
       // have ended in the meantime.
       for (let execution = caller.next; execution; execution = caller.next) {
         const { activation, request } = execution;
-        const pause = this.#policy.readiness() ?? activation.readiness() ?? this.#yieldIfDue();
+        // While a delegate is not ready, calls stay queued, so they can still move to another leader.
+        const pause =
+          this.#policy.readiness() ?? activation.delegate?.readiness() ?? this.#yieldIfDue();
         if (pause) await pause;
         else if (hasUnsentReplies && !activation.isQuick(request.method)) {
           hasUnsentReplies = false;

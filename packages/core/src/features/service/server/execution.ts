@@ -1,6 +1,9 @@
 import { type DoyenError, fencedEpochOf } from '../../../base/error.ts';
 import type { Context } from '../context.ts';
+import { Packed } from '../delegate.ts';
 import type { CallRequest, ReplyBody } from '../protocol/messages.ts';
+import { parcelChannelOf } from '../protocol/parcel.ts';
+import type { Payload } from '../protocol/payload.ts';
 import { packError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
 import type { CallContext, CallScope } from '../types.ts';
@@ -46,6 +49,11 @@ export class Execution {
     this.#operation = `${request.service}.${request.method}()`;
   }
 
+  /** Whether the call is still waiting inside a delegate. */
+  get isUnstarted(): boolean {
+    return this.activation.delegate?.isUnstarted(this.#id) === true;
+  }
+
   /** Runs the method and sends its outcome. Never rejects. */
   async run(scope: CallScope | undefined): Promise<void> {
     const { engine, payloads } = this.#context;
@@ -54,7 +62,7 @@ export class Execution {
       const result = await this.#invoke(scope);
       this.#iterator = Object(result)[Symbol.asyncIterator]?.();
       const value = this.#iterator ? await this.#stream(this.#iterator) : result;
-      outcome = { type: 'result', payload: payloads.pack(value, this.#operation, 'return value') };
+      outcome = { type: 'result', payload: this.#pack(value, 'return value') };
     } catch (error) {
       // A fence knows a newer leader. Ending the term interrupts this call, so that it can be retried there.
       const fencedEpoch = fencedEpochOf(error);
@@ -66,6 +74,7 @@ export class Execution {
     // leader would report a success to a caller that has not heard of the new one yet.
     engine.keepAlive();
     for (let wait = this.#confirmation(); wait; wait = this.#confirmation()) await wait;
+    if (this.activation.delegate?.isMidBatch) this.#owner.session.cork();
     this.finish(outcome);
   }
 
@@ -100,19 +109,30 @@ export class Execution {
     return this.status === 'ended';
   }
 
+  get #id(): string {
+    const { service, callId } = this.request;
+    return `${this.#owner.session.member.instance}/${service}/${callId}`;
+  }
+
+  #pack(value: unknown, path: string): Payload {
+    const { engine, payloads } = this.#context;
+    if (!(value instanceof Packed)) return payloads.pack(value, this.#operation, path);
+    if (!engine.codec) return value.payload;
+    return payloads.pack((value.payload as [unknown])[0], this.#operation, path);
+  }
+
   #confirmation(): Promise<void> | undefined {
     return this.#hasEnded ? undefined : this.#context.tenure.confirmation();
   }
 
   async #invoke(scope: CallScope | undefined): Promise<unknown> {
     const { engine, payloads } = this.#context;
-    const { method: name, service, callId, epoch, payload } = this.request;
+    const { method: name, callId, epoch, activation, payload } = this.request;
     this.status = 'running';
-    const method = this.activation.method(name, this.#operation);
     const from = this.#owner.session.member;
     const getSignal = () => this.#getController().signal;
     const call: CallContext = {
-      id: `${from.instance}/${service}/${callId}`,
+      id: this.#id,
       from,
       epoch,
       scope,
@@ -120,9 +140,18 @@ export class Execution {
         return getSignal();
       },
     };
+    const input = payloads.unpack(payload, this.#operation, 'input');
+    const { delegate } = this.activation;
+    if (delegate) {
+      // With a codec, every value has to be encoded on this thread.
+      const channel = parcelChannelOf(from.instance);
+      const returnAddress = engine.codec ? undefined : { channel, callId, epoch, activation };
+      return delegate.call({ method: name, input, context: call, returnAddress });
+    }
+    const method = this.activation.method(name, this.#operation);
     const startedAt = engine.host.now();
     try {
-      return await method(payloads.unpack(payload, this.#operation, 'input'), call);
+      return await method(input, call);
     } finally {
       this.activation.recordDuration(name, engine.host.now() - startedAt);
     }
@@ -134,7 +163,7 @@ export class Execution {
    * keeps producing promptly is read ahead, which hides the round trip. An `eventStream()` always is.
    */
   async #stream(iterator: AsyncIterator<unknown>): Promise<void> {
-    const { engine, payloads } = this.#context;
+    const { engine } = this.#context;
     // The call ended before the method returned its iterator, so `abort()` could not close it.
     if (this.#hasEnded) return this.#stopMethod(undefined);
     const writer = this.#getWriter();
@@ -153,7 +182,7 @@ export class Execution {
         const { done, value } = await iterator.next();
         if (done) return;
         promptItems = engine.host.now() <= dueAt ? promptItems + 1 : 0;
-        const payload = payloads.pack(value, this.#operation, 'item');
+        const payload = this.#pack(value, 'item');
         if (promptItems === 0) engine.keepAlive();
         for (let wait = this.#confirmation(); wait; wait = this.#confirmation()) await wait;
         if (this.#hasEnded) return;

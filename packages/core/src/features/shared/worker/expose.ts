@@ -5,16 +5,21 @@ import type { CallScope } from '../../service/index.ts';
 import { checkFailOptions } from '../fail-options.ts';
 import { resourceError } from '../resource-error.ts';
 import type { Factory, FactoryResult, FailOptions } from '../types.ts';
-import type {
-  CallMessage,
-  Envelope,
-  OpenMessage,
-  PageMessage,
-  ReplyMessage,
-  WorkerMessage,
+import {
+  type BatchMessage,
+  type CallMessage,
+  type Envelope,
+  hasExpired,
+  type NextMessage,
+  type OpenMessage,
+  type PageMessage,
+  type ReplyMessage,
+  type WorkerMessage,
 } from './messages.ts';
+import { Outbox } from './outbox.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { takeOver } from './takeover.ts';
+import { TaskSignal } from './task-signal.ts';
 
 /**
  * Serves a factory to the page that started this worker with `inWorker()`. Outside a dedicated worker
@@ -54,48 +59,59 @@ interface RunningCall {
   readonly id: number;
   readonly operation: string;
   readonly controller: AbortController;
+  readonly outbox: Outbox;
   iterator?: AsyncIterator<unknown>;
   readAhead?: ReadAhead;
 }
 
 class WorkerServer {
   readonly #factory: Factory<unknown, unknown>;
+  readonly #tasks = new TaskSignal();
   readonly #lifetime = new AbortController();
   readonly #calls = new Map<number, RunningCall>();
   readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
   #name = '';
   #methods: object = {};
+  /** The first message is being handled. An `abort` must not overtake its call in a batch. */
+  readonly #inbox: PageMessage[] = [];
   /** The latest request, until the page has been told that it does not block. */
-  #turn: { id: number; timer: ReturnType<typeof setTimeout> } | undefined;
+  #turnId: number | undefined;
+  #hasStopped = false;
 
   constructor(factory: Factory<unknown, unknown>) {
     this.#factory = factory;
   }
 
   onMessage(message: PageMessage): void {
-    if (this.#lifetime.signal.aborted) return;
-    // The previous turn's timer may not have fired yet. If this message then blocked, the page would
-    // blame the previous one.
-    this.#acknowledge();
-    if (message.type === 'open') void this.#open(message);
-    else if (message.type === 'call') this.#call(message);
-    else if (message.type === 'release') this.#release(message.scopeId);
-    else if (message.type === 'next') this.#next(message.id, message.callId);
-    else if (message.type === 'abort') this.#abort(message.id);
-    else post({ type: 'pong', id: message.id });
+    if (this.#inbox.push(message) === 1) void this.#readInbox();
+  }
+
+  async #readInbox(): Promise<void> {
+    for (let message = this.#inbox[0]; message && !this.#hasStopped; message = this.#inbox[0]) {
+      if (message.type === 'open') void this.#open(message);
+      else if (message.type === 'batch') await this.#runBatch(message);
+      else if (message.type === 'release') this.#release(message.scopeId);
+      else if (message.type === 'next') await this.#next(message);
+      else if (message.type === 'abort') this.#abort(message.id);
+      else post({ type: 'pong', id: message.id });
+      this.#inbox.shift();
+    }
   }
 
   async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
     const { signal } = this.#lifetime;
     // A value that cannot be cloned is sent in part only if it is the `cause` of an error.
     const pack = (error: unknown) => toPostedError(resourceError(name, error), name);
-    const fail = (error: unknown, options?: FailOptions) =>
-      post({ type: 'fail', error: pack(error), retry: checkFailOptions(options) });
-    const publish = (value: unknown) => this.#postValue({ type: 'publish', value }, 'publish()');
+    const fail = (error: unknown, options?: FailOptions): void => {
+      const retry = checkFailOptions(options);
+      this.#stop();
+      post({ type: 'fail', error: pack(error), retry });
+    };
     this.#name = name;
     try {
       await takeOver(cluster, epoch, {
         onExit: (reason) => {
+          this.#stop();
           post({ type: reason });
           this.#lifetime.abort(
             reason === 'cleared'
@@ -113,71 +129,92 @@ class WorkerServer {
     }
   }
 
-  #call({ id, method, input, call, scopeId }: CallMessage): void {
-    const running: RunningCall = {
-      id,
-      operation: `${this.#name}.${method}()`,
-      controller: new AbortController(),
-    };
+  async #runBatch({ calls, sentAt }: BatchMessage): Promise<void> {
+    for (const call of calls) {
+      if (this.#hasStopped) return;
+      // The previous turn has been reported by now. Checking before that would let a call start
+      // although the page, which has heard nothing since the expiry, takes it for unstarted.
+      if (call !== calls[0] && hasExpired(sentAt)) return post({ type: 'declined' });
+      await this.#call(call);
+    }
+  }
+
+  #call({ id, method, input, call, scopeId, returnAddress }: CallMessage): Promise<void> {
+    const operation = `${this.#name}.${method}()`;
+    const outbox = new Outbox(returnAddress, operation);
+    const running: RunningCall = { id, operation, controller: new AbortController(), outbox };
     const context = {
       ...call,
       signal: running.controller.signal,
       scope: scopeId ? this.#scope(scopeId) : undefined,
     };
     this.#calls.set(id, running);
-    void this.#answer(id, running, async () => {
-      const value = await findMethod(this.#methods, method, running.operation)(input, context);
+    return this.#takeTurn(id, running, async () => {
+      const value = await findMethod(this.#methods, method, operation)(input, context);
       running.iterator = Object(value)[Symbol.asyncIterator]?.();
-      // An abort that arrived while the method was running found no iterator to close.
-      if (context.signal.aborted) await running.iterator?.return?.();
-      if (!running.iterator) return { type: 'result', id, value };
+      if (context.signal.aborted) {
+        // An abort that arrived while the method was running found no iterator to close.
+        await running.iterator?.return?.();
+        throw context.signal.reason;
+      }
+      if (!running.iterator)
+        return { type: 'result', id, payload: outbox.pack(value, 'return value') };
       const isEventStream = 'isEventStream' in running.iterator;
-      if (isEventStream) running.readAhead = new ReadAhead(running.iterator, running.operation);
+      if (isEventStream) running.readAhead = new ReadAhead(running.iterator, outbox);
       return { type: 'streaming', id, isEventStream };
     });
   }
 
-  #next(id: number, callId: number): void {
+  async #next({ id, callId }: NextMessage): Promise<void> {
     const running = this.#calls.get(callId);
     const iterator = running?.iterator;
-    if (!running || !iterator) return post({ type: 'result', id, value: undefined });
-    void this.#answer(id, running, async () => {
-      if (running.readAhead) {
-        const values = await running.readAhead.take();
-        return values.length > 0
-          ? { type: 'items', id, values }
-          : { type: 'result', id, value: undefined };
-      }
+    if (!running || !iterator) return post({ type: 'items', id, payloads: [] });
+    await this.#takeTurn(id, running, async () => {
+      if (running.readAhead) return { type: 'items', id, payloads: await running.readAhead.take() };
       const { done, value } = await iterator.next();
-      return done ? { type: 'result', id, value: undefined } : { type: 'item', id, value };
+      return { type: 'items', id, payloads: done ? [] : [running.outbox.pack(value, 'item')] };
     });
   }
 
+  /**
+   * Resolves once the request has been answered or has returned to the event loop. Starting the next
+   * one earlier would get that one blamed if this one blocks after a microtask. Starting it later
+   * would make it wait for this one's I/O.
+   */
+  async #takeTurn(
+    id: number,
+    running: RunningCall,
+    run: () => Promise<ReplyMessage>,
+  ): Promise<void> {
+    this.#turnId = id;
+    await Promise.race([this.#tasks.next(), this.#answer(id, running, run)]);
+    this.#acknowledge();
+  }
+
   async #answer(id: number, running: RunningCall, run: () => Promise<ReplyMessage>): Promise<void> {
-    // The timer fires once the method has returned to the event loop. The page then sends the next
-    // call, which would otherwise wait for this one's I/O. A prompt reply ends the turn by itself.
-    this.#turn = { id, timer: setTimeout(() => this.#acknowledge()) };
     try {
       const reply = await run();
-      this.#postValue(reply, running.operation);
-      if (reply.type === 'result') this.#calls.delete(running.id);
+      postReply(reply, running.operation);
+      if (reply.type === 'result' || (reply.type === 'items' && reply.payloads.length === 0))
+        this.#calls.delete(running.id);
     } catch (error) {
       post({ type: 'error', id, error: toPostedError(error, running.operation) });
       if (running.iterator) this.#abort(running.id);
       this.#calls.delete(running.id);
     }
-    if (this.#turn?.id === id) this.#endTurn();
+    if (this.#turnId === id) this.#turnId = undefined;
   }
 
   #acknowledge(): void {
-    if (!this.#turn) return;
-    post({ type: 'pong', id: this.#turn.id });
-    this.#endTurn();
+    if (this.#turnId !== undefined) post({ type: 'pong', id: this.#turnId });
+    this.#turnId = undefined;
   }
 
-  #endTurn(): void {
-    clearTimeout(this.#turn?.timer);
-    this.#turn = undefined;
+  /** The page is about to replace this worker. The calls that it has sent can move to the next one. */
+  #stop(): void {
+    this.#hasStopped = true;
+    this.#acknowledge();
+    post({ type: 'stopped' });
   }
 
   #abort(id: number): void {
@@ -203,15 +240,25 @@ class WorkerServer {
       ?.controller.abort(new DoyenError('scope-closed', 'The withLeader() scope has ended.'));
     this.#scopes.delete(id);
   }
+}
 
-  #postValue(message: WorkerMessage, operation: string): void {
-    try {
-      post(message);
-    } catch (error) {
-      // This fails too, with an error that names the offending property.
-      if ('value' in message) cloneValue(message.value, operation, 'value');
-      throw error;
-    }
+function postReply(reply: ReplyMessage, operation: string): void {
+  try {
+    post(reply);
+  } catch (error) {
+    // This fails too, with an error that names the offending property.
+    if (reply.type === 'result') cloneValue(Object(reply.payload)[0], operation, 'return value');
+    throw error;
+  }
+}
+
+function publish(value: unknown): void {
+  try {
+    post({ type: 'publish', value });
+  } catch (error) {
+    // This fails too, with an error that names the offending property.
+    cloneValue(value, 'publish()', 'value');
+    throw error;
   }
 }
 

@@ -1,4 +1,4 @@
-import type { PostedError } from '../../service/delegate.ts';
+import type { Payload, PostedError, ReturnAddress } from '../../service/delegate.ts';
 import type { CallContext } from '../../service/index.ts';
 
 export interface OpenMessage {
@@ -17,22 +17,37 @@ export interface CallMessage {
   input: unknown;
   call: Pick<CallContext, 'id' | 'from' | 'epoch'>;
   scopeId: string | undefined;
+  returnAddress: ReturnAddress | undefined;
+}
+
+export interface BatchMessage {
+  type: 'batch';
+  /** The first always starts. The others start only until the batch has expired. */
+  calls: readonly CallMessage[];
+  /** By `Date.now()`. */
+  sentAt: number;
+}
+
+/** Requests more of the stream that the call `callId` returned. */
+export interface NextMessage {
+  type: 'next';
+  id: number;
+  callId: number;
 }
 
 /** From the page to its worker. */
 export type PageMessage =
   | OpenMessage
-  | CallMessage
-  /** Requests more of the stream that the call `callId` returned. */
-  | { type: 'next'; id: number; callId: number }
+  | BatchMessage
+  | NextMessage
   | { type: 'abort' | 'ping'; id: number }
   | { type: 'release'; scopeId: string };
 
 /** Answers `call` or `next`. */
 export type ReplyMessage = { id: number } & (
-  | { type: 'result' | 'item'; value: unknown }
-  /** Answers `next` for an `eventStream()`, which the worker reads ahead. */
-  | { type: 'items'; values: unknown[] }
+  | { type: 'result'; payload: Payload }
+  /** Answers `next`. An empty list ends the stream. Only an `eventStream()` has several items ready. */
+  | { type: 'items'; payloads: Payload[] }
   | { type: 'streaming'; isEventStream: boolean }
   | { type: 'error'; error: PostedError }
 );
@@ -48,6 +63,10 @@ export type WorkerMessage =
   | { type: 'cleared' }
   /** The event loop got past a `ping`, or past a `call` or `next` that has no reply yet. */
   | { type: 'pong'; id: number }
+  /** The batch has expired, and the rest of it will not start. */
+  | { type: 'declined' }
+  /** Nothing will start any more. The reason follows. */
+  | { type: 'stopped' }
   | { type: 'publish'; value: unknown }
   | { type: 'fail'; error: PostedError; retry: boolean }
   /** The factory threw. */
@@ -57,3 +76,10 @@ export type WorkerMessage =
 export interface Envelope<Message> {
   doyen?: Message;
 }
+
+/** Whether a batch's lease has ended. A clock that was set back ends it too. */
+export function hasExpired(sentAt: number): boolean {
+  return Math.abs(Date.now() - sentAt) > LEASE_MS;
+}
+
+const LEASE_MS = 25;

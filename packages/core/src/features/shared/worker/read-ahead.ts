@@ -1,9 +1,10 @@
 import {
-  cloneValue,
   ITEM_OVERHEAD_BYTES,
+  type Payload,
   STREAM_WINDOW_BYTES,
   sizeOfPayload,
 } from '../../service/delegate.ts';
+import type { Outbox } from './outbox.ts';
 
 /**
  * Reads an `eventStream()` in a worker ahead of the page, which takes the items in batches (L7).
@@ -13,22 +14,22 @@ import {
  */
 export class ReadAhead {
   readonly #iterator: AsyncIterator<unknown>;
-  readonly #operation: string;
-  #items: unknown[] = [];
+  readonly #outbox: Outbox;
+  #items: Payload[] = [];
   #sizeBytes = 0;
   #failure: { error: unknown } | undefined;
   #hasEnded = false;
   #onProgress: (() => void) | undefined;
   #onRoom: (() => void) | undefined;
 
-  constructor(iterator: AsyncIterator<unknown>, operation: string) {
+  constructor(iterator: AsyncIterator<unknown>, outbox: Outbox) {
     this.#iterator = iterator;
-    this.#operation = operation;
+    this.#outbox = outbox;
     void this.#read();
   }
 
   /** Waits for an item, and returns all that have been read. The result is empty at the end. */
-  async take(): Promise<unknown[]> {
+  async take(): Promise<Payload[]> {
     if (this.#items.length === 0 && !this.#hasEnded)
       await new Promise<void>((resolve) => (this.#onProgress = resolve));
     const items = this.#items;
@@ -44,10 +45,9 @@ export class ReadAhead {
       for (;;) {
         const { done, value } = await this.#iterator.next();
         if (done) break;
-        // Otherwise one item that cannot be cloned would take the rest of its batch with it.
-        const item = cloneValue(value, this.#operation, 'item');
+        const item = this.#outbox.pack(value, 'item');
         this.#items.push(item);
-        this.#sizeBytes += ITEM_OVERHEAD_BYTES + sizeOfPayload([item]);
+        this.#sizeBytes += ITEM_OVERHEAD_BYTES + sizeOfPayload(item);
         this.#onProgress?.();
         if (this.#sizeBytes >= STREAM_WINDOW_BYTES)
           await new Promise<void>((resolve) => (this.#onRoom = resolve));

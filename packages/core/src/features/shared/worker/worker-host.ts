@@ -2,20 +2,24 @@ import { DoyenError, type DoyenErrorCode } from '../../../base/error.ts';
 import { abortable, type Deferred, withResolvers } from '../../../base/promise.ts';
 import { formatDuration, formatValue } from '../../../base/validation.ts';
 import { Alarm } from '../../../platform/worker-timer.ts';
-import { Delegate, fromPostedError, type Method } from '../../service/delegate.ts';
-import type { CallContext, CallScope } from '../../service/index.ts';
+import {
+  Delegate,
+  type DelegatedCall,
+  fromPostedError,
+  Packed,
+  type Payload,
+} from '../../service/delegate.ts';
+import type { CallScope } from '../../service/index.ts';
 import type { HostContext } from '../definition.ts';
 import { reportSiteDataCleared } from '../site-data.ts';
-import type { Envelope, PageMessage, ReplyMessage, WorkerMessage } from './messages.ts';
-
-/** A message that the worker's event loop has yet to get past. */
-interface Turn {
-  readonly type: 'call' | 'next' | 'ping';
-  readonly sentAt: number;
-  isOverdue: boolean;
-}
-
-type TurnMessage = PageMessage & { type: Turn['type']; id: number };
+import type {
+  CallMessage,
+  Envelope,
+  PageMessage,
+  ReplyMessage,
+  WorkerMessage,
+} from './messages.ts';
+import { type Turn, Turns } from './turns.ts';
 
 interface Request {
   readonly operation: string;
@@ -23,10 +27,7 @@ interface Request {
   readonly reply: Deferred<ReplyMessage>;
 }
 
-/**
- * The page's side of a worker. It forwards one call per turn of the worker's event loop, so it always
- * knows which call is blocking, and the calls behind that one can still move to another worker.
- */
+/** The page's side of a worker: it opens the worker, and turns its replies into results and streams. */
 export class WorkerHost extends Delegate {
   readonly #worker: Worker;
   readonly #context: HostContext;
@@ -34,14 +35,15 @@ export class WorkerHost extends Delegate {
   readonly #opened = withResolvers<void>();
   readonly #requests = new Map<number, Request>();
   readonly #scopes = new WeakSet<CallScope>();
-  /** By id, in the order sent. Only the first can be blocking. */
-  readonly #turns = new Map<number, Turn>();
-  /** The turn that the next call waits for. Until it ends, calls stay in the dispatcher's queue. */
-  #gate: { id: number; passed: Deferred<void> } | null = null;
+  /** By `call.id`, the calls that have no reply. */
+  readonly #calls = new Map<string, CallMessage>();
+  readonly #turns = new Turns({
+    post: (message) => this.#post(message),
+    countRequests: () => this.#requests.size,
+    onHung: (turn) => this.#onHung(turn),
+  });
+  #hasOpened = false;
   #unblocked: Deferred<void> | undefined;
-  #lastId = 0;
-  /** When the worker last finished a turn, or opened. 0 until it has opened. */
-  #heardAt = 0;
   #timer: Alarm | undefined;
 
   constructor(worker: Worker, context: HostContext) {
@@ -55,8 +57,7 @@ export class WorkerHost extends Delegate {
     context.signal.addEventListener('abort', () => {
       worker.terminate();
       this.#timer?.cancel();
-      // The dispatcher may be waiting at the gate, and would never start another call.
-      this.#gate?.passed.resolve();
+      this.#turns.close();
     });
   }
 
@@ -79,31 +80,35 @@ export class WorkerHost extends Delegate {
       afterMs: openTimeoutMs,
     });
     await abortable(this.#opened.promise, signal);
-    this.#watch();
+    this.#turns.start(this.#context.workerHangTimeoutMs);
   }
 
-  method(name: string): Method {
-    return (input, call) => this.#call(name, input, call);
+  get isMidBatch(): boolean {
+    return this.#turns.isMidBatch;
   }
 
   readiness(): Promise<void> | undefined {
-    // An idle worker may be stuck in a timer or an event handler. A call that was posted to it
-    // would count as started and be lost with it, so the worker has to answer a ping first.
-    if (!this.#gate && this.#isQuiet) this.#gate = { id: this.#ping(), passed: withResolvers() };
-    return this.#gate?.passed.promise;
+    return this.#turns.readiness();
   }
 
-  get #isQuiet(): boolean {
-    return performance.now() - this.#heardAt > QUIET_MS;
+  isUnstarted(callId: string): boolean {
+    const call = this.#calls.get(callId);
+    return call !== undefined && this.#turns.isUnstarted(call);
   }
 
-  async #call(
-    method: string,
-    input: unknown,
-    { signal, scope, ...call }: CallContext,
-  ): Promise<unknown> {
-    const id = ++this.#lastId;
+  async call({ method, input, context, returnAddress }: DelegatedCall): Promise<unknown> {
+    const { signal, scope, ...call } = context;
+    const id = this.#turns.nextId();
     const operation = `${this.#context.name}.${method}()`;
+    const message: CallMessage = {
+      type: 'call',
+      id,
+      method,
+      input,
+      call,
+      scopeId: scope?.id,
+      returnAddress,
+    };
     if (scope && !this.#scopes.has(scope)) {
       this.#scopes.add(scope);
       scope.signal.addEventListener('abort', () =>
@@ -113,24 +118,28 @@ export class WorkerHost extends Delegate {
     let requestId = id;
     signal.addEventListener('abort', () => {
       this.#requests.delete(requestId);
+      this.#calls.delete(call.id);
+      this.#turns.cancelCall(message);
       this.#post({ type: 'abort', id });
     });
-    const answer = this.#request(
-      { type: 'call', id, method, input, call, scopeId: scope?.id },
-      operation,
+    this.#calls.set(call.id, message);
+    this.#turns.addCall(message);
+    const reply = await this.#request(id, operation, true).finally(() =>
+      this.#calls.delete(call.id),
     );
-    this.#gate = { id, passed: withResolvers() };
-    const reply = await answer;
-    if (reply.type === 'result') return reply.value;
-    let batch: Iterator<unknown> = [].values();
-    const next = async (): Promise<IteratorResult<unknown>> => {
-      const buffered = batch.next();
-      if (!buffered.done) return buffered;
-      requestId = ++this.#lastId;
-      const more = await this.#request({ type: 'next', id: requestId, callId: id }, operation);
-      if (more.type === 'item') return { done: false, value: more.value };
-      if (more.type === 'items') batch = more.values.values();
-      return batch.next();
+    if (reply.type === 'result') return new Packed(reply.payload);
+    let batch: Iterator<Payload, undefined> = [].values();
+    const next = async (): Promise<IteratorResult<Packed>> => {
+      let item = batch.next();
+      if (item.done) {
+        requestId = this.#turns.nextId();
+        const answer = this.#request(requestId, operation, false);
+        this.#turns.sendNext({ type: 'next', id: requestId, callId: id });
+        const more = await answer;
+        if (more.type === 'items') batch = more.payloads.values();
+        item = batch.next();
+      }
+      return item.done ? item : { done: false, value: new Packed(item.value) };
     };
     const isEventStream = reply.type === 'streaming' && reply.isEventStream;
     return {
@@ -138,26 +147,22 @@ export class WorkerHost extends Delegate {
     };
   }
 
-  #request(message: TurnMessage, operation: string): Promise<ReplyMessage> {
+  #request(id: number, operation: string, isCall: boolean): Promise<ReplyMessage> {
     const reply = withResolvers<ReplyMessage>();
-    // The oldest unanswered turn gets the blame for a hang. Suppose that an earlier call has passed
-    // its turn and then loops after an `await`: this request would be rejected as `hung` without
-    // having run. With a ping ahead of it, `#onHung()` blames the running calls instead (H7).
-    if (this.#requests.size > 0 || this.#isQuiet) this.#ping();
-    this.#startTurn(message);
-    this.#requests.set(message.id, { operation, reply, isCall: message.type === 'call' });
+    this.#requests.set(id, { operation, reply, isCall });
     return reply.promise;
   }
 
   #onMessage(message: WorkerMessage): void {
     const { name, cluster, key, epoch, previous, publish, fail } = this.#context;
+    this.#turns.onMessage();
     switch (message.type) {
       case 'hello':
         this.#timer?.cancel();
         this.#loaded.resolve();
         return this.#post({ type: 'open', name, cluster, key, epoch, previous });
       case 'opened':
-        this.#heardAt = performance.now();
+        this.#hasOpened = true;
         return this.#opened.resolve();
       case 'publish':
         return publish(message.value);
@@ -176,7 +181,11 @@ export class WorkerHost extends Delegate {
       case 'cleared':
         return reportSiteDataCleared();
       case 'pong':
-        return this.#endTurn(message.id);
+        return this.#turns.endTurn(message.id);
+      case 'declined':
+        return this.#turns.onDeclined();
+      case 'stopped':
+        return this.#turns.onStopped();
       default:
         this.#onReply(message);
     }
@@ -187,7 +196,7 @@ export class WorkerHost extends Delegate {
     this.#requests.delete(message.id);
     if (message.type !== 'error') request?.reply.resolve(message);
     else request?.reply.reject(fromPostedError(message.error, request.operation));
-    this.#endTurn(message.id);
+    this.#turns.endTurn(message.id);
   }
 
   #onBlocked(): void {
@@ -205,54 +214,12 @@ export class WorkerHost extends Delegate {
 
   /** Usually this page was blocked, and is about to learn that its term has ended. */
   #onSuperseded(): void {
-    const hasOpened = this.#heardAt > 0;
-    if (hasOpened)
+    if (this.#hasOpened)
       this.#context.restart(new DoyenError('higher-epoch', 'A newer leader has taken over.'));
     else
       this.#failToOpen(
         "was replaced by a newer leader's worker. If this persists, reload all tabs.",
       );
-  }
-
-  #ping(): number {
-    const id = ++this.#lastId;
-    this.#startTurn({ type: 'ping', id });
-    return id;
-  }
-
-  #startTurn(message: TurnMessage): void {
-    this.#post(message);
-    this.#turns.set(message.id, {
-      type: message.type,
-      sentAt: performance.now(),
-      isOverdue: false,
-    });
-  }
-
-  #endTurn(id: number): void {
-    if (!this.#turns.delete(id)) return;
-    this.#heardAt = performance.now();
-    if (this.#gate?.id !== id) return;
-    this.#gate.passed.resolve();
-    this.#gate = null;
-  }
-
-  /**
-   * Looks for a hang. A turn must be overdue on two checks in a row: if this page was the one that
-   * paused, the worker's answer is queued behind the first, and a healthy worker would be replaced.
-   * A turn's time counts from the end of the previous one, so it is not charged for waiting in
-   * line.
-   */
-  #watch(): void {
-    const { workerHangTimeoutMs } = this.#context;
-    const [turn] = this.#turns.values();
-    if (turn?.isOverdue) return this.#onHung(turn);
-    if (turn)
-      turn.isOverdue =
-        performance.now() - Math.max(turn.sentAt, this.#heardAt) >= workerHangTimeoutMs;
-    else this.#ping();
-    const delayMs = turn?.isOverdue ? QUIET_MS : Math.min(WATCH_MS, workerHangTimeoutMs / 4);
-    this.#timer = new Alarm(() => this.#watch(), delayMs);
   }
 
   /** The culprit gets an error as its answer, so `retry` does not pass it on to the next worker. */
@@ -261,7 +228,7 @@ export class WorkerHost extends Delegate {
     const problem = `the worker blocked for ${formatDuration(workerHangTimeoutMs)} and was replaced. Look for an endless loop, or raise workerHangTimeoutMs.`;
     for (const [id, { operation, isCall, reply }] of this.#requests) {
       // If the worker blocked after an `await`, any running call may be the cause.
-      if (turn.type === 'ping' ? isCall && !this.#turns.has(id) : this.#turns.get(id) === turn)
+      if (turn.type === 'ping' ? isCall && this.#turns.hasHadTurn(id) : id === turn.id)
         reply.reject(new DoyenError('hung', `${operation}: ${problem}`));
     }
     this.#worker.terminate();
@@ -288,7 +255,5 @@ export class WorkerHost extends Delegate {
   }
 }
 
-const QUIET_MS = 50;
-const WATCH_MS = 1000;
 /** Even a lock that is free takes a moment to acquire. */
 const BLOCKED_MS = 500;

@@ -24,9 +24,14 @@ async function openFile(name: string): Promise<SyncFile | undefined> {
   return Object(await directory?.getFileHandle(name, { create: true })).createSyncAccessHandle?.();
 }
 
+function rowsOf(count: number): { id: number; name: string }[] {
+  return Array.from({ length: count }, (_, id) => ({ id, name: `Row ${id}` }));
+}
+
 export default expose(async ({ key, previous, publish, fail }: Context<number>) => {
   record('open', key === 'migration' ? 8000 : 0);
   const file = await openFile(key);
+  let ticks = previous;
   return {
     echo: (input: unknown) => input,
     previous: () => previous,
@@ -83,5 +88,24 @@ export default expose(async ({ key, previous, publish, fail }: Context<number>) 
       throw Object.assign(new RangeError('too large'), { code: 'SQLITE_TOOBIG' });
     },
     uncloneable: () => ({ callback: loop }),
+    /** Returns how many times it has been called, here or in earlier workers. */
+    tick() {
+      publish(++ticks);
+      return ticks;
+    },
+    rows(count: number) {
+      publish(count);
+      return rowsOf(count);
+    },
+    uncloneableRows: () => [...rowsOf(5000), { callback: loop }],
+    async *pages(sizes: number[]) {
+      for (const size of sizes) yield rowsOf(size);
+    },
+    livePages: (sizes: number[]) =>
+      eventStream<unknown[]>((emit, _fail, end) => {
+        for (const size of sizes) emit(rowsOf(size));
+        end();
+        return () => undefined;
+      }),
   };
 });

@@ -2,8 +2,39 @@ import { inWorker, shared, withLeader } from '../../../../src/features/shared/in
 import type factory from './database.ts';
 
 const { key = '', hangTimeoutMs } = Object.fromEntries(new URLSearchParams(location.search));
-const fromScript = (url: string) =>
-  inWorker<typeof factory>(() => new Worker(url, { type: 'module' }));
+const traffic = { toWorker: 0, largestFromWorker: 0 };
+
+class ObservedWorker extends Worker {
+  constructor(url: string) {
+    super(url, { type: 'module' });
+    this.addEventListener('message', ({ data }) => {
+      traffic.largestFromWorker = Math.max(traffic.largestFromWorker, JSON.stringify(data).length);
+    });
+  }
+
+  override postMessage(message: unknown): void {
+    traffic.toWorker += 1;
+    super.postMessage(message);
+  }
+}
+
+const fromScript = (url: string) => inWorker<typeof factory>(() => new ObservedWorker(url));
+
+/** A test can replace `intercept` to delay, drop or forge what a worker sends straight to this page. */
+const parcels = {
+  intercept: (parcel: object, deliver: (data: unknown) => void) => deliver(parcel),
+};
+
+globalThis.BroadcastChannel = class extends BroadcastChannel {
+  constructor(name: string) {
+    super(name);
+    if (!name.startsWith('doyen-parcels/')) return;
+    this.addEventListener('message', (event) => {
+      event.stopImmediatePropagation();
+      parcels.intercept(event.data, (data) => this.onmessage?.({ data } as MessageEvent));
+    });
+  }
+};
 
 const db = shared('db', fromScript('/database.js'), {
   keyed: true,
@@ -23,9 +54,17 @@ let duringHang: Promise<unknown> | undefined;
 
 const page = {
   db,
+  traffic,
+  parcels,
   withLeader,
   settle,
   plain: shared('plain', () => ({ ping: () => 'pong' })),
+
+  /** Makes many quick calls, after which the worker receives large batches. */
+  async warmUp(): Promise<void> {
+    for (let round = 0; round < 10; round += 1)
+      await Promise.all(Array.from({ length: 64 }, (_, index) => db.api.echo(index)));
+  },
 
   async read(stream: AsyncIterable<unknown>, limit = Infinity) {
     const items: unknown[] = [];

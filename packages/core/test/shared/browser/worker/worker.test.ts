@@ -203,6 +203,52 @@ describe.runIf(process.platform === 'linux').each([
     expect(loops()).toBe(1);
   });
 
+  it('H7a: sends calls in batches, and runs each once and in order', async () => {
+    const leader = await open('batches');
+    const caller = await open('batches');
+    const ticks = await caller.evaluate(() =>
+      Promise.all(Array.from({ length: 2000 }, () => page.db.api.tick())),
+    );
+    expect(ticks).toEqual(Array.from({ length: 2000 }, (_, index) => index + 1));
+    expect(await leader.evaluate(() => page.traffic.toWorker)).toBeLessThan(1000);
+  });
+
+  it('H7: a hang inside a batch rejects only the blocking call', async () => {
+    await open('batch-loop', HANG_TIMEOUT_MS);
+    const caller = await open('batch-loop', HANG_TIMEOUT_MS);
+    const outcomes = await caller.evaluate(async () => {
+      const { tick, loop } = page.db.api;
+      await page.warmUp();
+      return Promise.all([tick(), tick(), loop(), tick(), tick(), tick()].map(page.settle));
+    });
+    expect(outcomes).toMatchObject([1, 2, { code: 'hung' }, 3, 4, 5]);
+    expect(loops()).toBe(1);
+  });
+
+  it('H12: large results and items bypass the leader, and keep their order', async () => {
+    const leader = await open('rows');
+    const caller = await open('rows');
+    for (const tab of [caller, leader]) {
+      const seen = await tab.evaluate(async () => {
+        const { api, getSnapshot } = page.db;
+        const order: unknown[] = [];
+        page.parcels.intercept = (parcel, deliver) => void setTimeout(() => deliver(parcel), 100);
+        await Promise.all([
+          api.rows(10_000).then((rows) => order.push(rows.at(-1), getSnapshot().value)),
+          api.echo('small').then((value) => order.push(value)),
+        ]);
+        for (const method of [api.pages, api.livePages])
+          for await (const rows of method([3000, 1, 4000, 2])) order.push(rows.length);
+        return [...order, await page.settle(api.uncloneableRows())];
+      });
+      expect(seen).toMatchObject([
+        ...[{ id: 9999 }, 10_000, 'small', 3000, 1, 4000, 2, 3000, 1, 4000, 2],
+        { name: 'TypeError', message: expect.stringContaining('callback') },
+      ]);
+    }
+    expect(await leader.evaluate(() => page.traffic.largestFromWorker)).toBeLessThan(4000);
+  });
+
   it('reports a script that is missing, throws or is forbidden, while other names work', async () => {
     const tab = await browser.open(site.origin);
     const strict = await browser.open(`${site.origin}/csp`);
@@ -236,6 +282,78 @@ describe.runIf(process.platform === 'linux').each([
     expect(await tab.evaluate(() => page.tryScript('/silent.js', 500))).toMatchObject(
       failure('did not call expose()'),
     );
+  });
+
+  it('H7a: calls behind a slow one in a batch move when the leader closes, unless they were canceled', async () => {
+    const leader = await open('batch-close');
+    const caller = await open('batch-close');
+    const outcomes = caller.evaluate(async () => {
+      const { tick, spin } = page.db.api;
+      await page.warmUp();
+      const calls = [tick(), spin(), tick(), tick(undefined, { timeoutMs: 200 }), tick()];
+      return Promise.all(calls.map(page.settle));
+    });
+    await expect.poll(loops, EVENTUALLY).toBe(1);
+    // The lease has to expire, and the page has to see two intervals of silence.
+    await new Promise((resolve) => setTimeout(resolve, 1500));
+    await leader.close();
+    expect(await outcomes).toMatchObject([1, { code: 'leader-lost' }, 2, { code: 'timeout' }, 3]);
+  });
+
+  it('H7a: the rest of a batch runs after a slow call, or in the next worker after fail()', async () => {
+    const tab = await open('batch-rest');
+    const outcomes = await tab.evaluate(async () => {
+      const { tick, query, fail } = page.db.api;
+      await page.warmUp();
+      const canceled = { timeoutMs: 300 };
+      const slow = await Promise.all(
+        [query(1000), tick(undefined, canceled), tick()].map(page.settle),
+      );
+      await page.warmUp();
+      return [...slow.slice(1), ...(await Promise.all([tick(), fail(), tick()].map(page.settle)))];
+    });
+    expect(outcomes).toMatchObject([{ code: 'timeout' }, 1, 2, { code: 'leader-lost' }, 3]);
+  });
+
+  it('H12: ignores parcels that are malformed, stale, duplicated or late', async () => {
+    await open('forged');
+    const caller = await open('forged');
+    const lengths = await caller.evaluate(async () => {
+      let earlier: object | undefined;
+      page.parcels.intercept = (parcel, deliver) => {
+        const { epoch, activation, value: _value, ...incomplete } = Object(parcel);
+        const forged = { ...parcel, value: [] };
+        for (const data of [null, 7, {}, earlier, { ...incomplete, epoch, activation }])
+          deliver(data);
+        deliver({ ...forged, epoch: epoch - 1 });
+        deliver({ ...forged, activation: activation + 1 });
+        deliver({ ...forged, parcelId: 'one' });
+        deliver(parcel);
+        deliver(forged);
+        earlier = forged;
+      };
+      return [(await page.db.api.rows(3000)).length, (await page.db.api.rows(4000)).length];
+    });
+    expect(lengths).toEqual([3000, 4000]);
+  });
+
+  it('H12: a lost parcel fails only its own call', async () => {
+    const leader = await open('lost');
+    const caller = await open('lost');
+    const callBoth = () => {
+      page.parcels.intercept = () => undefined;
+      return Promise.all([page.db.api.rows(3000), page.db.api.tick()].map(page.settle));
+    };
+    expect(await caller.evaluate(callBoth)).toMatchObject([
+      { message: expect.stringContaining("did not arrive from the leader's worker") },
+      1,
+    ]);
+    const outcomes = caller.evaluate(callBoth);
+    // The leader has both replies once it has answered a call behind them.
+    await expect.poll(() => leader.evaluate(() => page.db.getSnapshot().value), EVENTUALLY).toBe(2);
+    await leader.evaluate(() => page.db.api.echo(0));
+    await leader.close();
+    expect(await outcomes).toMatchObject([{ code: 'leader-lost' }, 2]);
   });
 
   it('H7: blames a looping stream, and does not resume it', async () => {
