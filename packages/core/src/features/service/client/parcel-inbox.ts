@@ -100,7 +100,7 @@ export class ParcelInbox {
     const backlog = this.#backlogs.get(session) as Backlog;
     backlog.cancelTimer = this.#clock.timer(() => {
       this.#watch(session, waitedMs + CHECK_MS);
-      this.#drain(session, waitedMs + CHECK_MS >= MAX_WAIT_MS);
+      this.#drain(session, waitedMs + CHECK_MS >= MAX_PARCEL_WAIT_MS);
     }, CHECK_MS);
   }
 
@@ -138,4 +138,4 @@ export class ParcelInbox {
 }
 
 const CHECK_MS = 250;
-const MAX_WAIT_MS = 5000;
+const MAX_PARCEL_WAIT_MS = 5000;
