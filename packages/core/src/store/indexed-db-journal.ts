@@ -126,7 +126,9 @@ class IndexedDbJournal implements Journal {
     try {
       await untilCommitted(transaction);
     } catch (error) {
-      if (Object(error).name === 'QuotaExceededError') await recountUsage(database);
+      // If the recount fails too, the refused write is still the error to report.
+      if (Object(error).name === 'QuotaExceededError')
+        await recountUsage(database).catch(() => undefined);
       throw error;
     }
     // A request can fail too late to abort a transaction that was committed explicitly.
@@ -140,15 +142,11 @@ class IndexedDbJournal implements Journal {
  * until the next commit, and so refuses every later write too. A deletion needs no room to commit.
  */
 async function recountUsage(database: IDBDatabase): Promise<void> {
-  try {
-    const transaction = database.transaction(ENTRIES, 'readwrite');
-    // Keys start at 1, so this deletes nothing.
-    transaction.objectStore(ENTRIES).delete(0);
-    transaction.commit();
-    await untilCommitted(transaction);
-  } catch {
-    // The caller reports the refused write, and the next one finds out whether the database works.
-  }
+  const transaction = database.transaction(ENTRIES, 'readwrite');
+  // Keys start at 1, so this deletes nothing.
+  transaction.objectStore(ENTRIES).delete(0);
+  transaction.commit();
+  await untilCommitted(transaction);
 }
 
 function entriesOf(rows: readonly unknown[]): string[] {
