@@ -39,8 +39,16 @@ export async function printFailover({ site, runs, isSmoke }) {
   const scenarios = Object.keys(SCENARIOS).slice(0, isSmoke ? 1 : undefined);
   const results = new Map();
   for (const scenario of scenarios) {
-    const play = (surroundings) => replaceLeader({ ...surroundings, site, scenario });
-    results.set(scenario, await takeTurns(runs, play));
+    const firstRuns = new Map();
+    const play = async ({ browser, contender }) => {
+      // Repeating a failover that never happens would take most of the benchmark's time.
+      if (firstRuns.get(contender)?.tookMs === Infinity) return firstRuns.get(contender);
+      const run = await replaceLeader({ browser, contender, site, scenario });
+      if (!firstRuns.has(contender)) firstRuns.set(contender, run);
+      return run;
+    };
+    const turns = await takeTurns(runs, play);
+    results.set(scenario, new Map([...turns].map(([name, list]) => [name, [...new Set(list)]])));
   }
   console.log(`\n### Failover: ${TABS} tabs, by leader fault\n`);
   console.log('Milliseconds from the fault until another tab becomes the leader.\n');
