@@ -12,7 +12,7 @@ export interface ReturnAddress extends Attempt {
 }
 
 export interface Parcel extends Attempt {
-  /** Counts an attempt's parcels from 1. */
+  /** Counts a worker's parcels from 1. */
   readonly parcelId: number;
   readonly value: unknown;
 }

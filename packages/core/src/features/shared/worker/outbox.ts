@@ -6,11 +6,13 @@ import {
   sizeOfPayload,
 } from '../../service/delegate.ts';
 
+/** Counting per call would reuse ids when a stream resumes in this worker, and a late parcel would match. */
+let lastParcelId = 0;
+
 /** Turns one call's result or items into payloads, and sends the large ones straight to the caller (H12). */
 export class Outbox {
   readonly #address: ReturnAddress | undefined;
   readonly #operation: string;
-  #lastParcelId = 0;
 
   /** @param address - `undefined` if everything has to go through the page. */
   constructor(address: ReturnAddress | undefined, operation: string) {
@@ -27,7 +29,7 @@ export class Outbox {
     if (!this.#address || sizeBytes < MIN_PARCEL_BYTES)
       return [path === 'item' ? cloneValue(value, this.#operation, path) : value];
     const { channel: name, ...attempt } = this.#address;
-    const parcelId = ++this.#lastParcelId;
+    const parcelId = ++lastParcelId;
     const channel = new BroadcastChannel(name);
     try {
       channel.postMessage({ ...attempt, parcelId, value } satisfies Parcel);

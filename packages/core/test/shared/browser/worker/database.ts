@@ -101,6 +101,12 @@ export default expose(async ({ key, previous, publish, fail }: Context<number>) 
     async *pages(sizes: number[]) {
       for (const size of sizes) yield rowsOf(size);
     },
+    overflowAfter: (size: number) =>
+      eventStream<unknown[]>((emit, fail) => {
+        emit(rowsOf(size));
+        fail(Object.assign(new Error('Fell behind'), { code: 'overflow' }));
+        return () => undefined;
+      }),
     livePages: (sizes: number[]) =>
       eventStream<unknown[]>((emit, _fail, end) => {
         for (const size of sizes) emit(rowsOf(size));

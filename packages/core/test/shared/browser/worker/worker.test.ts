@@ -337,6 +337,21 @@ describe.runIf(process.platform === 'linux').each([
     expect(lengths).toEqual([3000, 4000]);
   });
 
+  it('H12: a stream that resumes in the same worker ignores its earlier parcels', async () => {
+    const tab = await open('resumed');
+    const lengths = await tab.evaluate(async () => {
+      let earlier: object | undefined;
+      page.parcels.intercept = (parcel, deliver) => {
+        deliver(earlier);
+        deliver(parcel);
+        earlier = parcel;
+      };
+      const stream = page.db.api.overflowAfter(3000, { resume: (rows) => rows.length + 1 });
+      return (await page.read(stream, 3)).items.map((rows) => Object(rows).length);
+    });
+    expect(lengths).toEqual([3000, 3001, 3002]);
+  });
+
   it('H12: a lost parcel fails only its own call', async () => {
     const leader = await open('lost');
     const caller = await open('lost');
