@@ -55,6 +55,32 @@ describe('a SharedWorker', () => {
     expect(runs).toHaveLength(3);
   });
 
+  it('H14a: hands back if it calls fail() before it has opened the resource', async () => {
+    const { runs, server, tab, startWorker } = await setUp();
+    server.onOpen = () => {
+      if (runs.at(-1) === runs[1]) server.drop();
+    };
+    await startWorker();
+    expect(tab.getSnapshot()).toMatchObject({ status: 'ready', isLeader: true });
+    expect(runs).toHaveLength(3);
+  });
+
+  it('H14a: hands back only once if no one can open the resource', async () => {
+    const { runs, server, startWorker } = await setUp();
+    server.onOpen = () => server.drop();
+    await startWorker();
+    expect(new Set(runs).size).toBe(3);
+  });
+
+  it('H6: keeps leading through an outage once it has opened the resource', async () => {
+    const { pass, runs, server, startWorker } = await setUp();
+    await startWorker();
+    server.onOpen = () => server.drop();
+    server.drop();
+    await pass(SETTLE_MS);
+    expect(new Set(runs).size).toBe(2);
+  });
+
   it('H14a: is preferred again after making way for a higher version', async () => {
     const { tabs, pass, finish, cluster, startWorker, leads } = await setUp();
     const worker = await startWorker();

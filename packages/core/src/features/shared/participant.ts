@@ -150,8 +150,8 @@ export class Participant {
     this.#highestVersionSeen = Math.max(this.#highestVersionSeen, highestVersionOf(node.members));
     // Until the other tabs have introduced themselves, one of them may have a higher version.
     this.#setCandidacy(node.state !== 'joining' && !this.#isBehind && !this.#isClosing);
-    if (this.#preference.update({ isCandidate: this.#isCandidate, isLeader: this.#isLeader }))
-      this.#announce();
+    const role = { isCandidate: this.#isCandidate, isLeader: this.#isLeader };
+    if (this.#preference.update(role, this.#service.status)) this.#announce();
     // A leader that left immediately would interrupt the other tabs' running calls (H4).
     if (this.#isClosing && !this.#isLeader) void node.leave();
     this.#notify();

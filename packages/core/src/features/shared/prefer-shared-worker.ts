@@ -1,4 +1,5 @@
 import type { Advisor, FeatureHost, Proposal } from '../../node/feature.ts';
+import type { ServiceStatus } from '../service/handle.ts';
 
 /**
  * Proposes a SharedWorker as the leader, because it outlives the tabs that it serves (H14).
@@ -11,6 +12,9 @@ export class SharedWorkerPreference implements Advisor {
   readonly #isFailing: () => boolean;
   readonly #isSharedWorker = 'SharedWorkerGlobalScope' in globalThis;
   #hasLed = false;
+  /** Whether this worker is in its first term, and has yet to open the resource. */
+  #isOnTrial = false;
+  #isInOutage = false;
 
   constructor(host: FeatureHost, isFailing: () => boolean) {
     this.#host = host;
@@ -18,8 +22,13 @@ export class SharedWorkerPreference implements Advisor {
   }
 
   /** Records this member's role, and returns whether that has changed {@link isPreferred}. */
-  update({ isCandidate, isLeader }: { isCandidate: boolean; isLeader: boolean }): boolean {
+  update(
+    { isCandidate, isLeader }: { isCandidate: boolean; isLeader: boolean },
+    status: ServiceStatus,
+  ): boolean {
     const wasPreferred = this.isPreferred;
+    this.#isOnTrial = (this.#isOnTrial || wasPreferred) && isLeader && status.type !== 'opened';
+    this.#isInOutage = status.type === 'failed' && status.kind === 'outage';
     // Making way for a higher version is not a failure, so the worker volunteers again afterward.
     this.#hasLed = isCandidate && (this.#hasLed || isLeader);
     return this.isPreferred !== wasPreferred;
@@ -30,7 +39,7 @@ export class SharedWorkerPreference implements Advisor {
   }
 
   propose(): Proposal | undefined {
-    if (this.#isSharedWorker) return undefined;
+    if (this.#isSharedWorker) return this.#proposeHandback();
     const { engine, handover } = this.#host;
     const workers = engine.members.filter(
       ({ candidate, meta }) => candidate && Object(meta).isPreferred === true,
@@ -41,5 +50,15 @@ export class SharedWorkerPreference implements Advisor {
     // A failed handover is not retried: it closes a working resource for 5 s, and nothing needs repair.
     const targets = workers.filter((worker) => handover.isViable(worker, 'shared-worker'));
     return { reason: 'shared-worker', targets };
+  }
+
+  /**
+   * `fail()` reopens the resource on the same leader (H6). If only the worker cannot connect, for
+   * example because of its own Content Security Policy, the tabs would wait for it forever (H14a).
+   */
+  #proposeHandback(): Proposal | undefined {
+    if (!this.#isOnTrial || !this.#isInOutage) return undefined;
+    const targets = this.#host.engine.members.filter(({ meta }) => !Object(meta).isPreferred);
+    return { reason: 'service-failed', targets };
   }
 }
