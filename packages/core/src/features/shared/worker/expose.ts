@@ -88,6 +88,7 @@ class WorkerServer {
 
   async #readInbox(): Promise<void> {
     for (let message = this.#inbox[0]; message && !this.#hasStopped; message = this.#inbox[0]) {
+      if ('pingId' in message && message.pingId) post({ type: 'pong', id: message.pingId });
       if (message.type === 'open') void this.#open(message);
       else if (message.type === 'batch') await this.#runBatch(message);
       else if (message.type === 'release') this.#release(message.scopeId);
@@ -129,12 +130,13 @@ class WorkerServer {
     }
   }
 
-  async #runBatch({ calls, sentAt }: BatchMessage): Promise<void> {
+  async #runBatch({ calls, sentAt, firstLeaseMs }: BatchMessage): Promise<void> {
     for (const call of calls) {
       if (this.#hasStopped) return;
       // The previous turn has been reported by now. Checking before that would let a call start
       // although the page, which has heard nothing since the expiry, takes it for unstarted.
-      if (call !== calls[0] && hasExpired(sentAt)) return post({ type: 'declined' });
+      if (hasExpired(sentAt, call === calls[0] ? firstLeaseMs : undefined))
+        return post({ type: 'declined' });
       await this.#call(call);
     }
   }

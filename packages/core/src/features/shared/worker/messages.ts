@@ -22,8 +22,12 @@ export interface CallMessage {
 
 export interface BatchMessage {
   type: 'batch';
-  /** The first always starts. The others start only until the batch has expired. */
+  /** A ping to answer first. In a message of its own, another task could run between the two. */
+  pingId: number | undefined;
+  /** All but the first start only until the batch has expired. */
   calls: readonly CallMessage[];
+  /** How long after `sentAt` the first call may start. */
+  firstLeaseMs: number;
   /** By `Date.now()`. */
   sentAt: number;
 }
@@ -31,6 +35,8 @@ export interface BatchMessage {
 /** Requests more of the stream that the call `callId` returned. */
 export interface NextMessage {
   type: 'next';
+  /** As in a batch. */
+  pingId: number | undefined;
   id: number;
   callId: number;
 }
@@ -78,8 +84,8 @@ export interface Envelope<Message> {
 }
 
 /** Whether a batch's lease has ended. A clock that was set back ends it too. */
-export function hasExpired(sentAt: number): boolean {
-  return Math.abs(Date.now() - sentAt) > LEASE_MS;
+export function hasExpired(sentAt: number, leaseMs = LEASE_MS): boolean {
+  return Math.abs(Date.now() - sentAt) > leaseMs;
 }
 
 const LEASE_MS = 25;

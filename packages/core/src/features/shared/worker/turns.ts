@@ -1,6 +1,6 @@
 import { type Deferred, withResolvers } from '../../../base/promise.ts';
 import { Alarm } from '../../../platform/worker-timer.ts';
-import { type CallMessage, hasExpired, type NextMessage, type PageMessage } from './messages.ts';
+import { type CallMessage, hasExpired, type PageMessage } from './messages.ts';
 
 /** A message that the worker's event loop has yet to get past. */
 export interface Turn {
@@ -21,9 +21,10 @@ export interface TurnsOwner {
  * Sends work to a worker, and follows its event loop. The worker ends each message's *turn* with a
  * reply or a `pong` before it starts the next, so the page always knows which one is blocking (H7).
  *
- * Calls travel in batches, one batch at a time. A batch is a lease: apart from the first, its calls
- * may start only until it expires, and the worker declines the rest. So even a worker that never
- * answers again cannot start the calls behind a slow one, and they can move to another worker.
+ * Calls travel in batches, one batch at a time. A batch is a lease: its calls may start only until it
+ * expires, and the worker declines the rest. So even a worker that never answers again cannot start
+ * the calls behind a slow one, and they can move to another worker. The first call's lease lasts
+ * almost until the worker counts as hung, so that a worker that is merely busy makes progress.
  */
 export class Turns {
   readonly #owner: TurnsOwner;
@@ -45,6 +46,11 @@ export class Turns {
   #batchLimit = 1;
   /** How many checks in a row have found the batch expired and the worker silent. */
   #silentChecks = 0;
+  /** How long after the batch was sent its first call may start. */
+  #firstLeaseMs = Infinity;
+  #wasDeclinedWhole = false;
+  #hangTimeoutMs = Infinity;
+  /** Whether the worker will start none of the calls whose turns have not ended. */
   #hasStopped = false;
   /** The ping that the next batch waits for. */
   #probeId: number | undefined;
@@ -71,7 +77,8 @@ export class Turns {
   /** The worker has opened. From now on, a turn that lasts `hangTimeoutMs` is reported. */
   start(hangTimeoutMs: number): void {
     this.#heardAt = performance.now();
-    this.#watchForHang(hangTimeoutMs);
+    this.#hangTimeoutMs = hangTimeoutMs;
+    this.#watchForHang();
   }
 
   /** The worker has promised to start nothing whose turn has not ended. */
@@ -105,8 +112,9 @@ export class Turns {
     this.#canceled.add(call);
   }
 
-  sendNext(message: NextMessage): void {
-    this.#pingIfOthersRun(1 + this.#unsent.length);
+  sendNext(id: number, callId: number): void {
+    const pingId = this.#startPingIfOthersRun(1 + this.#unsent.length);
+    const message = { type: 'next', pingId, id, callId } as const;
     this.#owner.post(message);
     this.#startTurn(message);
   }
@@ -144,7 +152,8 @@ export class Turns {
   onDeclined(): void {
     for (const { id } of this.#batch) this.#turns.delete(id);
     this.#unsent.unshift(...this.#batch.splice(0));
-    this.#batchLimit = this.#takenTurns;
+    this.#batchLimit = Math.max(1, this.#takenTurns);
+    this.#wasDeclinedWhole = this.#takenTurns === 0;
     this.#sendBatch();
   }
 
@@ -164,12 +173,23 @@ export class Turns {
       this.#ready = undefined;
       return;
     }
-    this.#pingIfOthersRun(this.#unsent.length);
+    const pingId = this.#startPingIfOthersRun(this.#unsent.length);
     this.#batch = this.#unsent.splice(0, this.#batchLimit);
     this.#batchSentAt = Date.now();
+    // A page whose `Date` is mocked disagrees with its worker, which would decline every batch.
+    this.#firstLeaseMs = this.#wasDeclinedWhole
+      ? Infinity
+      : FIRST_LEASE_SHARE * this.#hangTimeoutMs;
+    this.#wasDeclinedWhole = false;
     this.#takenTurns = 0;
     this.#silentChecks = 0;
-    this.#owner.post({ type: 'batch', calls: this.#batch, sentAt: this.#batchSentAt });
+    this.#owner.post({
+      type: 'batch',
+      pingId,
+      calls: this.#batch,
+      sentAt: this.#batchSentAt,
+      firstLeaseMs: this.#firstLeaseMs,
+    });
     for (const call of this.#batch) this.#startTurn(call);
     this.#watchForExpiry();
   }
@@ -179,15 +199,21 @@ export class Turns {
    * then loops after an `await`: the next request would be rejected as `hung` without having run.
    * With a ping ahead of it, the running calls are blamed instead (H7).
    */
-  #pingIfOthersRun(unsentCount: number): void {
-    if (this.#owner.countRequests() > unsentCount || this.#isQuiet) this.#ping();
+  #startPingIfOthersRun(unsentCount: number): number | undefined {
+    const mayBeBusy = this.#owner.countRequests() > unsentCount || this.#isQuiet;
+    return mayBeBusy ? this.#startPing() : undefined;
   }
 
   #ping(): number {
-    const message = { type: 'ping', id: this.nextId() } as const;
-    this.#owner.post(message);
-    this.#startTurn(message);
-    return message.id;
+    const id = this.#startPing();
+    this.#owner.post({ type: 'ping', id });
+    return id;
+  }
+
+  #startPing(): number {
+    const id = this.nextId();
+    this.#startTurn({ type: 'ping', id });
+    return id;
   }
 
   #startTurn({ type, id }: Pick<Turn, 'type' | 'id'>): void {
@@ -212,22 +238,30 @@ export class Turns {
    * A turn must be overdue on two checks in a row: if this page was the one that paused, the
    * worker's answer is queued behind the first, and a healthy worker would be replaced. A turn's
    * time counts from the end of the previous one, so it is not charged for waiting in line.
+   *
+   * @param expiredBatch - The batch whose first call's lease had ended by the previous check.
    */
-  #watchForHang(hangTimeoutMs: number): void {
+  #watchForHang(expiredBatch?: readonly CallMessage[]): void {
+    const hangTimeoutMs = this.#hangTimeoutMs;
     const [turn] = this.#turns.values();
     if (turn?.isOverdue) {
       // A loop that keeps publishing is never silent, but it has not moved on either.
       if (hasExpired(this.#batchSentAt)) this.#silentChecks = SILENT_CHECKS;
+      // The worker is stuck ahead of the batch, and would decline all of it.
+      if (expiredBatch === this.#batch && turn.type !== 'call') this.#hasStopped = true;
       return this.#owner.onHung(turn);
     }
     if (turn)
       turn.isOverdue = performance.now() - Math.max(turn.sentAt, this.#heardAt) >= hangTimeoutMs;
     else this.#ping();
     const delayMs = turn?.isOverdue ? QUIET_MS : Math.min(WATCH_MS, hangTimeoutMs / 4);
-    this.#hangTimer = new Alarm(() => this.#watchForHang(hangTimeoutMs), delayMs);
+    const expired = hasExpired(this.#batchSentAt, this.#firstLeaseMs) ? this.#batch : undefined;
+    this.#hangTimer = new Alarm(() => this.#watchForHang(expired), delayMs);
   }
 }
 
+/** Below 1, because a batch may be sent shortly after the turn that blocks it. */
+const FIRST_LEASE_SHARE = 0.9;
 const MAX_BATCH_CALLS = 64;
 const SILENT_CHECKS = 2;
 const QUIET_MS = 50;

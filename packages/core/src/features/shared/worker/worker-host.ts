@@ -134,7 +134,7 @@ export class WorkerHost extends Delegate {
       if (item.done) {
         requestId = this.#turns.nextId();
         const answer = this.#request(requestId, operation, false);
-        this.#turns.sendNext({ type: 'next', id: requestId, callId: id });
+        this.#turns.sendNext(requestId, id);
         const more = await answer;
         if (more.type === 'items') batch = more.payloads.values();
         item = batch.next();

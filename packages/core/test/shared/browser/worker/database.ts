@@ -51,6 +51,14 @@ export default expose(async ({ key, previous, publish, fail }: Context<number>) 
       publish(1);
       loop();
     },
+    /** Loops in a task that runs between two messages from the page. */
+    async loopAfterMessages(count: number) {
+      let seen = 0;
+      await new Promise((resolve) =>
+        addEventListener('message', () => ++seen === count && resolve(0)),
+      );
+      await Object(globalThis).scheduler.postTask(loop, { priority: 'user-blocking' });
+    },
     async *loopInStream() {
       yield 1;
       loop();

@@ -390,6 +390,45 @@ describe.runIf(process.platform === 'linux').each([
     expect(outcomes).toMatchObject([{ code: 'hung' }, 1]);
     expect(loops()).toBe(1);
   });
+
+  it.each([1, 2])(
+    'H7: a call that loops after an await spares a busy caller (%i messages later)',
+    async (count) => {
+      const tab = await open('busy', HANG_TIMEOUT_MS);
+      const outcomes = await tab.evaluate(async (count) => {
+        const { tick, loopAfterMessages } = page.db.api;
+        const outcomes = [page.settle(loopAfterMessages(count))];
+        for (let call = 0; call < 4; call += 1) {
+          outcomes.push(page.settle(tick()));
+          await outcomes.at(-1);
+        }
+        return Promise.all(outcomes);
+      }, count);
+      expect(outcomes).toMatchObject([{ code: 'hung' }, 1, 2, 3, 4]);
+    },
+  );
+
+  it('H7: a looping stream spares the call that follows it', async () => {
+    const tab = await open('stream-call', HANG_TIMEOUT_MS);
+    const outcomes = await tab.evaluate(async () => {
+      const items = page.db.api.loopInStream()[Symbol.asyncIterator]();
+      await items.next();
+      const culprit = page.settle(items.next());
+      await new Promise((resolve) => setTimeout(resolve));
+      return Promise.all([culprit, page.settle(page.db.api.tick())]);
+    });
+    expect(outcomes).toMatchObject([{ code: 'hung' }, 1]);
+  });
+
+  it('H7a: calls run although the clocks of the page and the worker disagree', async () => {
+    const tab = await open('clock');
+    const ticks = await tab.evaluate(() => {
+      const { now } = Date;
+      Date.now = () => now() - 3_600_000;
+      return Promise.all([1, 2, 3].map(() => page.db.api.tick()));
+    });
+    expect(ticks).toEqual([1, 2, 3]);
+  });
 });
 
 function failure(advice: string): object {
