@@ -36,7 +36,7 @@ async function setUp() {
 }
 
 describe('a SharedWorker', () => {
-  it('H14: keeps leading beside the worker of another deploy, which succeeds it', async () => {
+  it('H13: keeps leading beside the worker of another deploy, which succeeds it', async () => {
     const { pass, runs, startWorker, leads } = await setUp();
     const [old, next] = [await startWorker(), await startWorker()];
     expect([await leads(old), runs.length]).toEqual([true, 2]);
@@ -45,7 +45,7 @@ describe('a SharedWorker', () => {
     expect(await leads(next)).toBe(true);
   });
 
-  it('H14a: is not preferred again after its factory has failed', async () => {
+  it('H13a: is not preferred again after its factory has failed', async () => {
     const { runs, server, tab, startWorker } = await setUp();
     server.onOpen = () => {
       if (runs.length === 2) throw new Error('Broken');
@@ -55,7 +55,7 @@ describe('a SharedWorker', () => {
     expect(runs).toHaveLength(3);
   });
 
-  it('H14a: hands back if it calls fail() before it has opened the resource', async () => {
+  it('H13a: hands back if it calls fail() before it has opened the resource', async () => {
     const { runs, server, tab, startWorker } = await setUp();
     server.onOpen = () => {
       if (runs.at(-1) === runs[1]) server.drop();
@@ -65,7 +65,7 @@ describe('a SharedWorker', () => {
     expect(runs).toHaveLength(3);
   });
 
-  it('H14a: hands back only once if no one can open the resource', async () => {
+  it('H13a: hands back only once if no one can open the resource', async () => {
     const { runs, server, startWorker } = await setUp();
     server.onOpen = () => server.drop();
     await startWorker();
@@ -81,7 +81,7 @@ describe('a SharedWorker', () => {
     expect(new Set(runs).size).toBe(2);
   });
 
-  it('H14a: is preferred again after making way for a higher version', async () => {
+  it('H13a: is preferred again after making way for a higher version', async () => {
     const { tabs, pass, finish, cluster, startWorker, leads } = await setUp();
     const worker = await startWorker();
     const newer = tabs.open();
@@ -93,7 +93,7 @@ describe('a SharedWorker', () => {
     expect(await leads(worker)).toBe(true);
   });
 
-  it('H14: takes over only once an outage has ended', async () => {
+  it('H13: takes over only once an outage has ended', async () => {
     const { pass, runs, server, startWorker, leads } = await setUp();
     server.onOpen = () => server.drop();
     server.drop();
@@ -104,7 +104,7 @@ describe('a SharedWorker', () => {
     expect(await leads(worker)).toBe(true);
   });
 
-  it('H14: gets no second handover after it has failed to take over', async () => {
+  it('H13: gets no second handover after it has failed to take over', async () => {
     const { tabs, pass, finish, name, cluster, runs, tab } = await setUp();
     // It is a responsive candidate, but cannot lead while minEpoch() is pending.
     const minEpoch = () => new Promise<number>(() => undefined);

@@ -2,7 +2,7 @@ import type { Advisor, FeatureHost, Proposal } from '../../node/feature.ts';
 import type { ServiceStatus } from '../service/handle.ts';
 
 /**
- * Proposes a SharedWorker as the leader, because it outlives the tabs that it serves (H14).
+ * Proposes a SharedWorker as the leader, because it outlives the tabs that it serves (H13).
  *
  * A worker volunteers in its `meta`, and only until it has led. One that was replaced because it hung or
  * failed would otherwise get leadership back, and interrupt the resource again each time.
@@ -54,7 +54,7 @@ export class SharedWorkerPreference implements Advisor {
 
   /**
    * `fail()` reopens the resource on the same leader (H6). If only the worker cannot connect, for
-   * example because of its own Content Security Policy, the tabs would wait for it forever (H14a).
+   * example because of its own Content Security Policy, the tabs would wait for it forever (H13a).
    */
   #proposeHandback(): Proposal | undefined {
     if (!this.#isOnTrial || !this.#isInOutage) return undefined;

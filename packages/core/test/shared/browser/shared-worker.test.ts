@@ -168,7 +168,7 @@ describe.runIf(process.platform === 'linux').each([
     return { ...site, first, open, expectTerms };
   }
 
-  it('H14: stays connected while tabs close and reload, until the last one logs out', async () => {
+  it('H13: stays connected while tabs close and reload, until the last one logs out', async () => {
     const { url, first, open, expectTerms, sockets } = await start();
     await expectTerms('tab', 'worker');
     const [second, third] = [await open(), await open()];
@@ -184,7 +184,7 @@ describe.runIf(process.platform === 'linux').each([
     await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
   });
 
-  it('H14: disconnects when the last tab that needs the resource closes', async () => {
+  it('H13: disconnects when the last tab that needs the resource closes', async () => {
     const { first, open, expectTerms, sockets } = await start();
     await expectTerms('tab', 'worker');
     // This tab keeps the worker alive.
@@ -193,7 +193,7 @@ describe.runIf(process.platform === 'linux').each([
     await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
   });
 
-  it('H14a: a tab replaces a hung worker, and keeps leading when that recovers', async () => {
+  it('H13a: a tab replaces a hung worker, and keeps leading when that recovers', async () => {
     const { first, expectTerms, sockets, hangGate } = await start();
     await expectTerms('tab', 'worker');
     await expectEcho(first);
@@ -208,7 +208,7 @@ describe.runIf(process.platform === 'linux').each([
     await expectTerms('tab', 'worker', 'tab');
   });
 
-  it('H14a: a tab replaces a worker that ends, until a new page starts another', async () => {
+  it('H13a: a tab replaces a worker that ends, until a new page starts another', async () => {
     const { url, first, expectTerms } = await start();
     await expectTerms('tab', 'worker');
     await runInWorker(first, 'close()');
@@ -218,7 +218,7 @@ describe.runIf(process.platform === 'linux').each([
     await expectTerms('tab', 'worker', 'tab', 'worker');
   });
 
-  it('H14a: a worker whose factory throws gets one term, and no tab shows an error', async () => {
+  it('H13a: a worker whose factory throws gets one term, and no tab shows an error', async () => {
     const worker = { prelude: 'globalThis.isBroken = true;' };
     const { first, open, expectTerms } = await start({ worker });
     await expectTerms('tab', 'worker', 'tab');
@@ -227,7 +227,7 @@ describe.runIf(process.platform === 'linux').each([
     expect(await first.evaluate(() => statuses)).not.toContain('error');
   });
 
-  it('H14a: an inWorker() resource works whether or not the worker can start one', async () => {
+  it('H13a: an inWorker() resource works whether or not the worker can start one', async () => {
     const variant = { chat: IN_WORKER };
     const { first, open, expectTerms } = await start({ page: variant, worker: variant });
     const terms = name === 'Chromium' ? ['tab', 'worker', 'tab'] : ['tab', 'worker'];
@@ -242,7 +242,7 @@ describe.runIf(process.platform === 'linux').each([
     ['fails to load', { worker: null }],
     ['throws while loading', { worker: { prelude: 'throw new Error("Broken");' } }],
     ['is not supported', { page: { prelude: 'delete globalThis.SharedWorker;' } }],
-  ])('H14: tabs lead as usual if the worker %s', async (_, variants) => {
+  ])('H13: tabs lead as usual if the worker %s', async (_, variants) => {
     const { first, open, expectTerms } = await start(variants);
     const second = await open();
     await expectTerms('tab');
@@ -254,7 +254,7 @@ describe.runIf(process.platform === 'linux').each([
 
   if (name !== 'Chromium') return;
 
-  it('H14: stays connected while the only tab reloads', async () => {
+  it('H13: stays connected while the only tab reloads', async () => {
     // A busy machine can take longer than the default second to load a page.
     const worker = { chat: withOptions('keepAliveMs: 30_000') };
     const { first, expectTerms } = await start({ worker });
@@ -265,7 +265,7 @@ describe.runIf(process.platform === 'linux').each([
     await expectTerms('tab', 'worker');
   });
 
-  it("H14a: a tab takes over when the worker's process is killed", async () => {
+  it("H13a: a tab takes over when the worker's process is killed", async () => {
     const { first, open, expectTerms } = await start();
     await expectTerms('tab', 'worker');
     const second = await open();
