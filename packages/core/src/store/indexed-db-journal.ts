@@ -138,7 +138,7 @@ class IndexedDbJournal implements Journal {
 }
 
 /**
- * Chromium can measure its usage in the middle of a write that it then refuses. It keeps that figure
+ * Chromium can measure its usage in the middle of a write that it then refuses. It keeps that total
  * until the next commit, and so refuses every later write too. A deletion needs no room to commit.
  */
 async function recountUsage(database: IDBDatabase): Promise<void> {

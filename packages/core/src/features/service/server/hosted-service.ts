@@ -28,7 +28,7 @@ export interface ServiceOwner {
   onCatalogChange(): void;
 }
 
-/** What a factory is waiting for. Members hear of it once the wait has lasted `afterMs`. */
+/** What a factory is waiting for. Members are notified once the wait has lasted `afterMs`. */
 export interface Delay {
   readonly reason: DoyenError;
   readonly afterMs: number;

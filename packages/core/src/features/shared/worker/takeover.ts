@@ -34,7 +34,7 @@ class Takeover {
   readonly #lifetime = new AbortController();
   /** Each settles once its lock has been released, or is no longer requested. */
   readonly #lockRequests: Promise<unknown>[] = [];
-  /** Those who wait for the echo of an announcement, oldest first. */
+  /** Callbacks that wait for the echo of an announcement, oldest first. */
   readonly #echoes: (() => void)[] = [];
   #echoChannel: BroadcastChannel | undefined;
   #isOnlyWorker = false;
