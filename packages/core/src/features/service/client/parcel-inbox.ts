@@ -17,7 +17,7 @@ export interface InboxOwner {
 }
 
 /** A session's messages, starting with a reply whose parcel has not arrived. */
-interface Backlog {
+interface Hold {
   readonly messages: Message[];
   cancelTimer: (() => void) | undefined;
 }
@@ -32,7 +32,7 @@ interface Backlog {
 export class ParcelInbox {
   readonly #clock: Clock;
   readonly #owner: InboxOwner;
-  readonly #backlogs = new Map<Session, Backlog>();
+  readonly #holds = new Map<Session, Hold>();
   #isOpen = false;
 
   constructor(clock: Clock, owner: InboxOwner) {
@@ -47,24 +47,24 @@ export class ParcelInbox {
   }
 
   onMessage(session: Session, message: Message): void {
-    const backlog = this.#backlogs.get(session);
-    if (backlog) backlog.messages.push(message);
+    const hold = this.#holds.get(session);
+    if (hold) hold.messages.push(message);
     else if (!this.#isAwaitingParcel(message)) this.#deliver(session, message);
     else {
-      this.#backlogs.set(session, { messages: [message], cancelTimer: undefined });
+      this.#holds.set(session, { messages: [message], cancelTimer: undefined });
       this.#watch(session, 0);
     }
   }
 
   /** The leader is gone, and its parcels may have gone with it. Their calls count as interrupted. */
   onClose(session: Session): void {
-    const backlog = this.#backlogs.get(session);
-    if (!backlog) return;
-    this.#backlogs.delete(session);
-    backlog.cancelTimer?.();
+    const hold = this.#holds.get(session);
+    if (!hold) return;
+    this.#holds.delete(session);
+    hold.cancelTimer?.();
     // Delivering a stream's later items, or its end, would hide the gap from a reader that resumes.
     const interrupted = new Set<number>();
-    for (const message of backlog.messages) {
+    for (const message of hold.messages) {
       if (!('callId' in message && 'activation' in message)) this.#deliver(session, message);
       else if (interrupted.has(message.callId) || this.#isAwaitingParcel(message)) {
         const { callId, epoch, activation } = message;
@@ -82,23 +82,23 @@ export class ParcelInbox {
       parcels.values.set(parcel.parcelId, parcel.value);
     }
     // Even an unwanted parcel can end a wait, because its call was canceled after the ticket came.
-    for (const session of this.#backlogs.keys()) this.#drain(session, false);
+    for (const session of this.#holds.keys()) this.#drain(session, false);
   }
 
   #drain(session: Session, isOverdue: boolean): void {
-    const backlog = this.#backlogs.get(session);
-    const [first] = backlog?.messages ?? [];
-    if (!backlog || !first || (!isOverdue && this.#isAwaitingParcel(first))) return;
-    this.#backlogs.delete(session);
-    backlog.cancelTimer?.();
+    const hold = this.#holds.get(session);
+    const [first] = hold?.messages ?? [];
+    if (!hold || !first || (!isOverdue && this.#isAwaitingParcel(first))) return;
+    this.#holds.delete(session);
+    hold.cancelTimer?.();
     this.#deliver(session, first);
-    for (const message of backlog.messages.slice(1)) this.onMessage(session, message);
+    for (const message of hold.messages.slice(1)) this.onMessage(session, message);
   }
 
   /** Counts intervals, so that a pause of this page is not taken for a lost parcel. */
   #watch(session: Session, waitedMs: number): void {
-    const backlog = this.#backlogs.get(session) as Backlog;
-    backlog.cancelTimer = this.#clock.timer(() => {
+    const hold = this.#holds.get(session) as Hold;
+    hold.cancelTimer = this.#clock.timer(() => {
       this.#watch(session, waitedMs + CHECK_MS);
       this.#drain(session, waitedMs + CHECK_MS >= MAX_PARCEL_WAIT_MS);
     }, CHECK_MS);
