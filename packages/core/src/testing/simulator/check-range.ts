@@ -16,6 +16,11 @@ export function checkRange(name: string, range: readonly [number, number]): void
   checkNumber(`${name}[1]`, high, low, Number.MAX_SAFE_INTEGER);
 }
 
+/** @throws TypeError or RangeError unless `kbps` is at least 1. It may be `Infinity`. */
+export function checkBandwidth(name: string, kbps: number): void {
+  checkNumber(name, kbps, 1, Infinity);
+}
+
 const RANGE: Rule = {
   expected: 'an array of two numbers',
   isMet: (value) => Array.isArray(value) && value.length === 2,

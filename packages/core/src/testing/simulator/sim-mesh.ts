@@ -27,12 +27,13 @@ export class SimMesh implements SimEnvironment {
     readonly seed: number;
     readonly cluster: string;
     readonly latencyMs: readonly [number, number];
+    readonly bandwidthKbps: number | undefined;
     readonly scheduler: Scheduler;
     readonly watcher: SimEnvironmentWatcher;
     /** Ids of all nodes that were ever started. */
     ids(): readonly string[];
   }) {
-    const { seed, cluster, latencyMs, scheduler, watcher, ids } = parts;
+    const { seed, cluster, latencyMs, bandwidthKbps, scheduler, watcher, ids } = parts;
     this.#cluster = cluster;
     this.#scheduler = scheduler;
     this.#watcher = watcher;
@@ -41,6 +42,7 @@ export class SimMesh implements SimEnvironment {
       scheduler,
       random: seededRandom(seed, 1),
       latencyMs,
+      bandwidthKbps,
       watcher: {
         delivered: (to, from, lane, bytes) => {
           watcher.received(to, from, to.host.now(), () => `${lane} ${describeBytes(bytes)}`);

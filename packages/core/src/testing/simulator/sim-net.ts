@@ -1,5 +1,5 @@
-import { BOOLEAN, checkOptions, integer } from '../../base/validation.ts';
-import { checkNumber, checkRange } from './check-range.ts';
+import { BOOLEAN, checkOptions, integer, TEXT } from '../../base/validation.ts';
+import { checkBandwidth, checkNumber, checkRange } from './check-range.ts';
 import type { SimNetwork } from './sim-network.ts';
 
 /** Injects network faults. Nodes are not notified, except by `reconnect()`. */
@@ -94,6 +94,34 @@ export class SimNet {
     checkRange('latency', range);
     this.#act(`latency ${range.join('-')}`);
     this.#network.latencyMs = range;
+  }
+
+  /**
+   * Limits bandwidth. As in WebRTC, messages queue at the sender, heartbeats overtake all but
+   * 128 KiB of the queued data, and a link's queue holds 16 MiB. Links share a node's bandwidth
+   * evenly.
+   *
+   * @param kbps - Kilobits per second, at least 1. `Infinity` lifts the limit.
+   * @param where - `{ node }` limits a node's upload and download, `{ from }` only its upload, and
+   * `{ to }` only its download. `{ from, to }` limits one direction of one link. By default, the
+   * limit applies to every node and replaces all earlier limits.
+   * @throws TypeError or RangeError for an invalid rate or an unknown node.
+   * @example
+   * sim.net.bandwidth(400, { node: 'n3' });
+   */
+  bandwidth(
+    kbps: number,
+    where: { readonly node: string } | { readonly from?: string; readonly to?: string } = {},
+  ): void {
+    checkBandwidth('kbps', kbps);
+    checkOptions({ node: TEXT, from: TEXT, to: TEXT }, where, 'sim.net.bandwidth()');
+    const { node, from, to }: { node?: string; from?: string; to?: string } = where;
+    this.#check(...[node, from, to].filter((id) => id !== undefined));
+    if (node !== undefined && (from ?? to) !== undefined)
+      throw new TypeError('sim.net.bandwidth(): pass either node, or from and to, but not both.');
+    this.#act(`bandwidth ${kbps} ${node ?? `${from ?? '*'} -> ${to ?? '*'}`}`);
+    this.#network.bandwidth.limit(kbps, node ?? from, to);
+    if (node !== undefined) this.#network.bandwidth.limit(kbps, undefined, node);
   }
 
   /** Each message arrives twice with this probability. */

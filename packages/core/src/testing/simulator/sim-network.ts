@@ -7,6 +7,7 @@ import type {
   TransportStartOptions,
 } from '../../transport/transport.ts';
 import type { Scheduler } from './scheduler.ts';
+import { SimBandwidth, SimWire } from './sim-bandwidth.ts';
 import type { SimHost } from './sim-host.ts';
 import { between, type Random } from './sim-random.ts';
 
@@ -34,6 +35,7 @@ export class SimNetwork {
   readonly scheduler: Scheduler;
   readonly random: Random;
   readonly watcher: SimNetworkWatcher;
+  readonly bandwidth: SimBandwidth;
   latencyMs: readonly [number, number];
   lossRate = 0;
   duplicateRate = 0;
@@ -50,11 +52,13 @@ export class SimNetwork {
     readonly scheduler: Scheduler;
     readonly random: Random;
     readonly latencyMs: readonly [number, number];
+    readonly bandwidthKbps?: number | undefined;
     readonly watcher: SimNetworkWatcher;
   }) {
     this.scheduler = parts.scheduler;
     this.random = parts.random;
     this.latencyMs = parts.latencyMs;
+    this.bandwidth = new SimBandwidth(parts.bandwidthKbps ?? Infinity);
     this.watcher = parts.watcher;
   }
 
@@ -102,7 +106,7 @@ export class SimNetwork {
     const link = this.#present.get(from)?.linkTo(to);
     if (link === undefined) return;
     for (const lane of ['control', 'data'] as const) {
-      for (const bytes of link.buffered[lane].splice(0)) this.transmit(link, bytes, lane);
+      for (const bytes of link.buffered[lane].splice(0)) this.#transmit(link, bytes, lane);
     }
   }
 
@@ -123,10 +127,7 @@ export class SimNetwork {
   /** Transmits a message, or buffers it while its link is stalled. */
   send(link: LinkEnd, bytes: Uint8Array, lane: Lane): SendResult {
     const capacity = this.#stalls.get(link.owner.id)?.get((link.remote as LinkEnd).owner.id);
-    if (capacity === undefined) {
-      this.transmit(link, bytes, lane);
-      return 'sent';
-    }
+    if (capacity === undefined) return this.#transmit(link, bytes, lane);
     if (link.buffered[lane].length >= capacity) return 'dropped';
     link.buffered[lane].push(bytes.slice());
     return 'queued';
@@ -164,7 +165,23 @@ export class SimNetwork {
     two.open(far);
   }
 
-  transmit(from: LinkEnd, bytes: Uint8Array, lane: Lane): void {
+  #transmit(from: LinkEnd, bytes: Uint8Array, lane: Lane): SendResult {
+    const ids = [from.owner.id, (from.remote as LinkEnd).owner.id] as const;
+    // After a limit is lifted, new messages must not overtake the ones that are still queued.
+    if (from.wire?.isIdle !== false && !this.bandwidth.isLimited(...ids)) {
+      this.#depart(from, bytes, lane);
+      return 'sent';
+    }
+    from.wire ??= new SimWire({
+      scheduler: this.scheduler,
+      host: from.owner.host,
+      reserve: (size) => this.bandwidth.reserve(...ids, size, this.scheduler.now),
+      passed: (message, its) => this.#depart(from, message, its),
+    });
+    return from.wire.lanes.send(bytes.slice(), lane);
+  }
+
+  #depart(from: LinkEnd, bytes: Uint8Array, lane: Lane): void {
     const stats = this.stats(from.owner.id);
     stats.messagesSent += 1;
     stats.bytesSent += bytes.byteLength;
@@ -207,8 +224,15 @@ export class SimNetwork {
     });
   }
 
-  /** Delivers a clean close after all messages sent before it. */
+  /** Closes a link cleanly. Messages that wait for bandwidth get a short time to leave. */
   closeLink(end: LinkEnd): void {
+    if (end.wire?.isIdle !== false) return this.#sendClose(end);
+    this.scheduler.schedule(this.scheduler.now + LINGER_MS, () => this.#sendClose(end));
+  }
+
+  /** Delivers the close after all messages that left before it. */
+  #sendClose(end: LinkEnd): void {
+    end.wire?.close();
     const remote = end.remote as LinkEnd;
     const { control, data } = end.arrivesAt;
     const at = Math.max(this.scheduler.now + this.latency(), control, data);
@@ -346,6 +370,7 @@ export class SimTransport implements Transport {
 
   #down(link: LinkEnd, why: 'closed' | 'failed' | 'replaced'): void {
     link.isUp = false;
+    link.wire?.close();
     this.#links.delete(link.key);
     this.#handler?.linkDown(link.key, why);
   }
@@ -380,6 +405,8 @@ class LinkEnd {
   readonly owner: SimTransport;
   remote: LinkEnd | null = null;
   isUp = true;
+  /** Exists once the link's bandwidth has been limited. */
+  wire: SimWire | null = null;
   /** The arrival time of each lane's latest message, which keeps the lane in order. */
   readonly arrivesAt: Record<Lane, number> = { control: 0, data: 0 };
   /** Messages waiting for a stall to end. */
@@ -400,6 +427,9 @@ const NO_STATS: SimStats = {
   bytesReceived: 0,
   messagesLost: 0,
 };
+
+/** As long as `webrtc()` waits for its buffers to flush when it closes. */
+const LINGER_MS = 500;
 
 /** As many messages as a page could plausibly send before it notices that it is paused. */
 const MAX_OUTBOX_COUNT = 4_096;

@@ -10,7 +10,7 @@ import {
 } from '../../base/validation.ts';
 import type { Strategy } from '../../engines/mesh/machine/election/strategy.ts';
 import type { Quorum } from '../../engines/mesh/quorum.ts';
-import { checkNumber, checkRange } from './check-range.ts';
+import { checkBandwidth, checkNumber, checkRange } from './check-range.ts';
 import type { SimNodeOptions } from './sim-node.ts';
 
 /** The options of `simulate()` that do not refer to the simulation itself. */
@@ -31,6 +31,12 @@ export interface SimSettings extends SimNodeOptions {
   readonly election?: () => Strategy | Quorum;
   /** Minimum and maximum message latency. @defaultValue `[5, 30]`, or `[1, 4]` for tabs */
   readonly latencyMs?: readonly [number, number];
+  /**
+   * Each node's upload and download rate in kilobits per second, for `engine: 'mesh'`.
+   * `sim.net.bandwidth()` changes it, also for a single node or link.
+   * @defaultValue `Infinity`
+   */
+  readonly bandwidthKbps?: number;
   /** Nodes start at random times within this many milliseconds. @defaultValue 0 */
   readonly startSpreadMs?: number;
   /** @defaultValue `'sim'` */
@@ -57,6 +63,7 @@ export function nodeOptionsOf(
     browser: _browser,
     nodes: _nodes,
     latencyMs: _latencyMs,
+    bandwidthKbps: _bandwidthKbps,
     startSpreadMs: _startSpreadMs,
     cluster: _cluster,
     jitter: _jitter,
@@ -88,6 +95,10 @@ export function checkSimulateOptions(options: SimSettings): void {
   }
   checkRange('latencyMs', latencyMs);
   checkNumber('startSpreadMs', startSpreadMs, 0, Number.MAX_SAFE_INTEGER);
+  if (options.bandwidthKbps === undefined) return;
+  checkBandwidth('bandwidthKbps', options.bandwidthKbps);
+  if (options.engine === 'tabs')
+    throw new RangeError("bandwidthKbps requires engine: 'mesh', because tabs have no network.");
 }
 
 function checkIds(ids: readonly string[]): void {

@@ -486,14 +486,15 @@ export class Simulation {
   }
 
   #makeEnvironment(): SimMesh | SimTabs {
-    const { engine, browser, latencyMs } = this.#options;
+    const { engine, browser, latencyMs, bandwidthKbps } = this.#options;
     const watcher = this.#environmentWatcher();
     const common = { seed: this.seed, cluster: this.cluster, scheduler: this.#scheduler, watcher };
     if (engine === 'tabs') {
       const isWebKit = browser === 'webkit';
       return new SimTabs({ ...common, latencyMs: latencyMs ?? [1, 4], isWebKit });
     }
-    return new SimMesh({ ...common, latencyMs: latencyMs ?? [5, 30], ids: () => this.ids });
+    const ids = () => this.ids;
+    return new SimMesh({ ...common, latencyMs: latencyMs ?? [5, 30], bandwidthKbps, ids });
   }
 
   #environmentWatcher(): SimEnvironmentWatcher {
