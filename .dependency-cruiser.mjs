@@ -42,7 +42,7 @@ const rules = [
   {
     name: 'no-relative-import-outside-src',
     from: { path: '^(packages/[^/]+/src/)' },
-    to: { dependencyTypes: ['local'], pathNot: '^$1' },
+    to: { dependencyTypes: ['local'], pathNot: ['^$1', '^packages/webrtc/simple-peer/'] },
   },
   {
     name: 'nothing-imports-testing',
@@ -124,7 +124,7 @@ export default {
   forbidden: rules.map((rule) => ({ severity: 'error', ...rule })),
   options: {
     tsPreCompilationDeps: true,
-    doNotFollow: { path: 'node_modules' },
+    doNotFollow: { path: ['node_modules', '^packages/webrtc/simple-peer/'] },
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['doyen-source', 'import', 'default'],

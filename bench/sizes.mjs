@@ -8,7 +8,6 @@ import { table } from './statistics.mjs';
 const LARGEST_COUNT = 20;
 /** The core imports for a multi-device page. */
 export const CORE = ['join', 'oldestNode', 'memory'];
-const SIMPLE_PEER = ['simple-peer', 'simple-peer/*'];
 
 /** Prints the download size of Vite production builds, and the modules that contribute most. */
 export async function run({ isSmoke }) {
@@ -28,7 +27,7 @@ export async function run({ isSmoke }) {
 
 async function printLargest(what, lines) {
   console.log(`\nThe largest modules of ${what}, minified, before gzip:\n`);
-  const { metafile } = await bundle(lines, { external: SIMPLE_PEER });
+  const { metafile } = await bundle(lines);
   const [{ inputs }] = Object.values(metafile.outputs);
   const sizes = Object.entries(inputs)
     .map(([file, { bytesInOutput }]) => [file.replace(/^.*node_modules\//, ''), bytesInOutput])

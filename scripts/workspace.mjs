@@ -32,11 +32,18 @@ export function pnpm(args, options) {
 let installation;
 
 /** Installs dependencies unless they already match the lockfile. Returns whether it succeeded. */
-export async function install() {
-  installation ??= isInstalled()
-    ? { code: 0 }
-    : pnpm(['install', '--frozen-lockfile'], { limitMs: INSTALL_LIMIT_MS });
-  return (await installation).code === 0;
+export function install() {
+  installation ??= installOnce();
+  return installation;
+}
+
+async function installOnce() {
+  const options = { limitMs: INSTALL_LIMIT_MS };
+  if (!isInstalled() && (await pnpm(['install', '--frozen-lockfile'], options)).code !== 0)
+    return false;
+  // pnpm also runs this script, but not if the user has set `ignore-scripts`.
+  const script = path.join(root, 'scripts/bundle-simple-peer.mjs');
+  return (await command(process.execPath, [script], options)).code === 0;
 }
 
 /** pnpm keeps a copy of the lockfile that node_modules was made from. */

@@ -122,6 +122,20 @@ describe('a blank project', () => {
     expect(await succeed(run('counter.js', [], folder))).toContain('result 3, value 3');
   });
 
+  test('receives simple-peer with its license, and without Node polyfills', async () => {
+    const { outputFiles } = await build({
+      stdin: { contents: "export * from '@doyen/webrtc';", resolveDir: folder },
+      bundle: true,
+      write: false,
+      format: 'esm',
+    });
+    const license = path.join(root, 'packages/webrtc/node_modules/simple-peer/LICENSE');
+    expect(outputFiles[0]?.text.replaceAll(/\s+/g, ' ')).toContain(
+      readFileSync(license, 'utf8').replaceAll(/\s+/g, ' '),
+    );
+    expect(outputFiles[0]?.text).not.toMatch(/ReadableState|isBuffer|nextTick/);
+  });
+
   test('bundles immer only for replicated states and rooms', async () => {
     const usesImmer = async (entry: string) => {
       const { metafile } = await build({

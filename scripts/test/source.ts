@@ -14,6 +14,8 @@ const GENERATED = new Set([
   'playwright-report',
 ]);
 
+const GENERATED_BUNDLE = 'packages/webrtc/simple-peer/index.js';
+
 /** Matches the pages that `npm run docs` generates. */
 export const GENERATED_DOCS = /^docs\/reference\/(api(\/|$)|errors\.md$)/;
 
@@ -28,7 +30,7 @@ export const files: readonly string[] = readdirSync(root, { withFileTypes: true 
 function walk(folder: string, entry: { name: string; isDirectory(): boolean }): string[] {
   const file = path.posix.join(folder, entry.name);
   if (GENERATED.has(entry.name) || entry.name.startsWith('.')) return [];
-  if (GENERATED_DOCS.test(file)) return [];
+  if (GENERATED_DOCS.test(file) || file === GENERATED_BUNDLE) return [];
   if (!entry.isDirectory()) return [file];
   const inside = readdirSync(path.join(root, file), { withFileTypes: true });
   return inside.flatMap((inner) => walk(file, inner));

@@ -1,7 +1,7 @@
 import type { Lane, LinkDownReason, SendResult } from '@doyen/core';
 import { Alarm } from '@doyen/core/internal';
 import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
-import SimplePeer, { type PeerSignal } from 'simple-peer/simplepeer.min.js';
+import SimplePeer, { type PeerSignal } from '../simple-peer/index.js';
 import type { Binding } from './binding.ts';
 import { Heartbeat, PING, PONG } from './heartbeat.ts';
 import type { RtcImplementation } from './options.ts';
@@ -128,7 +128,8 @@ export class Link {
     let cause: Error | undefined;
     peer.on('signal', (data) => this.#emitSignal(data));
     peer.on('connect', () => this.#connected());
-    peer.on('data', (chunk) => this.#receive(chunk));
+    // Links never send text, so it counts as an empty frame, which is malformed.
+    peer.on('data', (chunk) => this.#receive(typeof chunk === 'string' ? new Uint8Array() : chunk));
     peer.on('error', (error) => {
       code = error.code ?? 'unknown';
       if (!NETWORK_ERRORS.includes(code)) cause = error;
@@ -200,7 +201,7 @@ export class Link {
     this.#heartbeat.received();
     if (chunk.length === 1 && chunk[0] === PING) return this.#sendByte(PONG);
     if (chunk.length === 1 && chunk[0] === PONG) return;
-    const message = chunk instanceof Uint8Array ? this.#reassembler.push(chunk) : 'malformed';
+    const message = this.#reassembler.push(chunk);
     if (message === 'malformed') this.#fail();
     else if (message !== 'partial') this.#events.message(message);
   }

@@ -1,12 +1,10 @@
-/// <reference path="../src/simplepeer.d.ts" />
-
 import { connectSignaling, type SignalingClient } from '@doyen/signaling';
 import { createSecret } from '@doyen/webrtc';
 import wrtc from '@roamhq/wrtc';
-import SimplePeer from 'simple-peer/simplepeer.min.js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { SharedSecret } from '../../core/src/transport/proof.ts';
+import SimplePeer from '../simple-peer/index.js';
 import { Binding } from '../src/binding.ts';
 import { Link, type LinkSignal } from '../src/link.ts';
 import { PrivateRoom } from '../src/private-room.ts';
@@ -242,8 +240,8 @@ describe('channel binding', () => {
     connect(a.link, toA, a.signals);
     connect(b.link, toB, b.signals);
     // `write` waits until the other channel is open.
-    toA.on('data', (bytes) => toB.write(bytes, () => undefined));
-    toB.on('data', (bytes) => toA.write(bytes, () => undefined));
+    toA.on('data', (bytes) => toB.write(bytes as Uint8Array, () => undefined));
+    toB.on('data', (bytes) => toA.write(bytes as Uint8Array, () => undefined));
     await Promise.all([a.settled, b.settled]);
     return [a.events, b.events];
   }
@@ -261,12 +259,13 @@ describe('channel binding', () => {
     ['knows another secret', (_: Uint8Array) => new Uint8Array(32)],
     ['sends back the proof that it got', (proof: Uint8Array) => proof],
     ['sends a message first', () => Uint8Array.of(0, 1, 2)],
+    ['sends text', () => 'x'.repeat(32)],
     ['sends half of a proof', (proof: Uint8Array) => proof.subarray(16)],
   ])('W6: the link does not open if the peer %s', async (_, answer) => {
     const { link, signals, events, settled } = open('a', secret);
     const attacker = meet(true);
     connect(link, attacker, signals);
-    attacker.on('data', (proof) => attacker.send(answer(proof)));
+    attacker.on('data', (proof) => attacker.send(answer(proof as Uint8Array)));
     await settled;
     expect(events).toEqual(['unauthenticated', 'down']);
   });
