@@ -64,6 +64,24 @@ describe('joining a room', () => {
     ]);
   });
 
+  test('S12b: sends a hello without credentials in the URL, and only there', async () => {
+    await connect({ url: 'wss://signal.example/v1?region=a%20b', meta: 'me' });
+    const socket = FakeSocket.last;
+    const hello = encodeURIComponent('{"type":"hello","meta":"me"}');
+    expect(socket.url).toBe(`wss://signal.example/v1/rooms/${ROOM}?region=a%20b&hello=${hello}`);
+    socket.receive({ ...WELCOME, hasHello: true });
+    expect(socket.sent).toEqual([]);
+  });
+
+  test('S12b: repeats the hello if a proxy removed it, and keeps a resume token out of the URL', async () => {
+    await connect({ meta: 'me' });
+    FakeSocket.last.admit();
+    expect(sent(FakeSocket.last)).toEqual([{ type: 'hello', meta: 'me' }]);
+    FakeSocket.last.end(1006);
+    await vi.advanceTimersByTimeAsync(500);
+    expect(FakeSocket.last.url).toBe(`wss://signal.example/v1/rooms/${ROOM}`);
+  });
+
   test('S21: tracks presence and emits each change once', async () => {
     const client = await connect();
     const events = record(client);
@@ -440,7 +458,7 @@ test('S25: rejects invalid options by name', () => {
 });
 
 test('S25: accepts a URL with a trailing slash or a query', async () => {
-  await connect({ url: 'wss://signal.example/a/v1/?x=1' });
+  await connect({ url: 'wss://signal.example/a/v1/?x=1', token: () => 'token' });
   expect(FakeSocket.last.url).toBe(`wss://signal.example/a/v1/rooms/${ROOM}?x=1`);
 });
 

@@ -59,7 +59,7 @@ describe('a room with a secret', () => {
     );
     await exchange(a, b);
     expect([sockets.length, signals.length > 0]).toEqual([1, true]);
-    expect(seen.join()).not.toMatch(/its-name|sdp|offer|candidate/);
+    expect([...seen, sockets[0]?.url].join()).not.toMatch(/its-name|sdp|offer|candidate/);
   });
 
   it('W6: rejects and reports a peer with a different secret', async () => {

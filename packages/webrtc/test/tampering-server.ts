@@ -20,8 +20,9 @@ export class TamperingServer {
   private constructor(server: WebSocketServer, behind: string) {
     this.#server = server;
     server.on('connection', (node, { url = '' }) => {
-      this.#room ??= url;
-      const honest = new WebSocket(new URL(this.#room, behind), node.protocol);
+      const { pathname, search } = new URL(url, behind);
+      this.#room ??= pathname;
+      const honest = new WebSocket(new URL(this.#room + search, behind), node.protocol);
       const early: string[] = [];
       honest.on('open', () => early.splice(0).forEach((text) => void honest.send(text)));
       node.on('message', (data) => {

@@ -1,6 +1,7 @@
 import { Alarm, Backoff, byteLength } from '@doyen/core/internal';
 import {
   CLOSE,
+  HELLO_PARAMETER,
   type IceServer,
   MAX_DATA_BYTES,
   MAX_TOKEN_LENGTH,
@@ -89,7 +90,8 @@ export class SignalingClient extends SignalingEventTarget {
   #iceServers: readonly IceServer[] | undefined;
   #socket: WebSocketLike | undefined;
   #attempt = 0;
-  #token: string | undefined;
+  /** This attempt's request to join. */
+  #hello = '';
   #heartbeatMs = 0;
   #readyAtMs = 0;
   #maxMessageBytes = 0;
@@ -205,10 +207,14 @@ export class SignalingClient extends SignalingEventTarget {
   }
 
   #open(token: string | undefined): void {
-    this.#token = token;
+    const { meta, WebSocket = globalThis.WebSocket } = this.#options;
+    this.#hello = JSON.stringify({ type: 'hello', token, resume: this.#resume, meta });
+    const address = addressOf(this.#options);
+    // This saves a round trip, but credentials must wait for the socket: proxies log URLs.
+    if (token === undefined && this.#resume === undefined)
+      address.search += `${address.search && '&'}${HELLO_PARAMETER}=${encodeURIComponent(this.#hello)}`;
     try {
-      const { WebSocket = globalThis.WebSocket } = this.#options;
-      const socket: WebSocketLike = new WebSocket(addressOf(this.#options), SUBPROTOCOL);
+      const socket: WebSocketLike = new WebSocket(address.href, SUBPROTOCOL);
       this.#socket = socket;
       socket.addEventListener('message', ({ data }) => {
         if (this.#socket === socket && typeof data === 'string') this.#receive(data);
@@ -267,14 +273,13 @@ export class SignalingClient extends SignalingEventTarget {
     }
   }
 
-  #handleWelcome({ heartbeatMs, limits }: Extract<ServerMessage, { type: 'welcome' }>): void {
+  #handleWelcome(message: Extract<ServerMessage, { type: 'welcome' }>): void {
     if (this.#state !== 'connecting') return;
+    const { heartbeatMs, limits, hasHello } = message;
     this.#maxMessageBytes = limits.maxMessageBytes;
     this.#heartbeatMs = Math.min(Math.max(heartbeatMs, MIN_HEARTBEAT_MS), MAX_HEARTBEAT_MS);
     this.#after(READY_TIMEOUT_MS, () => this.#retry());
-    const { meta } = this.#options;
-    const hello = { type: 'hello', token: this.#token, resume: this.#resume, meta };
-    this.#write(JSON.stringify(hello));
+    if (!hasHello) this.#write(this.#hello);
   }
 
   #handleReady(message: Extract<ServerMessage, { type: 'ready' }>): void {
@@ -357,9 +362,9 @@ export class SignalingClient extends SignalingEventTarget {
   }
 }
 
-function addressOf({ url, room }: ClientOptions): string {
+function addressOf({ url, room }: ClientOptions): URL {
   const base = new URL(url);
   base.pathname = `${base.pathname.replace(/\/+$/, '')}/rooms/${room}`;
   base.hash = '';
-  return base.href;
+  return base;
 }

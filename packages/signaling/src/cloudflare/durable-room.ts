@@ -1,7 +1,7 @@
 import { checkOptions, FUNCTION } from '@doyen/core/internal';
 import { ACCESS, type AccessOptions, addressOf, authorizeClient, emitLog } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
-import { addressKey, checkOrigins, isOriginAllowed } from '../hub/gate.ts';
+import { addressKey, checkOrigins, earlyHelloOf, isOriginAllowed } from '../hub/gate.ts';
 import { type Effect, Hub, type HubMetrics, type HubState, LogEvent } from '../hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
 import { checkRemoval } from '../hub/permission.ts';
@@ -88,7 +88,8 @@ export class DurableRoom implements SignalingRoom {
     socket.serializeAttachment(attachment);
     this.#ctx.acceptWebSocket(socket);
     const host = request.headers.get('host') ?? undefined;
-    if (isOriginAllowed({ origin, host }, this.#options.origins)) this.#open(socket, attachment);
+    if (isOriginAllowed({ origin, host }, this.#options.origins))
+      this.#open(socket, attachment, earlyHelloOf(request));
     else this.#refuseOrigin(socket, attachment);
     return upgradeResponse(request, client);
   }
@@ -136,9 +137,10 @@ export class DurableRoom implements SignalingRoom {
     this.#setAlarm();
   }
 
-  #open(socket: RoomSocket, { id, room, address }: Attachment): void {
+  #open(socket: RoomSocket, { id, room, address }: Attachment, earlyHello?: string): void {
     this.#sockets.set(id, socket);
-    this.#apply(this.#hub.open(id, { room, address: addressKey(address), now: Date.now() }));
+    const arrival = { room, address: addressKey(address), earlyHello, now: Date.now() };
+    this.#apply(this.#hub.open(id, arrival));
   }
 
   #refuseOrigin(socket: RoomSocket, { room, address }: Attachment): void {

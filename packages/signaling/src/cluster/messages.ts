@@ -63,7 +63,13 @@ const instanceMessage = v.variant('type', [
   // To the instance that requested a removal.
   v.object({ type: v.literal('removed'), from: id, request: count }),
   // To a room's owner: socket events.
-  v.object({ type: v.literal('open'), ...stamp, room, address: v.string() }),
+  v.object({
+    type: v.literal('open'),
+    ...stamp,
+    room,
+    address: v.string(),
+    earlyHello: v.optional(v.string()),
+  }),
   v.object({ type: v.literal('message'), ...stamp, text: v.string() }),
   v.object({ type: v.literal('closed'), ...stamp, code: count, reason: v.exactOptional(reason) }),
   v.object({ type: v.literal('verdict'), ...stamp, verdict }),

@@ -1,5 +1,6 @@
 import { byteLength } from '@doyen/core/internal';
 import {
+  type Arrival,
   type Effect,
   Hub,
   type HubMetrics,
@@ -10,7 +11,7 @@ import {
 } from '../hub/hub.ts';
 import { spreadMsOf } from '../hub/spread.ts';
 import { Traffic, UNSENT_RETRY_MS } from '../hub/traffic.ts';
-import { parseClientMessage, refOf } from '../protocol/client-messages.ts';
+import { parseClientMessage, parseEarlyHello, refOf } from '../protocol/client-messages.ts';
 import { closing } from '../protocol/closing.ts';
 import { CLOSE } from '../protocol/protocol.ts';
 import type { Backplane } from './backplane.ts';
@@ -31,6 +32,7 @@ interface Client<C> {
   readonly socket: C;
   readonly room: string;
   readonly address: string;
+  readonly earlyHello: string | undefined;
   readonly traffic: Traffic;
   owner: Link | typeof LOCAL | undefined;
   /** `Instances.revision` at the last owner lookup. */
@@ -95,13 +97,12 @@ export class SharedHub<C extends object> {
   }
 
   /** If another instance owns the room, the `welcome` is sent asynchronously. */
-  open(
-    socket: C,
-    { room, address, now }: { room: string; address: string; now: number },
-  ): Effect<C>[] {
+  open(socket: C, { room, address, earlyHello, now }: Arrival): Effect<C>[] {
     const traffic = new Traffic(this.#options.limits, now);
     const place = { owner: undefined, revision: 0, socketNumber: 0, isGreeted: false };
-    const client = { socket, room, address, traffic, ...place };
+    // Drop an invalid one here, so that it costs neither memory nor the broker's bandwidth.
+    const valid = parseEarlyHello(earlyHello) && earlyHello;
+    const client = { socket, room, address, earlyHello: valid, traffic, ...place };
     this.#clients.set(socket, client);
     return this.#assignOwner(client, now);
   }
@@ -191,19 +192,25 @@ export class SharedHub<C extends object> {
 
   /** Registers the socket with its room's owner. If none is known yet, the next sweep retries. */
   #assignOwner(client: Client<C>, now: number): Effect<C>[] {
-    const { socket, room, address } = client;
+    const { socket, room, address, earlyHello } = client;
     // After `shutdown()`, use the local hub, which rejects every socket.
     client.owner = this.#left === undefined ? this.#instances.ownerOf(room) : LOCAL;
     client.revision = this.#instances.revision;
     if (client.owner === undefined) return [];
     if (client.owner === LOCAL) {
       client.isGreeted = true;
-      return this.#route(this.#hub.open(socket, { room, address, now }));
+      return this.#route(this.#hub.open(socket, { room, address, earlyHello, now }));
     }
     this.#count += 1;
     client.socketNumber = this.#count;
     this.#numbered.set(this.#count, client);
-    this.#instances.send(client.owner, { type: 'open', socket: this.#count, room, address });
+    this.#instances.send(client.owner, {
+      type: 'open',
+      socket: this.#count,
+      room,
+      address,
+      earlyHello,
+    });
     return [];
   }
 

@@ -1,5 +1,5 @@
 import { checkValue, type Rule } from '@doyen/core/internal';
-import { isRoomId } from '../protocol/protocol.ts';
+import { HELLO_PARAMETER, isRoomId } from '../protocol/protocol.ts';
 
 /**
  * The exact origins that may connect, or `'*'` for any. This only restricts browsers, since other
@@ -39,6 +39,16 @@ export function roomOf(pathname: string, path: string): string | undefined {
 /** Returns a Node request's raw path, without the query string. */
 export const pathOf = ({ url = '/' }: { readonly url?: string | undefined }): string =>
   url.split('?', 1)[0] ?? '/';
+
+/** Returns the `hello` parameter of a request's URL, which may be relative. */
+export function earlyHelloOf({
+  url = '',
+}: {
+  readonly url?: string | undefined;
+}): string | undefined {
+  const query = /\?(.*)/.exec(url)?.[1];
+  return new URLSearchParams(query).get(HELLO_PARAMETER) ?? undefined;
+}
 
 /**
  * Normalizes an address for rate limiting. IPv6 addresses are reduced to their /64 prefix, which

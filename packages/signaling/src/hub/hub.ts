@@ -4,6 +4,7 @@ import {
   type ClientMessage,
   type HelloMessage,
   parseClientMessage,
+  parseEarlyHello,
   refOf,
 } from '../protocol/client-messages.ts';
 import { type Closing, closing, isRefusal } from '../protocol/closing.ts';
@@ -31,6 +32,7 @@ export type { AllowedVerdict, Effect, SignalOrigin, Verdict } from './effect.ts'
 export { resolveLimits, type SignalingLimits } from './limits.ts';
 export { LogEvent } from './log-event.ts';
 export type { Removal } from './presence.ts';
+export type { Arrival } from './sockets.ts';
 
 /** Options for {@link Hub}. The host supplies randomness and hashing. */
 export interface HubOptions extends Ids {
@@ -139,14 +141,15 @@ export class Hub<C> {
     return this.#drain();
   }
 
-  /** Handles a new socket. */
+  /** Handles a new socket. Its `welcome` says whether the `hello` in its URL was accepted. */
   open(socket: C, arrival: Arrival): Effect<C>[] {
-    const refusal = this.#admit(socket, arrival);
-    if (refusal !== undefined) {
-      this.#effects.push({ type: 'close', socket, ...refusal });
-      this.#emitLog('refused', { address: arrival.address, roomId: arrival.room }, refusal);
+    const admitted = this.#admit(socket, arrival);
+    if ('code' in admitted) {
+      this.#effects.push({ type: 'close', socket, ...admitted });
+      this.#emitLog('refused', { address: arrival.address, roomId: arrival.room }, admitted);
       return this.#drain();
     }
+    const hello = parseEarlyHello(arrival.earlyHello);
     this.#revision += 1;
     const { heartbeatMs, maxMessageBytes, maxRoomPeers, messagesPerSec, bytesPerSec } =
       this.#limits;
@@ -155,7 +158,9 @@ export class Hub<C> {
       features: ['away', 'resume'],
       heartbeatMs,
       limits: { maxMessageBytes, maxRoomPeers, messagesPerSec, bytesPerSec },
+      ...(hello && { hasHello: true }),
     });
+    if (hello) this.#hello(admitted, hello, arrival.now);
     return this.#drain();
   }
 
@@ -272,7 +277,7 @@ export class Hub<C> {
   }
 
   /** Adds a socket, or returns the reason for rejecting it. */
-  #admit(socket: C, arrival: Arrival): Closing | undefined {
+  #admit(socket: C, arrival: Arrival): Connection<C> | Closing {
     if (this.#isDraining) return closing('restart');
     const { isFull } = this.#sockets;
     const evicted = isFull ? this.#sockets.evictionCandidate(arrival.address) : undefined;
@@ -280,7 +285,7 @@ export class Hub<C> {
     const connection = this.#sockets.add(socket, arrival);
     if (connection === undefined) return closing('too many sockets of this address');
     if (evicted !== undefined) this.#disconnect(evicted, closing('overloaded'), arrival.now);
-    return undefined;
+    return connection;
   }
 
   #restoreState({ presence, isDraining, ...sockets }: HubState<C>, now: number): void {

@@ -14,6 +14,8 @@ export interface Arrival {
   readonly room: string;
   readonly address: string;
   readonly now: number;
+  /** The `hello` parameter of the socket's URL, not yet validated. */
+  readonly earlyHello?: string | undefined;
 }
 
 /** The persisted state of a hub's sockets. */

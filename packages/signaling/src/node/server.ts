@@ -17,7 +17,7 @@ import {
   report,
 } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
-import { addressKey, isOriginAllowed, pathOf, roomOf } from '../hub/gate.ts';
+import { addressKey, earlyHelloOf, isOriginAllowed, pathOf, roomOf } from '../hub/gate.ts';
 import {
   type Effect,
   Hub,
@@ -308,7 +308,8 @@ class NodeSignalingServer implements SignalingServer {
       if (isBinary) refuse(closing('text only'));
       else this.#apply(this.#hub.message(socket, data.toString(), now()));
     });
-    this.#apply(this.#hub.open(socket, { ...client, now: now() }));
+    const earlyHello = earlyHelloOf(request);
+    this.#apply(this.#hub.open(socket, { ...client, earlyHello, now: now() }));
     this.#keepSweeping();
   }
 

@@ -5,6 +5,7 @@ import { parseJson, read } from './schema.ts';
 
 // JSON escapes a control character as six bytes, and each new member receives everyone's `meta`.
 const MAX_META_JSON_BYTES = 1536;
+const MAX_EARLY_HELLO_LENGTH = 2048;
 const shortMeta = v.pipe(
   meta,
   v.check((value) => byteLength(JSON.stringify(value)) <= MAX_META_JSON_BYTES + '""'.length),
@@ -33,7 +34,7 @@ const echo = v.object({ ref: v.exactOptional(ref) });
 /** Any message from a client to the server. */
 export type ClientMessage = Readonly<v.InferOutput<typeof clientMessage>>;
 
-/** A request to join the room, sent exactly once after the server's `welcome`. */
+/** A request to join the room, sent exactly once: in the URL, or after the server's `welcome`. */
 export type HelloMessage = Extract<ClientMessage, { type: 'hello' }>;
 
 /** A valid message, or the error to respond with and the `ref` to echo. */
@@ -47,6 +48,17 @@ export function parseClientMessage(json: string): ParsedClientMessage {
   const result = v.safeParse(clientMessage, value, { abortEarly: true });
   if (result.success) return { message: result.output };
   return { error: errorCodeOf(value, result.issues[0]), ...read(echo, value) };
+}
+
+/**
+ * Parses a `hello` from a URL. Returns `undefined` if it is invalid or has credentials, so that no
+ * client can come to rely on putting them where proxies log them. Never throws.
+ */
+export function parseEarlyHello(json: string | undefined): HelloMessage | undefined {
+  if (json === undefined || json.length > MAX_EARLY_HELLO_LENGTH) return undefined;
+  const message = read(clientMessage, parseJson(json));
+  if (message?.type !== 'hello' || 'token' in message || 'resume' in message) return undefined;
+  return message;
 }
 
 /** Returns the correlation id to echo in an error response. */

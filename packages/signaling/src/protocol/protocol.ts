@@ -11,6 +11,9 @@ export const PING = '{"type":"ping"}';
 /** The response to {@link PING}. */
 export const PONG = '{"type":"pong"}';
 
+/** The URL parameter in which a client may send a `hello` that has no credentials (S12b). */
+export const HELLO_PARAMETER = 'hello';
+
 /** The maximum size of a signal's `data`, in UTF-8 bytes. */
 export const MAX_DATA_BYTES = 12 * 1024;
 /** The maximum size of `meta`, in UTF-8 bytes. */
@@ -131,6 +134,7 @@ const serverMessage = v.variant('type', [
     features: v.pipe(v.array(v.string()), v.readonly()),
     heartbeatMs: v.number(),
     limits,
+    hasHello: v.exactOptional(v.literal(true)),
   }),
   v.object({
     type: v.literal('ready'),

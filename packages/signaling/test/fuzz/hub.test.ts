@@ -40,6 +40,8 @@ class HubTarget implements Target<object> {
   #seats = emptySeats();
   readonly #seatOf = new Map<number, Seat>();
   #speaker: Seat = {};
+  /** The speaker's. */
+  #room = 0;
 
   constructor(dice: Dice) {
     this.#dice = dice;
@@ -55,8 +57,13 @@ class HubTarget implements Target<object> {
     const dice = this.#dice;
     const at = dice.below(1 + dice.below(SEATS));
     this.#speaker = this.#seats[at] as Seat;
-    if (this.#speaker.socket === undefined) this.#open(this.#speaker, at % ROOMS);
+    this.#room = at % ROOMS;
     const text = dice.pick(TEXTS);
+    if (this.#speaker.socket === undefined) {
+      // `receive()` opens the socket, with this message in its URL.
+      if (dice.once(3)) return { type: 'hello', meta: text };
+      this.#open();
+    }
     if (!this.#speaker.isIn) {
       const { resume } = this.#speaker;
       return { type: 'hello', meta: text, token: text, ...(resume && dice.once(2) && { resume }) };
@@ -80,8 +87,11 @@ class HubTarget implements Target<object> {
   receive(bytes: Uint8Array): string | null {
     this.#pass(MESSAGE_MS);
     const { socket } = this.#speaker;
-    if (socket === undefined) return null;
     const text = Buffer.from(bytes).toString();
+    if (socket === undefined) {
+      this.#open(text);
+      return this.#speaker.isIn ? 'hello' : null;
+    }
     const effects = this.#hub.message(socket, text, this.#now);
     this.#run(effects);
     const isRefused = effects.some(
@@ -105,15 +115,16 @@ class HubTarget implements Target<object> {
     if (!this.#hub.isEmpty) throw new Error(`left: ${JSON.stringify(this.#hub.metrics())}`);
   }
 
-  #open(seat: Seat, room: number): void {
+  #open(earlyHello?: string): void {
+    const seat = this.#speaker;
     const socket = ++this.#sockets;
     seat.socket = socket;
     seat.isIn = false;
     this.#seatOf.set(socket, seat);
     // Keep introducing new rooms and addresses, so any leak accumulates.
     const address = `address-${this.#dice.below(ADDRESSES) + Math.floor(this.#now / 1_000)}`;
-    const name = `room-${room}-${Math.floor(this.#now / 60_000)}`;
-    this.#run(this.#hub.open(socket, { room: name, address, now: this.#now }));
+    const name = `room-${this.#room}-${Math.floor(this.#now / 60_000)}`;
+    this.#run(this.#hub.open(socket, { room: name, address, earlyHello, now: this.#now }));
   }
 
   #drop(socket: number): void {

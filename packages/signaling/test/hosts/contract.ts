@@ -28,9 +28,9 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     const url = await host.serve(options);
     rooms += 1;
     const room = roomIdOf(`contract ${rooms}`);
-    const open = (headers: Record<string, string> = {}): RawSocket => {
+    const open = (headers: Record<string, string> = {}, query = ''): RawSocket => {
       const ending = { isFrameEnough: host.isLateToHangUp };
-      const raw = new RawSocket(`${url}/rooms/${room}`, { headers }, ending);
+      const raw = new RawSocket(`${url}/rooms/${room}${query}`, { headers }, ending);
       undo.push(() => raw.socket.terminate());
       return raw;
     };
@@ -92,6 +92,39 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(await hostile.waitFor('error')).toMatchObject({ code: 'rate_limited' });
       await expectAlive(bystander);
       expect(bystander.received.filter(({ type }) => type === 'signal').length).toBeLessThan(520);
+    });
+  });
+
+  describe('a hello in the URL', () => {
+    const inUrl = (hello: object) =>
+      `?hello=${encodeURIComponent(JSON.stringify({ type: 'hello', ...hello }))}`;
+
+    test('S12b: joins the room without any message from the client', async () => {
+      const { open, bystander } = await pair();
+      const early = open({}, inUrl({ meta: 'ü & +?' }));
+      expect(await early.waitFor('welcome')).toMatchObject({ hasHello: true });
+      const { peer } = await early.waitFor('ready');
+      expect(await bystander.waitFor('joined')).toMatchObject({ peer, meta: 'ü & +?' });
+    });
+
+    test('S12b: must still pass authorize', async () => {
+      const { open } = await start('guarded');
+      expect(await open({}, inUrl({})).closed).toBe(4401);
+    });
+
+    test.each([
+      ['has a token', inUrl({ token: 'logged' })],
+      ['has a resume token', inUrl({ resume: 'logged' })],
+      ['has too much meta', inUrl({ meta: 'x'.repeat(1_025) })],
+      ['is too long', inUrl({ padding: 'x'.repeat(2_048) })],
+      ['is another message', inUrl({ type: 'bye' })],
+      ['is malformed', '?hello=%7B%E0%A4%A'],
+    ])('S12b: is ignored if it %s', async (_, query) => {
+      const { open } = await start();
+      const raw = open({}, query);
+      expect(await raw.waitFor('welcome')).not.toHaveProperty('hasHello');
+      await raw.enter();
+      expect(raw.received.map(({ type }) => type)).toEqual(['welcome', 'ready']);
     });
   });
 
