@@ -4,6 +4,7 @@ interface Options {
   readonly initiator: boolean;
   readonly config: {
     readonly iceServers: readonly object[];
+    readonly iceTransportPolicy?: 'all' | 'relay';
   };
   readonly wrtc?: object;
 }

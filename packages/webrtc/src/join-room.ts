@@ -147,6 +147,7 @@ const WEBRTC_RULES: Rules<WebRtcOptions> = {
   secret: ANYTHING,
   token: ANYTHING,
   iceServers: ANYTHING,
+  iceTransportPolicy: ANYTHING,
   maxLinks: ANYTHING,
   rtc: ANYTHING,
   WebSocket: ANYTHING,

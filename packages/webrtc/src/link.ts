@@ -16,6 +16,7 @@ export type LinkSignal =
 export interface LinkOptions {
   readonly initiator: boolean;
   readonly iceServers: () => Promise<readonly object[]>;
+  readonly iceTransportPolicy?: 'all' | 'relay';
   /** A WebRTC implementation, for platforms that lack one. */
   readonly rtc: RtcImplementation | undefined;
   /** Authenticates both ends before the link opens. Absent in open rooms. */
@@ -108,11 +109,11 @@ export class Link {
 
   #connect(options: LinkOptions, iceServers: readonly object[]): void {
     if (this.#state === 'closed') return;
-    const { initiator, rtc } = options;
+    const { initiator, iceTransportPolicy = 'all', rtc } = options;
     try {
       const peer = new SimplePeer({
         initiator,
-        config: { iceServers },
+        config: { iceServers, iceTransportPolicy },
         ...(rtc && { wrtc: withPlainDescriptions(rtc) }),
       });
       this.#peer = peer;

@@ -1,10 +1,15 @@
 import type { FaultCode, Lane, SendResult, TransportHandler } from '@doyen/core';
 import { RateLimiter } from '@doyen/core/internal';
-import { type ClientErrorCode, isIceServers, SignalingClient } from '@doyen/signaling';
+import {
+  type ClientErrorCode,
+  type IceServer,
+  isIceServers,
+  SignalingClient,
+} from '@doyen/signaling';
 import { Contact, type ContactHost } from './contact.ts';
 import { type Introduction, parseIntroduction } from './introduction.ts';
 import { Link, type LinkEvents } from './link.ts';
-import type { CheckedOptions } from './options.ts';
+import { type CheckedOptions, hasTurnServer } from './options.ts';
 import type { Room } from './room.ts';
 import { encodeSignal, parseSignal, type Signal } from './signal.ts';
 
@@ -90,10 +95,10 @@ export class Links implements ContactHost {
   }
 
   connect(other: string, isOffer: boolean, events: LinkEvents): Link {
-    const { rtc } = this.#options;
+    const { rtc, iceTransportPolicy } = this.#options;
     const binding = this.#room.bind?.(this.self, other);
     const iceServers = () => this.#iceServers();
-    return new Link({ initiator: isOffer, rtc, iceServers, binding }, events);
+    return new Link({ initiator: isOffer, rtc, iceServers, iceTransportPolicy, binding }, events);
   }
 
   probeSignaling(): void {
@@ -201,7 +206,14 @@ export class Links implements ContactHost {
     contact.addRoute(route);
   }
 
-  async #iceServers(): Promise<readonly object[]> {
+  async #iceServers(): Promise<readonly IceServer[]> {
+    const servers = await this.#loadIceServers();
+    if (this.#options.iceTransportPolicy === 'relay' && !hasTurnServer(servers))
+      this.#reportFault('ice-servers-failed', NO_TURN_SERVER);
+    return servers;
+  }
+
+  async #loadIceServers(): Promise<readonly IceServer[]> {
     const { iceServers } = this.#options;
     if (typeof iceServers !== 'function') return iceServers ?? this.#signaling.iceServers ?? [];
     try {
@@ -220,6 +232,9 @@ export class Links implements ContactHost {
     this.handler.fault(code, message, cause);
   }
 }
+
+const NO_TURN_SERVER =
+  "webrtc() cannot connect to any peer: iceTransportPolicy is 'relay', but it received no TURN server. Add one to iceServers, here or on the signaling server.";
 
 /** A node may start up to `2 * maxLinks` connections in this window. */
 const CONNECT_WINDOW_MS = 10_000;

@@ -40,6 +40,14 @@ export interface WebRtcOptions {
     | readonly IceServer[]
     | (() => readonly IceServer[] | Promise<readonly IceServer[]>);
   /**
+   * With `'relay'`, every link goes through a TURN server, so peers see that server's IP address
+   * instead of this device's. It protects only the node that sets it, and never falls back to a
+   * direct connection. If it gets no TURN server, the node emits an `ice-servers-failed` fault.
+   *
+   * @defaultValue `'all'`, which prefers a direct connection
+   */
+  readonly iceTransportPolicy?: 'all' | 'relay';
+  /**
    * The maximum number of concurrent links. Reaching it emits a `links-exhausted` fault. Browsers
    * allow a site about 500 connections, including closed ones.
    *
@@ -60,7 +68,8 @@ export interface WebRtcOptions {
   readonly WebSocket?: WebSocketConstructor;
 }
 
-export type CheckedOptions = WebRtcOptions & { readonly maxLinks: number };
+export type CheckedOptions = WebRtcOptions &
+  Required<Pick<WebRtcOptions, 'maxLinks' | 'iceTransportPolicy'>>;
 
 /** Matches the signaling server's default room size. */
 const MAX_LINKS = 64;
@@ -69,7 +78,16 @@ const MAX_LINKS = 64;
 export function checkOptions(options: WebRtcOptions): CheckedOptions {
   checkRequired(RULES, options, ['signaling'], 'webrtc()');
   if ('secret' in options) checkSecret(options.secret, 'webrtc()');
-  return { ...options, maxLinks: options.maxLinks ?? MAX_LINKS };
+  const { maxLinks = MAX_LINKS, iceTransportPolicy = 'all', iceServers } = options;
+  if (iceTransportPolicy === 'relay' && Array.isArray(iceServers) && !hasTurnServer(iceServers))
+    throw new RangeError(
+      "webrtc(): iceTransportPolicy 'relay' needs a turn: or turns: address in iceServers, but it has none.",
+    );
+  return { ...options, maxLinks, iceTransportPolicy };
+}
+
+export function hasTurnServer(servers: readonly IceServer[]): boolean {
+  return servers.flatMap(({ urls }) => urls).some((url) => /^turns?:/i.test(url));
 }
 
 const RTC = ['RTCPeerConnection', 'RTCSessionDescription', 'RTCIceCandidate'];
@@ -85,6 +103,11 @@ const RULES: Rules<WebRtcOptions> = {
   iceServers: {
     expected: 'an array of { urls } or a function',
     isMet: (value) => typeof value === 'function' || isIceServers(value),
+  },
+  iceTransportPolicy: {
+    type: 'string',
+    expected: "'all' or 'relay'",
+    isMet: (value) => value === 'all' || value === 'relay',
   },
   maxLinks: {
     type: 'number',

@@ -266,6 +266,19 @@ describe('links', () => {
     await exchange(a, b);
   });
 
+  it('W13: the relay policy without a TURN server reports it, and sends no address', async () => {
+    const { WebSocket, signals } = watchedSockets();
+    const a = room.start('a');
+    const b = room.start('b', { iceTransportPolicy: 'relay', WebSocket });
+    await b.until('the fault', () => b.faults.includes('ice-servers-failed'));
+    expect(b.recorder.of('fault')[0]?.message).toContain('no TURN server');
+    await expect.poll(() => JSON.stringify(signals), { timeout: 10_000 }).toContain('a=ice-ufrag');
+    // A direct link on loopback would open well within this time.
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    expect(JSON.stringify(signals)).not.toContain('typ ');
+    expect([a.recorder.of('linkUp'), b.recorder.of('linkUp')]).toEqual([[], []]);
+  });
+
   it('W12: a failing WebRTC implementation is reported as the cause, without blaming TURN', async () => {
     const { rtc } = watchedRtc();
     const error = new Error('unsupported description');

@@ -26,6 +26,16 @@ describe('options', () => {
       TypeError,
       'iceServers must be an array of { urls } or a function, got an array',
     ],
+    [
+      { signaling, iceTransportPolicy: 'turn' },
+      RangeError,
+      `iceTransportPolicy must be 'all' or 'relay', got "turn"`,
+    ],
+    [
+      { signaling, iceTransportPolicy: 'relay', iceServers: [{ urls: ['stun:stun.example'] }] },
+      RangeError,
+      "iceTransportPolicy 'relay' needs a turn: or turns: address in iceServers",
+    ],
     [{ signaling, maxLinks: 0 }, RangeError, 'maxLinks must be a positive integer, got 0'],
     [{ signaling, maxLinks: '1' }, TypeError, 'maxLinks must be a positive integer, got "1"'],
     [

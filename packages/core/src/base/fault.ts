@@ -61,7 +61,7 @@
  *   the server's allowed origins.
  * - `signaling-refused`: the signaling server refused this node. Check the token and the room's size limit.
  * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. Check the `cause`, or add a TURN server.
- * - `ice-servers-failed`: the `iceServers` callback threw or returned an invalid list. Check its endpoint.
+ * - `ice-servers-failed`: the `iceServers` callback threw or returned an invalid list, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the list.
  * - `held-overflow`: in tests, a frozen fault-injecting transport lost messages. Thaw it sooner, or send less.
  *
  * Third-party transports prefix their own codes with their name, as in `mqtt:broker-unreachable`.

@@ -71,3 +71,64 @@ describe.runIf(canCreateNamespaces)('two browsers behind symmetric NATs, with co
     expect(await changes()).toEqual(before);
   });
 });
+
+describe.runIf(canCreateNamespaces)('two browsers with public addresses, with coturn', () => {
+  const GUEST_ADDRESS = `10.23.${GUEST}.2`;
+  const browsers: Browser[] = [];
+  let network: Network;
+  let site: Site;
+  let turn: { kill(): Promise<void> };
+
+  beforeAll(async () => {
+    network = new Network();
+    for (const id of [HOST, GUEST]) network.addHost(id);
+    [site, turn] = await Promise.all([serveApp(network), network.startTurn()]);
+    for (const id of [HOST, GUEST])
+      browsers.push(await chromium.launch(network.chromiumOptions(id)));
+  });
+
+  afterAll(async () => {
+    await Promise.allSettled([...browsers.map((browser) => browser.close()), turn?.kill()]);
+    network?.close();
+    await site?.close();
+  });
+
+  /** Returns everything that an ordinary host learns from the guest's signals and packets. */
+  async function observeGuest(iceTransportPolicy: 'all' | 'relay'): Promise<string> {
+    const [host, guest] = (await Promise.all(browsers.map((one) => one.newPage()))) as [Page, Page];
+    const signals: string[] = [];
+    host.on('websocket', (socket) =>
+      socket.on('framereceived', ({ payload }) => signals.push(String(payload))),
+    );
+    const options = {
+      signaling: site.signaling,
+      iceServers: [TURN_SERVER],
+      cluster: iceTransportPolicy,
+    };
+    await Promise.all([host.goto(site.origin), guest.goto(site.origin)]);
+    await host.evaluate((given) => page.start({ ...given, id: 'host', rtc: page.rtc }), options);
+    await guest.evaluate((given) => page.start({ ...given, id: 'guest' }), {
+      ...options,
+      iceTransportPolicy,
+    });
+    const askLeader = () => guest.evaluate(() => member.api.leaderId());
+    await expect.poll(askLeader, { timeout: 30_000 }).toBe('host');
+    const stats = await host.evaluate(async () => {
+      const reports = await Promise.all(page.connections.made.map((one) => one.getStats()));
+      return reports.flatMap((report) => [...report.values()]);
+    });
+    await Promise.all([host.close(), guest.close()]);
+    return JSON.stringify([signals, stats]);
+  }
+
+  it('W13: by default, a peer learns the address', async () => {
+    expect(await observeGuest('all')).toContain(GUEST_ADDRESS);
+  });
+
+  it("W13: with the relay policy, a peer learns only the TURN server's address", async () => {
+    const learned = await observeGuest('relay');
+    expect(learned).toContain('typ relay');
+    expect(learned).not.toMatch(/typ (host|srflx|prflx)/);
+    expect(learned).not.toContain(GUEST_ADDRESS);
+  });
+});
