@@ -19,17 +19,18 @@ const GARBAGE = [
   { type: 'prepare', ballot: '7/someone else', leader: 'a' },
 ];
 
-const HOSTILE_OPERATIONS = [
-  ['set', ['__proto__', 'polluted'], 1],
-  ['set', ['constructor', 'prototype', 'polluted'], 1],
-  ['set', ['value', 'length'], 2 ** 31],
-  ['set', ['value', 2 ** 31], 1],
-  ['set', ['value'], null],
-  ['set', ['voters'], []],
-  ['set', [], 1],
-  ['delete', ['timers']],
-  ['splice', ['value'], 0, 99, []],
-  ['move', ['value']],
+const HOSTILE_CHANGES = [
+  JSON.parse('{"__proto__":{"polluted":1}}'),
+  { constructor: { prototype: { polluted: 1 } } },
+  { unknown: { a: 1 } },
+  { unknown: ['delete'] },
+  { value: { 0: 'forged', length: 2 ** 31 } },
+  { value: { 0: 'forged', [2 ** 31]: 1 } },
+  { value: null },
+  { voters: ['set', []] },
+  { timers: ['delete'] },
+  { value: { splice: [[0, 99, []]] } },
+  { value: ['move'] },
 ];
 
 describe.each(MODES)('%s', (mode) => {
@@ -52,12 +53,13 @@ describe.each(MODES)('%s', (mode) => {
     const accept = wire.ofType('accept', victim).at(-1)?.message;
     const base = { ballot: accept?.ballot, step: Number(accept?.committed) };
     const committed = base.step + 1;
-    for (const operation of HOSTILE_OPERATIONS) {
-      const patch = [['set', ['step'], committed], ['set', ['value', 0], 'forged'], operation];
+    const forged = { step: committed, value: { 0: 'forged' } };
+    const patches = [1, ...HOSTILE_CHANGES.map((changes) => ({ ...forged, ...changes }))];
+    for (const patch of patches) {
       wire.inject(leader, victim, { ...accept, committed, update: { deltas: [{ base, patch }] } });
     }
     await sim.run(500);
-    expect(codesOf(sim, victim, 'violation')).toEqual(HOSTILE_OPERATIONS.map(() => 'R18'));
+    expect(codesOf(sim, victim, 'violation')).toEqual(patches.map(() => 'R18'));
     expect([list(victim).value, 'polluted' in {}]).toEqual([['a'], false]);
     sim.restart(victim);
     await add(victim, 'b');

@@ -50,18 +50,18 @@ test('R18: a patch cannot make the log endless or unreadable', async () => {
   await sim.run(500);
   const accept = wire.ofType('accept', 'n2').at(-1)?.message;
   const base = { ballot: accept?.ballot, step: Number(accept?.committed) };
-  const operations = [
-    ['set', ['log', 'last'], 2 ** 40],
-    ['set', ['log', 'chunks', '1', 'callers'], []],
-    ['set', ['log', 'chunks', '1'], null],
-    ['set', ['provisional'], {}],
+  const changes = [
+    { log: { last: 2 ** 40 } },
+    { log: { chunks: { 1: { callers: ['set', []] } } } },
+    { log: { chunks: { 1: null } } },
+    { provisional: ['set', {}] },
   ];
-  for (const operation of operations) {
-    const patch = [['set', ['step'], base.step + 1], operation];
+  for (const change of changes) {
+    const patch = { step: base.step + 1, ...change };
     wire.inject('n1', 'n2', { ...accept, update: { deltas: [{ base, patch }] } });
   }
   await sim.run(500);
-  expect(codesOf(sim, 'n2', 'violation')).toEqual(operations.map(() => 'R18'));
+  expect(codesOf(sim, 'n2', 'violation')).toEqual(changes.map(() => 'R18'));
   expect(await add('n2', 'b')).toBe(2);
 });
 

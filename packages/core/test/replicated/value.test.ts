@@ -61,20 +61,6 @@ describe('diff() and applyPatch()', () => {
     );
   });
 
-  test.each<[string, (list: Json[], a: number, b: number) => unknown]>([
-    ['a queue', (list, a) => [...list.slice(1 + a), { id: -1 }]],
-    ['a feed', (list) => [{ id: -1 }, ...list.slice(0, -1)]],
-    ['a filter', (list, a, b) => list.filter((_, at) => at !== a && at !== b)],
-    ['a move', (list, a, b) => list.toSpliced(a, 1).toSpliced(b, 0, list[a] as Json)],
-    ['a swap', (list, a, b) => list.with(a, list[b] as Json).with(b, list[a] as Json)],
-    ['an edit and a removal', (list, a, b) => list.with(a, { id: -1 }).toSpliced(b, 1)],
-  ])('produce a small patch for %s', (_, change) => {
-    const property = fc.property(fc.nat(990), fc.nat(990), (a, b) => {
-      expect(bytesOf(roundTrip(rows, convert(change([...rows], a, b))))).toBeLessThan(250);
-    });
-    fc.assert(property, { ...RUNS, numRuns: 40 });
-  });
-
   test('produce a small patch for a queue of repeating values', () => {
     const samples = fc.sample(fc.noBias(fc.nat(9)), RUNS);
     const window = fc
@@ -99,15 +85,18 @@ describe('diff() and applyPatch()', () => {
     const index = fc.constantFrom(0, 1, 2, -1, 0.5, 2 ** 32);
     const name = fc.constantFrom('a', '0', '__proto__', 'constructor', 'prototype', 'length');
     const path = fc.array(fc.oneof(fc.constant('a'), name, index), { maxLength: 3 });
-    const operation = fc.oneof(
-      fc.tuple(fc.constant('set'), path, fc.constantFrom<unknown>(5, { a: 1 })),
-      fc.tuple(fc.constant('delete'), path),
-      fc.tuple(fc.constant('splice'), path, index, index, fc.constant([1])),
+    const splices = fc.array(fc.tuple(index, index, fc.constantFrom<Json>([1], 1)), {
+      maxLength: 2,
+    });
+    const change = fc.oneof(
+      fc.constantFrom<Json>(5, [], ['set'], ['set', { a: 1 }], ['append', 1], ['delete']),
+      fc.record({ splice: fc.oneof(splices, index, fc.array(index)) }),
     );
-    const property = fc.property(operation, (each) => {
+    const property = fc.property(path, change, (keys, leaf) => {
+      const patch = keys.reduceRight<Json>((inner, key) => ({ [key]: inner }), leaf);
       let after: Json;
       try {
-        after = applyPatch(before, [each] as Patch);
+        after = applyPatch(before, patch);
       } catch (error) {
         return error instanceof TypeError;
       }

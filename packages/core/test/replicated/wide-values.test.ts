@@ -9,7 +9,7 @@ const wide = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`row-${a
 
 test('a wide record stays an ordinary, frozen object with an exact size', () => {
   const converted = toJson({ ...wide, missing: undefined }, limits);
-  for (const value of [converted, applyPatch(converted, [['set', ['row-7'], row]])]) {
+  for (const value of [converted, applyPatch(converted, { 'row-7': ['set', row] })]) {
     expect(Object.entries(value as object)).toEqual(Object.entries(wide));
     expect(Object.getPrototypeOf(value)).toBe(Object.prototype);
     expect(Object.isFrozen(value)).toBe(true);

@@ -22,7 +22,11 @@ export function startHistory(head: Snapshot): History {
 
 /** Appends a snapshot that was derived from the head. */
 export function extendHistory(history: History, next: Snapshot): History {
-  return append(history, next, { base: stampOf(history.head), patch: diff(history.head, next) });
+  const { head } = history;
+  // Every replica drops old chunks itself, and a patch cannot delete one that a newcomer lacks.
+  const { chunks } = dropOldChunks({ ...head.log, first: next.log.first });
+  const patch = diff({ ...head, log: { ...head.log, chunks } }, next);
+  return append(history, next, { base: stampOf(head), patch });
 }
 
 /**

@@ -92,15 +92,11 @@ export const savedSchema = v.object({
 
 /** Leaves room for the message that surrounds a value. */
 const ENVELOPE_DEPTH = MAX_VALUE_DEPTH + 16;
-const path = v.pipe(v.array(v.union([v.string(), v.number()])), v.maxLength(ENVELOPE_DEPTH));
-const operation = v.union([
-  v.strictTuple([v.literal('set'), path, v.nonOptional(v.unknown())]),
-  v.strictTuple([v.literal('splice'), path, count, count, v.custom(Array.isArray)]),
-  v.strictTuple([v.literal('delete'), path]),
-]);
+/** `applyPatch()` validates a patch, because its meaning depends on the value that it applies to. */
+const patch = v.nonOptional(v.unknown());
 const update = v.object({
   snapshot: v.optional(snapshotSchema),
-  deltas: v.array(v.object({ base: stamp, patch: v.array(operation) })),
+  deltas: v.array(v.object({ base: stamp, patch })),
 });
 const profile = v.object({ revision: count, version: v.nullable(count), device: text, user: text });
 /** A voter becomes a key in the snapshot, which replicas and journals must be able to parse. */

@@ -265,7 +265,7 @@ const entrySchema = v.variant('type', [
     type: v.literal('patch'),
     ...stamp,
     base: v.number(),
-    patch: v.array(v.unknown()),
+    patch: v.nonOptional(v.unknown()),
     replaces,
   }),
   v.object({ type: v.literal('remove'), replaces }),

@@ -1,72 +1,93 @@
-import { isArray, isObject, type Json, mapProperties } from './json.ts';
+import { isArray, isObject, type Json, type JsonObject, mapProperties } from './json.ts';
 
-export type Path = readonly (string | number)[];
+/**
+ * A change to a value. It has the value's shape, like a JSON Merge Patch (RFC 7386), so that changes
+ * share their paths. Unlike that format, it can store `null`, splice an array and reorder keys.
+ * A primitive replaces the value.
+ */
+export type Patch = null | boolean | number | string | readonly ['set', Json] | Changes;
 
-/** Unlike JSON Patch (RFC 6902) and immer's patches, this format can splice an array. */
-export type Operation =
-  | readonly [type: 'set', path: Path, value: Json]
-  | readonly [type: 'delete', path: Path]
-  | readonly [type: 'splice', path: Path, start: number, count: number, items: readonly Json[]];
+/**
+ * Changes to an object's properties or an array's items. New keys are added at the end, and `append`
+ * moves an existing key there. For an array, `splice` applies first, and the other keys are indexes.
+ */
+export type Changes = {
+  readonly [key: string]:
+    | Patch
+    | readonly ['delete']
+    | readonly ['append', Json]
+    | readonly Splice[];
+};
 
-export type Patch = readonly Operation[];
-
-type Container = Record<string | number, Json>;
+/** `start` is an index in the original array. Splices are in order and do not overlap. */
+export type Splice = readonly [start: number, count: number, items: readonly Json[]];
 
 /**
  * Returns a patched value that shares its unchanged parts with `value`, which is not modified.
  *
- * @throws TypeError if a path does not exist, or a range is out of bounds.
+ * @param patch - A {@link Patch}, which may come from an untrusted source.
+ * @throws TypeError if the patch is malformed, a path does not exist, or a range is out of bounds.
  */
-export function applyPatch(value: Json, patch: Patch): Json {
-  const root: Container & { value: Json } = { value };
-  const copies = new Set<Json>();
-  const enter = (parent: Container, key: string | number): Container => {
-    const child = Object.hasOwn(parent, checkKey(parent, key)) ? parent[key] : null;
-    if (!isArray(child) && !isObject(child)) throw invalidPath(key);
-    if (copies.has(child)) return child as Container;
-    const copy = isArray(child) ? [...child] : mapProperties(child, (item) => item);
-    copies.add(copy);
-    parent[key] = copy;
-    return copy as Container;
-  };
-  for (const operation of patch) {
-    const path = ['value', ...operation[1]];
-    const key = path.pop() as string | number;
-    const parent = path.reduce<Container>(enter, root);
-    checkKey(parent, key);
-    if (operation[0] === 'set') parent[key] = operation[2];
-    else if (operation[0] === 'splice') splice(enter(parent, key), operation);
-    else if (parent === root || Array.isArray(parent)) throw invalidPath(key);
-    else delete parent[key];
+export function applyPatch(value: Json | undefined, patch: Json): Json {
+  if (isArray(patch)) return operandOf(patch, 'set');
+  if (!isObject(patch)) return patch;
+  if (isArray(value)) return Object.freeze(patchArray(value, patch));
+  if (isObject(value)) return Object.freeze(patchObject(value, patch));
+  throw new TypeError('the patch changes an object or array that does not exist');
+}
+
+function patchObject(object: JsonObject, changes: JsonObject): JsonObject {
+  const copy: Record<string, Json> = mapProperties(object, (child) => child);
+  for (const [key, change] of Object.entries(changes)) {
+    if (key === '__proto__') throw invalidKey(key);
+    const old = Object.hasOwn(object, key) ? object[key] : undefined;
+    if (!isArray(change) || change[0] === 'set') {
+      copy[key] = applyPatch(old, change);
+      continue;
+    }
+    if (old === undefined) throw invalidKey(key);
+    delete copy[key];
+    if (change[0] !== 'delete') copy[key] = operandOf(change, 'append');
   }
-  for (const copy of copies) Object.freeze(copy);
-  return root.value;
+  return copy;
 }
 
-function splice(list: unknown, [, , start, count, items]: Operation & { 0: 'splice' }): void {
-  if (!Array.isArray(list) || !isIndex(start, list.length) || !isIndex(count, list.length - start))
-    throw new TypeError(`cannot splice ${count} items at ${start}`);
-  list.splice(start, count);
-  for (let at = 0; at < items.length; at += SPREAD_CHUNK)
-    list.splice(start + at, 0, ...items.slice(at, at + SPREAD_CHUNK));
+function patchArray(array: readonly Json[], { splice = [], ...changes }: JsonObject): Json[] {
+  const copy = applySplices(array, splice);
+  for (const [key, change] of Object.entries(changes)) {
+    // This rules out prototype pollution, sparse arrays and writes to `length`.
+    const index = Number(key);
+    if (!isBetween(index, 0, copy.length - 1)) throw invalidKey(key);
+    copy[index] = applyPatch(copy[index], change);
+  }
+  return copy;
 }
 
-/** Rules out prototype pollution, sparse arrays and writes to `length`. */
-function checkKey(parent: unknown, key: string | number): string | number {
-  const isValid = Array.isArray(parent)
-    ? isIndex(key, parent.length - 1)
-    : typeof key === 'string' && key !== '__proto__';
-  if (!isValid) throw invalidPath(key);
-  return key;
+function applySplices(array: readonly Json[], splices: Json): Json[] {
+  if (!isArray(splices)) throw new TypeError('the splices of a patch must be an array');
+  const result: Json[] = [];
+  let cursor = 0;
+  for (const splice of [...splices, [array.length, 0, []]]) {
+    const [start, count, items] = isArray(splice) ? splice : [];
+    const isInRange =
+      isBetween(start, cursor, array.length) && isBetween(count, 0, array.length - start);
+    if (!isInRange || !isArray(items)) throw new TypeError('the patch has an invalid splice');
+    for (; cursor < start; cursor += 1) result.push(array[cursor] as Json);
+    for (const item of items) result.push(item);
+    cursor += count;
+  }
+  return result;
 }
 
-function isIndex(value: string | number, max: number): boolean {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= max;
+function operandOf([type, operand]: readonly Json[], expected: 'set' | 'append'): Json {
+  if (type === expected && operand !== undefined) return operand;
+  throw new TypeError('the patch has an invalid operation');
 }
 
-function invalidPath(key: string | number): TypeError {
-  return new TypeError(`invalid patch path at "${String(key).slice(0, 64)}"`);
+function isBetween(value: unknown, min: number, max: number): value is number {
+  return typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
 }
 
-/** Spreading more arguments than this risks a stack overflow. */
-const SPREAD_CHUNK = 10_000;
+function invalidKey(key: string): TypeError {
+  return new TypeError(`invalid patch path at "${key.slice(0, 64)}"`);
+}
