@@ -65,6 +65,31 @@ test('R18: a patch cannot make the log endless or unreadable', async () => {
   expect(await add('n2', 'b')).toBe(2);
 });
 
+test('R18: a batch that names an unknown caller is reported and changes nothing', async () => {
+  const { sim, list, add, wire } = await tappedRoom('devices');
+  await sim.run(500);
+  const accept = wire.ofType('accept', 'n2').at(-1)?.message;
+  const base = { ballot: accept?.ballot, step: Number(accept?.committed) };
+  const committed = base.step + 1;
+  const inject = async (fields: object) => {
+    const batch = { time: accept?.time, released: [], calls: [[0, 'add', 'b']], ...fields };
+    const deltas = [{ base, batch, patch: { step: committed, value: { 0: 'forged' } } }];
+    wire.inject('n1', 'n2', { ...accept, committed, update: { deltas } });
+    await sim.run(200);
+  };
+  const invalid = [
+    ...[1, -1, 0.5, 'length', null, { id: 'a' }].map((caller) => ({ calls: [[caller, 'add']] })),
+    { calls: [[0]] },
+    { calls: Array(1025).fill([0, 'add']) },
+    { released: [1] },
+    { released: [0, 0] },
+    { time: -1 },
+  ];
+  for (const fields of invalid) await inject(fields);
+  expect(codesOf(sim, 'n2', 'violation')).toEqual(invalid.map(() => 'R18'));
+  expect([await add('n2', 'b'), list('n2').value]).toEqual([2, ['a', 'b']]);
+});
+
 test('R18: senseless replays run at most once and block nobody', async () => {
   const { sim, add, wire, ballot } = await tappedRoom('devices');
   const calls = [

@@ -12,7 +12,7 @@ function savedOf(value: Json, callCount = 0): Saved {
   const ballot = '1/a';
   const header = { ballot, step: callCount, fork: ballot, voters: [{ a: 'a' }], version: 0 };
   const progress = { index: callCount, callCount, provisional: null };
-  const tables = { timers: [], callers: [], log: { first: 0, last: 0, chunks: {} } };
+  const tables = { timers: [], callers: [], log: { first: 0, last: 0, chunks: {}, callers: [] } };
   const times = { time: 0, horizon: 0, horizonTime: 0 };
   return {
     snapshot: { ...header, ...progress, ...tables, ...times, value: [value] },

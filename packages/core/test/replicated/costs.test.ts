@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { replicated } from '../../src/features/replicated/index.ts';
 import { MemoryJournals } from '../../src/store/memory-journal.ts';
 import { DISK_MS } from '../../src/testing/simulator/sim-store.ts';
-import { drive, room } from './room.ts';
+import { drive, room, simulateMode } from './room.ts';
 
 const rows = Array.from({ length: 2000 }, (_, id) => ({ id, votes: 0, text: 'x'.repeat(72) }));
 type Row = (typeof rows)[number];
@@ -20,6 +20,7 @@ describe.each(['devices', 'quorum'] as const)('in %s mode', (mode) => {
           editItem: (draft) => void (draft.rows[1000] as Row).votes++,
           prependItem: (draft) => void draft.rows.unshift(newRow),
           removeItem: (draft) => void draft.rows.splice(500, 1),
+          swapRemove: (draft) => void draft.rows.splice(500, 1, draft.rows.pop() as Row),
           editKey: (draft) => void (draft.byId['row-1000'] as Row).votes++,
           addKey: (draft) => void Object.assign(draft.byId, { newRow }),
           removeKey: (draft) => void delete draft.byId['row-500'],
@@ -58,6 +59,41 @@ describe.each(['devices', 'quorum'] as const)('in %s mode', (mode) => {
       await sim.run(1000);
     }
   });
+});
+
+test('a host of 32 members who each act 10 times a second uploads at most 6 Mbit/s', async () => {
+  const [nodes, perSecond] = [32, 320];
+  const sim = simulateMode('devices', { nodes, latencyMs: [20, 30] });
+  await sim.run(5000);
+  const open = (id: string) =>
+    replicated(sim.node(id), 'room', {} as Record<string, number>, {
+      actions: {
+        move: (draft, { id, x }: { id: string; x: number }) =>
+          void Object.assign(draft, { [id]: x }),
+      },
+    });
+  const rooms = new Map(sim.ids.map((id) => [id, open(id)]));
+  await sim.run(3000);
+  let committed = 0;
+  const playForSecond = async () => {
+    for (let turn = 0; turn < perSecond; turn += 1) {
+      const id = sim.ids[turn % nodes] as string;
+      const move = rooms.get(id)?.actions.move({ id, x: Math.round(sim.now) });
+      void move?.then(() => committed++);
+      await sim.run(1000 / perSecond);
+    }
+    return [
+      committed,
+      sim.stats(sim.node('n1').leadership.current?.id as string).bytesSent,
+    ] as const;
+  };
+  const [[actionsBefore, bytesBefore], [actions, bytes]] = [
+    await playForSecond(),
+    await playForSecond(),
+  ];
+  expect(actions - actionsBefore).toBeGreaterThan(0.95 * perSecond);
+  // That is 76 bytes to each follower per action, including heartbeats.
+  expect(8 * (bytes - bytesBefore)).toBeLessThanOrEqual(6e6);
 });
 
 test.each(['tabs', 'quorum'] as const)('the journal stays bounded in %s mode', async (mode) => {

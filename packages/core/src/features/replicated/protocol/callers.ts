@@ -40,6 +40,11 @@ export function withRecord(snapshot: Snapshot, record: CallerRecord): Snapshot {
   return { ...snapshot, callers };
 }
 
+/** Rounds up, so that most changes to a record need not mention its time. */
+export function roundRecordTime(time: number): number {
+  return Math.ceil(time / RECORD_TIME_MS) * RECORD_TIME_MS;
+}
+
 /** Drops the outcomes up to each caller's settled id. Returns the same object if there are none. */
 export function releaseOutcomes(
   snapshot: Snapshot,
@@ -68,5 +73,6 @@ export function evictCallers(snapshot: Snapshot): Snapshot {
   return { ...snapshot, callers, horizon, horizonTime };
 }
 
+const RECORD_TIME_MS = 1000;
 export const MAX_CALLER_RECORDS = 1024;
 const MAX_CALLER_TABLE_BYTES = 4 * 1024 * 1024;

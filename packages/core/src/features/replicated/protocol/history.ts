@@ -1,10 +1,8 @@
-import { diff } from '../value/diff.ts';
 import { sizeOf } from '../value/json.ts';
-import { applyPatch } from '../value/patch.ts';
-import { isSameStamp, NO_STAMP, type Stamp, stampOf } from './ballot.ts';
-import { dropOldChunks, withChunk, withoutFullChunks } from './log.ts';
+import { isSameStamp, NO_STAMP, type Stamp } from './ballot.ts';
+import { applyDelta, createDelta } from './delta.ts';
+import { withChunk, withoutFullChunks } from './log.ts';
 import type { Delta, Update } from './messages.ts';
-import { checkSnapshot } from './schema.ts';
 import type { Chunk, Snapshot } from './snapshot.ts';
 
 /** A snapshot and the most recent deltas that led to it. Immutable. */
@@ -22,11 +20,7 @@ export function startHistory(head: Snapshot): History {
 
 /** Appends a snapshot that was derived from the head. */
 export function extendHistory(history: History, next: Snapshot): History {
-  const { head } = history;
-  // Every replica drops old chunks itself, and a patch cannot delete one that a newcomer lacks.
-  const { chunks } = dropOldChunks({ ...head.log, first: next.log.first });
-  const patch = diff({ ...head, log: { ...head.log, chunks } }, next);
-  return append(history, next, { base: stampOf(head), patch });
+  return append(history, next, createDelta(history.head, next));
 }
 
 /**
@@ -73,11 +67,6 @@ export function addChunk(history: History, number: number, chunk: Chunk): Histor
     head: withChunk(head, number, chunk),
     previous: previous && withChunk(previous, number, chunk),
   };
-}
-
-function applyDelta(base: Snapshot, { patch }: Delta): Snapshot {
-  const next = checkSnapshot(applyPatch(base, patch));
-  return next.log.first === base.log.first ? next : { ...next, log: dropOldChunks(next.log) };
 }
 
 function append(history: History, head: Snapshot, delta: Delta): History {

@@ -6,23 +6,35 @@ import { equalityDeep } from 'lib0/function';
 import { sizeOf } from '../value/json.ts';
 import type { Caller, Chunk, Log, LoggedCall, Snapshot } from './snapshot.ts';
 
-export const EMPTY_LOG: Log = { first: 0, last: 0, chunks: {} };
+export const EMPTY_LOG: Log = { first: 0, last: 0, chunks: {}, callers: [] };
 
 export function appendToLog(log: Log, call: LoggedCall): Log {
-  const current = log.chunks[log.last];
-  const open = current && !isFull(current) ? current : null;
-  const last = open ? log.last : log.last + 1;
-  const { callers, calls } = open ?? { callers: [], calls: [] };
-  const known = callers.findIndex((caller) => isSameCaller(caller, call.from));
-  const chunk = {
-    callers: known < 0 ? [...callers, call.from] : callers,
-    calls: [...calls, { ...call, from: known < 0 ? callers.length : known }],
-  };
+  const appended = appendToChunk(log, call);
+  const { last } = appended;
   const first = Math.max(log.first, 1, last - MAX_LOG_CHUNKS + 1);
-  let next = dropOldChunks({ first, last, chunks: { ...log.chunks, [last]: chunk } });
+  let next = dropOldChunks({ ...appended, first });
   while (next.first < last && sizeOf(next) > MAX_LOG_BYTES)
     next = dropOldChunks({ ...next, first: next.first + 1 });
   return next;
+}
+
+/** Appends without dropping old chunks, so it has the same effect on a replica that lacks some. */
+export function appendToChunk(log: Log, call: LoggedCall): Log {
+  const open = openChunkOf(log);
+  const last = open ? log.last : log.last + 1;
+  const { callers, calls } = open ?? { callers: [], calls: [] };
+  const position = positionOf(callers, call.from);
+  const chunk = {
+    callers: position === undefined ? [...callers, call.from] : callers,
+    calls: [...calls, { ...call, from: position ?? callers.length }],
+  };
+  const isRecent = positionOf(log.callers, call.from) !== undefined;
+  return {
+    ...log,
+    last,
+    chunks: { ...log.chunks, [last]: chunk },
+    callers: isRecent ? log.callers : [...log.callers, call.from].slice(-MAX_RECENT_CALLERS),
+  };
 }
 
 /**
@@ -37,8 +49,18 @@ export function dropOldChunks(log: Log): Log {
 
 /** The calls since the newest missing chunk, oldest first. */
 export function callsOf(log: Log): LoggedCall[] {
+  return callsFrom(log, Math.max(log.first, (missingChunkOf(log) ?? 0) + 1));
+}
+
+/** The calls that were appended to `before`, or none if `after` has already dropped some of them. */
+export function callsSince(before: Log, after: Log): LoggedCall[] {
+  const open = openChunkOf(before);
+  const start = open ? before.last : before.last + 1;
+  return start < after.first ? [] : callsFrom(after, start).slice(open?.calls.length);
+}
+
+function callsFrom(log: Log, start: number): LoggedCall[] {
   const calls: LoggedCall[] = [];
-  const start = Math.max(log.first, (missingChunkOf(log) ?? 0) + 1);
   for (let number = start; number <= log.last; number += 1) {
     const { callers = [], calls: entries = [] } = log.chunks[number] ?? {};
     for (const entry of entries) calls.push({ ...entry, from: callers[entry.from] as Caller });
@@ -57,8 +79,8 @@ export function missingChunkOf({ first, last, chunks }: Log): number | undefined
 /** Leaves out the chunks that no later delta can touch, so that a newcomer need not wait for them. */
 export function withoutFullChunks(snapshot: Snapshot): Snapshot {
   const { log } = snapshot;
-  const current = log.chunks[log.last];
-  const chunks = current && !isFull(current) ? { [log.last]: current } : {};
+  const open = openChunkOf(log);
+  const chunks = open ? { [log.last]: open } : {};
   return { ...snapshot, log: { ...log, chunks } };
 }
 
@@ -77,11 +99,20 @@ export function isFull(chunk: Chunk): boolean {
 
 export const previousIdOf = ({ id, previousId = id - 1 }: LoggedCall): number => previousId;
 
-function isSameCaller(a: Caller, b: Caller): boolean {
-  return a === b || (a.instance === b.instance && equalityDeep(a, b));
+export function positionOf(callers: readonly Caller[], caller: Caller): number | undefined {
+  const position = callers.findIndex(
+    (each) => each === caller || (each.instance === caller.instance && equalityDeep(each, caller)),
+  );
+  return position < 0 ? undefined : position;
+}
+
+function openChunkOf({ chunks, last }: Log): Chunk | undefined {
+  const chunk = chunks[last];
+  return chunk && !isFull(chunk) ? chunk : undefined;
 }
 
 const CHUNK_CALLS = 64;
 export const CHUNK_BYTES = 16 * 1024;
 export const MAX_LOG_CHUNKS = 33;
+export const MAX_RECENT_CALLERS = 128;
 const MAX_LOG_BYTES = 4 * 1024 * 1024;

@@ -1,9 +1,23 @@
+import type { Json } from '../value/json.ts';
 import type { Patch } from '../value/patch.ts';
 import type { Ballot, Stamp } from './ballot.ts';
-import type { Call, Chunk, Header, LoggedCall, Snapshot } from './snapshot.ts';
+import type { Call, Caller, Chunk, Header, LoggedCall, Snapshot } from './snapshot.ts';
 
-/** Turns the snapshot stamped `base` into its successor. */
-export type Delta = { readonly base: Stamp; readonly patch: Patch };
+/** Turns the snapshot stamped `base` into its successor. The batch applies first. See `delta.ts`. */
+export type Delta = { readonly base: Stamp; readonly batch?: Batch; readonly patch: Patch };
+
+/** The calls that a step has logged. */
+export type Batch = {
+  readonly time: number;
+  /** Positions in the caller table. Each mention drops that caller's oldest outcome. */
+  readonly released: readonly number[];
+  readonly calls: readonly BatchedCall[];
+};
+
+/** A number is a position in the log's `callers`, as the preceding calls have left them. */
+export type BatchedCall =
+  | readonly [from: Caller | number, name: string]
+  | readonly [from: Caller | number, name: string, input: Json];
 
 /** Brings a replica up to date. It includes a snapshot only if deltas cannot do that (R5). */
 export type Update = { readonly snapshot?: Snapshot; readonly deltas: readonly Delta[] };
@@ -112,5 +126,7 @@ export function windowOf<T>(items: Iterable<T>, sizeOf: (item: T) => number): T[
 /** A caller stops sending once this many calls or bytes are unanswered. */
 export const MAX_WINDOW_CALLS = 256;
 export const MAX_WINDOW_BYTES = 1024 * 1024;
+/** The calls, and the released outcomes, in one batch. The patch covers any others. */
+export const MAX_BATCH_ENTRIES = 1024;
 /** A forged replay raises its caller's next id, which has to leave room for more. */
 export const MAX_REPLAYED_ID = 2 ** 48;

@@ -1,8 +1,8 @@
 // Validates everything that comes from another member or from a journal (R18).
 import * as v from 'valibot';
 import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
-import { MAX_LOG_CHUNKS } from './log.ts';
-import { MAX_REPLAYED_ID, MAX_WINDOW_CALLS, type Message } from './messages.ts';
+import { MAX_LOG_CHUNKS, MAX_RECENT_CALLERS } from './log.ts';
+import { MAX_BATCH_ENTRIES, MAX_REPLAYED_ID, MAX_WINDOW_CALLS, type Message } from './messages.ts';
 import { MAX_ACTION_BYTES, type Snapshot } from './snapshot.ts';
 
 /** Skips immutable objects that have passed before, so that validating a step costs little. */
@@ -57,7 +57,12 @@ const chunk = cached(
   ),
 );
 const log = v.pipe(
-  v.object({ first: count, last: count, chunks: v.record(v.string(), chunk) }),
+  v.object({
+    first: count,
+    last: count,
+    chunks: v.record(v.string(), chunk),
+    callers: cached(v.pipe(v.array(caller), v.maxLength(MAX_RECENT_CALLERS))),
+  }),
   v.check(
     ({ first, last, chunks }) =>
       last - first < MAX_LOG_CHUNKS && Object.keys(chunks).every((key) => Number(key) <= last),
@@ -94,9 +99,15 @@ export const savedSchema = v.object({
 const ENVELOPE_DEPTH = MAX_VALUE_DEPTH + 16;
 /** `applyPatch()` validates a patch, because its meaning depends on the value that it applies to. */
 const patch = v.nonOptional(v.unknown());
+const batchOf = (entry: v.GenericSchema) => v.pipe(v.array(entry), v.maxLength(MAX_BATCH_ENTRIES));
+const batch = v.object({
+  time: count,
+  released: batchOf(count),
+  calls: batchOf(v.strictTuple([v.union([count, caller]), call.name, call.input])),
+});
 const update = v.object({
   snapshot: v.optional(snapshotSchema),
-  deltas: v.array(v.object({ base: stamp, patch })),
+  deltas: v.array(v.object({ base: stamp, batch: v.optional(batch), patch })),
 });
 const profile = v.object({ revision: count, version: v.nullable(count), device: text, user: text });
 /** A voter becomes a key in the snapshot, which replicas and journals must be able to parse. */

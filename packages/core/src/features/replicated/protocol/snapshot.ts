@@ -101,6 +101,8 @@ export type Log = {
   readonly last: number;
   /** A newcomer lacks the earlier ones until it has fetched them. */
   readonly chunks: { readonly [number: string]: Chunk };
+  /** Recent callers. Every replica has them, so a delta can name one by its position. */
+  readonly callers: readonly Caller[];
 };
 
 /** In a chunk, `from` is a position in `callers`. */

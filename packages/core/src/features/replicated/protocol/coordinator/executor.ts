@@ -7,6 +7,7 @@ import {
   lastIdOf,
   MAX_CALLER_RECORDS,
   releaseOutcomes,
+  roundRecordTime,
   withRecord,
 } from '../callers.ts';
 import { callerOf } from '../definition.ts';
@@ -288,17 +289,16 @@ class StepBudget {
 }
 
 /**
- * Rounds up, so that most deltas need not mention it. The limit keeps a replay from a wild clock from
- * becoming the horizon, which would shut out every later replay.
+ * The limit keeps a replay from a wild clock from becoming the horizon, which would shut out every
+ * later replay.
  */
 function recordTimeOf(snapshot: Snapshot, call: LoggedCall): number {
   const time = Math.max(snapshot.time, Math.min(call.time, snapshot.time + MAX_FORK_SKEW_MS));
-  return Math.ceil(time / RECORD_TIME_MS) * RECORD_TIME_MS;
+  return roundRecordTime(time);
 }
 
 const PAUSE_MS = 1000;
 const STEP_MS = 25;
 const STEP_BYTES = 256 * 1024;
-const RECORD_TIME_MS = 1000;
 const MAX_FORK_SKEW_MS = 86_400_000;
 const ABSENT_OUTCOME_MS = 600_000;

@@ -1,0 +1,76 @@
+// A delta is a batch and a patch. Most of a step is bookkeeping that follows from its calls, so the batch
+// lists the calls, and each replica updates the caller table and the log itself. No action runs again:
+// the patch has the new value, and corrects whatever the batch implies wrongly or not at all, such as
+// results, errors and replays. A delta is therefore exact whatever its batch says.
+import { diff } from '../value/diff.ts';
+import { applyPatch } from '../value/patch.ts';
+import { stampOf } from './ballot.ts';
+import { roundRecordTime, withRecord } from './callers.ts';
+import { appendToChunk, callsSince, dropOldChunks, positionOf } from './log.ts';
+import { type Batch, type BatchedCall, type Delta, MAX_BATCH_ENTRIES } from './messages.ts';
+import { checkSnapshot } from './schema.ts';
+import { findCaller, type Snapshot } from './snapshot.ts';
+
+export function createDelta(base: Snapshot, next: Snapshot): Delta {
+  const logged = callsSince(base.log, next.log).slice(0, MAX_BATCH_ENTRIES);
+  if (logged.length === 0) return { base: stampOf(base), patch: patchTo(next, base) };
+  const { time } = next;
+  const released = findReleased(base, next).slice(0, MAX_BATCH_ENTRIES);
+  const calls: BatchedCall[] = [];
+  let implied = applyBatch(base, { time, released, calls });
+  for (const { from, name, input } of logged) {
+    const caller = positionOf(implied.log.callers, from) ?? from;
+    const call: BatchedCall = input === undefined ? [caller, name] : [caller, name, input];
+    calls.push(call);
+    implied = recordCall(implied, call);
+  }
+  return { base: stampOf(base), batch: { time, released, calls }, patch: patchTo(next, implied) };
+}
+
+/** @throws if the delta names an unknown caller or path, or produces a malformed snapshot. */
+export function applyDelta(base: Snapshot, { batch, patch }: Delta): Snapshot {
+  const next = checkSnapshot(applyPatch(batch ? applyBatch(base, batch) : base, patch));
+  return next.log.first === base.log.first ? next : { ...next, log: dropOldChunks(next.log) };
+}
+
+/** Every replica drops old chunks itself, because a patch cannot delete one that a newcomer lacks. */
+function patchTo(next: Snapshot, start: Snapshot) {
+  const { chunks } = dropOldChunks({ ...start.log, first: next.log.first });
+  return diff({ ...start, log: { ...start.log, chunks } }, next);
+}
+
+function findReleased(base: Snapshot, next: Snapshot): number[] {
+  return base.callers.flatMap((old, position) => {
+    const record = next.callers[position];
+    if (record === old || record?.instance !== old.instance) return [];
+    const oldestId = record.outcomes[0]?.id ?? Infinity;
+    return old.outcomes.filter(({ id }) => id < oldestId).map(() => position);
+  });
+}
+
+function applyBatch(base: Snapshot, { time, released, calls }: Batch): Snapshot {
+  const callers = [...base.callers];
+  for (const position of released) {
+    const record = callers[position];
+    if (!record?.outcomes[0]) throw new TypeError(`caller ${position} has no outcome to release`);
+    callers[position] = { ...record, outcomes: record.outcomes.slice(1) };
+  }
+  return calls.reduce(recordCall, { ...base, time, callers });
+}
+
+/** What the executor records for a caller's next call, if it runs for the first time and returns nothing. */
+function recordCall(snapshot: Snapshot, [caller, name, input]: BatchedCall): Snapshot {
+  const { time, log } = snapshot;
+  const from = typeof caller === 'number' ? log.callers[caller] : caller;
+  if (!from) throw new TypeError(`the log has no caller ${caller}`);
+  const { instance } = from;
+  const old = findCaller(snapshot, instance);
+  const [id, index] = [(old?.id ?? 0) + 1, snapshot.index + 1];
+  const outcomes = [...(old?.outcomes ?? []), { id }];
+  return {
+    ...withRecord(snapshot, { ...old, instance, id, index, time: roundRecordTime(time), outcomes }),
+    index,
+    callCount: snapshot.callCount + 1,
+    log: appendToChunk(log, { id, name, from, time, ...(input !== undefined && { input }) }),
+  };
+}
