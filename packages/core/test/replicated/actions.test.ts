@@ -97,6 +97,37 @@ describe('a bad action', () => {
   });
 });
 
+test('R9: actions that share a step are each atomic, and share no objects', async () => {
+  const sim = simulateMode('devices', { nodes: 2 });
+  const fresh = { count: 0 };
+  const initial = Object.fromEntries(range(200).map((id) => [`row-${id}`, fresh]));
+  const app = await openApp(sim, initial as Record<string, object> & { a?: object }, {
+    reset: (draft) => void Object.assign(draft, { a: fresh }),
+    copy: (draft) => void Object.assign(draft, { b: draft.a }),
+    increment: (draft) => Object.assign(draft.a as object, { count: Object(draft.a).count + 1 }),
+    corrupt: (draft) => void Object.assign(draft.a as object, { count: Number.NaN }),
+    inflate: (draft) => void Object.assign(draft.a as object, { count: 'x'.repeat(4 * MiB) }),
+    fail: (draft) => raise(delete draft['row-0']),
+  });
+  const wire = new Wiretap(sim);
+  const { reset, copy, increment, corrupt, inflate, fail } = app('n2').actions;
+  const calls = [reset, increment, copy, corrupt, inflate, fail, increment].map((act) => act());
+  const outcomes = await drive(sim, Promise.all(calls.map(outcomeOf)));
+  expect(wire.ofType('accept').filter(({ message }) => message.update)).toHaveLength(1);
+  expect(outcomes).toEqual([
+    undefined,
+    { count: 1 },
+    undefined,
+    'invalid-value',
+    'too-large',
+    true,
+    { count: 2 },
+  ]);
+  const expected = { ...initial, a: { count: 2 }, b: { count: 1 } };
+  expect(Object.entries(app('n2').value)).toEqual(Object.entries(expected));
+  expect(fresh).toEqual({ count: 0 });
+});
+
 describe.each(MODES)('a call (%s)', (mode) => {
   test('R7: waits for readiness, and resolves once the value includes it', async () => {
     const sim = simulateMode(mode);

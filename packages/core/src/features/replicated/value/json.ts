@@ -39,7 +39,7 @@ export interface JsonLimits {
  * Validates a value and returns a deeply frozen copy without its `undefined` properties. Parts that
  * came from this function or have been passed to {@link sizeOf} are reused without being visited.
  *
- * @param base - A valid value that `value` was derived from. It only makes long arrays faster.
+ * @param base - A valid value that `value` was derived from. It only makes large containers faster.
  * @throws DoyenError `invalid-value` for anything else that JSON would alter, or `too-large`.
  */
 export function toJson(value: unknown, limits: JsonLimits, base?: Json): Json {
@@ -74,7 +74,7 @@ class Converter {
       return value as Json;
     }
     const start = this.#bytes;
-    const measurement = { bytes: 0, depth: 1 };
+    const measurement = { bytes: 0, depth: 1, keyCount: 0 };
     const convertChild = (child: unknown, key: string | number): Json => {
       // Most children are unchanged, and no deeper than a sibling that has passed the depth check.
       const reused = MEASUREMENTS.get(child as object);
@@ -91,7 +91,12 @@ class Converter {
     };
     const copy = Array.isArray(value)
       ? this.#convertArray(value, isArray(base) ? base : NO_ITEMS, convertChild, measurement)
-      : this.#convertObject(value, convertChild);
+      : this.#convertObject(
+          value,
+          isObject(base) ? base : NO_PROPERTIES,
+          convertChild,
+          measurement,
+        );
     this.#count(bracketBytes(this.#bytes - start));
     measurement.bytes = this.#bytes - start;
     MEASUREMENTS.set(copy, measurement);
@@ -122,14 +127,40 @@ class Converter {
     return copy;
   }
 
-  #convertObject(value: object, convertChild: (child: unknown, key: string) => Json): JsonObject {
+  /** The properties that `value` shares with `base` are measured by subtraction. */
+  #convertObject(
+    value: object,
+    base: JsonObject,
+    convertChild: (child: unknown, key: string) => Json,
+    measurement: { depth: number; keyCount: number },
+  ): JsonObject {
     // Comparing with `Object.prototype` would reject plain objects from another realm.
     const prototype = Object.getPrototypeOf(value);
     if (prototype && Object.getPrototypeOf(prototype)) throw this.#invalid(`is ${describe(value)}`);
-    return mapProperties(value as Record<string, unknown>, (child, key) => {
+    const old = measure(base);
+    let keptCount = 0;
+    const replacedKeys: string[] = [];
+    const copy = mapProperties(value as Record<string, unknown>, (child, key) => {
       if (key === '__proto__') throw this.#invalid('has a property named "__proto__"');
-      return child === undefined ? undefined : convertChild(child, key);
+      if (child === undefined) return undefined;
+      measurement.keyCount += 1;
+      const oldChild = Object.hasOwn(base, key) ? base[key] : undefined;
+      if (child !== oldChild) {
+        if (oldChild !== undefined) replacedKeys.push(key);
+        return convertChild(child, key);
+      }
+      keptCount += 1;
+      if (measurement.depth < old.depth)
+        measurement.depth = Math.max(measurement.depth, 1 + depthOf(oldChild));
+      return oldChild;
     });
+    // Listing the keys of a wide object is slow, so look for deleted ones only if there are any.
+    const hasDeletions = keptCount + replacedKeys.length < old.keyCount;
+    const deletedKeys = hasDeletions
+      ? Object.keys(base).filter((key) => !Object.hasOwn(copy, key))
+      : [];
+    this.#count(bytesWithout(base, [...replacedKeys, ...deletedKeys]));
+    return copy;
   }
 
   #count(bytes: number): void {
@@ -182,20 +213,30 @@ export function findChangedRange(before: readonly unknown[], after: readonly unk
 interface Measurement {
   readonly bytes: number;
   readonly depth: number;
+  /** 0 for an array. */
+  readonly keyCount: number;
 }
 
 function measure(container: object): Measurement {
   const known = MEASUREMENTS.get(container);
   if (known) return known;
-  const measurement = { bytes: 0, depth: 1 };
-  const entries = Array.isArray(container) ? container.entries() : Object.entries(container);
-  for (const [key, child] of entries) {
+  const measurement = { bytes: 0, depth: 1, keyCount: 0 };
+  for (const key of Array.isArray(container) ? container.keys() : Object.keys(container)) {
+    const child = (container as JsonObject)[key];
+    if (typeof key === 'string') measurement.keyCount += 1;
     measurement.bytes += overheadOf(key) + sizeOf(child);
     measurement.depth = Math.max(measurement.depth, 1 + depthOf(child));
   }
   measurement.bytes += bracketBytes(measurement.bytes);
   MEASUREMENTS.set(container, measurement);
   return measurement;
+}
+
+/** The size of an object's other properties, each with its comma. */
+function bytesWithout(object: JsonObject, keys: readonly string[]): number {
+  const { bytes, keyCount } = measure(object);
+  const all = keyCount > 0 ? bytes - 1 : 0;
+  return keys.reduce((rest, key) => rest - sizeOf(object[key]) - overheadOf(key), all);
 }
 
 /** How many levels of objects and arrays an immutable value has. */
@@ -222,6 +263,7 @@ function describe(value: unknown): string {
 
 const MEASUREMENTS = new WeakMap<object, Measurement>();
 const NO_ITEMS: readonly Json[] = [];
+const NO_PROPERTIES: JsonObject = {};
 const WIDE_OBJECT_KEYS = 128;
 const UNESCAPED_ASCII = /^[ !#-[\]-~]*$/;
 /** Keeps recursion far from the stack limit, and catches cycles. */
