@@ -1,6 +1,7 @@
 import { simulate } from '@doyen/core/testing';
 import { askAll, withCluster } from './replicated/cluster.mjs';
 import { CONTENDERS, SHAPES } from './replicated/contenders.mjs';
+import { measureUpload, WORKLOADS } from './replicated/upload.mjs';
 import { median, quantile, row, spread, table } from './statistics.mjs';
 import { until } from './until.mjs';
 
@@ -9,15 +10,23 @@ const PARALLEL = 32;
 const FULL = {
   sizes: [2, 5, 16, 32],
   changes: 5,
+  roomSizes: [8, 32, 64],
   shapes: Object.keys(SHAPES),
   durationMs: 1500,
   actions: 100_000,
 };
-const SMOKE = { sizes: [2], changes: 1, shapes: ['1 kB'], durationMs: 50, actions: 160 };
+const SMOKE = {
+  sizes: [2],
+  changes: 1,
+  roomSizes: [2],
+  shapes: ['1 kB'],
+  durationMs: 50,
+  actions: 160,
+};
 
 /** Measures `replicated()` beside `state()` and a Y.Map: latency, bytes, throughput and growth. */
 export async function run({ isSmoke }) {
-  for (const print of [printCosts, printThroughput, printGrowth])
+  for (const print of [printCosts, printUpload, printThroughput, printGrowth])
     await print(isSmoke ? SMOKE : FULL);
 }
 
@@ -78,6 +87,23 @@ async function measureChange(sim, replicas, votes) {
     down: sum(followers) / followers.length,
     both: sum(bytes) / followers.length,
   };
+}
+
+async function printUpload({ roomSizes }) {
+  console.log(
+    '\nEvery member acts 10 times a second. Target: 6 Mbit/s for one number and 32 members.\n',
+  );
+  table(
+    ['members', 'action', "host's upload, Mbit/s", 'bytes per action and follower', 'p50, ms'],
+    [],
+  );
+  for (const nodes of roomSizes) {
+    for (const [name, workload] of Object.entries(WORKLOADS)) {
+      const { bytesPerSecond, rate, times } = await measureUpload(nodes, workload);
+      const cells = [bytesPerSecond / rate / (nodes - 1), median(times)].map(format);
+      row([nodes, name, spread([(8 * bytesPerSecond) / 1e6], 1), ...cells]);
+    }
+  }
 }
 
 async function printThroughput({ shapes, durationMs }) {
