@@ -108,7 +108,7 @@ async function printUpload({ roomSizes }) {
 
 async function printThroughput({ shapes, durationMs }) {
   console.log(
-    `\nFive Node processes on loopback, ${PARALLEL} actions in flight. Target: 1,000 per second.\n`,
+    `\nFive Node processes on loopback, ${PARALLEL} actions in flight. Targets: 1,000 per second, and at most twice the CPU of 1 kB for the record.\n`,
   );
   table(
     [
