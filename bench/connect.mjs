@@ -7,39 +7,44 @@ import { ExpressPeerServer } from 'peer';
 import { chromium } from 'playwright-core';
 import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
 import { Network, SERVER_ADDRESS } from '../scripts/network.mjs';
-import { canCreateNamespaces, iproute2, nftables } from '../scripts/network-programs.mjs';
+import { canCreateNamespaces, iproute2, python } from '../scripts/network-programs.mjs';
 import { provide } from '../scripts/program.mjs';
 import { median, quantile, row, spread, table } from './statistics.mjs';
 
 const [HOST, GUEST] = [1, 2];
-const NAMES = ['Doyen', 'PeerJS'];
 const LIMIT_MS = 15_000;
 /** mDNS names do not resolve across subnets, so the hosts must publish their addresses. */
 const NO_MDNS = '--disable-features=WebRtcHideLocalIpsWithMdns';
 
-/** Time from a guest's `join()` to the host's first answer, beside PeerJS, with and without packet loss. */
+/** `targets` has the highest acceptable ratio to PeerJS for each of Doyen's contenders. */
+const CASES = [
+  { rttMs: 200, lossRate: 0, rounds: 11, targets: { 'service()': 1.2, 'joinRoom()': 1.5 } },
+  // One retransmission takes about as long as a whole join, so the median needs many rounds.
+  { rttMs: 50, lossRate: 0.05, rounds: 61, targets: { 'service()': 1.3 } },
+];
+
+/** Time from a guest's first line of code to the host's first answer, beside PeerJS. */
 export async function run({ isSmoke, isSmall }) {
   if (!canCreateNamespaces) return console.log('Not measured: this part needs root on Linux.');
-  await provide(chromiumProgram, iproute2, nftables);
+  await provide(chromiumProgram, iproute2, python);
   const network = new Network();
-  for (const id of [HOST, GUEST]) network.addHost(id);
+  await network.addDistantHosts([HOST, GUEST]);
   const { url, peerPort } = await startServers(network);
+  // Pages get the APIs that they would have with HTTPS.
+  const flags = [NO_MDNS, `--unsafely-treat-insecure-origin-as-secure=${url}`];
   const browsers = await Promise.all(
-    [HOST, GUEST].map((id) => chromium.launch(network.chromiumOptions(id, NO_MDNS))),
+    [HOST, GUEST].map((id) => chromium.launch(network.chromiumOptions(id, ...flags))),
   );
   try {
     const pages = await Promise.all(browsers.map((browser) => browser.newPage()));
     await Promise.all(pages.map((page) => page.goto(url)));
-    const rounds = isSmall ? 21 : 61;
+    const setup = { network, pages, peerPort };
     // Warms up both browsers.
-    await compare(pages, peerPort, 1);
-    const columns = NAMES.flatMap((name) => [`${name}: median (min–max), ms`, 'p90']);
-    table(['loss', ...columns, 'ratio of medians'], []);
-    for (const percent of [0, 5]) {
-      network.setLoss(GUEST, percent);
-      const { Doyen, PeerJS } = await compare(pages, peerPort, isSmoke ? 1 : rounds);
-      const cells = [Doyen, PeerJS].flatMap((ms) => [spread(ms), spread([quantile(ms, 0.9)])]);
-      row([`${percent}%`, ...cells, `${(median(Doyen) / median(PeerJS)).toFixed(2)}×`]);
+    await compare(setup, { ...CASES[0], rttMs: 0, rounds: 1 });
+    table(['network', 'guest', 'median (min–max), ms', 'p90', 'vs. PeerJS', 'target'], []);
+    for (const each of CASES) {
+      const rounds = isSmoke ? 1 : Math.ceil(each.rounds / (isSmall ? 3 : 1));
+      report(each, await compare(setup, { ...each, rounds }));
     }
   } finally {
     await Promise.all(browsers.map((browser) => browser.close()));
@@ -49,19 +54,36 @@ export async function run({ isSmoke, isSmall }) {
   process.exit();
 }
 
-/** The contenders alternate, so that changes in the machine's load affect both. */
-async function compare([host, guest], peerPort, rounds) {
-  const times = { Doyen: [], PeerJS: [] };
-  const start = (options) => globalThis.start(options);
+/** The contenders alternate, so that changes in the machine's load affect all of them. */
+async function compare(setup, { rounds, targets, ...conditions }) {
+  const names = ['PeerJS', ...Object.keys(targets)];
+  const times = Object.fromEntries(names.map((name) => [name, []]));
   for (let round = 0; round < rounds; round += 1) {
-    for (const name of round % 2 ? NAMES : NAMES.toReversed()) {
-      const options = { name, peerPort, room: randomUUID(), limitMs: LIMIT_MS };
-      await host.evaluate(start, { ...options, id: 'host' });
-      times[name].push(await guest.evaluate(start, { ...options, id: 'guest' }));
-      for (const page of [guest, host]) await page.evaluate(() => globalThis.cleanUp?.());
-    }
+    for (const name of round % 2 ? names : names.toReversed())
+      times[name].push(await timeGuest(setup, name, conditions));
   }
   return times;
+}
+
+/** The host starts and both leave on a perfect network, which keeps the rounds short. */
+async function timeGuest({ network, pages: [host, guest], peerPort }, name, conditions) {
+  const options = { name, peerPort, room: randomUUID(), limitMs: LIMIT_MS };
+  const start = (each) => globalThis.start(each);
+  await host.evaluate(start, { ...options, id: 'host' });
+  await network.setConditions({ ...conditions, lossyHost: GUEST });
+  const elapsedMs = await guest.evaluate(start, { ...options, id: 'guest' });
+  await network.setConditions({ rttMs: 0, lossRate: 0, lossyHost: GUEST });
+  for (const page of [guest, host]) await page.evaluate(() => globalThis.cleanUp?.());
+  return elapsedMs;
+}
+
+function report({ rttMs, lossRate, targets }, times) {
+  for (const [name, ms] of Object.entries(times)) {
+    const ratio = `${(median(ms) / median(times.PeerJS)).toFixed(2)}×`;
+    const target = name in targets ? `${targets[name]}×` : '';
+    const network = `${rttMs} ms, ${100 * lossRate}% loss`;
+    row([network, name, spread(ms), spread([quantile(ms, 0.9)]), ratio, target]);
+  }
 }
 
 async function startServers(network) {

@@ -20,6 +20,8 @@ export const nftables = new Program({
   places: () => ['nft', '/usr/sbin/nft'],
 });
 
+export const python = new Program({ name: 'python3', variable: 'DOYEN_PYTHON' });
+
 export const coturn = new ServerProgram({
   name: 'turnserver',
   variable: 'DOYEN_COTURN',

@@ -4,8 +4,10 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import { headlessOptions } from './chromium-options.mjs';
-import { coturn, iproute2, nftables } from './network-programs.mjs';
+import { coturn, iproute2, nftables, python } from './network-programs.mjs';
 
 /** The address of all servers. They run in the `hub` namespace, which routes between the others. */
 export const SERVER_ADDRESS = '10.23.0.1';
@@ -17,6 +19,9 @@ const NAT_RULES = `table ip nat {
   chain through { type filter hook forward priority 0; iifname "eth0" ct state new drop; }
 }`;
 
+const ROUTER = fileURLToPath(new URL('router.py', import.meta.url));
+
+const addressOf = (host) => `10.23.${host}.2`;
 const pathOf = (program) => process.env[program.variable] ?? program.name;
 const ip = (args, input) => execFileSync(pathOf(iproute2), args, { input, encoding: 'utf8' });
 
@@ -25,6 +30,8 @@ export class Network {
   #folder = mkdtempSync(path.join(tmpdir(), 'doyen-net-'));
   #names = [];
   #lastOctet = 2;
+  #router;
+  #routerLines;
 
   constructor() {
     process.once('exit', this.close);
@@ -35,6 +42,27 @@ export class Network {
   /** Adds a host with a public address. */
   addHost(host) {
     this.#attach(`host${host}`, 'hub', `10.23.${host}`);
+  }
+
+  /** Adds hosts with public addresses, whose packets are subject to `setConditions()`. Call it once. */
+  async addDistantHosts(hosts) {
+    const devices = hosts.map((host) => `host${host}=${addressOf(host)}`);
+    const command = [pathOf(python), ROUTER, `router=${SERVER_ADDRESS}`, ...devices];
+    this.#router = spawn(pathOf(iproute2), [...this.#inside('hub'), ...command], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
+    this.#routerLines = createInterface(this.#router.stdout)[Symbol.asyncIterator]();
+    await this.#untilRouterAnswers();
+    this.#configure('hub', 'link set router up');
+    for (const host of hosts) {
+      this.#create(`host${host}`);
+      this.#configure(
+        'hub',
+        `link set host${host} netns ${this.#namespace(`host${host}`)} name eth0`,
+        `route add ${addressOf(host)} dev router src ${SERVER_ADDRESS}`,
+      );
+      this.#bringUp(`host${host}`, `10.23.${host}`);
+    }
   }
 
   /** Adds a host behind its own symmetric NAT. Two such hosts can only connect through TURN. */
@@ -54,13 +82,13 @@ export class Network {
     );
   }
 
-  /** Drops this percentage of a public host's packets in each direction, on arrival so that no sender is told. */
-  setLoss(host, percent) {
-    const rules = (device) => `table ip loss {
-      chain in { type filter hook prerouting priority 0; iifname "${device}" numgen random mod 100 < ${percent} drop; }
-    }`;
-    this.#setRules('hub', rules(`host${host}`));
-    this.#setRules(`host${host}`, rules('eth0'));
+  /**
+   * Sets the round trip between any two distant hosts and between each of them and the servers.
+   * `lossRate`, from 0 to 1, applies to the packets of `lossyHost` in both directions.
+   */
+  async setConditions({ rttMs, lossRate, lossyHost }) {
+    this.#router.stdin.write(`${rttMs / 2} ${lossRate} ${addressOf(lossyHost)}\n`);
+    await this.#untilRouterAnswers();
   }
 
   /** Returns launch options that start Chromium on a host. */
@@ -101,6 +129,7 @@ export class Network {
   /** Removes the namespaces, along with their devices and rules. */
   close = () => {
     process.off('exit', this.close);
+    this.#router?.kill();
     for (const name of this.#names.splice(0)) ip(['netns', 'delete', this.#namespace(name)]);
     rmSync(this.#folder, { recursive: true, force: true });
   };
@@ -120,6 +149,10 @@ export class Network {
       `addr add ${subnet}.1/24 dev ${name}`,
       `link set ${name} up`,
     );
+    this.#bringUp(name, subnet);
+  }
+
+  #bringUp(name, subnet) {
     this.#configure(
       name,
       // An IPv6 address would appear a moment later, and Chromium aborts requests when addresses change.
@@ -128,6 +161,11 @@ export class Network {
       'link set eth0 up',
       `route add default via ${subnet}.1`,
     );
+  }
+
+  async #untilRouterAnswers() {
+    const { done } = await this.#routerLines.next();
+    if (done) throw new Error('The router has exited. It needs access to /dev/net/tun.');
   }
 
   #configure(name, ...commands) {

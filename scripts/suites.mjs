@@ -2,7 +2,7 @@
 import { nats } from '../test-support/brokers/nats.mjs';
 import { redis } from '../test-support/brokers/redis.mjs';
 import { chromium, firefox, webkit, xvfb } from './browsers.mjs';
-import { canCreateNamespaces, coturn, iproute2, nftables } from './network-programs.mjs';
+import { canCreateNamespaces, coturn, iproute2, nftables, python } from './network-programs.mjs';
 import { findMissing } from './program.mjs';
 
 /**
@@ -188,7 +188,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect only as root)',
-    programs: [chromium, redis, nats],
+    programs: [chromium, redis, nats, ...(canCreateNamespaces ? [iproute2, python] : [])],
     script: ['bench', '--', '--smoke'],
   },
 ];

@@ -1,16 +1,29 @@
-// Each contender has a host that echoes, and a guest that resolves on the host's first answer. Both return a cleanup function.
+// Each contender has a host, and a guest that resolves on the host's first answer. Both return a cleanup function.
 import { join } from '@doyen/core';
 import { service } from '@doyen/core/service';
 import { webrtc } from '@doyen/webrtc';
+import { joinRoom } from '@doyen/webrtc/room';
 import { Peer } from 'peerjs';
 
-async function startDoyen(id, { room }) {
+async function startService(id, { room }) {
   const transport = webrtc({ signaling: `ws://${location.host}/v1` });
   const node = await join({ cluster: room, id, transport });
   const api = service(node, 'bench', () => ({ who: () => id }), { retry: ['who'] });
   // A guest whose link is slow elects itself for a while. Its own answers do not count.
   while ((await api.who()) !== 'host') await new Promise((resolve) => setTimeout(resolve, 10));
   return () => node.leave();
+}
+
+async function startRoom(id, { room: cluster }) {
+  const room = await joinRoom({
+    cluster,
+    signaling: `ws://${location.host}/v1`,
+    initial: [],
+    actions: { enter: (names, name) => void names.push(name) },
+  });
+  await room.actions.enter(id);
+  if (room.value[0] !== 'host') throw new Error('The guest has created a room of its own.');
+  return () => room.forget();
 }
 
 async function startPeerJs(id, { room, peerPort }) {
@@ -28,7 +41,7 @@ async function startPeerJs(id, { room, peerPort }) {
   return () => peer.destroy();
 }
 
-const contenders = { Doyen: startDoyen, PeerJS: startPeerJs };
+const contenders = { 'service()': startService, 'joinRoom()': startRoom, PeerJS: startPeerJs };
 
 /** Resolves with the time taken, or with `Infinity` after `limitMs`. */
 globalThis.start = ({ name, id, limitMs, ...options }) =>
