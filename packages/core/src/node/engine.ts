@@ -31,6 +31,8 @@ export interface Engine {
    * introduced themselves yet. 0 if there are none.
    */
   readonly introductionsDueAt: number;
+  /** When this node was created, on the clock of `host`. */
+  readonly createdAt: number;
   /** The newest `evidence()` among the voters that elected this node (Q11). */
   readonly evidence?: unknown;
 

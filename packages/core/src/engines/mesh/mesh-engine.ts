@@ -36,6 +36,7 @@ export class MeshEngine implements Engine {
   readonly codec = valueCodec;
   /** A node does not campaign until discovery has finished (E9). */
   readonly introductionsDueAt = 0;
+  readonly createdAt: number;
   readonly host: Host;
   readonly driver: Driver;
   readonly voters: Voters;
@@ -52,6 +53,7 @@ export class MeshEngine implements Engine {
 
   constructor(options: NamedOptions, host: Host, machine: Machine, topology?: Topology) {
     this.host = host;
+    this.createdAt = host.now();
     this.driver = new Driver(host, machine, options.transport, (event) => this.#onEvent(event));
     this.confirm = createConfirm(this.driver);
     this.#options = options;

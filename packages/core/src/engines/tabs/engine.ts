@@ -22,6 +22,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   state: NodeState = 'joining';
   /** `false` while the `minEpoch` option is pending, which makes this tab ineligible. */
   hasMinEpoch = true;
+  readonly createdAt: number;
   readonly host: Browser;
   readonly #presence: Presence;
   readonly #lock: LeaderLock;
@@ -54,6 +55,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
     const root = `doyen/${encodeURIComponent(cluster)}/`;
     this.host = browser;
+    this.createdAt = browser.now();
     this.#events = new EventQueue(browser, (event) => this.#listener(event));
     this.#ownHangTimeoutMs = hangTimeoutMs;
     this.#stealBackoffMs = hangTimeoutMs;
