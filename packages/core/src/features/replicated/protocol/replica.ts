@@ -353,8 +353,10 @@ export class Replica {
     if (compareStamps(snapshot, stampOf(published)) <= 0) return false;
     // New code never sees a value that has not been migrated (R14).
     if (snapshot.version < this.#definition.version) return false;
-    // Among devices, being ready means that the state would survive on this member.
-    return published !== null || !this.#mode.canFork || hasVoter(snapshot.voters, this.#env.self);
+    if (published || !this.#mode.canFork) return true;
+    // Among devices, being ready means that the state would survive on this member. The step that
+    // adds it as a voter need not be committed yet, because no later step can overtake that one (R30).
+    return hasVoter(this.#acceptor.history?.head.voters ?? [], this.#env.self);
   }
 
   #reportVersionError(error: DoyenError): void {

@@ -61,7 +61,7 @@ export class Coordinator {
    */
   poll(replicas: readonly string[], leader: string): void {
     const { env, mode } = this.#context;
-    this.#prepare(new Set(mode.isSingleMachine ? [SHARED_STORAGE, ...replicas] : replicas), leader);
+    this.#prepare(new Set(this.#acceptorsOf(replicas)), leader);
     if (this.#phase instanceof Recovery) {
       const history = this.#phase.poll();
       if (!history) return;
@@ -75,6 +75,17 @@ export class Coordinator {
     // would wait for their acknowledgments forever.
     if (mode.canFork && (!isQuorum(head.voters, replicas) || env.isDue(proposedAt + STALLED_MS)))
       this.end = 'quorum-lost';
+  }
+
+  #acceptorsOf(replicas: readonly string[]): readonly string[] {
+    const { mode, directory } = this.#context;
+    if (mode.isSingleMachine) return [SHARED_STORAGE, ...replicas];
+    // Recovery counts votes by device, so it needs an acceptor's profile along with its promise.
+    if (!mode.canFork || this.#phase instanceof Recovery) return replicas;
+    // A newcomer most likely has the state, and waiting for it to say so costs a round trip (R30).
+    return directory.possibleReplicas
+      .filter(({ status }) => status === 'alive')
+      .map(({ instance }) => instance);
   }
 
   /** Asks new acceptors for their promise, and forgets those that are no longer reachable. */

@@ -1,7 +1,8 @@
 import type { Member } from '../../../../base/member.ts';
+import { sizeOf } from '../../value/json.ts';
 import { isSameStamp } from '../ballot.ts';
 import { SHARED_STORAGE } from '../environment.ts';
-import { extendHistory, type History } from '../history.ts';
+import { extendHistory, type History, updateForFollower } from '../history.ts';
 import type { Message } from '../messages.ts';
 import { reviewProvisional } from '../modes/forks.ts';
 import { type Report, votesOf } from '../modes/mode.ts';
@@ -126,15 +127,29 @@ export class Proposer {
    * other.
    */
   #nextVoters(): readonly VoterSet[] {
-    const { mode, ballot } = this.#context;
+    const { mode } = this.#context;
     const { voters } = this.head;
     const [current = {}, incoming] = voters;
     if (incoming) return [incoming];
-    const caughtUp = [...this.followers.values()].filter(({ stamp }) => stamp.ballot === ballot);
+    const caughtUp = [...this.followers.values()].filter((each) => this.#isCaughtUp(each));
     const desired = mode.desiredVoters(caughtUp, current);
     // Once proposed, the joint step blocks all actions until a quorum of the new set has accepted
     // it. So the change waits until such a quorum is already following this ballot.
     const canChange = !isSameVoterSet(desired, current) && isQuorum([desired], votesOf(caughtUp));
     return canChange ? [current, desired] : voters;
   }
+
+  /**
+   * A newcomer votes only once it has caught up, so that its download does not stall the room. Among
+   * devices, a download that is too small to matter travels with the step that adds the voter (R30).
+   */
+  #isCaughtUp({ stamp }: Follower): boolean {
+    const { mode, ballot } = this.#context;
+    if (stamp.ballot === ballot) return true;
+    if (!mode.canFork) return false;
+    return sizeOf(updateForFollower(this.#history, stamp, this.committed)) <= SMALL_UPDATE_BYTES;
+  }
 }
+
+/** About what a new connection sends before it waits for an acknowledgment (RFC 6928). */
+const SMALL_UPDATE_BYTES = 14 * 1024;

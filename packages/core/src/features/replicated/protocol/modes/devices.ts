@@ -31,11 +31,11 @@ export class DevicesMode implements Mode {
     this.#presence = presence;
   }
 
-  /** A newcomer votes only once it has caught up, so that its download does not stall the room. */
+  /** A promise can arrive before its sender's profile, which names the device that it votes with. */
   desiredVoters(caughtUp: readonly Participant[], current: VoterSet): VoterSet {
     const { replicas } = this.#directory;
-    const remaining = Object.keys(current).filter((voter) => replicas.includes(voter));
-    return this.#voterSetOf([...remaining, ...caughtUp.map(({ instance }) => instance)]);
+    const wanted = [...Object.keys(current), ...caughtUp.map(({ instance }) => instance)];
+    return this.#voterSetOf(wanted.filter((voter) => replicas.includes(voter)));
   }
 
   choose(survey: Survey): Choice | null {

@@ -1,0 +1,58 @@
+import { describe, expect, test } from 'vitest';
+import type { Simulation } from '../../src/testing/index.ts';
+import { drive, listOn, room } from './room.ts';
+import { Wiretap } from './wiretap.ts';
+
+const ONE_WAY_MS = 100;
+const latencyMs = [ONE_WAY_MS, ONE_WAY_MS] as const;
+
+/** Counts the one-way trips from the moment that a new guest's links open. Disk writes round to none. */
+async function join(sim: Simulation) {
+  // Discovery and dialing take one trip each.
+  const linkedAt = sim.now + 2 * ONE_WAY_MS;
+  const countTrips = () => Math.round((sim.now - linkedAt) / ONE_WAY_MS);
+  const list = listOn(sim, sim.add('guest').id);
+  await drive(sim, list.ready());
+  const ready = countTrips();
+  await drive(sim, list.actions.add('first'));
+  return { ready, firstAction: countTrips() };
+}
+
+describe('a newcomer among devices', () => {
+  test.each([1, 2, 5])('R30: joins %i members in a fixed number of trips', async (nodes) => {
+    const { sim } = await room('devices', { nodes, latencyMs });
+    expect(await join(sim)).toEqual({ ready: 5, firstAction: 9 });
+  });
+
+  test('R30: votes only after it has downloaded a large state', async () => {
+    const { sim, add } = await room('devices', { nodes: 1, latencyMs });
+    await add('n1', 'x'.repeat(50_000));
+    expect(await join(sim)).toEqual({ ready: 7, firstAction: 11 });
+  });
+
+  test.each([0, 50_000])(
+    'R30: is ready only when later commits need its vote (%i bytes)',
+    async (bytes) => {
+      const { sim, list, add } = await room('devices', { nodes: 1, latencyMs });
+      await add('n1', 'x'.repeat(bytes));
+      const guest = list(sim.add('guest').id);
+      await drive(sim, guest.ready());
+      await add('n1', 'acknowledged');
+      sim.crash('n1');
+      await add('guest', 'later');
+      expect(guest.value.slice(1)).toEqual(['acknowledged', 'later']);
+    },
+  );
+
+  test('R30: does not vote before the coordinator knows its device', async () => {
+    const { sim, list } = await room('devices', { nodes: 1, latencyMs });
+    const guest = list(sim.add('guest', { device: 'n1' }).id);
+    const wire = new Wiretap(sim);
+    wire.drop = ({ from, message }) => from === 'guest' && 'profile' in message;
+    await sim.run(3000);
+    expect(wire.ofType('promise', 'n1')).not.toEqual([]);
+    expect(guest.status).toBe('connecting');
+    wire.drop = null;
+    await drive(sim, guest.ready());
+  });
+});
