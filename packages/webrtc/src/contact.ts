@@ -1,6 +1,7 @@
 import type { Lane, LinkDownReason, SendResult, TransportHandler } from '@doyen/core';
 import { Alarm, Backoff, RateLimiter } from '@doyen/core/internal';
 import { Attempt, nextNumber } from './attempt.ts';
+import type { Introduction } from './introduction.ts';
 import type { Link, LinkEvents } from './link.ts';
 import type { Signal } from './signal.ts';
 
@@ -29,14 +30,15 @@ export interface ContactHost {
 /**
  * Manages the routes, link and connection attempts for one remote instance.
  *
- * The end with the greater instance id makes the offer; the other can request one with a `call`
- * signal. Signaling ids cannot decide this, because they may change on reconnect.
+ * The same end always makes the offer; the other can request one with a `call` signal. Signaling ids
+ * cannot decide which, because they may change on reconnect.
  */
 export class Contact {
   readonly instance: string;
   /** The node id that the peer claims. */
   readonly id: string;
   readonly #host: ContactHost;
+  readonly #offers: boolean;
   /**
    * The instance's signaling ids, least recently used first. Rotating through them keeps an
    * impostor that copies the instance's introduction from capturing every signal.
@@ -63,8 +65,9 @@ export class Contact {
   /** When the other end last called for an offer while the link still looked healthy from here. */
   #declinedCallAtMs = -Infinity;
 
-  constructor(host: ContactHost, instance: string, id: string) {
+  constructor(host: ContactHost, { instance, id }: Introduction, isOfferer: boolean) {
     this.#host = host;
+    this.#offers = isOfferer;
     this.instance = instance;
     this.id = id;
   }
@@ -154,10 +157,6 @@ export class Contact {
     this.#retry?.cancel();
     this.#endAttempt();
     await open?.link.close(lingerMs);
-  }
-
-  get #offers(): boolean {
-    return this.#host.self > this.instance;
   }
 
   get #route(): string | undefined {

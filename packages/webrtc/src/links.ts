@@ -7,7 +7,7 @@ import {
   SignalingClient,
 } from '@doyen/signaling';
 import { Contact, type ContactHost } from './contact.ts';
-import { type Introduction, parseIntroduction } from './introduction.ts';
+import { type Introduction, isOfferer, parseIntroduction } from './introduction.ts';
 import { Link, type LinkEvents } from './link.ts';
 import { type CheckedOptions, hasTurnServer } from './options.ts';
 import type { Room } from './room.ts';
@@ -22,8 +22,9 @@ export class Links implements ContactHost {
   };
   readonly #options: CheckedOptions;
   readonly #room: Room;
+  readonly #node: Introduction;
   readonly #signaling: SignalingClient;
-  /** By instance. */
+  /** By instance and start time. An impostor that changed the time could otherwise swap a peer's role. */
   readonly #contacts = new Map<string, Contact>();
   /** By signaling id. */
   readonly #routes = new Map<string, Contact>();
@@ -37,11 +38,12 @@ export class Links implements ContactHost {
   constructor(options: CheckedOptions, room: Room, node: Introduction, handler: TransportHandler) {
     this.#options = options;
     this.#room = room;
+    this.#node = node;
     this.self = node.instance;
     this.handler = handler;
     this.#connectLimiter = new RateLimiter(2 * options.maxLinks);
     const { signaling: url, token, WebSocket } = options;
-    const meta = room.seal(JSON.stringify({ id: node.id, instance: node.instance }));
+    const meta = room.seal(JSON.stringify(node));
     this.#signaling = new SignalingClient({ url, room: room.id, meta, token, WebSocket });
     this.#listen();
   }
@@ -112,7 +114,7 @@ export class Links implements ContactHost {
 
   changed(): void {
     if (this.#isClosed) return;
-    for (const { isIdle, instance } of this.#all) if (isIdle) this.#contacts.delete(instance);
+    for (const [key, { isIdle }] of this.#contacts) if (isIdle) this.#contacts.delete(key);
     const unreachable = this.#all.find((contact) => contact.isUnreachable);
     // Otherwise this node would seem to be alone.
     if (unreachable) this.#reportUnreachable(unreachable);
@@ -199,9 +201,11 @@ export class Links implements ContactHost {
     const introduction = parseIntroduction(text);
     // Skip this node's own previous session, which the server may not have expired yet.
     if (this.#isClosed || !introduction || introduction.instance === this.self) return;
-    const { instance, id } = introduction;
-    const contact = this.#contacts.get(instance) ?? new Contact(this, instance, id);
-    this.#contacts.set(instance, contact);
+    const key = `${introduction.startedAt} ${introduction.instance}`;
+    const contact =
+      this.#contacts.get(key) ??
+      new Contact(this, introduction, isOfferer(this.#node, introduction, this.isPrivate));
+    this.#contacts.set(key, contact);
     this.#routes.set(route, contact);
     contact.addRoute(route);
   }

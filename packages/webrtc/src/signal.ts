@@ -41,7 +41,7 @@ const candidate = v.union([
 /** An ICE candidate in the browser's JSON format. */
 export type Candidate = Readonly<v.InferOutput<typeof candidate>>;
 
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const header = { attempt: count, from: name, to: name, seq: count };
 
 const signal = v.variant('kind', [

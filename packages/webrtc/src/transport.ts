@@ -49,8 +49,9 @@ class WebRtcTransport implements Transport {
     this.#end.abort();
     this.#end = new AbortController();
     const { cluster, id, instance, signal } = options;
+    const introduction = { id, instance, startedAt: Date.now() };
     const enter = (room: Room) => {
-      const open = () => new Links(this.#options, room, { id, instance }, handler);
+      const open = () => new Links(this.#options, room, introduction, handler);
       this.#links = open();
       this.#watchPage(handler, open);
     };

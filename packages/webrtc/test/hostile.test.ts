@@ -82,10 +82,19 @@ describe('a malicious peer in the room', () => {
 
   it.each(['a', 'b'])('W1: signals that impersonate %s do not affect its link', async (victim) => {
     const [a, b] = await room.pair();
-    const client = await enter(JSON.stringify({ id: victim, instance: victim }));
+    const client = await enter(JSON.stringify({ id: victim, instance: victim, startedAt: 0 }));
     await attack(client, FORGED.map(encodeSignal));
     await exchange(a, b);
     expectUnharmed(a, b);
+  });
+
+  it('W2a: an impostor with another start time cannot make both ends wait for an offer', async () => {
+    await enter(JSON.stringify({ id: 'a', instance: 'a', startedAt: 0 }));
+    const b = room.start('b', { startedAt: 1 });
+    await b.until('the impostor', () => b.recorder.of('discovery').at(-1)?.pending === 1);
+    const a = room.start('a', { startedAt: 2 });
+    await Promise.all([a, b].map((end) => end.untilLinks(1)));
+    await exchange(a, b);
   });
 
   it('W1: replaying every signal does not affect a live link', async () => {
@@ -116,7 +125,7 @@ describe('a malicious peer in the room', () => {
     const { connections, rtc } = watchedRtc();
     const b = room.start('b', { rtc, maxLinks: 2 });
     for (let round = 0; round < 8; round += 1) {
-      const client = await enter(JSON.stringify({ id: 'a', instance: 'a' }));
+      const client = await enter(JSON.stringify({ id: 'a', instance: 'a', startedAt: 0 }));
       await b.until('it is seen', () => b.recorder.of('discovery').at(-1)?.pending === 1);
       client.close();
       await b.until('it is gone', () => b.recorder.of('discovery').at(-1)?.pending === 0);
@@ -125,7 +134,7 @@ describe('a malicious peer in the room', () => {
   });
 
   it('W1: an unresponsive peer delays discovery only while it is in the room', async () => {
-    const client = await enter(JSON.stringify({ id: 'mute', instance: 'mute' }));
+    const client = await enter(JSON.stringify({ id: 'mute', instance: 'mute', startedAt: 0 }));
     const a = room.start('a');
     await a.until('one pending', () => a.recorder.of('discovery').at(-1)?.pending === 1);
     client.close();

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { join } from '@doyen/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
+import { createSecret } from '../src/index.ts';
 import { exchange, openRoom, type Room, scriptedRtc, watchedRtc, watchedSockets } from './room.ts';
 
 describe('links', () => {
@@ -36,20 +37,35 @@ describe('links', () => {
     }
   });
 
-  it('W2: the greater instance offers, regardless of join order', async () => {
+  it.each([
+    ['the older end of an open room', { a: 1, b: 2 }, {}, 'a'],
+    ['the newer end of a private room', { a: 2, b: 1 }, { secret: createSecret() }, 'a'],
+    ['the greater instance in a tie', { a: 1, b: 1 }, {}, 'b'],
+  ] as const)('W2: %s offers, regardless of join order', async (_, times, options, offerer) => {
     for (const order of [
       ['a', 'b'],
       ['b', 'a'],
     ] as const) {
-      const sockets = { a: watchedSockets(), b: watchedSockets() };
-      const [first, second] = order;
-      const one = room.start(first, { WebSocket: sockets[first].WebSocket });
+      const offers: string[] = [];
+      const start = (id: 'a' | 'b') => {
+        const { rtc } = watchedRtc();
+        class RTCPeerConnection extends rtc.RTCPeerConnection {
+          override createDataChannel(label: string, init?: RTCDataChannelInit) {
+            offers.push(id);
+            return super.createDataChannel(label, init);
+          }
+        }
+        return room.start(id, {
+          ...options,
+          startedAt: times[id],
+          rtc: { ...rtc, RTCPeerConnection },
+        });
+      };
+      const one = start(order[0]);
       await one.until('discovery', () => one.recorder.of('discovery').length > 0);
-      const two = room.start(second, { WebSocket: sockets[second].WebSocket });
+      const two = start(order[1]);
       await Promise.all([one.untilLinks(1), two.untilLinks(1)]);
-      const kinds = (signals: readonly string[]) =>
-        signals.join().includes('\\"kind\\":\\"offer\\"');
-      expect([kinds(sockets.a.signals), kinds(sockets.b.signals)]).toEqual([false, true]);
+      expect(offers).toEqual([offerer]);
       await Promise.all([one.transport.close(), two.transport.close()]);
     }
   });
@@ -283,8 +299,8 @@ describe('links', () => {
     const { rtc } = watchedRtc();
     const error = new Error('unsupported description');
     rtc.RTCPeerConnection.prototype.setLocalDescription = () => Promise.reject(error);
-    // The lowest instance, so the node offers.
-    room.start('a', { instance: '!' });
+    // The newer end, so the node offers.
+    room.start('a', { startedAt: Number.MAX_SAFE_INTEGER });
     const node = await join({ cluster: room.cluster, transport: room.transport('b', { rtc }) });
     const [fault] = await once(node as EventTarget, 'fault');
     await node.leave();

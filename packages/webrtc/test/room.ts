@@ -2,6 +2,7 @@ import type { Lane, Transport } from '@doyen/core';
 import type { WebSocketConstructor } from '@doyen/signaling';
 import { createSignalingServer, type SignalingServer } from '@doyen/signaling/node';
 import wrtc from '@roamhq/wrtc';
+import { vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../src/index.ts';
@@ -26,11 +27,16 @@ export class Room {
     return webrtc({ signaling: this.url, rtc: wrtc, WebSocket, ...options });
   }
 
-  /** Starts a transport. The greater of two instances makes the offer. */
-  start(id: string, { instance = id, ...options }: StartOptions = {}): End {
+  /** Starts a transport. By default all start at the same time, so the greater instance offers. */
+  start(id: string, { instance = id, startedAt = 0, ...options }: StartOptions = {}): End {
     const end = new End(this.transport(id, options), instance);
     const { signal } = new AbortController();
-    end.transport.start(end.recorder, { cluster: this.cluster, id, instance, signal });
+    const clock = vi.spyOn(Date, 'now').mockReturnValue(startedAt);
+    try {
+      end.transport.start(end.recorder, { cluster: this.cluster, id, instance, signal });
+    } finally {
+      clock.mockRestore();
+    }
     this.#ends.push(end);
     return end;
   }
@@ -59,7 +65,10 @@ export class Room {
   }
 }
 
-type StartOptions = Partial<WebRtcOptions> & { readonly instance?: string };
+type StartOptions = Partial<WebRtcOptions> & {
+  readonly instance?: string;
+  readonly startedAt?: number;
+};
 
 export async function openRoom(): Promise<Room> {
   const server = createSignalingServer();

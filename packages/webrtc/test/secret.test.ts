@@ -135,7 +135,7 @@ describe('a room with a secret', () => {
     await Promise.all([a, b].map((end) => end.untilLinks(1)));
     isSpent = true;
     const meta = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(
-      '{"id":"b","instance":"b"}',
+      '{"id":"b","instance":"b","startedAt":0}',
     );
     const { from: peer } = offers[0] as PassingSignal;
     const left = { type: 'left', peer, reason: 'timeout', seq: 1 };
@@ -152,7 +152,7 @@ describe('a room with a secret', () => {
     const signaling = server.url;
     const { WebSocket, sockets, signals } = watchedSockets();
     const meta = new PrivateRoom(new SharedSecret(secret), room.cluster).seal(
-      '{"id":"b","instance":"b"}',
+      '{"id":"b","instance":"b","startedAt":0}',
     );
     const { peer: from = '' } = await enter(meta);
     server.tamper = (offer) => {

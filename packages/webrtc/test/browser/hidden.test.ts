@@ -98,11 +98,11 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
   });
 
   it('W5, S22: keeps retrying on its backoff schedule', async () => {
-    // A silent peer, so that no incoming message can wake the tab.
+    // A silent peer, so that no incoming message can wake the tab. It is newer, so the tab offers.
     const mute = connectSignaling({
       url: site.signaling,
       room: roomIdOf('mute'),
-      meta: JSON.stringify({ id: 'mute', instance: 'a' }),
+      meta: JSON.stringify({ id: 'mute', instance: 'a', startedAt: Number.MAX_SAFE_INTEGER }),
       WebSocket,
     });
     try {
@@ -166,14 +166,10 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
       policy.content = "worker-src 'none'";
       document.head.append(policy);
     });
-    // The tab needs the greater instance id so that it is the offerer. Regenerate both ids, because
-    // the node's may be too high to beat.
-    let instance = '';
-    do {
-      await Promise.all([node?.leave(), leaveIn(strict)]);
-      await Promise.all([joinNode('node', 'strict'), joinIn(strict, 'tab', 'strict')]);
-      instance = await strict.page.evaluate(() => page.nodes[0]?.instance ?? '');
-    } while (node && instance < node.instance);
+    await Promise.all([node?.leave(), leaveIn(strict)]);
+    // The tab joins first, so that it is the offerer.
+    await joinIn(strict, 'tab', 'strict');
+    await joinNode('node', 'strict');
     await untilLinked(strict, 'node');
     for (let round = 0; round < 2; round += 1) {
       await cut(strict);

@@ -31,7 +31,7 @@ function make(dice: Dice): Plain {
     { ...header, kind: dice.pick(['offer', 'answer']), sdp: description(dice) },
     { ...header, kind: 'ice', candidates },
     { ...header, kind: 'call' },
-    { id: from, instance: to },
+    { id: from, instance: to, startedAt: dice.below(1e9) },
   ]);
 }
 
