@@ -14,6 +14,8 @@ async function join(sim: Simulation) {
   const list = listOn(sim, sim.add('guest').id);
   await drive(sim, list.ready());
   const ready = countTrips();
+  // On a real network, the call never arrives in the same task as the acknowledgment before it.
+  await sim.run(10);
   await drive(sim, list.actions.add('first'));
   return { ready, firstAction: countTrips() };
 }

@@ -34,6 +34,7 @@ export class Proposer {
   #history: History;
   /** The history up to `committed`. */
   #committedHistory: History | null = null;
+  #committedAt = -Infinity;
 
   constructor(context: BallotContext, history: History) {
     this.#context = context;
@@ -78,6 +79,7 @@ export class Proposer {
     const followers = [...this.followers.values()];
     const holders = followers.filter(({ stamp }) => isSameStamp(stamp, this.head));
     if (this.committed === this.head.step || isQuorum(this.head.voters, votesOf(holders))) {
+      if (this.committed < this.head.step) this.#committedAt = env.now();
       this.committed = this.head.step;
       this.#committedHistory = this.#history;
       this.proposedAt = Infinity;
@@ -114,11 +116,22 @@ export class Proposer {
     const { head } = this;
     const start = { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() };
     const next = reviewProvisional(this.#executor.run(start));
-    if (next.voters !== head.voters || next.callers !== head.callers || next.index > head.index) {
+    const hasWork = next.callers !== head.callers || next.index > head.index;
+    if (hasWork || (next.voters !== head.voters && !this.#isAwaitingCalls)) {
       this.#history = extendHistory(this.#history, next);
       this.proposedAt = env.now();
     } else if (head.timers[0] && !this.#executor.isPaused)
       env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
+  }
+
+  /**
+   * A newcomer's first calls are just behind the acknowledgment that commits its joint step. If the
+   * step that ends the change left without them, they would wait a round trip for the next one (R30).
+   */
+  get #isAwaitingCalls(): boolean {
+    const { env, mode } = this.#context;
+    const isJoint = this.head.voters.length > 1;
+    return mode.canFork && isJoint && !env.isDue(this.#committedAt + FIRST_CALLS_MS);
   }
 
   /**
@@ -151,5 +164,6 @@ export class Proposer {
   }
 }
 
+const FIRST_CALLS_MS = 50;
 /** About what a new connection sends before it waits for an acknowledgment (RFC 6928). */
 const SMALL_UPDATE_BYTES = 14 * 1024;
