@@ -54,8 +54,11 @@ export class Contact {
   readonly #newest = new Map<string, number>();
   /** The attempt that produced the open link. */
   #open: Attempt | null = null;
-  /** The most recent link, even if it has ended: it often closes just before the server reports its peer away. */
-  #lastLink: Pick<Attempt, 'key' | 'route'> | undefined;
+  /**
+   * The most recent link, even if it has ended: it often closes just before the server reports its peer
+   * away. Hints describe `route`, which is the link's own for as long as the server lists that.
+   */
+  #lastLink: { readonly key: string; route: string } | undefined;
   /** The attempt in progress. */
   #attempt: Attempt | null = null;
   #retry: Alarm | undefined;
@@ -103,15 +106,17 @@ export class Contact {
   addRoute(route: string): void {
     this.#routes.add(route);
     this.retryNow();
-    if (this.#open?.route === route) this.#host.handler.hint(this.#open.key, 'present');
+    if (this.#lastLink?.route === route) this.#reportPresent();
+    else this.#followNewRoute();
   }
 
   /** Removes a signaling id, which may return if `isAway`. An open link is unaffected. */
   removeRoute(route: string, isAway: boolean): void {
     this.#routes.delete(route);
     this.#newest.delete(route);
-    if (!isAway) this.routeFailed(route);
-    else this.reportAway(route);
+    if (isAway) return this.reportAway(route);
+    this.routeFailed(route);
+    this.#followNewRoute();
   }
 
   /** The server reports that the instance has disconnected from `route`. */
@@ -159,6 +164,19 @@ export class Contact {
     await open?.link.close(lingerMs);
   }
 
+  /** Links outlive a server restart, which changes every route. A crash would otherwise go unreported. */
+  #followNewRoute(): void {
+    const route = this.#route;
+    if (!this.#lastLink || route === undefined || this.#routes.has(this.#lastLink.route)) return;
+    this.#lastLink.route = route;
+    this.#reportPresent();
+  }
+
+  #reportPresent(): void {
+    const isListed = this.#lastLink && this.#routes.has(this.#lastLink.route);
+    if (this.#open && isListed) this.#host.handler.hint(this.#open.key, 'present');
+  }
+
   get #route(): string | undefined {
     return [...this.#routes][0];
   }
@@ -191,10 +209,10 @@ export class Contact {
    * Replaces the link only if it has stalled at both ends: one end calls, and the other offers.
    * A paused peer does neither, so it keeps its link and costs no connections (W10).
    */
-  #stalled({ key, route }: Attempt): void {
+  #stalled(): void {
     if (!this.#host.isInRoom || this.#route === undefined) return;
     // Not when the link opens: the node ignores hints until it knows the member behind a link.
-    if (this.#routes.has(route)) this.#host.handler.hint(key, 'present');
+    this.#reportPresent();
     this.#host.probeSignaling();
     this.#backoff.reset();
     if (!this.#offers || performance.now() - this.#declinedCallAtMs < OFFER_MS) this.#dial();
@@ -250,7 +268,7 @@ export class Contact {
         open: () => this.#opened(attempt),
         message: (bytes) => host.handler.message(attempt.key, bytes),
         unauthenticated: () => host.unauthenticated(this.id),
-        stalled: () => this.#stalled(attempt),
+        stalled: () => this.#stalled(),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
         down: (why, cause) =>
           this.#attempt === attempt ? this.#failed(cause) : this.#down(attempt, why),

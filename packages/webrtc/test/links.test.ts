@@ -193,6 +193,16 @@ describe('links', () => {
     expect(a.faults).toEqual(['signaling-unreachable']);
   });
 
+  it('W11: a peer is still reported away after a restart has changed its id', async () => {
+    const [a, b] = await room.pair();
+    const hints = () => b.recorder.of('hint').map(({ kind }) => kind);
+    await room.stopServer();
+    await room.startServer();
+    await b.until('the new id', () => hints().at(-1) === 'present');
+    await a.transport.close();
+    await b.until('away', () => hints().at(-1) === 'away');
+  });
+
   it('W5: reports an unreachable server once and keeps retrying until it finds its peers', async () => {
     await room.stopServer();
     const a = room.start('a');
