@@ -20,7 +20,7 @@ export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery
   let isSent = false;
   for (const entry of others(view)) {
     if (to !== null && entry.record.id !== to) continue;
-    const route = routeTo(view, entry.instance);
+    const route = redelivery?.routeTo(entry) ?? routeTo(view, entry.instance);
     if (route.length === 0) continue;
     const base = entry.baseSequence;
     const sequence = (entry.sent.get(channel) ?? base) + 1;

@@ -39,6 +39,11 @@ export class Redelivery {
     this.#view = view;
   }
 
+  /** The links on which the next message to a member must be sent. */
+  routeTo(entry: Entry): Link[] {
+    return routeOf(this.#view, entry.instance, this.#backlogs.get(entry));
+  }
+
   /** Buffers a message that is about to be sent over `links`. */
   keep(bytes: Uint8Array, entry: Entry, links: Link[]): void {
     const backlog = this.#backlogs.get(entry) ?? begin(this.#view);
@@ -88,7 +93,7 @@ function begin(view: View): Backlog {
 
 function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number): void {
   abandonSlowLink(view, to, backlog);
-  const links = routeTo(view, to);
+  const links = routeOf(view, to, backlog);
   // The next link that comes up wakes the machine.
   if (links.length === 0) return;
   move(view, to, backlog, links);
@@ -98,6 +103,17 @@ function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number)
     sendVia(view, encode({ type: 'ping', sequence, digest: digestOf(view) }), to, links, 'data');
   }
   wake(view, backlog.probeAt);
+}
+
+/**
+ * Keeps a large backlog on its direct link for a while after pings start to time out, because it delays
+ * them itself. Copies through relays would compete with it for the same bandwidth, and with the
+ * heartbeats to every relay (M14c).
+ */
+function routeOf(view: View, to: string, backlog: Backlog | undefined): Link[] {
+  const isLarge = backlog && backlog.sizeBytes > MAX_FAST_FAILOVER_BYTES;
+  const link = isLarge && !bestLink(view, to) && view.links.get(backlog.route);
+  return link && link.instance === to && link.misses < MAX_BUSY_MISSES ? [link] : routeTo(view, to);
 }
 
 /**
@@ -134,3 +150,5 @@ const MAX_KEPT_BYTES = MAX_DATA_BYTES + 1024;
 const MAX_KEPT = 65_536;
 /** Limits the wasted retransmission if a link was merely slow: half a second at 1 Mbit/s. */
 const MAX_FAST_FAILOVER_BYTES = 64 * 1024;
+/** About 10 s, in which the 128 KiB that can be ahead of a ping pass at 100 kbit/s. */
+const MAX_BUSY_MISSES = 12;

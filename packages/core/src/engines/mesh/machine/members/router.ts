@@ -97,6 +97,8 @@ function sendBytes(view: View, links: readonly Link[], bytes: Uint8Array, lane: 
 
 /** Pings a link carrying application data if it has not replied for two intervals. */
 function probeIfStale(view: View, link: Link): void {
+  // Behind a long queue, more pings would only push the earlier ones out of memory before their replies arrive.
+  if (!isUsable(link)) return;
   if (view.now < link.answeredAt + 2 * view.intervalMs || dueAtOf(link) <= view.now) return;
   expedite(link, view.now);
   wake(view);
