@@ -35,10 +35,10 @@ export interface DevicesTopology {
    * Empty without a secret, and `null` while that is being derived.
    */
   scope(): string | null;
-  /** Whether the signaling server has also lost a member (M17). */
-  isAway(instance: string): boolean;
+  /** Whether a member is a suspect that the signaling server has lost too (M17). No event reports a change. */
+  isLost(instance: string): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */
   isDiscovering(): boolean;
-  /** Makes the election weigh each side of a partition by its devices instead of its members (E16). */
+  /** Makes the node weigh each side of a partition by its devices instead of its members (M10, E16). */
   countDevices(deviceOf: (instance: string) => string): void;
 }

@@ -63,6 +63,8 @@ export class Conversation {
     }),
     fenced: () => ({ epoch: this.#epoch(), backoffMs: this.#dice.below(5_000) }),
     ballot: () => ({ payload: this.#dice.bytes(this.#dice.below(50)) }),
+    unheard: () => this.#ping(),
+    lost: () => ({ instance: this.#anyName() }),
   };
 
   /** Ordered by the codec's type codes. */

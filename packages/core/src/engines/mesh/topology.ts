@@ -26,10 +26,8 @@ export function topologyOf(
     hasStore: store !== undefined,
     journal: store?.journal?.bind(store) ?? host.deviceJournal,
     scope,
-    isAway: (instance) => machine.isAway(instance),
+    isLost: (instance) => machine.isLost(instance),
     isDiscovering: () => !machine.isDiscovered,
-    countDevices: (deviceOf) => {
-      machine.election.deviceOf = deviceOf;
-    },
+    countDevices: (deviceOf) => machine.countDevices(deviceOf),
   };
 }

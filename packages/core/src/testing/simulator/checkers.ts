@@ -115,7 +115,7 @@ export function allCheckers(options: CheckerOptions): Checker {
     stalled: [stalls],
     frozen: [stalls, self],
     started: [size, ...departures],
-    ended: [rivals, ...departures],
+    ended: [evictions, rivals, ...departures],
     failed: departures,
     fence: [fenceChecker()],
     leases: [leaseChecker()],
@@ -324,27 +324,33 @@ export function rosterChecker(): Checker {
 /**
  * M5: a node neither evicts a member within the suspicion window nor abandons a silent leader
  * before the minimum timeout. Silence is measured on the observer's clock, from the last message it
- * received.
+ * received. Messages from a member that cannot receive do not count (M20).
  */
 export function evictionChecker(
   options: Pick<CheckerOptions, 'suspicionMs' | 'minLeaderSuspicionMs'>,
 ): Checker {
   const { suspicionMs, minLeaderSuspicionMs } = options;
-  const received = new Map<string, Map<string, number>>();
+  const received = new Map<string, Map<string, Reception>>();
   const away = new Set<string>();
   const judge = (what: string, of: Identity, by: Identity, local: number, minMs: number) => {
-    const silence = local - (received.get(by.instance)?.get(of.instance) ?? -Infinity);
+    const silence = local - (received.get(by.instance)?.get(of.instance)?.heardAt ?? -Infinity);
     // Allow half a millisecond for rounding errors from clock rates.
     if (silence >= minMs - 0.5) return null;
     return `M5: ${by.id} ${what} ${of.id} after ${Math.round(silence)} ms of silence`;
   };
   return (observed) => {
-    if (observed.type === 'away') away.add(observed.node.instance);
+    // Signaling stops listing a node that has ended, and members pass that on (M21).
+    if (observed.type === 'away' || observed.type === 'ended') away.add(observed.node.instance);
     else if (observed.type === 'received') {
       const { node, from, local } = observed;
-      const known = received.get(node.instance);
-      if (known !== undefined) known.set(from.instance, local);
-      else received.set(node.instance, new Map([[from.instance, local]]));
+      const senders = received.get(node.instance) ?? new Map<string, Reception>();
+      const reception = senders.get(from.instance) ?? { ...NO_RECEPTION };
+      received.set(node.instance, senders.set(from.instance, reception));
+      reception.oneWaySince = Math.min(reception.oneWaySince, local);
+      if (local >= reception.oneWaySince + ONE_WAY_MS) reception.deafUntil = local + DEAF_MS;
+      if (local >= reception.deafUntil) reception.heardAt = local;
+      const reverse = received.get(from.instance)?.get(node.instance);
+      if (reverse) reverse.oneWaySince = Infinity;
     } else if (observed.type === 'memberleave' && observed.reason === 'evicted') {
       const { node, member, local } = observed;
       return judge('evicts', member, node, local, suspicionMs);
@@ -356,6 +362,16 @@ export function evictionChecker(
     return null;
   };
 }
+
+/** What one node has received from another, on the receiver's clock. */
+interface Reception {
+  heardAt: number;
+  /** The first message since the sender last received anything in return. */
+  oneWaySince: number;
+  deafUntil: number;
+}
+
+const NO_RECEPTION: Reception = { heardAt: -Infinity, oneWaySince: Infinity, deafUntil: -Infinity };
 
 /** M5, M7: `leave` is reported only for a member that left, and `gone` for one that ended. */
 export function departureChecker(): Checker {
@@ -458,5 +474,8 @@ const UNDECIDED_MS = 8_000;
 const STEAL_NOTICE_MS = 50;
 /** The silence after which a member can be suspected. */
 const QUIET_MS = 1_500;
+/** A member may count as deaf once traffic has been one-way for this long, and stay so for `DEAF_MS` (M20). */
+const ONE_WAY_MS = 3_000;
+const DEAF_MS = 10_000;
 /** The shorter silence that suffices for a leader that the signaling server has lost (M17). */
 const AWAY_QUIET_MS = 1_000;

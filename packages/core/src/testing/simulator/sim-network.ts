@@ -249,6 +249,8 @@ export class SimTransport implements Transport {
   readonly host: SimHost;
   readonly #network: SimNetwork;
   readonly #links = new Map<string, LinkEnd>();
+  /** The far end of the latest link to each node, by id, even if that link has ended. */
+  readonly #lastRemotes = new Map<string, LinkEnd>();
   /** Nodes that were discovered and to which there is no link yet. */
   readonly #pending = new Set<SimTransport>();
   #handler: TransportHandler | null = null;
@@ -316,12 +318,11 @@ export class SimTransport implements Transport {
     for (const send of outbox) send();
   }
 
-  /** Gives a hint to each node that has a link to this one. */
+  /** Gives a hint to each node that has a link to this one. As with `webrtc()`, `away` also follows a link's end. */
   hintOthers(kind: Hint): void {
-    for (const { remote } of this.#links.values()) {
-      if (remote === null) continue;
+    for (const remote of this.#lastRemotes.values()) {
       remote.owner.host.arrive(() => {
-        if (remote.isUp) remote.owner.handler?.hint(remote.key, kind);
+        if (remote.isUp || kind === 'away') remote.owner.handler?.hint(remote.key, kind);
       });
     }
   }
@@ -347,6 +348,7 @@ export class SimTransport implements Transport {
     const other = (link.remote as LinkEnd).owner;
     const old = [...this.#links.values()].filter((end) => end.remote?.owner.id === other.id);
     this.#links.set(link.key, link);
+    this.#lastRemotes.set(other.id, link.remote as LinkEnd);
     this.#handler?.linkUp(link.key, { id: other.id });
     for (const end of old) this.#down(end, 'replaced');
     if (this.#pending.delete(other)) this.#reportDiscovery();

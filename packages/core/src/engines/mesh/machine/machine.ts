@@ -10,6 +10,7 @@ import {
   beginGracePeriod,
   handleHint,
   handleLinkDown,
+  handleLost,
   isInGracePeriod,
   pollDetector,
 } from './members/detector.ts';
@@ -21,6 +22,7 @@ import { pingNow, pollPing } from './members/pinger.ts';
 import type { Redeliver, Redelivery } from './members/redelivery.ts';
 import { isDuplicate, isOutnumbered } from './members/refusals.ts';
 import { announce, changeSelf, entryOf, membersOf } from './members/roster.ts';
+import { isLost } from './members/suspicion.ts';
 import { createView, epochOf, type View } from './members/view.ts';
 import type { NodeOptions } from './options.ts';
 import type { Message } from './wire/message.ts';
@@ -44,8 +46,6 @@ export class Machine {
   readonly #redelivery: Redelivery | undefined;
   #state: NodeState = 'joining';
   #isFrozen = false;
-  /** Whether discovery has finished and every discovered peer is linked. */
-  #isDiscovered = false;
 
   constructor(options: MachineOptions) {
     this.#view = createView(options);
@@ -106,7 +106,7 @@ export class Machine {
     pollDetector(view);
     this.#report();
     view.isSettled ||=
-      (this.#isDiscovered && hasMetAll(view)) || isDue(view, options.now + options.joinGraceMs);
+      (view.isDiscovered && hasMetAll(view)) || isDue(view, options.now + options.joinGraceMs);
     // Even an isolated node passes through `joined`, because the application waits for that state.
     const isIsolated = view.isIsolated && this.#state !== 'joining';
     if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
@@ -164,13 +164,16 @@ export class Machine {
     // A non-member can only ping, or join by sending its record (M8).
     const sender = entryOf(view, from);
     if (type === 'records') merge(view, message.records, from, link);
-    else if (type === 'ping' || type === 'pong') {
+    else if (type === 'ping' || type === 'unheard' || type === 'pong') {
       if (type === 'pong' && sender) this.#redelivery?.answered(message.sequence, sender);
       if (link.instance === from) handlePing(view, message, link);
     } else if (type === 'hello' || type === 'relay') {
       violation(view, link.peer, 'M11', `"${type}" inside a relay`);
-    } else if (sender && type === 'channel') handleData(view, message, sender, link);
-    else if (sender && type !== 'channel') this.election.receive(message, sender.record, link);
+    } else if (sender) {
+      if (type === 'channel') handleData(view, message, sender, link);
+      else if (type === 'lost') handleLost(view, message.instance, from);
+      else this.election.receive(message, sender.record, link);
+    }
   }
 
   linkUp(peer: string, cost = 1): void {
@@ -198,17 +201,23 @@ export class Machine {
 
   /** Reports a discovery result. `pending` discovered peers are still connecting. */
   discovery(pending: number): void {
-    this.#isDiscovered = pending === 0;
+    this.#view.isDiscovered = pending === 0;
     wake(this.#view);
   }
 
   get isDiscovered(): boolean {
-    return this.#isDiscovered;
+    return this.#view.isDiscovered;
   }
 
-  /** Whether the signaling server has lost a member (M17). */
-  isAway(instance: string): boolean {
-    return entryOf(this.#view, instance)?.hint === 'away';
+  /** Whether a member is a suspect that the signaling server has lost too (M17). */
+  isLost(instance: string): boolean {
+    const entry = entryOf(this.#view, instance);
+    return entry !== undefined && isLost(this.#view, entry);
+  }
+
+  /** Makes members on the same device count once (M10, E16). */
+  countDevices(deviceOf: (instance: string) => string): void {
+    this.#view.deviceOf = deviceOf;
   }
 
   lifecycle(kind: Lifecycle): void {

@@ -320,12 +320,7 @@ export class ReplicaDriver implements Environment {
   #createMode(topology: Topology): Mode {
     if (topology.kind === 'tabs') return tabsMode();
     if (topology.kind === 'quorum') return quorumMode(this, topology.voterIds);
-    const isLost = (instance: string) =>
-      topology.isAway(instance) && this.#findMember(instance)?.status === 'suspect';
-    return new DevicesMode(this, this.directory, {
-      isLost,
-      isDiscovering: topology.isDiscovering,
-    });
+    return new DevicesMode(this, this.directory, topology);
   }
 
   #createOwnStorage(topology: Topology): Storage {

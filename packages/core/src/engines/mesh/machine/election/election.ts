@@ -27,8 +27,6 @@ export abstract class Election {
   readonly current: CurrentClaim;
   /** Never throws. Only rank-based elections use it. */
   tiebreaker: (() => Tiebreak | null) | null = null;
-  /** Members on the same device count once toward their side's weight (E16). */
-  deviceOf = (instance: string): string => instance;
   /** Lets running calls finish before the leader outbids another side. `proceed` is an input to the machine. */
   beforeOutbid: ((proceed: () => void) => void) | null = null;
   protected readonly view: View;

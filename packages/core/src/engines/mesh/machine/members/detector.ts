@@ -13,7 +13,8 @@ import { type Entry, isAlly, isSuspect } from './entry.ts';
 import { answeredAt, pingNow, pollIndirectProbe, routesTo, watches } from './pinger.ts';
 import { announce, entryOf, others, removeMember, unsuspected } from './roster.ts';
 import { post, send } from './router.ts';
-import type { View } from './view.ts';
+import { isLost } from './suspicion.ts';
+import { countDevices, type View } from './view.ts';
 
 /** Suspects and evicts members whose deadlines have passed. */
 export function pollDetector(view: View): void {
@@ -25,9 +26,15 @@ export function pollDetector(view: View): void {
     if (isAlly(entry) && (isSuspect(entry) || isSilent(view, entry))) entry.alliedUntil = view.now;
   }
   if (view.isIsolated) view.lastIsolatedAt = view.now;
+  view.isIsolated = isIsolated(view, entries);
+}
+
+function isIsolated(view: View, entries: readonly Entry[]): boolean {
   // A member that the signaling server has also lost does not suggest that this node is isolated.
-  const missing = entries.filter((entry) => isSuspect(entry) && entry.hint !== 'away');
-  view.isIsolated = entries.length >= MIN_ISOLATION_MEMBERS && missing.length > entries.length / 2;
+  const missing = entries.filter((entry) => isSuspect(entry) && !isLost(view, entry));
+  if (missing.length === 0) return false;
+  const deviceCount = countDevices(view, entries);
+  return deviceCount >= MIN_ISOLATION_DEVICES && countDevices(view, missing) > deviceCount / 2;
 }
 
 export function handleLinkDown(view: View, peer: string, isClean: boolean): void {
@@ -37,16 +44,37 @@ export function handleLinkDown(view: View, peer: string, isClean: boolean): void
   if (view.now < entry.leftAt + LEAVING_MS) return removeMember(view, entry.record, 'leave');
   restartPings(entry.indirect, view.now);
   announce(view, instance);
-  entry.closedPeer = isClean ? peer : null;
+  entry.lastPeer = peer;
   if (isClean && entry.hint !== 'away') applyHint(view, entry, 'closed');
 }
 
-/** Applies a transport's hint. `away` may arrive after the member has closed its last link (M17). */
+/** Applies a transport's hint. `away` may arrive after the member's last link has ended (M17). */
 export function handleHint(view: View, peer: string, hint: Hint): void {
-  const isLate = ({ closedPeer, instance }: Entry) =>
-    hint === 'away' && closedPeer === peer && linksOf(view, instance).length === 0;
+  const isLate = ({ lastPeer, instance }: Entry) =>
+    hint === 'away' && lastPeer === peer && linksOf(view, instance).length === 0;
   const entry = entryOf(view, view.links.get(peer)?.instance) ?? others(view).find(isLate);
-  if (entry) applyHint(view, entry, hint);
+  if (!entry) return;
+  if (hint !== 'unreachable') entry.isAway = hint !== 'present';
+  applyHint(view, entry, hint);
+}
+
+/** Whether a current or former member is lost, has left, or has been proven dead (M21). */
+export function isKnownLost(view: View, instance: string): boolean {
+  const entry = view.known.get(instance);
+  if (!entry || isInGracePeriod(view)) return false;
+  const { status } = entry.record;
+  return status === 'alive' ? isLost(view, entry) : status === 'left' || entry.isAway;
+}
+
+/**
+ * Handles a relay's report that a member is lost. Hints follow links, so a node without one would
+ * otherwise wait out the full suspicion window (M21).
+ */
+export function handleLost(view: View, instance: string, reporter: string): void {
+  const entry = entryOf(view, instance);
+  if (!entry || entry === view.self) return;
+  accuse(view, entry, { ...entry.record, status: 'dead' }, reporter);
+  if (linksOf(view, instance).length === 0) applyHint(view, entry, 'away');
 }
 
 /** Only `gone` is proof (B1). Weaker signs of failure trigger an immediate probe (M17). */
@@ -95,6 +123,7 @@ export function beginGracePeriod(view: View, gapMs: number): void {
     restartPings(entry.indirect, view.now);
     entry.heardAt += gapMs;
     entry.suspectedAt += gapMs;
+    if (entry.unheard) entry.unheard.since += gapMs;
   }
 }
 
@@ -151,6 +180,17 @@ function suspect(view: View, entry: Entry): void {
   // Only the suspect's watchers notify everyone, which limits duplicate accusations.
   if (!watches(view, entry)) return;
   for (const { instance } of unsuspected(view)) post(view, instance, accusation);
+  checkUnwatched(view);
+}
+
+/**
+ * Probes the other members once most of the watched ones are suspects. A deaf leader would otherwise
+ * need 10 s more to suspect its successor, which waits for that report (M20).
+ */
+function checkUnwatched(view: View): void {
+  const watched = others(view).filter((entry) => watches(view, entry));
+  if (watched.filter(isSuspect).length <= watched.length / 2) return;
+  for (const entry of unsuspected(view)) if (!watched.includes(entry)) pingNow(view, entry);
 }
 
 /** Builds a message reporting that this node cannot reach a member. */
@@ -163,4 +203,4 @@ const AWAY_QUIET_MS = 1000;
 /** A member that leaves closes all its links within this time. */
 const LEAVING_MS = 2000;
 /** With fewer peers, a node cannot distinguish its own isolation from their failure (M10). */
-const MIN_ISOLATION_MEMBERS = 3;
+const MIN_ISOLATION_DEVICES = 3;

@@ -28,8 +28,12 @@ export interface Entry {
   hint: 'away' | 'closed' | 'present' | null;
   /** Messages received before this time do not clear the hint, because they may predate it. */
   hintUntil: number;
-  /** The key of the member's last link if the member closed it, so that a late hint still applies. */
-  closedPeer: string | null;
+  /** Whether the member has yet to return to the signaling server. Unlike `hint`, messages do not clear it. */
+  isAway: boolean;
+  /** The key of the member's last link once that has ended, so that a late hint still applies. */
+  lastPeer: string | null;
+  /** When the member first and last reported that it does not hear this node. A reply clears it (M20). */
+  unheard: { since: number; readonly at: number } | null;
   /**
    * Another instance claiming this member's id, and when the member was probed in response (M1).
    */
@@ -66,7 +70,9 @@ export function createEntry(
     leftAt: -Infinity,
     hint: null,
     hintUntil: now,
-    closedPeer: null,
+    isAway: false,
+    lastPeer: null,
+    unheard: before?.unheard ?? null,
     rival: null,
     baseSequence: before?.baseSequence ?? baseSequence,
     sent: before?.sent ?? new Map(),

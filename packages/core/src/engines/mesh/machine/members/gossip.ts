@@ -5,9 +5,18 @@ import { violation, wake } from '../context.ts';
 import { bindLink, type Link } from '../links/links.ts';
 import * as wire from '../wire/message.ts';
 import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
+import { noteHeard, noteUnheard } from './deafness.ts';
 import { merge } from './merge.ts';
 import { refuse, refuseDuplicate } from './refusals.ts';
-import { announce, changeSelf, digestOf, leaderRecord, markAlive, recordOf } from './roster.ts';
+import {
+  announce,
+  changeSelf,
+  digestOf,
+  entryOf,
+  leaderRecord,
+  markAlive,
+  recordOf,
+} from './roster.ts';
 import { broadcast, send } from './router.ts';
 import type { View } from './view.ts';
 
@@ -36,8 +45,14 @@ export function handleHello(view: View, hello: wire.Message<'hello'>, link: Link
     return refuseDuplicate(view, link, id, compareDuplicates(self, view.self.record) < 0);
   }
   link.known ||= known;
+  // A deaf node never receives a hello, so it repeats its own instead of pinging.
+  if (known) noteHeard(view, instance);
+  else noteUnheard(view, instance);
   merge(view, [...records, self], instance, link);
   if (view.self.record.birth === 0) setBirth(view, records);
+  // A new link takes a signaling connection, and no hint could report its return without a link.
+  const entry = entryOf(view, instance);
+  if (entry && isFirst) entry.isAway = false;
   markAlive(view, instance);
   announce(view, instance);
   if (!known || isFirst) sendHello(view, link);

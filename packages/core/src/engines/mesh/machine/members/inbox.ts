@@ -4,10 +4,11 @@ import { isAccepted, isIndirect, type Link } from '../links/links.ts';
 import { notePong } from '../links/pings.ts';
 import { type CodecError, VersionError } from '../wire/fields.ts';
 import { decode, type Message } from '../wire/message.ts';
-import { confirmSuspicion } from './detector.ts';
+import { noteHeard, noteUnheard } from './deafness.ts';
+import { confirmSuspicion, isKnownLost } from './detector.ts';
 import { handleHello, reconcile } from './gossip.ts';
 import { announce, digestOf, entryOf, markAlive } from './roster.ts';
-import { forward, isNew, send } from './router.ts';
+import { forward, isNew, post, send } from './router.ts';
 import { claimHashOf, type View } from './view.ts';
 
 /** A message for this node, its sending instance and the route it arrived on. */
@@ -27,13 +28,20 @@ export function open(view: View, bytes: Uint8Array, link: Link): Arrival | undef
   return message.type === 'relay' ? openRelay(view, message, link) : [message, link.instance, link];
 }
 
-export function handlePing(view: View, message: Message<'ping' | 'pong'>, link: Link): void {
+export function handlePing(
+  view: View,
+  message: Message<'ping' | 'unheard' | 'pong'>,
+  link: Link,
+): void {
   const { type, sequence, digest } = message;
   // A node that does not hear its leader may claim at any moment, so it is not an ally of those that do.
   const isLed = entryOf(view, view.claim?.instance)?.suspectedAt === Infinity;
   const claim = isLed ? claimHashOf(view) : 0;
-  if (type === 'ping') send(view, link, { type: 'pong', sequence, digest: digestOf(view), claim });
+  if (type === 'unheard') noteUnheard(view, link.instance);
+  if (type !== 'pong') send(view, link, { type: 'pong', sequence, digest: digestOf(view), claim });
   else {
+    noteHeard(view, link.instance);
+    markAlive(view, link.instance);
     const entry = entryOf(view, link.instance);
     if (entry && message.claim === claim) entry.alliedUntil = Infinity;
     notePong(link, sequence, view.now);
@@ -48,7 +56,9 @@ function openRelay(view: View, relay: Message<'relay'>, link: Link): Arrival | u
   const indirect = entryOf(view, origin)?.indirect;
   if (indirect) indirect.peer = link.peer;
   if (target !== view.self.instance) {
-    if (!forward(view, relay, link)) confirmSuspicion(view, target, origin);
+    const isForwarded = forward(view, relay, link);
+    if (isKnownLost(view, target)) post(view, origin, { type: 'lost', instance: target });
+    else if (!isForwarded) confirmSuspicion(view, target, origin);
     return;
   }
   const message = read(view, payload, link);

@@ -3,6 +3,7 @@ import { isPlausible, violation, wake } from '../context.ts';
 import { bestLink, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
 import { compareRecords, MAX_MEMBERS, type MemberRecord } from '../wire/record.ts';
+import { isDeaf } from './deafness.ts';
 import { accuse } from './detector.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { handleRival, refuseDuplicate, vouch } from './refusals.ts';
@@ -17,6 +18,9 @@ export function merge(view: View, records: readonly MemberRecord[], from: string
     const { instance, birth, claimed } = record;
     // A birth of 0 means that the node has not met a peer yet.
     if (birth === 0 || !checkPlausible(view, record, link)) continue;
+    // A deaf member believes that it is alone. Its claims would depose every leader, and its
+    // refutations would undo its eviction (M20a).
+    if (isDeaf(view, from) && record.status !== 'left') continue;
     if (instance === view.self.instance) refute(view, record, from, link);
     else if (instance === from && record.status === 'left') handleLeave(view, record, link);
     else mergeRecord(view, record, from, link);

@@ -14,8 +14,10 @@ export function pollPing(view: View, link: Link): void {
   if (view.now >= dueAtOf(link)) {
     if (isPingDue(link, view.now)) {
       const sequence = ++view.sequence;
-      notePing(link, { sequence, at: view.now }, intervalOf(view, entryOf(view, link.instance)));
-      send(view, link, { type: 'ping', sequence, digest: digestOf(view) });
+      const entry = entryOf(view, link.instance);
+      notePing(link, { sequence, at: view.now }, intervalOf(view, entry));
+      const type = entry && !isSuspect(entry) ? 'ping' : 'unheard';
+      send(view, link, { type, sequence, digest: digestOf(view) });
     }
     announce(view, link.instance);
   }

@@ -7,6 +7,7 @@ import { emit, wake } from '../context.ts';
 import { isUsable, linksOf } from '../links/links.ts';
 import { dueAtOf, expedite } from '../links/pings.ts';
 import { compareText, hashClaim, hashRecord, type MemberRecord } from '../wire/record.ts';
+import { isDeaf } from './deafness.ts';
 import { createEntry, type Entry, isSuspect, memberOf } from './entry.ts';
 import type { View } from './view.ts';
 
@@ -127,10 +128,11 @@ export function store(view: View, record: MemberRecord): Entry {
 
 /**
  * Clears suspicion. Any message from a member, direct or relayed, proves that it is alive (M12).
+ * A deaf member is of no use to the cluster, so it counts as silent (M20).
  */
 export function markAlive(view: View, instance: string): void {
   const entry = entryOf(view, instance);
-  if (!entry) return;
+  if (!entry || isDeaf(view, instance)) return;
   entry.heardAt = view.now;
   entry.overdueAt = null;
   if (entry.hint !== 'present' && view.now >= entry.hintUntil) entry.hint = null;

@@ -1,6 +1,22 @@
-import type { Entry } from './entry.ts';
+import { linksOf } from '../links/links.ts';
+import { isDeaf } from './deafness.ts';
+import { type Entry, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import type { View } from './view.ts';
+
+/** Whether a member is a suspect that the signaling server has lost too, and so has probably crashed (M17). */
+export function isLost(view: View, entry: Entry): boolean {
+  if (!isSuspect(entry)) return false;
+  return entry.hint === 'away' || entry.isAway || (view.isDiscovered && isHearsay(view, entry));
+}
+
+/**
+ * Whether this node knows a member only from the rosters of others. A page that reloads inherits the
+ * pages that closed just before it opened, and the server never reports on those (M21a).
+ */
+function isHearsay(view: View, { instance, indirect, lastPeer }: Entry): boolean {
+  return lastPeer === null && indirect.peer === '' && linksOf(view, instance).length === 0;
+}
 
 /** When this node gives up on a suspected leader. Links recover one by one, so leaving isolation restarts the window (M10). */
 export function leaderLapsesAt(view: View, leader: Entry): number {
@@ -10,15 +26,17 @@ export function leaderLapsesAt(view: View, leader: Entry): number {
 }
 
 /** How long a suspected leader keeps leadership. Each confirmation shortens the timeout (M16). */
-function leaderSuspicionMs(view: View, { hint, accusers }: Entry): number {
-  if (hint === 'away') return 0;
+function leaderSuspicionMs(view: View, leader: Entry): number {
+  if (isLost(view, leader)) return 0;
   const { suspicionMs, minLeaderSuspicionMs } = view.options.detection;
   const asked = unsuspected(view);
   const isAlone = asked.length === 0;
-  if (view.isIsolated || (isAlone && hint === 'present')) return suspicionMs;
+  // A listed leader is probably just paused, unless it is running and says that it cannot hear.
+  const mayBePaused = leader.hint === 'present' && !isDeaf(view, leader.instance);
+  if (view.isIsolated || (isAlone && mayBePaused)) return suspicionMs;
   if (isAlone) return Math.min(Math.max(UNCONFIRMED_MS, minLeaderSuspicionMs), suspicionMs);
   const expected = Math.min(MAX_CONFIRMATIONS, asked.length);
-  const given = asked.filter(({ instance }) => accusers.has(instance)).length;
+  const given = asked.filter(({ instance }) => leader.accusers.has(instance)).length;
   return suspicionWindow(given, expected, minLeaderSuspicionMs, suspicionMs);
 }
 

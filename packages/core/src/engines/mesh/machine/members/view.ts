@@ -38,10 +38,14 @@ export interface View extends Context, Links {
   // detector.ts
   /** When the grace period after a stall began, or `null` outside of one (M9). */
   graceSince: number | null;
-  /** Whether this node suspects most members, and so is probably disconnected itself (M10). */
+  /** Whether this node suspects most devices, and so is probably disconnected itself (M10). */
   isIsolated: boolean;
   /** The last time at which this node was isolated. */
   lastIsolatedAt: number;
+  /** Whether discovery has finished and every discovered peer is linked. */
+  isDiscovered: boolean;
+  /** Members on the same device fail together, so they count once (M10, E16). */
+  deviceOf: (instance: string) => string;
 
   // gossip.ts, leave.ts
   readonly reconciled: RateLimiter;
@@ -91,6 +95,8 @@ export function createView(options: NodeOptions): View {
     graceSince: null,
     isIsolated: false,
     lastIsolatedAt: -Infinity,
+    isDiscovered: false,
+    deviceOf: (instance) => instance,
     reconciled: new RateLimiter(MAX_RECONCILED),
     leave: null,
     claims: [],
@@ -107,6 +113,10 @@ export function createView(options: NodeOptions): View {
 export const epochOf = (view: View): number => view.claim?.claimed ?? 0;
 
 export const claimHashOf = ({ claim }: View): number => (claim ? hashClaim(claim) : 0);
+
+export function countDevices(view: View, entries: readonly Entry[]): number {
+  return new Set(entries.map(({ instance }) => view.deviceOf(instance))).size;
+}
 
 export function observeEpoch(view: View, epoch: number): void {
   view.epochSeen = Math.max(view.epochSeen, epoch);

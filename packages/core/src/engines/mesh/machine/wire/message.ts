@@ -80,6 +80,10 @@ const KINDS = {
   fenced: { epoch: count, backoffMs: field.uint(MAX_FENCE_BACKOFF_MS) },
   /** Wraps a message between voters. Only quorum elections decode it. */
   ballot: { payload: field.data(MAX_BALLOT_BYTES) },
+  /** A ping to a member that the sender suspects or has evicted (M20). */
+  unheard: { sequence: count, digest: count },
+  /** Answers a relay to `instance`, which the sender knows to be lost (M21). */
+  lost: { instance: name },
 };
 type Kinds = typeof KINDS;
 

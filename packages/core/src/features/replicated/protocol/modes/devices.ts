@@ -50,6 +50,9 @@ export class DevicesMode implements Mode {
     const missing = this.#directory.possibleReplicas.filter(
       ({ instance }) => !reported.includes(instance) && !this.#isGone(instance),
     );
+    // No event reports that the signaling server has lost a member that is already a suspect.
+    if (missing.some(({ status }) => status === 'suspect'))
+      env.wakeAt(env.now() + PRESENCE_POLL_MS);
     const isAnswerExpected = missing.some(({ status }) => status === 'alive');
     // A healthy member that has yet to answer may hold the only copy, or the stronger fork. Without
     // this wait, a newcomer that leads would create the state again from its initial value.
@@ -120,3 +123,4 @@ const PATIENCE_MS = 3000;
 /** How long to wait for a member that passes health checks but does not answer. */
 const UNRESPONSIVE_MS = 20_000;
 const DISCOVERY_MS = 10_000;
+const PRESENCE_POLL_MS = 250;

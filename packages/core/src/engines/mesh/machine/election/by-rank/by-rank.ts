@@ -207,7 +207,7 @@ class RankElection extends Election {
   }
 
   #weigh(view: View): void {
-    const weight = weightOf(view, this.#reading, this.deviceOf);
+    const weight = weightOf(view, this.#reading);
     if (compareWeights(weight, view.self.record) !== 0) changeSelf(view, weight);
   }
 
@@ -308,7 +308,7 @@ class RankElection extends Election {
     // therefore lose the room to its first guest, so forget that it stepped down (E16c).
     const hasMetOthers = [...view.known.keys()].some((instance) => instance !== view.self.instance);
     const yielded = hasMetOthers ? view.self.record.yielded : 0;
-    const weight = weightOf(view, this.#reading, this.deviceOf);
+    const weight = weightOf(view, this.#reading);
     this.current.claim(view.epochSeen + 1, reason, { succeeds, yielded, ...weight });
   }
 

@@ -3,19 +3,15 @@
 import type { Tiebreak } from '../../../../../base/member.ts';
 import { isAlly } from '../../members/entry.ts';
 import { others } from '../../members/roster.ts';
-import { claimHashOf, epochOf, type View } from '../../members/view.ts';
+import { claimHashOf, countDevices, epochOf, type View } from '../../members/view.ts';
 import type { MemberRecord, Weight } from '../../wire/record.ts';
 
 /** Without a tiebreaker reading, a side counts its devices and is the youngest. */
-export function weightOf(
-  view: View,
-  reading: Tiebreak | null,
-  deviceOf: (instance: string) => string,
-): Weight {
+export function weightOf(view: View, reading: Tiebreak | null): Weight {
   // Count allies, not the roster. The roster keeps suspects, and members that this leader can hear
   // but that no longer hear it, so a leader that was cut off would seem to have the whole room.
   const side = [view.self, ...others(view).filter(isAlly)];
-  const nodeCount = new Set(side.map(({ instance }) => deviceOf(instance))).size;
+  const nodeCount = countDevices(view, side);
   return { nodeCount, createdAt: Number.MAX_SAFE_INTEGER, ...reading, sideSize: side.length };
 }
 
