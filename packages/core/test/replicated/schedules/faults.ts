@@ -36,6 +36,10 @@ export const FAULTS = {
     for (const to of world.sim.ids)
       if (to !== from && world.chance(0.7)) world.sim.net.cut(from, to, { oneWay: true });
   }),
+  /** The member keeps sending, but receives nothing. */
+  deafen: onVictim(({ sim }, to) => {
+    for (const from of sim.ids) if (from !== to) sim.net.cut(from, to, { oneWay: true });
+  }),
   /** At most once, because losing a majority of disks ends the state. */
   wipe: onVictim((world, id) => {
     if (world.hasWiped) return;

@@ -148,6 +148,15 @@ export const PROFILES = {
     size: [1, 3],
     play: chaos([...PAGES, ...PARTITIONS], [300, 8000, 25_000], 10),
   },
+  'rooms-one-way': {
+    ...room,
+    size: [2, 4],
+    play: chaos(
+      ['deafen', 'deafen', 'cut', 'heal', 'heal', 'resign', 'reload', 'vanish', 'sibling'],
+      [3000, 15_000, 35_000],
+      6,
+    ),
+  },
   'rooms-nights': { ...room, size: [1, 3], play: nights },
   'rooms-frozen': { ...room, size: [1, 3], play: frozenTab },
   'rooms-merges': { ...room, size: [3, 4], play: interruptedMerges },

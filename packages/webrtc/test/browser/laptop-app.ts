@@ -1,0 +1,15 @@
+import { joinRoom, type Room } from '../../src/join-room.ts';
+
+const actions = { add: (draft: { count: number }) => ++draft.count };
+let room: Room<{ count: number }, typeof actions>;
+
+const app = {
+  async join(signaling: string): Promise<void> {
+    room = await joinRoom({ cluster: 'laptop', signaling, initial: { count: 0 }, actions });
+  },
+  add: () => room.actions.add(),
+  isLeader: () => room.node.leadership.isSelf,
+  memberCount: () => room.node.members.length,
+};
+
+Object.assign(globalThis, { app });
