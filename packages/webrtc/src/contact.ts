@@ -65,6 +65,8 @@ export class Contact {
   /** Consecutive failed attempts. */
   #failures = 0;
   #failureCause: unknown;
+  /** Whether this end has called for an offer, and none has arrived since. */
+  #isCalling = false;
   /** When the other end last called for an offer while the link still looked healthy from here. */
   #declinedCallAtMs = -Infinity;
 
@@ -194,7 +196,11 @@ export class Contact {
     this.#use(route);
     const { self } = this.#host;
     this.#host.post(route, { kind: 'call', attempt, from: self, to: this.instance, seq: 0 });
-    this.#dialLater();
+    const wasIgnored = this.#isCalling;
+    this.#isCalling = !this.#open;
+    // Otherwise a newcomer would never report a frozen member, and would seem to be alone.
+    if (wasIgnored) this.#failed(new Error('the peer did not send an offer'));
+    else this.#dialLater();
   }
 
   #dialLater(): void {
@@ -260,6 +266,7 @@ export class Contact {
       return undefined;
     }
     this.#use(route);
+    this.#isCalling = false;
     const { self, post } = host;
     const options = { id, route, isOffer: this.#offers, self, other: this.instance, post };
     const attempt: Attempt = new Attempt(options, (signal) =>

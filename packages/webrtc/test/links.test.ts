@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join } from '@doyen/core';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { connectSignaling, roomIdOf } from '@doyen/signaling';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../src/index.ts';
 import { exchange, openRoom, type Room, scriptedRtc, watchedRtc, watchedSockets } from './room.ts';
@@ -318,6 +319,23 @@ describe('links', () => {
     expect(fault.cause).toBe(error);
     expect(fault.message).toContain('unsupported description');
     expect(fault.message).not.toContain('TURN');
+  });
+
+  it('W12: reports a peer that should offer and never does', async () => {
+    const meta = JSON.stringify({ id: 'frozen', instance: 'z', startedAt: 0 });
+    const frozen = connectSignaling({
+      url: room.url,
+      room: roomIdOf(room.cluster),
+      meta,
+      WebSocket,
+    });
+    onTestFinished(() => frozen.close());
+    const { recorder } = room.start('a');
+    await expect.poll(() => recorder.of('fault'), { timeout: 20_000 }).toHaveLength(1);
+    expect(recorder.of('fault')[0]).toMatchObject({
+      code: 'peer-unreachable',
+      message: expect.stringContaining('did not send an offer'),
+    });
   });
 
   it('W12: an ICE failure suggests a TURN server', async () => {
