@@ -106,7 +106,7 @@ describe.each(['devices', 'quorum'] as const)('%s', (mode) => {
 
 test.each([
   { steps: 250, bytes: 10, inFlight: 8, hasSnapshot: false },
-  { steps: 270, bytes: 10, inFlight: 8, hasSnapshot: true },
+  { steps: 400, bytes: 10, inFlight: 8, hasSnapshot: true },
   { steps: 6, bytes: 150_000, inFlight: 3, hasSnapshot: false },
   { steps: 5, bytes: MiB - 100, inFlight: 1, hasSnapshot: true },
 ])('R5, R19: a replica that misses $steps steps of $bytes bytes delays no one', async (story) => {

@@ -72,10 +72,14 @@ export function addChunk(history: History, number: number, chunk: Chunk): Histor
 function append(history: History, head: Snapshot, delta: Delta): History {
   const deltas = [...history.deltas, delta];
   let deltaBytes = history.deltaBytes + sizeOf(delta);
-  while (deltas.length > MAX_DELTAS || deltaBytes > MAX_DELTA_BYTES)
+  // Measuring a wide snapshot takes time, so most steps skip that.
+  const usefulBytes = head.step % TRIM_INTERVAL === 0 ? sizeOf(head) : Infinity;
+  // A link that can keep up at all downloads a snapshot before as many bytes of deltas have piled up.
+  while (deltaBytes > MAX_DELTA_BYTES || (deltas.length > MIN_DELTAS && deltaBytes > usefulBytes))
     deltaBytes -= sizeOf(deltas.shift());
   return { head, previous: history.head, deltas, deltaBytes };
 }
 
-const MAX_DELTAS = 256;
+const MIN_DELTAS = 256;
+const TRIM_INTERVAL = 64;
 const MAX_DELTA_BYTES = 4 * 1024 * 1024;
