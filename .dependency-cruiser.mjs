@@ -100,8 +100,11 @@ const rules = [
 
   {
     name: 'replication-protocol-is-free-of-io',
-    from: { path: `${CORE}features/replicated/(protocol|value)/` },
-    to: { path: CORE, pathNot: `${CORE}(base/|features/replicated/(protocol/|value/|types))` },
+    from: { path: `${CORE}features/replicated/(protocol|transfer|value)/` },
+    to: {
+      path: CORE,
+      pathNot: `${CORE}(base/|features/replicated/(protocol/|transfer/|value/|types))`,
+    },
   },
 
   ...folders('signaling', '^packages/signaling/src/', ['protocol/'], {

@@ -126,8 +126,8 @@ export const PROJECTS = [
   },
   {
     name: 'replication',
-    description: 'random schedules and mutants of replicated()',
-    include: ['packages/core/test/replicated/{schedules,mutants}.test.ts'],
+    description: 'random schedules, mutants and slow links of replicated()',
+    include: ['packages/core/test/replicated/{schedules,mutants,slow-links}.test.ts'],
   },
   {
     name: 'fuzz',

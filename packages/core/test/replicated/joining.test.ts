@@ -26,10 +26,14 @@ describe('a newcomer among devices', () => {
     expect(await join(sim)).toEqual({ ready: 5, firstAction: 9 });
   });
 
-  test('R30: votes only after it has downloaded a large state', async () => {
+  test.each([
+    { bytes: 20_000, ready: 7 },
+    // This one travels in parts, which takes two round trips to find the link's pace (R33).
+    { bytes: 50_000, ready: 11 },
+  ])('R30: votes only after it has downloaded $bytes bytes', async ({ bytes, ready }) => {
     const { sim, add } = await room('devices', { nodes: 1, latencyMs });
-    await add('n1', 'x'.repeat(50_000));
-    expect(await join(sim)).toEqual({ ready: 7, firstAction: 11 });
+    await add('n1', 'x'.repeat(bytes));
+    expect(await join(sim)).toEqual({ ready, firstAction: ready + 4 });
   });
 
   test.each([0, 50_000])(

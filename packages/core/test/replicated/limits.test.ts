@@ -88,7 +88,10 @@ test.each([
   const calls = Promise.all(range(story.pending).map(call));
   expect(await call()).toBe('busy');
   expect(new Set(await drive(sim, calls))).toEqual(new Set(['timeout']));
-  expect(wire.ofType('calls').map(({ message }) => message.calls.length)).toEqual([story.inFlight]);
+  const whole = wire.ofType('calls').map(({ message }) => message.calls.length);
+  const totals = new Set(wire.packets.flatMap(({ text }) => /"total":(\d+)/.exec(text)?.[1] ?? []));
+  const inParts = [...totals].map((total) => Math.floor(Number(total) / story.bytes));
+  expect([...whole, ...inParts]).toEqual([story.inFlight]);
   wire.drop = null;
   expect(await add('n2', item)).toBe(1);
 });

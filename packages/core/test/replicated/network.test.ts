@@ -105,10 +105,12 @@ describe.each(['devices', 'quorum'] as const)('%s', (mode) => {
 });
 
 test.each([
-  { steps: 250, bytes: 10, inFlight: 8, hasSnapshot: false },
-  { steps: 400, bytes: 10, inFlight: 8, hasSnapshot: true },
-  { steps: 6, bytes: 150_000, inFlight: 3, hasSnapshot: false },
-  { steps: 5, bytes: MiB - 100, inFlight: 1, hasSnapshot: true },
+  // Two round trips take at most 120 ms. A large step takes a few more to measure the link.
+  { steps: 250, bytes: 10, withinMs: 125, inFlight: 8, hasSnapshot: false },
+  { steps: 400, bytes: 10, withinMs: 125, inFlight: 8, hasSnapshot: true },
+  { steps: 12, bytes: 30_000, withinMs: 125, inFlight: 8, hasSnapshot: false },
+  { steps: 6, bytes: 150_000, withinMs: 300, inFlight: 0, hasSnapshot: false },
+  { steps: 6, bytes: MiB - 100, withinMs: 400, inFlight: 0, hasSnapshot: true },
 ])('R5, R19: a replica that misses $steps steps of $bytes bytes delays no one', async (story) => {
   const { sim } = await room('devices');
   const app = await openApp(
@@ -120,15 +122,17 @@ test.each([
   );
   const wire = new Wiretap(sim);
   wire.drop = ({ to }) => to === 'n3';
-  // Two round trips take at most 120 ms.
-  for (const at of range(story.steps)) await drive(sim, app('n2').actions.set(at), 125);
+  for (const at of range(story.steps)) await drive(sim, app('n2').actions.set(at), story.withinMs);
   const sequences = new Set(wire.ofType('accept', 'n3').map(({ message }) => message.sequence));
   expect(sequences.size).toBe(story.inFlight);
+  const sent = wire.packets.filter(({ to }) => to === 'n3');
+  expect(sent.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(256 * 1024);
   wire.drop = null;
   wire.packets = [];
   await sim.run(3000);
   expect(app('n3').value.text.trim()).toBe(String(story.steps - 1));
-  expect(wire.updatesTo('n3').map((update) => 'snapshot' in update)).toEqual([story.hasSnapshot]);
+  const snapshots = wire.packets.filter(({ text }) => text.includes('"snapshot"'));
+  expect(snapshots).toHaveLength(Number(story.hasSnapshot));
 });
 
 test.each(MODES)('R5, R19: only deltas travel, and an idle state is silent (%s)', async (mode) => {

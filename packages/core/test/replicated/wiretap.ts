@@ -6,7 +6,9 @@ interface Packet<Type extends Message['type'] = Message['type']> {
   readonly from: string;
   readonly to: string;
   readonly bytes: number;
+  /** For a part of a large message, this is the part's header. */
   readonly message: Message<Type>;
+  readonly text: string;
 }
 
 /** Records the replication packets that the running nodes send, and optionally drops some. */
@@ -24,8 +26,9 @@ export class Wiretap {
       engine.send = (outgoing) => {
         const data = outgoing.data as Uint8Array;
         if (outgoing.channel !== channel || data.length === 0) return send(outgoing);
-        const [, message] = JSON.parse(new TextDecoder().decode(data));
-        const packet = { from, to: outgoing.to as string, bytes: data.length, message };
+        const text = new TextDecoder().decode(data);
+        const [, message] = JSON.parse(text.split('\n', 1)[0] as string);
+        const packet = { from, to: outgoing.to as string, bytes: data.length, message, text };
         this.packets.push(packet);
         return this.drop?.(packet) ? 'sent' : send(outgoing);
       };

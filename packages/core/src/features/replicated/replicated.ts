@@ -156,6 +156,15 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return this.isReady && !this.#driver.closed ? this.#driver.replica.status : 'connecting';
   }
 
+  /**
+   * How much of the state has been downloaded, from 0 to 1 in steps of 0.01. It never decreases until the
+   * state is ready, and is 1 from then on, except while a large change is arriving.
+   */
+  get progress(): number {
+    const { closed, replica } = this.#driver;
+    return closed ? Number(this.isReady) : replica.progress;
+  }
+
   /** This member's user. Without the `user` option, it is `''` for a moment, until the device is known. */
   get user(): string {
     return this.#driver.user;
@@ -256,7 +265,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return new Promise((resolve, reject) => {
       const driver = this.#driver;
       checkOptions(ACTION_RULES, options, `${driver.name}.${name}(input, options)`);
-      const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+      const { signal, timeoutMs } = options;
       signal?.throwIfAborted();
       if (driver.closed) throw driver.closed;
       const onAbort = (): void => {
@@ -268,7 +277,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
         settle(outcome);
       };
       const abandon = driver.replica.client.submit(createInvocation(driver.name, name, input), {
-        timeoutMs,
+        timeoutMs: timeoutMs ?? DEFAULT_TIMEOUT_MS,
+        isExtensible: timeoutMs === undefined,
         resolve: cleanUpAnd(resolve),
         reject: cleanUpAnd(reject),
       });
@@ -286,7 +296,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** `preview` is computed on demand, so the calls that it depends on stand in for it. */
   #onUpdate(): void {
     this.#resolveIfReady();
-    const { value, pending, status, online, isReady, isOutdated } = this;
+    const { value, pending, status, progress, online, isReady, isOutdated } = this;
     const { counters, replica } = this.#driver;
     const calls = pending > 0 ? [counters.callId, replica.client.settledId] : [];
     // The user is announced with readiness, so a new state does not fire an event just for that.
@@ -294,6 +304,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       value,
       pending,
       status,
+      progress,
       online,
       isReady,
       isOutdated,

@@ -130,7 +130,7 @@ export interface ActionOptions {
   readonly signal?: AbortSignal;
   /**
    * How long to wait for the commit, in milliseconds. Long pauses of this member do not count.
-   * @defaultValue 30000
+   * @defaultValue 30000, which starts over while a large state or input is making its way over a slow link
    */
   readonly timeoutMs?: number;
 }
@@ -182,7 +182,7 @@ export interface RollbackEvent<State, A = unknown> extends Event {
 
 /** Events of a replicated state. */
 export interface ReplicatedEventMap<State, A = unknown> {
-  /** `value`, `preview`, `pending`, `status`, `user` or `online` has changed, or the state has become ready. */
+  /** `value`, `preview`, `pending`, `status`, `progress`, `user` or `online` has changed, or the state has become ready. */
   change: Event;
   /** Never fires among tabs or with `quorum()`. Events wait for the first listener. */
   rollback: RollbackEvent<State, A>;

@@ -111,11 +111,11 @@ export class SimNet {
    */
   bandwidth(
     kbps: number,
-    where: { readonly node: string } | { readonly from?: string; readonly to?: string } = {},
+    where: { readonly node?: string; readonly from?: string; readonly to?: string } = {},
   ): void {
     checkBandwidth('kbps', kbps);
     checkOptions({ node: TEXT, from: TEXT, to: TEXT }, where, 'sim.net.bandwidth()');
-    const { node, from, to }: { node?: string; from?: string; to?: string } = where;
+    const { node, from, to } = where;
     this.#check(...[node, from, to].filter((id) => id !== undefined));
     if (node !== undefined && (from ?? to) !== undefined)
       throw new TypeError('sim.net.bandwidth(): pass either node, or from and to, but not both.');

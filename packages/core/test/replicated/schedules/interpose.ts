@@ -59,7 +59,10 @@ function interceptMessages(world: World, node: SimNode): void {
   engine.send = (message) => {
     if (message.channel !== REPLICATION_CHANNEL) return send(message);
     const text = decoder.decode(message.data as Uint8Array);
-    const fate = fateOf(message.to, text ? JSON.parse(text)[1].type : 'absent');
+    const fate = fateOf(
+      message.to,
+      text ? JSON.parse(text.split('\n', 1)[0] as string)[1].type : 'absent',
+    );
     world.trace?.push(`${sim.now} ${id} > ${message.to} ${fate} ${text}`);
     if (fate === 'late') world.later(node, world.between(0, 1500), () => send(message));
     return fate === 'sent' ? send(message) : 'sent';

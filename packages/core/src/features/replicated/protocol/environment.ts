@@ -1,7 +1,7 @@
 import type { FaultCode } from '../../../base/fault.ts';
 import type { Member } from '../../../base/member.ts';
 import type { RollbackEvent } from '../types.ts';
-import type { Message, Write } from './messages.ts';
+import type { Kind, Message, Write } from './messages.ts';
 import type { Saved } from './snapshot.ts';
 
 /**
@@ -21,6 +21,7 @@ export interface Environment {
   readonly counters: Counters;
   /** Whether this node leads and has no reason to doubt it. */
   readonly hasValidTerm: boolean;
+  readonly transfers: TransferStatus;
   /** Monotonic milliseconds. */
   now(): number;
   wallNow(): number;
@@ -44,11 +45,26 @@ export interface Environment {
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
+/** Large messages travel in parts, and are repaired along the way (R33). */
+export interface TransferStatus {
+  /** Whether a message of this size travels in parts. */
+  isLarge(bytes: number): boolean;
+  /** Whether such a message is under way. Another one of its kind would be lost. */
+  isSending(to: string, kind: Kind): boolean;
+  /** Stops sending such a message. It may have arrived already. */
+  cancel(to: string, kind: Kind): void;
+  /** If such a message is arriving, how much of it has, from 0 to 1. */
+  progressOf(kind: Kind): number | undefined;
+  /** When a transfer to or from any of these members last made progress. */
+  movedAt(isIncluded?: (instance: string) => boolean): number;
+}
+
 /** The highest numbers that this member has used or seen. */
 export interface Counters {
   callId: number;
   ballot: number;
   revision: number;
+  transfer: number;
   /** Names journals, so that a voter that has deleted its own returns as a different voter (R6). */
   journal: number;
 }

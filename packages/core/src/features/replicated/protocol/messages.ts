@@ -90,8 +90,13 @@ interface Messages {
     previousId: number;
     /** Who made these calls. The sender's profile may already name someone else. */
     user: string;
+    /** If there are none, the sender only asks for a `receipt`. */
     calls: readonly Call[];
   };
+  /** The recipient's last call that has run or is queued, and whether a large input is being sent. */
+  receipt: { ballot: Ballot; lastId: number; isStaging: boolean };
+  /** A large input, ahead of the step that refers to it (R31). */
+  input: { ballot: Ballot; input: Json };
   /** The call did not fit into the shared journal, and this ballot will never run it (R20a). */
   refused: { ballot: Ballot; id: number; reason: string };
   /** The oldest calls that the sender has seen run, and that this ballot lacks. */
@@ -105,6 +110,10 @@ interface Messages {
 export type Message<Type extends keyof Messages = keyof Messages> = {
   [T in Type]: Readonly<{ type: T } & Messages[T]>;
 }[Type];
+
+/** The messages that can be large. At most one transfer of each kind goes to a member at a time. */
+export const KINDS = ['accept', 'fetched', 'calls', 'input', 'replay', 'chunk'] as const;
+export type Kind = (typeof KINDS)[number];
 
 /** The messages that an acceptor answers. */
 export type Request = Message<'prepare' | 'accept' | 'fetch'>;

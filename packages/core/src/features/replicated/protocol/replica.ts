@@ -54,6 +54,8 @@ export class Replica {
   #failedBallots = 0;
   #nextBallotAt = -Infinity;
   #nackRetry: Retry;
+  /** Until the state is ready, `progress` does not fall back for the changes that follow the snapshot. */
+  #bestProgress = 0;
   /** Why this member cannot coordinate. */
   #disqualification: DoyenError | null = null;
 
@@ -96,6 +98,12 @@ export class Replica {
       this.#mode.hasQuorum(current.voters, replicas);
     if (!isServed) return 'connecting';
     return current.provisional ? 'provisional' : 'connected';
+  }
+
+  /** How much of the state, or of a large change, has arrived. In hundredths, so that it rarely changes. */
+  get progress(): number {
+    const fraction = this.current ? (this.#downloadProgress ?? 1) : this.#bestProgress;
+    return Math.floor(100 * fraction) / 100;
   }
 
   /** The value, or until it is ready `initialValue`, with the backlog and the pending calls applied (R22). */
@@ -191,6 +199,9 @@ export class Replica {
       if (this.#shouldAnswer(from, message)) this.#env.store(message);
     } else if (message.type === 'fetch-chunk') return this.#sendChunk(from, message);
     else if (message.type === 'chunk') return void (this.#mode.canFork && this.#env.store(message));
+    // An input has done its job by arriving.
+    else if (message.type === 'input') return;
+    else if (message.type === 'receipt') return this.client.onReceipt(from, message);
     else if (message.type !== 'refused') this.#coordinator?.receive(from, message);
     else if (this.#mode.isSingleMachine && ownerOf(message.ballot) === from)
       this.client.onRefused(message);
@@ -218,6 +229,8 @@ export class Replica {
   poll(): void {
     // The user is known only once the device is, and the application can change it.
     this.#directory.advertise(this.#disqualification ? null : this.#definition.version);
+    if (!this.current)
+      this.#bestProgress = Math.max(this.#bestProgress, this.#downloadProgress ?? 0);
     const leader = this.#leader;
     if (leader && this.#shouldCoordinate) this.#coordinate(leader);
     else this.#coordinator = null;
@@ -266,6 +279,11 @@ export class Replica {
       (each) => each && published && isSameStamp(each, published),
     );
     if (completed && completed !== published) this.client.publish(completed);
+  }
+
+  get #downloadProgress(): number | undefined {
+    const { transfers } = this.#env;
+    return transfers.progressOf('accept') ?? transfers.progressOf('fetched');
   }
 
   get #chosenCoordinator(): string | null {

@@ -150,6 +150,8 @@ const messageSchema = v.variant('type', [
     user: text,
     calls: v.array(v.strictObject(call)),
   }),
+  message('receipt', { ballot, lastId: count, isStaging: v.boolean() }),
+  message('input', { ballot, input: payload(MAX_ACTION_BYTES) }),
   message('refused', { ballot, id: count, reason: text }),
   message('replay', {
     ballot,

@@ -23,9 +23,11 @@ import { quorumMode, tabsMode } from '../protocol/modes/durable.ts';
 import type { Mode } from '../protocol/modes/mode.ts';
 import { Replica } from '../protocol/replica.ts';
 import type { Saved } from '../protocol/snapshot.ts';
+import type { Frame } from '../transfer/frames.ts';
+import { Transfers } from '../transfer/transfers.ts';
 import { type Copies, openCopies } from './copies.ts';
 import { Loop } from './loop.ts';
-import { reportViolation, sendPacket } from './network.ts';
+import { decodeMessage, encodePacket, reportViolation, sendBytes, sendPacket } from './network.ts';
 import { JournalStorage, memoryStorage, type Storage, type StorageListener } from './storage.ts';
 
 export interface DriverListener {
@@ -50,6 +52,7 @@ export class ReplicaDriver implements Environment {
   readonly directory: ReplicaDirectory;
   readonly replica: Replica;
   readonly counters: Counters;
+  readonly transfers: Transfers;
   device = '';
   listener: DriverListener | undefined;
   /** Set once the node has left or failed, or the state has been forgotten. */
@@ -88,12 +91,17 @@ export class ReplicaDriver implements Environment {
       topology.kind === 'tabs'
         ? this.#createSharedStorage(topology.journal ?? indexedDbJournal)
         : null;
+    this.transfers = new Transfers(this, topology.kind === 'tabs', (to, data) => {
+      const member = this.#findMember(to);
+      if (member) sendBytes(node, member, data);
+    });
     this.directory = new ReplicaDirectory(this);
     this.replica = new Replica(this, this.directory, this.#createMode(topology), definition);
     this.replica.onLeaderChange(leader?.instance ?? null);
     this.loop = new Loop(host, () => {
       const isEmpty = !this.replica.client.published;
       this.#inheritCopies((page) => isEmpty || this.#findMember(page)?.status !== 'alive');
+      this.transfers.poll();
       this.replica.poll();
       this.#savedCopies?.correctSkew(this.#skewMs);
       this.listener?.onUpdate();
@@ -159,6 +167,7 @@ export class ReplicaDriver implements Environment {
   close(error: DoyenError): void {
     this.closed = error;
     this.loop.stop();
+    this.transfers.close();
     this.#ownStorage.close();
     this.#sharedStorage?.close();
     this.#copies?.close();
@@ -167,10 +176,13 @@ export class ReplicaDriver implements Environment {
     this.listener?.onUpdate();
   }
 
-  receive(from: string, message: Message): void {
+  receive(from: string, content: Message | Frame): void {
     this.loop.push(() => {
       try {
-        this.replica.receive(from, message);
+        if (content.type !== 'part' && content.type !== 'part-ack')
+          return this.replica.receive(from, content);
+        const data = this.transfers.receive(from, content);
+        if (data) this.replica.receive(from, decodeMessage(this.name, data));
       } catch (error) {
         reportViolation(this.#node, from, error);
       }
@@ -241,8 +253,7 @@ export class ReplicaDriver implements Environment {
   send(to: string, message: Message): void {
     if (to === this.self) return this.receive(to, message);
     if (to === SHARED_STORAGE) return this.#sharedStorage?.submit(message as Request);
-    const member = this.#findMember(to);
-    if (member) sendPacket(this.#node, member, this.name, message);
+    this.transfers.send(to, message, encodePacket(this.name, message));
   }
 
   store(request: Write): void {

@@ -3,16 +3,38 @@ import { REPLICATION_CHANNEL } from '../../../node/channel.ts';
 import type { DoyenNode } from '../../../node/node.ts';
 import type { Message } from '../protocol/messages.ts';
 import { parsePacket } from '../protocol/schema.ts';
+import { decodeFrame, type Frame } from '../transfer/frames.ts';
 
 export function sendPacket(node: DoyenNode, to: Member, state: string, message: Message): void {
-  const data = encoder.encode(JSON.stringify([state, message]));
+  sendBytes(node, to, encodePacket(state, message));
+}
+
+export function sendBytes(node: DoyenNode, to: Member, data: Uint8Array): void {
   node.engine.send({ channel: REPLICATION_CHANNEL, to: to.id, data, epoch: 0 });
 }
 
+export function encodePacket(state: string, message: Message): Uint8Array {
+  const data = INPUTS.get(message) ?? encoder.encode(JSON.stringify([state, message]));
+  // Every follower is sent the same input, and its bytes are kept for some time.
+  if (message.type === 'input') INPUTS.set(message, data);
+  return data;
+}
+
+/** Parses the result of a transfer. @throws if it is not a message about this state. */
+export function decodeMessage(state: string, data: Uint8Array): Message {
+  const [name, message] = parsePacket(decoder.decode(data));
+  if (name !== state) throw new Error('a transfer contains a message about another state');
+  return message;
+}
+
 /** Returns `null`, and reports a violation, if the packet is malformed. */
-export function decodePacket(node: DoyenNode, from: Member, data: Uint8Array) {
+export function decodePacket(
+  node: DoyenNode,
+  from: Member,
+  data: Uint8Array,
+): readonly [state: string, content: Message | Frame] | null {
   try {
-    return parsePacket(decoder.decode(data));
+    return decodeFrame(data) ?? parsePacket(decoder.decode(data));
   } catch (error) {
     reportViolation(node, from.instance, error);
     return null;
@@ -25,5 +47,6 @@ export function reportViolation(node: DoyenNode, instance: string, error: unknow
   node.featureHost.violation(peer, 'R18', detail);
 }
 
+const INPUTS = new WeakMap<Message, Uint8Array>();
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });

@@ -54,7 +54,13 @@ class Registry implements Feature {
         `replicated(): cannot open ${formatValue(definition.name)}: a node has at most ${MAX_REPLICATED_STATES} replicated states.`,
       );
     }
-    const counters = known?.counters ?? { callId: 0, ballot: 0, revision: 0, journal: 0 };
+    const counters = known?.counters ?? {
+      callId: 0,
+      ballot: 0,
+      revision: 0,
+      transfer: 0,
+      journal: 0,
+    };
     const driver = new ReplicaDriver(this.#node, definition, {
       departed: this.#departed,
       counters,

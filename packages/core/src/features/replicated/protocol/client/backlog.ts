@@ -88,6 +88,9 @@ export class Backlog {
     const calls = windowOf(this.calls, sizeOf);
     const [first] = calls;
     if (!first || !this.#env.isDue(this.#sendAt)) return;
+    // Each would carry up to a megabyte again, although the last one is only slow.
+    const { transfers } = this.#env;
+    if (transfers.isSending(ownerOf(ballot), 'replay')) return this.#retry.restart(sizeOf(calls));
     if (this.#sent?.ballot !== ballot || this.#sent.first !== first)
       this.#retry.restart(sizeOf(calls));
     else if (!this.#retry.attempt(sizeOf(calls))) return;

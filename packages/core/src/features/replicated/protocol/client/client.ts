@@ -12,6 +12,8 @@ import type { OwnCall } from './preview.ts';
 
 export interface Waiter {
   readonly timeoutMs: number;
+  /** Whether the timeout starts over while a large message is making progress (R32). */
+  readonly isExtensible: boolean;
   resolve(result: unknown): void;
   reject(error: unknown): void;
 }
@@ -20,6 +22,7 @@ interface PendingCall extends Waiter {
   readonly call: Call;
   /** The user when the call was made, or `''` if the device was not known yet. */
   readonly user: string;
+  readonly madeAt: number;
   deadline: number;
   /**
    * The last committed action when the call was first sent, or `null` if it never was. The call can
@@ -48,6 +51,10 @@ export class ActionClient {
   #unsavedCount = 0;
   /** The last call that was sent in the published ballot. */
   #sentId = 0;
+  /** The last call that a `receipt` has been requested for, until one arrives. */
+  #probedId = 0;
+  /** When the coordinator last reported that it is sending a large input to other members. */
+  #stagingAt = -Infinity;
   #nextDeadline = Infinity;
   #activeAt = Infinity;
 
@@ -89,8 +96,16 @@ export class ActionClient {
       );
     }
     this.#discountPause();
-    const deadline = this.#env.now() + waiter.timeoutMs;
-    const pending = { ...waiter, call, user: this.#env.user, deadline, sentAfterIndex: null };
+    const madeAt = this.#env.now();
+    const deadline = madeAt + waiter.timeoutMs;
+    const pending = {
+      ...waiter,
+      call,
+      user: this.#env.user,
+      madeAt,
+      deadline,
+      sentAfterIndex: null,
+    };
     this.#pending.add(pending);
     this.#pendingBytes = bytes;
     this.#nextDeadline = Math.min(this.#nextDeadline, deadline);
@@ -102,7 +117,7 @@ export class ActionClient {
     const previous = this.published;
     this.published = snapshot;
     const isNewBallot = snapshot.ballot !== previous?.ballot;
-    if (isNewBallot) this.#sentId = 0;
+    if (isNewBallot) this.#sentId = this.#probedId = 0;
     // Within a fork this finds nothing to replay, unless a voter has forgotten the state and voted again.
     if (previous && isNewBallot && this.#canFork) this.backlog.inherit(previous);
     // An index on the discarded fork can be above the winner's horizon by coincidence. A call that ran
@@ -125,11 +140,12 @@ export class ActionClient {
     if (!published || ownerOf(published.ballot) !== coordinator) return;
     // A new call that overtook an older one of the same caller would keep it from being replayed.
     if (this.backlog.calls.length > 0) return this.backlog.send(published.ballot);
+    // An upload whose calls have all been abandoned would only hold up later ones.
+    if (this.#sentId <= this.settledId) this.#env.transfers.cancel(coordinator, 'calls');
     if (this.#pending.size === 0) return;
+    if (this.#env.transfers.isSending(coordinator, 'calls')) return this.#retry.restart();
     const window = windowOf(this.#pending, ({ call }) => sizeOf(call));
-    const bytes = window.reduce((sum, { call }) => sum + sizeOf(call), 0);
-    if (this.#sentId <= this.settledId) this.#retry.restart(bytes);
-    else if (this.#retry.attempt(bytes)) this.#sentId = 0;
+    this.#retransmit(window, published);
     const start = window.findIndex(({ call }) => call.id > this.#sentId);
     const first = window[start];
     if (!first) return;
@@ -150,6 +166,13 @@ export class ActionClient {
     this.#env.send(coordinator, { type: 'calls', ballot, seenIndex, previousId, user, calls });
   }
 
+  onReceipt(from: string, { ballot, lastId, isStaging }: Message<'receipt'>): void {
+    if (ballot !== this.published?.ballot || from !== ownerOf(ballot)) return;
+    if (isStaging) this.#stagingAt = this.#env.now();
+    if (lastId < this.#probedId) this.#sentId = Math.min(this.#sentId, lastId);
+    this.#probedId = 0;
+  }
+
   onRefused({ ballot, id, reason }: Message<'refused'>): void {
     // The call may have been sent to a newer ballot since, which decides for itself.
     if (ballot !== this.published?.ballot) return;
@@ -165,7 +188,12 @@ export class ActionClient {
     this.#discountPause();
     if (!this.#env.isDue(this.#nextDeadline)) return;
     this.#nextDeadline = Infinity;
+    const movedAt = Math.max(this.#env.transfers.movedAt(), this.#stagingAt);
     for (const pending of this.#pending) {
+      if (pending.isExtensible) {
+        const start = Math.min(movedAt, pending.madeAt + MAX_EXTENSION_MS);
+        pending.deadline = Math.max(pending.deadline, start + pending.timeoutMs);
+      }
       if (!this.#env.isDue(pending.deadline)) {
         this.#nextDeadline = Math.min(this.#nextDeadline, pending.deadline);
         continue;
@@ -185,6 +213,22 @@ export class ActionClient {
 
   rejectAll(error: DoyenError): void {
     for (const pending of this.#pending) this.#remove(pending).reject(error);
+  }
+
+  /** Small calls are simply sent again. Large ones are more likely slow than lost, so it asks first. */
+  #retransmit(window: readonly PendingCall[], { ballot, index: seenIndex }: Snapshot): void {
+    const env = this.#env;
+    const bytes = window.reduce((sum, { call }) => sum + sizeOf(call), 0);
+    const isLarge = env.transfers.isLarge(bytes);
+    if (this.#sentId <= this.settledId) return this.#retry.restart(isLarge ? 0 : bytes);
+    if (!this.#retry.attempt(isLarge ? 0 : bytes)) return;
+    if (!isLarge) {
+      this.#sentId = 0;
+      return;
+    }
+    this.#probedId = this.#sentId;
+    const probe = { ballot, seenIndex, previousId: this.#sentId, user: env.user, calls: [] };
+    env.send(ownerOf(ballot), { type: 'calls', ...probe });
   }
 
   /** Removes the calls that a snapshot decides, and returns the functions that settle them. */
@@ -266,5 +310,7 @@ export class ActionClient {
 
 /** Longer than the time between two polls, even in a hidden tab. */
 const PAUSE_THRESHOLD_MS = 2000;
+/** A member whose link can never keep up is always in the middle of a transfer. */
+const MAX_EXTENSION_MS = 600_000;
 const MAX_PENDING_ACTIONS = 10_000;
 const MAX_PENDING_ACTION_BYTES = 16 * 1024 * 1024;

@@ -5,7 +5,7 @@ import type { Message } from '../messages.ts';
 import { isContender } from '../modes/forks.ts';
 import type { Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
-import { isQuorum } from '../voters.ts';
+import { hasVoter, isQuorum } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 import { Proposer } from './proposer.ts';
 import { Recovery } from './recovery.ts';
@@ -71,9 +71,11 @@ export class Coordinator {
     }
     this.#phase.poll();
     const { head, proposedAt } = this.#phase;
+    const movedAt = env.transfers.movedAt((instance) => hasVoter(head.voters, instance));
+    const stalledAt = Math.max(proposedAt, movedAt) + STALLED_MS;
     // Only recovery can fork (R11). Without a new ballot, a room that has lost most of its voters
     // would wait for their acknowledgments forever.
-    if (mode.canFork && (!isQuorum(head.voters, replicas) || env.isDue(proposedAt + STALLED_MS)))
+    if (mode.canFork && (!isQuorum(head.voters, replicas) || env.isDue(stalledAt)))
       this.end = 'quorum-lost';
   }
 
@@ -99,6 +101,8 @@ export class Coordinator {
       const known = promised.get(instance);
       // Recovery may need the vote of an acceptor whose storage is failing for the moment.
       if (known && (known.voter !== null || phase instanceof Proposer)) continue;
+      // A member that was suspected for a moment would report that it lacks what is on its way.
+      if (phase instanceof Proposer && env.transfers.isSending(instance, 'accept')) continue;
       const retry = this.#prepareRetries.get(instance) ?? new Retry(env);
       this.#prepareRetries.set(instance, retry);
       if (retry.attempt()) env.send(instance, { type: 'prepare', ballot, leader });

@@ -24,6 +24,7 @@ import {
   type Timer,
 } from '../snapshot.ts';
 import type { BallotContext } from './context.ts';
+import type { Staging } from './staging.ts';
 
 interface QueuedCall {
   readonly call: Call;
@@ -39,6 +40,7 @@ interface Queue {
 /** Queues calls while a step is in flight, and runs each at most once, in its caller's order (R7). */
 export class Executor {
   readonly #context: BallotContext;
+  readonly #staging: Staging;
   /** The nonempty queues by instance, in round-robin order. */
   readonly #queues = new Map<string, Queue>();
   /** Each member's latest `replay` message. What does not fit into a step is sent again. */
@@ -53,8 +55,9 @@ export class Executor {
   #suspects = 0;
   #pausedUntil = -Infinity;
 
-  constructor(context: BallotContext) {
+  constructor(context: BallotContext, staging: Staging) {
     this.#context = context;
+    this.#staging = staging;
   }
 
   /** Calls that are out of order or do not fit are dropped. The caller sends them again. */
@@ -67,6 +70,15 @@ export class Executor {
     const ranId = findCaller(head, instance)?.id ?? 0;
     const refusal = this.#refusals.get(instance);
     let lastId = queue.calls.at(-1)?.call.id ?? Math.max(ranId, refusal?.id ?? 0);
+    if (message.calls.length === 0) {
+      const { env, ballot } = this.#context;
+      return env.send(instance, {
+        type: 'receipt',
+        ballot,
+        lastId,
+        isStaging: this.#staging.isBusy,
+      });
+    }
     // An earlier message was lost. The table keeps only a caller's last id, so if these calls ran
     // first, the lost ones would later be taken for duplicates and never run.
     if (message.previousId > lastId) return;
@@ -186,6 +198,7 @@ export class Executor {
       // acknowledging has to wait, or its results would push other callers out of the table.
       const isBacklogged = record && sizeOf(record.outcomes) > MAX_ACTION_BYTES;
       if (isBacklogged && this.#isPresent(instance)) continue;
+      if (queue.calls[0] && !this.#staging.admit(instance, queue.calls[0].call)) continue;
       this.#queues.delete(instance);
       const next = queue.calls.shift();
       // A caller without a record is either new or was evicted. If it has not seen the state up to

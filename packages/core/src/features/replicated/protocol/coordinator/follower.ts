@@ -1,7 +1,7 @@
 import { sizeOf } from '../../value/json.ts';
 import { isSameStamp, NO_STAMP, type Stamp, stampOf } from '../ballot.ts';
 import type { Environment } from '../environment.ts';
-import { type History, updateForFollower } from '../history.ts';
+import { type History, updateForFollower, updateSince } from '../history.ts';
 import type { Message, Update } from '../messages.ts';
 import { Retry } from '../retry.ts';
 
@@ -21,9 +21,14 @@ export class Follower {
   #inFlight: { readonly sequence: number; readonly stamp: Stamp; readonly bytes: number }[] = [];
   #sequence = 0;
   #failedUpdates = 0;
+  /** The head when the current round of catching up began, and the size of the way there. */
+  #round = { step: 0, bytes: Infinity };
+  #isCaughtUp = false;
+  readonly #env: Environment;
   readonly #probe: Retry;
 
   constructor(env: Environment, instance: string, { voter, header }: Message<'promise'>) {
+    this.#env = env;
     this.instance = instance;
     this.voter = voter;
     this.stamp = stampOf(header);
@@ -51,6 +56,21 @@ export class Follower {
     this.#expected = { stamp: needsSnapshot ? NO_STAMP : stamp, committed: 0 };
   }
 
+  /**
+   * Whether the follower can vote without holding up the others. One that has just received a snapshot
+   * still lacks the steps since, so it catches up in rounds (Ongaro's dissertation, section 4.2.1).
+   */
+  hasCaughtUp(history: History): boolean {
+    const { head } = history;
+    if (this.stamp.ballot !== head.ballot) return false;
+    if (this.#isCaughtUp || this.stamp.step < this.#round.step) return this.#isCaughtUp;
+    const bytes = isSameStamp(this.stamp, head) ? 0 : sizeOf(updateSince(history, this.stamp));
+    // A follower that gains no ground has to vote eventually, because it is not ready until then.
+    this.#isCaughtUp = bytes <= CAUGHT_UP_BYTES || bytes > 0.9 * this.#round.bytes;
+    this.#round = { step: head.step, bytes };
+    return this.#isCaughtUp;
+  }
+
   /** Forgets the updates in flight, if `sequence` is one of them. Returns whether it was. */
   rewind(sequence: number): boolean {
     if (!this.#inFlight.some((message) => message.sequence === sequence)) return false;
@@ -61,6 +81,10 @@ export class Follower {
 
   /** Returns the contents of the next `accept` message, if one is due. */
   next(history: History, committed: number): { sequence: number; update?: Update } | null {
+    if (this.#env.transfers.isSending(this.instance, 'accept')) {
+      this.#probe.restart();
+      return null;
+    }
     const stamp = stampOf(history.head);
     const isBehind = !isSameStamp(this.#expected.stamp, stamp);
     const hasNews = isBehind || this.#expected.committed < committed;
@@ -89,6 +113,7 @@ export class Follower {
   }
 }
 
+const CAUGHT_UP_BYTES = 8 * 1024;
 const SNAPSHOT_AFTER_FAILURES = 5;
 const MAX_UPDATES_IN_FLIGHT = 8;
 const MAX_UPDATE_BYTES_IN_FLIGHT = 256 * 1024;

@@ -11,6 +11,7 @@ import { isQuorum, isSameVoterSet, type VoterSet } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 import { Executor } from './executor.ts';
 import { Follower } from './follower.ts';
+import { Staging } from './staging.ts';
 
 /**
  * Paxos phase 2, repeated: proposes one step at a time. Calls that arrive in the meantime share the
@@ -26,6 +27,7 @@ export class Proposer {
   proposedAt: number;
   readonly #context: BallotContext;
   readonly #executor: Executor;
+  readonly #staging: Staging;
   /**
    * The state's clock minus the local monotonic one. Devices' wall clocks disagree, so using them
    * would make timers fire early or late after a failover (R10).
@@ -39,7 +41,8 @@ export class Proposer {
   constructor(context: BallotContext, history: History) {
     this.#context = context;
     this.#history = history;
-    this.#executor = new Executor(context);
+    this.#staging = new Staging(context);
+    this.#executor = new Executor(context, this.#staging);
     this.proposedAt = context.env.now();
     this.#clockOffset = history.head.time - this.proposedAt;
   }
@@ -77,6 +80,7 @@ export class Proposer {
   poll(): void {
     const { env, mode, ballot } = this.#context;
     const followers = [...this.followers.values()];
+    this.#staging.poll(followers, this.head.voters);
     const holders = followers.filter(({ stamp }) => isSameStamp(stamp, this.head));
     if (this.committed === this.head.step || isQuorum(this.head.voters, votesOf(holders))) {
       if (this.committed < this.head.step) this.#committedAt = env.now();
@@ -156,9 +160,10 @@ export class Proposer {
    * A newcomer votes only once it has caught up, so that its download does not stall the room. Among
    * devices, a download that is too small to matter travels with the step that adds the voter (R30).
    */
-  #isCaughtUp({ stamp }: Follower): boolean {
+  #isCaughtUp(follower: Follower): boolean {
+    const { stamp } = follower;
     const { mode, ballot } = this.#context;
-    if (stamp.ballot === ballot) return true;
+    if (stamp.ballot === ballot) return follower.hasCaughtUp(this.#history);
     if (!mode.canFork) return false;
     return sizeOf(updateForFollower(this.#history, stamp, this.committed)) <= SMALL_UPDATE_BYTES;
   }

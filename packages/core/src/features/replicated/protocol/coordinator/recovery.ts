@@ -74,6 +74,7 @@ export class Recovery {
   /** Tries the holders in turn. */
   #fetch(wanted: Header): void {
     const { env, ballot } = this.#context;
+    if (env.transfers.progressOf('fetched') !== undefined) return this.#fetchRetry.restart();
     const holders = [...this.reports.values()].filter(({ header }) =>
       isSameStamp(stampOf(header), wanted),
     );

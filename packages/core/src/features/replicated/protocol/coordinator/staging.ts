@@ -1,0 +1,61 @@
+import { sizeOf } from '../../value/json.ts';
+import type { Message } from '../messages.ts';
+import type { Call } from '../snapshot.ts';
+import { isQuorum, type VoterSet } from '../voters.ts';
+import type { BallotContext } from './context.ts';
+import type { Follower } from './follower.ts';
+
+/**
+ * Sends a large input to the followers before its call runs, one call at a time (R31).
+ *
+ * Only one step is in flight, so a step that carried the input would hold up every other call until
+ * a quorum had downloaded it. This way, the step only refers to the input.
+ */
+export class Staging {
+  readonly #context: BallotContext;
+  readonly #delivered = new WeakSet<Call>();
+  #current: Staged | null = null;
+
+  constructor(context: BallotContext) {
+    this.#context = context;
+  }
+
+  /** Whether an input has yet to reach a quorum. */
+  get isBusy(): boolean {
+    return this.#current !== null;
+  }
+
+  /** Whether a call can run now. If not, its input is sent as soon as it is that call's turn. */
+  admit(caller: string, call: Call): boolean {
+    const { env, ballot } = this.#context;
+    if (!env.transfers.isLarge(sizeOf(call)) || this.#delivered.has(call)) return true;
+    if (this.#current) return false;
+    const message = { type: 'input', ballot, input: call.input ?? null } as const;
+    this.#current = { call, message, recipients: new Set([env.self, caller]) };
+    env.wakeAt(env.now());
+    return false;
+  }
+
+  poll(followers: readonly Follower[], voters: readonly VoterSet[]): void {
+    const { env } = this.#context;
+    const current = this.#current;
+    if (!current) return;
+    const votes: (string | null)[] = [];
+    for (const { instance, voter } of followers) {
+      if (env.transfers.isSending(instance, 'input')) continue;
+      if (current.recipients.has(instance)) votes.push(voter);
+      else env.send(instance, current.message);
+      current.recipients.add(instance);
+    }
+    if (!isQuorum(voters, votes)) return;
+    this.#delivered.add(current.call);
+    this.#current = null;
+  }
+}
+
+interface Staged {
+  readonly call: Call;
+  readonly message: Message<'input'>;
+  /** The members that have the input, or are being sent it. */
+  readonly recipients: Set<string>;
+}

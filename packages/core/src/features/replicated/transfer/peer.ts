@@ -1,0 +1,168 @@
+import { type Ballot, compareBallots } from '../protocol/ballot.ts';
+import type { Environment } from '../protocol/environment.ts';
+import type { Kind } from '../protocol/messages.ts';
+import {
+  type Acknowledgment,
+  concat,
+  type Frame,
+  type Header,
+  MAX_SOURCES,
+  MAX_TRANSFER_BYTES,
+  MIN_PART_BYTES,
+  type Part,
+  type Source,
+} from './frames.ts';
+import { pack, unpack } from './packing.ts';
+import { Upload } from './upload.ts';
+
+interface Outgoing {
+  readonly ballot: Ballot;
+  readonly message: Uint8Array;
+  /** `null` until it starts. */
+  upload: Upload | null;
+}
+
+export interface Download {
+  readonly id: number;
+  readonly total: number;
+  received: number;
+  /** Empty once the download is complete. It is remembered in case the last acknowledgment is lost. */
+  parts: Uint8Array[];
+  movedAt: number;
+}
+
+/** The transfers to and from one member. */
+export class TransferPeer {
+  readonly outgoing = new Map<Kind, Outgoing>();
+  readonly downloads = new Map<Kind, Download>();
+  /** When a transfer in either direction last made progress. */
+  movedAt = -Infinity;
+  readonly #env: Environment;
+  readonly #send: (header: Header, bytes?: Uint8Array) => void;
+  /** The latest large inputs that were sent or received, oldest first. */
+  #sources: Source[] = [];
+  /** How the last upload ended. */
+  #last = { movedAt: -Infinity, window: 0 };
+
+  constructor(env: Environment, send: (header: Header, bytes?: Uint8Array) => void) {
+    this.#env = env;
+    this.#send = send;
+  }
+
+  /** Abandons the messages of earlier ballots, which their recipient would ignore. */
+  cancelBefore(ballot: Ballot): void {
+    for (const [kind, each] of this.outgoing)
+      if (compareBallots(each.ballot, ballot) < 0) this.outgoing.delete(kind);
+  }
+
+  /** Returns the message that a frame completes. @throws if the frame breaks the protocol. */
+  receive(frame: Frame): Uint8Array | undefined {
+    if (frame.type === 'part') return this.#onPart(frame, frame.bytes);
+    return void this.#onAcknowledged(frame);
+  }
+
+  poll(): void {
+    const env = this.#env;
+    for (const [kind, { upload }] of this.outgoing)
+      if (upload && env.isDue(upload.movedAt + ABANDON_MS)) this.outgoing.delete(kind);
+    for (const [kind, { movedAt }] of this.downloads)
+      if (env.now() >= movedAt + ABANDON_MS) this.downloads.delete(kind);
+    if (env.now() >= this.movedAt + SOURCE_MS) this.#sources = [];
+    for (const [kind, each] of this.outgoing) {
+      // A step can refer to an input once that has arrived.
+      if (!each.upload && kind === 'accept' && this.outgoing.has('input')) continue;
+      each.upload ??= this.#start(kind, each.message);
+      each.upload.poll(this.#send);
+    }
+  }
+
+  #start(kind: Kind, message: Uint8Array): Upload {
+    const id = ++this.#env.counters.transfer;
+    const packed = pack(message, this.#sources.map(bytesOf));
+    const header = { kind, id, ...(packed && { sources: this.#sources.map(keyOf) }) };
+    const upload = new Upload(this.#env, header, packed ?? message);
+    // A series of large steps would otherwise have to measure the link again for each one.
+    if (this.#env.now() < this.#last.movedAt + WARM_MS) upload.window = this.#last.window;
+    return upload;
+  }
+
+  #onAcknowledged(acknowledgment: Acknowledgment): void {
+    const { kind, id, problem } = acknowledgment;
+    const outgoing = this.outgoing.get(kind);
+    const upload = outgoing?.upload;
+    if (!outgoing || upload?.id !== id) return;
+    if (problem === 'source') {
+      this.#sources = [];
+      outgoing.upload = null;
+      return;
+    }
+    upload.onAcknowledged(acknowledgment);
+    this.movedAt = Math.max(this.movedAt, upload.movedAt);
+    if (!upload.isDone) return;
+    this.outgoing.delete(kind);
+    this.#last = { movedAt: upload.movedAt, window: upload.window };
+    this.#remember(kind, { key: id, bytes: outgoing.message });
+  }
+
+  #onPart(part: Part, bytes: Uint8Array): Uint8Array | undefined {
+    const { kind, id, round, offset, total } = part;
+    const end = offset + bytes.length;
+    if (end > total || (end < total && bytes.length > 0 && bytes.length < MIN_PART_BYTES))
+      throw new RangeError('a part has an invalid length');
+    const download = this.#downloadOf(part);
+    if (!download) return;
+    const acknowledge = (problem?: Acknowledgment['problem']) => {
+      const { received } = download;
+      this.#send({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
+    };
+    if (offset > download.received) return void acknowledge('gap');
+    if (end <= download.received) return void acknowledge();
+    const sources = part.sources?.map((key) => this.#sources.find((each) => each.key === -key));
+    if (sources && !sources.every((each) => each !== undefined)) return void acknowledge('source');
+    download.parts.push(bytes.subarray(download.received - offset));
+    download.received = end;
+    download.movedAt = this.movedAt = this.#env.now();
+    acknowledge();
+    if (end < total) return;
+    const whole = concat(download.parts.splice(0));
+    const message = sources ? unpack(whole, sources.map(bytesOf)) : whole;
+    this.#remember(kind, { key: -id, bytes: message });
+    return message;
+  }
+
+  /** Returns `undefined` if a newer transfer has replaced the part's. */
+  #downloadOf({ kind, id, total }: Part): Download | undefined {
+    const known = this.downloads.get(kind);
+    if (known && known.id > id) return undefined;
+    if (known?.id === id) {
+      if (known.total !== total) throw new RangeError('a transfer has changed its length');
+      return known;
+    }
+    this.downloads.delete(kind);
+    const unfinished = [...this.downloads.values()].filter(({ parts }) => parts.length > 0);
+    const reserved = unfinished.reduce((sum, each) => sum + each.total, total);
+    // The sender keeps asking, and continues once the other transfers have ended.
+    if (reserved > 2 * MAX_TRANSFER_BYTES) return undefined;
+    const download = { id, total, received: 0, parts: [], movedAt: this.#env.now() };
+    this.downloads.set(kind, download);
+    return download;
+  }
+
+  #remember(kind: Kind, source: Source): void {
+    if (kind !== 'calls' && kind !== 'input' && kind !== 'replay') return;
+    const sources = this.#sources;
+    sources.push(source);
+    const size = () => sources.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    while (sources.length > MAX_SOURCES || size() > MAX_SOURCE_BYTES) sources.shift();
+  }
+}
+
+const bytesOf = ({ bytes }: Source) => bytes;
+const keyOf = ({ key }: Source) => key;
+
+/** A transfer that makes no progress for this long counts as a lost message. */
+const ABANDON_MS = 20_000;
+/** Long enough for an input to reach the other members over slow links. */
+const SOURCE_MS = 300_000;
+const WARM_MS = 500;
+const MAX_SOURCE_BYTES = 4 * 1024 * 1024;

@@ -1,0 +1,109 @@
+import type { Ballot } from '../protocol/ballot.ts';
+import type { Environment, TransferStatus } from '../protocol/environment.ts';
+import { KINDS, type Kind, type Message } from '../protocol/messages.ts';
+import { encodeFrame, type Frame } from './frames.ts';
+import { type Download, TransferPeer } from './peer.ts';
+
+/**
+ * Carries one state's messages, and splits the large ones into paced parts (R33).
+ *
+ * Sent whole, a large message would hold up the heartbeats and votes behind it, and nobody could
+ * tell a slow one from a lost one.
+ */
+export class Transfers implements TransferStatus {
+  readonly #env: Environment;
+  readonly #wholeBytes: number;
+  readonly #sendPacket: (to: string, data: Uint8Array) => void;
+  readonly #peers = new Map<string, TransferPeer>();
+  /** The ballot of the last message that had one. */
+  #ballot: Ballot | undefined;
+
+  constructor(
+    env: Environment,
+    isSingleMachine: boolean,
+    sendPacket: (to: string, data: Uint8Array) => void,
+  ) {
+    this.#env = env;
+    this.#wholeBytes = isSingleMachine ? Infinity : MAX_WHOLE_MESSAGE_BYTES;
+    this.#sendPacket = sendPacket;
+  }
+
+  isLarge(bytes: number): boolean {
+    return bytes > this.#wholeBytes;
+  }
+
+  isSending(to: string, kind: Kind): boolean {
+    return this.#peers.get(to)?.outgoing.has(kind) ?? false;
+  }
+
+  cancel(to: string, kind: Kind): void {
+    this.#peers.get(to)?.outgoing.delete(kind);
+  }
+
+  progressOf(kind: Kind): number | undefined {
+    let latest: Download | undefined;
+    for (const { downloads } of this.#peers.values()) {
+      const download = downloads.get(kind);
+      // The sender may have canceled it, and is otherwise heard from every few seconds.
+      if (!download || this.#env.now() >= download.movedAt + QUIET_MS) continue;
+      if (download.parts.length > 0 && download.movedAt >= (latest?.movedAt ?? -Infinity))
+        latest = download;
+    }
+    return latest && latest.received / latest.total;
+  }
+
+  movedAt(isIncluded: (instance: string) => boolean = () => true): number {
+    let latest = -Infinity;
+    for (const [instance, { movedAt }] of this.#peers)
+      if (isIncluded(instance)) latest = Math.max(latest, movedAt);
+    return latest;
+  }
+
+  /** @param data - The encoded message, which is lost if another of its kind is still under way. */
+  send(to: string, message: Message, data: Uint8Array): void {
+    if ('ballot' in message) this.#cancelBefore(message.ballot);
+    const kind = KINDS.find((each) => each === message.type);
+    if (kind && this.isSending(to, kind)) return;
+    if (!kind || !('ballot' in message) || !this.isLarge(data.length))
+      return this.#sendPacket(to, data);
+    const peer = this.#peerOf(to);
+    peer.outgoing.set(kind, { ballot: message.ballot, message: data, upload: null });
+    peer.poll();
+  }
+
+  /** Returns the encoded message that a frame completes. @throws if the frame breaks the protocol. */
+  receive(from: string, frame: Frame): Uint8Array | undefined {
+    return this.#peerOf(from).receive(frame);
+  }
+
+  poll(): void {
+    for (const [instance, peer] of this.#peers) {
+      if (this.#env.members.some((member) => member.instance === instance)) peer.poll();
+      else this.#peers.delete(instance);
+    }
+  }
+
+  close(): void {
+    this.#peers.clear();
+  }
+
+  #cancelBefore(ballot: Ballot): void {
+    if (ballot === this.#ballot) return;
+    this.#ballot = ballot;
+    for (const peer of this.#peers.values()) peer.cancelBefore(ballot);
+  }
+
+  #peerOf(instance: string): TransferPeer {
+    const env = this.#env;
+    const peer =
+      this.#peers.get(instance) ??
+      new TransferPeer(env, (header, bytes) =>
+        this.#sendPacket(instance, encodeFrame(env.name, header, bytes)),
+      );
+    this.#peers.set(instance, peer);
+    return peer;
+  }
+}
+
+const MAX_WHOLE_MESSAGE_BYTES = 32 * 1024;
+const QUIET_MS = 5000;
