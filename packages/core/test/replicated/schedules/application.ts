@@ -1,6 +1,7 @@
 import type { ActionContext, ActionOptions } from '../../../src/features/replicated/index.ts';
 import type { SimNode } from '../../../src/testing/index.ts';
-import { hasTimer, Observer, type Receipt, timerOf } from './history.ts';
+import { noise } from '../noise.ts';
+import { hasTimer, idOfInput, Observer, type Receipt, timerOf } from './history.ts';
 import { interpose } from './interpose.ts';
 import type { World } from './world.ts';
 
@@ -47,7 +48,7 @@ export class Application {
     if (this.state) return;
     this.state = state;
     state.addEventListener('rollback', (event) => {
-      const calls = event.calls.map(({ input, fate }) => `${input} ${fate}`);
+      const calls = event.calls.map(({ input, fate }) => `${idOfInput(String(input))} ${fate}`);
       const { sim, trace } = this.#world;
       trace?.push(`${sim.now} ${observer.name} rollback [${calls}] ${event.isTruncated}`);
       observer.onRollback(state.isReady ? state.value.log : null, event);
@@ -86,7 +87,11 @@ export class Application {
     if (action === 'fail') world.history.withoutEffect.add(id);
     if (action === 'buy') world.history.seats.set(id, Math.floor(world.sim.now / SEAT_MS));
     try {
-      const result = state.actions[action](id, this.#callOptions());
+      const isLarge = action === 'add' && world.has('slow') && world.chance(0.08);
+      const input = isLarge
+        ? `${id} ${noise(world.between(20_000, 80_000), world.between(0, 999))}`
+        : id;
+      const result = state.actions[action](input, this.#callOptions());
       if (action === 'add' && world.chance(0.1)) this.#checkPreview(id);
       observer.onResult(id, await result);
       return true;
@@ -153,6 +158,8 @@ interface State {
   version: number;
   log: string[];
   sold: number[];
+  /** The latest large input. */
+  document?: string;
 }
 
 function openLog(world: World, node: SimNode, version: number) {
@@ -162,7 +169,9 @@ function openLog(world: World, node: SimNode, version: number) {
     const entry = `${id}:${world.executionCount++}`;
     return { index: draft.log.push(entry) - 1, entry };
   };
-  const add = (draft: State, id: string, call: ActionContext): Receipt => {
+  const add = (draft: State, input: string, call: ActionContext): Receipt => {
+    const id = idOfInput(input);
+    if (id !== input) draft.document = input;
     if (hasTimer(id)) call.after(TIMER_MS, 'ring', { id, dueAt: sim.now + TIMER_MS });
     return append(draft, id);
   };

@@ -18,6 +18,8 @@ export interface Limits {
   /** The calls in one chunk of the log. */
   chunkCalls: number;
   logChunks: number;
+  /** Larger messages travel in parts, and larger inputs ahead of their step. */
+  wholeBytes: number;
 }
 
 /** Replaces text that occurs exactly once in a file under `src/features/replicated`. */
@@ -34,7 +36,7 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     plugins: [applyEdits([...ADJUSTABLE_LIMITS, ...edits])],
   });
   const module = { exports: {} as Pick<Build, 'replicated'> };
-  const limits = { callers: Infinity, chunkCalls: 64, logChunks: Infinity };
+  const limits = { callers: Infinity, chunkCalls: 64, logChunks: Infinity, wholeBytes: Infinity };
   const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
   load(module, createRequire(SOURCE), limits);
   return { replicated: module.exports.replicated, limits };
@@ -61,6 +63,11 @@ function applyEdits(edits: readonly Edit[]): Plugin {
 
 const SOURCE = path.join(import.meta.dirname, '../../../src/features/replicated');
 const ADJUSTABLE_LIMITS: readonly Edit[] = [
+  [
+    'transfer/transfers.ts',
+    '> this.#wholeBytes',
+    '> Math.min(this.#wholeBytes, testLimits.wholeBytes)',
+  ],
   [
     'protocol/callers.ts',
     '> MAX_CALLER_RECORDS',

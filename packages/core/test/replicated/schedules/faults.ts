@@ -99,6 +99,17 @@ export const FAULTS = {
     net.reorder(world.pick([0, 0.1]));
     net.latency([5, world.pick([30, 300])]);
   },
+  /** A member's connection, one direction of it or one link changes its speed. */
+  congest: onVictim((world, id) => {
+    const where = world.pick([
+      { node: id },
+      { from: id },
+      { to: id },
+      { from: id, to: world.pick(world.sim.ids) },
+    ]);
+    world.sim.net.bandwidth(world.pick([100, 400, 1000, Infinity]), where);
+  }),
+  reconnect: onVictim((world, id) => world.sim.net.reconnect(id, world.pick(world.sim.ids))),
   disk(world) {
     world.areDisksFailing = !world.areDisksFailing;
   },

@@ -160,7 +160,7 @@ export class Observer {
     const ids = log && idsOf(log);
     const pages = history.pagesOf(this.device);
     for (const { input, fate, error } of calls) {
-      const id = input as string;
+      const id = idOfInput(input as string);
       const hasSucceeded = fate === 'restored';
       history.counts[fate] += 1;
       const isOwn = pages.some(({ name }) => id.startsWith(`${name}.`));
@@ -209,3 +209,6 @@ export class Observer {
     }
   }
 }
+
+/** An input is its call's id, which can be followed by a space and padding. */
+export const idOfInput = (input: string): string => input.split(' ', 1)[0] as string;

@@ -47,6 +47,7 @@ const PAGES: Fault[] = [
   'join',
 ];
 const PARTITIONS: Fault[] = ['split', 'split', 'shatter', 'heal', 'heal'];
+const CONGESTION: Fault[] = ['congest', 'congest', 'congest', 'reconnect'];
 
 const tabs = {
   mode: 'tabs',
@@ -109,11 +110,18 @@ export const PROFILES = {
     traits: ['selective', 'impatient'],
     play: chaos(PROCESS, [5000]),
   },
+  'quorum-slow': {
+    ...quorum,
+    size: [3, 4],
+    traits: ['slow'],
+    play: chaos([...PROCESS, ...NETWORK, ...CONGESTION, 'voters'], [300, 6000], 10),
+  },
   'quorum-lazy': { ...quorum, traits: ['lazy'], play: chaos(PROCESS, [300, 8000]) },
   'quorum-versions': { ...quorum, traits: ['versions'], play: chaos(UPGRADES, [300, 8000]) },
 
   devices,
   'devices-away': { ...devices, play: oneAtATime(['vanish', 'vanish', 'away', 'restart']) },
+  'devices-slow': { ...devices, size: [2, 3], traits: ['slow'] },
   'devices-lazy': { ...devices, traits: ['lazy'] },
   'devices-versions': {
     ...devices,
@@ -168,6 +176,11 @@ export const PROFILES = {
       [300, 10_000],
       8,
     ),
+  },
+  'rooms-slow': {
+    ...room,
+    traits: ['forking', 'chunked', 'slow'],
+    play: chaos([...PAGES, ...PARTITIONS, ...CONGESTION, 'noise'], [300, 8000, 25_000], 8),
   },
   'rooms-newcomer': { ...room, size: [3, 3], traits: ['forking', 'chunked'], play: lastHolder },
   'rooms-unfetched': {

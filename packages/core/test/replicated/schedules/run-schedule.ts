@@ -19,6 +19,7 @@ export async function runSchedule(
     // With a single chunk, every member has the whole log, so nothing excuses a loss.
     chunkCalls: world.has('chunked') ? 8 : world.has('forking') ? Infinity : 64,
     logChunks: world.has('short-log') ? 3 : Infinity,
+    wholeBytes: world.has('slow') && seed % 3 === 0 ? 200 : Infinity,
   });
   try {
     await world.eventually('stuck', 'the state was not created', () =>
@@ -26,6 +27,7 @@ export async function runSchedule(
     );
     await world.run(1500);
     world.phase = 'faulty';
+    if (world.has('slow')) world.sim.net.bandwidth(world.pick([400, 1000, 5000]));
     await world.profile.play(world);
     await heal(world);
     // With a tiny caller table, R8 could rightly reject the final calls.
@@ -46,6 +48,7 @@ async function heal(world: World): Promise<void> {
     sim.net.loss(0);
     sim.net.reorder(0);
     sim.net.latency([5, 30]);
+    if (world.has('slow')) sim.net.bandwidth(2000);
   }
   FAULTS.wake(world);
   await world.run(1500);

@@ -37,6 +37,8 @@ type Trait =
   | 'lazy'
   /** Nodes start with different versions of the application. */
   | 'versions'
+  /** Bandwidth is limited, and some inputs and the state are large. */
+  | 'slow'
   /** Calls are aborted or time out early. */
   | 'impatient';
 
