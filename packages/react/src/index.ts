@@ -10,7 +10,13 @@ export { type Join, useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';
 export { useNow } from './use-now.ts';
 export { useReplicated, useReplicatedReady } from './use-replicated.ts';
-export { type AnyRoom, type RoomJoinOptions, type RoomSnapshot, useRoom } from './use-room.ts';
+export {
+  type AnyRoom,
+  type RoomJoinOptions,
+  type RoomSnapshot,
+  useRoom,
+  useRoomProgress,
+} from './use-room.ts';
 export { useService } from './use-service.ts';
 export { type IdleSnapshot, useShared } from './use-shared.ts';
 export { useSharedState } from './use-shared-state.ts';

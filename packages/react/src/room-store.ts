@@ -83,4 +83,4 @@ export class RoomStore<Room extends Source> {
   }
 }
 
-const OBSERVED = ['value', 'preview', 'pending', 'status', 'user', 'online'] as const;
+const OBSERVED = ['value', 'preview', 'pending', 'status', 'progress', 'user', 'online'] as const;

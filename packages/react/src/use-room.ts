@@ -9,7 +9,7 @@ import { type Pool, useJoined } from './use-joined.ts';
 export interface AnyRoom
   extends Pick<
     Replicated<unknown>,
-    'value' | 'preview' | 'pending' | 'status' | 'user' | 'online' | 'subscribe'
+    'value' | 'preview' | 'pending' | 'status' | 'progress' | 'user' | 'online' | 'subscribe'
   > {
   readonly actions: object;
   readonly node: DoyenNode;
@@ -20,6 +20,8 @@ export interface RoomJoinOptions {
   readonly cluster: string;
   /** Aborts after the last component has unmounted. */
   readonly signal: AbortSignal;
+  /** Feeds {@link useRoomProgress}. */
+  readonly onProgress?: (progress: number) => void;
   /** In a hot reload, the room that is already open. */
   readonly previous?: { readonly node: DoyenNode };
 }
@@ -33,6 +35,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
   /** How many calls `preview` is ahead of `value`. */
   readonly pending: number;
   readonly status: Room['status'];
+  /** Below 1 while a large change is arriving. For the first download, see {@link useRoomProgress}. */
+  readonly progress: number;
   readonly user: string;
   /** The users who have a responsive page. */
   readonly online: readonly string[];
@@ -78,24 +82,73 @@ export function useRoom<Room extends AnyRoom>(
   return snapshot as RoomSnapshot<Room> | null;
 }
 
+/**
+ * Reports how much of a room's state has been downloaded, while {@link useRoom} still returns `null`
+ * and afterward. It does not join the room.
+ *
+ * @param cluster - The cluster name that a mounted component passes to `useRoom()`.
+ * @returns A number from 0 to 1. It is 0 if nothing is joining, and during server rendering.
+ * @example
+ * const progress = useRoomProgress('counter');
+ * if (!counter) return <progress value={progress} />;
+ */
+export function useRoomProgress(cluster: string): number {
+  return useSyncExternalStore(
+    subscribeToProgress,
+    () => progresses.get(cluster) ?? 0,
+    () => 0,
+  );
+}
+
+/** Returns a function that publishes a room's progress until `signal` aborts. */
+function trackProgress(cluster: string, signal: AbortSignal): (progress: number) => void {
+  const notify = () => {
+    for (const listener of progressListeners) listener();
+  };
+  signal.addEventListener('abort', () => progresses.delete(cluster) && notify(), { once: true });
+  return (progress) => {
+    if (signal.aborted || progresses.get(cluster) === progress) return;
+    progresses.set(cluster, progress);
+    notify();
+  };
+}
+
+function subscribeToProgress(listener: () => void): () => void {
+  progressListeners.add(listener);
+  return () => progressListeners.delete(listener);
+}
+
 function joinStore(join: (options: RoomJoinOptions) => Promise<AnyRoom>): JoinStore {
   // The pool compares functions to recognize new code, so the same one must get the same wrapper.
   const known = wrappers.get(join);
   if (known) return known;
   const wrapper: JoinStore = async ({ previous, ...options }) => {
-    const room = await join({ ...options, ...(previous && { previous: previous.room }) });
-    if (room !== previous?.room) return new RoomStore(room);
-    previous.bindActions();
-    return previous;
+    const onProgress = trackProgress(options.cluster, options.signal);
+    const room = await join({
+      ...options,
+      onProgress,
+      ...(previous && { previous: previous.room }),
+    });
+    onProgress(room.progress);
+    if (room === previous?.room) {
+      previous.bindActions();
+      return previous;
+    }
+    room.subscribe(() => onProgress(room.progress));
+    return new RoomStore(room);
   };
   wrappers.set(join, wrapper);
   return wrapper;
 }
 
 type JoinStore = (
-  options: Omit<RoomJoinOptions, 'previous'> & { readonly previous?: RoomStore<AnyRoom> },
+  options: Omit<RoomJoinOptions, 'previous' | 'onProgress'> & {
+    readonly previous?: RoomStore<AnyRoom>;
+  },
 ) => Promise<RoomStore<AnyRoom>>;
 
+const progresses = new Map<string, number>();
+const progressListeners = new Set<() => void>();
 const wrappers = new WeakMap<object, JoinStore>();
 const rooms: Pool<RoomStore<AnyRoom>> = {
   hook: 'useRoom()',

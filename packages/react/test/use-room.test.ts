@@ -1,7 +1,7 @@
 // @vitest-environment jsdom
 import { MemoryNetwork, memory } from '@doyen/core';
 import type { ActionContext } from '@doyen/core/replicated';
-import { type RoomJoinOptions, useNow, useRoom } from '@doyen/react';
+import { type RoomJoinOptions, useNow, useRoom, useRoomProgress } from '@doyen/react';
 import { joinRoom } from '@doyen/webrtc/room';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
 import { createElement } from 'react';
@@ -65,6 +65,31 @@ test('infers its types from an inline join function, and does not rejoin for a n
   rerender();
   expect(result.current).toBe(snapshot);
   expect(joined).toHaveBeenCalledOnce();
+});
+
+test('reports the progress of a download before the room is ready, and then forgets it', async () => {
+  const join = (options: Partial<RoomJoinOptions>) =>
+    joinRoom({
+      cluster,
+      ...options,
+      ...settings(),
+      initial: { text: 'x'.repeat(1e6) },
+      actions: {},
+    });
+  const host = await join({});
+  const whileJoining: number[] = [];
+  const observer = renderHook(() => useRoomProgress(cluster));
+  const { result, unmount } = renderHook(() => {
+    const [room, progress] = [useRoom(cluster, join), useRoomProgress(cluster)];
+    if (!room) whileJoining.push(progress);
+    return room;
+  });
+  await waitFor(() => expect(result.current?.progress).toBe(1));
+  expect(whileJoining.filter((progress) => progress > 0 && progress < 1)).not.toEqual([]);
+  expect(observer.result.current).toBe(1);
+  unmount();
+  await waitFor(() => expect(observer.result.current).toBe(0));
+  await host.node.leave();
 });
 
 test('stops showing a room that has been forgotten', async () => {

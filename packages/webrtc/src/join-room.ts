@@ -44,6 +44,11 @@ export interface RoomOptions<State, A extends Actions<State>>
    */
   readonly wrapTransport?: (transport: Transport) => Transport;
   /**
+   * Called with the room's `progress`, from 0 to 1, whenever that changes before `joinRoom()` resolves.
+   * The last call has 1. A small state arrives in one piece, so that call can be the only one.
+   */
+  readonly onProgress?: (progress: number) => void;
+  /**
    * For hot reloading: the room that the old code opened. If it is still open and has the same
    * `cluster`, `secret` and `user`, it is returned with the new `actions`, `version` and `migrate`.
    * Otherwise it leaves. `useRoom()` passes this for you.
@@ -96,7 +101,7 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   const node = isKept ? kept.node : await joinCluster(options);
   try {
     const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
-    await state.ready(signal && { signal });
+    await whenReady(state, options);
     if (isKept) return state as Room<State, A>;
     OPEN_ROOMS.set(node, { node, identity });
     const forget = state.forget.bind(state);
@@ -106,6 +111,19 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
     signal?.throwIfAborted();
     throw error;
   }
+}
+
+async function whenReady(
+  state: Pick<Replicated<unknown>, 'progress' | 'ready' | 'subscribe'>,
+  { signal, onProgress }: Pick<AnyOptions, 'signal' | 'onProgress'>,
+): Promise<void> {
+  let reported = state.progress;
+  const unsubscribe = state.subscribe(() => {
+    if (state.progress === reported) return;
+    reported = state.progress;
+    onProgress?.(reported);
+  });
+  await state.ready(signal && { signal }).finally(unsubscribe);
 }
 
 function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
@@ -165,5 +183,6 @@ const RULES: Rules<AnyOptions> = {
   ...STATE_RULES,
   initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
   wrapTransport: FUNCTION,
+  onProgress: FUNCTION,
   previous: { expected: 'a room', isMet: (value) => Object(value).node !== undefined },
 };

@@ -26,7 +26,18 @@ test('resolves with the current state, and passes on the options of the node and
   await expect.poll(() => [...host.online].sort()).toEqual(['ada', 'bob']);
 });
 
+test('reports increasing progress until it resolves', async () => {
+  const options = { ...counter(), initial: { count: 0, text: 'x'.repeat(1e6) } };
+  await joinRoom(options);
+  const reports: number[] = [];
+  const guest = await joinRoom({ ...options, onProgress: (progress) => reports.push(progress) });
+  expect(reports.length).toBeGreaterThan(2);
+  expect(reports).toEqual([...new Set(reports)].sort());
+  expect([reports.at(-1), guest.progress]).toEqual([1, 1]);
+});
+
 test.each([
+  [{ onProgress: 1 }, /onProgress must be/],
   [{ signalling: '' }, /joinRoom\(\): unknown option "signalling"/],
   [{ initial: undefined }, /joinRoom\(\): initial must be/],
   [{ signaling: 'https://example.com' }, /signaling must be/],
