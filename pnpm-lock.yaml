@@ -425,12 +425,12 @@ importers:
       '@noble/hashes':
         specifier: ^2.5.0
         version: 2.5.0
-      immer:
-        specifier: ^11.2.26
-        version: 11.2.26
       lib0:
         specifier: ^0.2.120
         version: 0.2.120
+      mutative:
+        specifier: ^2.0.0
+        version: 2.0.0
       valibot:
         specifier: ^1.5.0
         version: 1.5.0(typescript@7.1.2)
@@ -3422,9 +3422,6 @@ packages:
   immediate@3.3.0:
     resolution: {integrity: sha512-HR7EVodfFUdQCTIeySw+WDRFJlPcLOJbXfwwZ7Oom6tjsvZ3bOkCDJHehQC3nxJrv7+f9XecwazynjU8e4Vw3Q==}
 
-  immer@11.2.26:
-    resolution: {integrity: sha512-NHZ1azJ8XTJY0eShnZuSFlvWY+jwtmpx1J69sXHssT9Fl9teTT1en/Majtd/2Ya6JlQwdlwBgKXECybMjgPdqw==}
-
   import-lazy@4.0.0:
     resolution: {integrity: sha512-rKtvo6a868b5Hu3heneU+L4yEQ4jYKLtjpnPeUdK7h0yzXGmyBTypknlkCvHFBqfX9YlorEiMM6Dnq/5atfHkw==}
     engines: {node: '>=8'}
@@ -3843,6 +3840,10 @@ packages:
 
   ms@2.1.3:
     resolution: {integrity: sha512-6FlzubTLZG3J2a/NVCAleEhjzq5oxgHyaCU9yYXvcLsvoVaHJq/s5xXI6/XXP6tz7R9xAOtHnSO/tXtF3WRTlA==}
+
+  mutative@2.0.0:
+    resolution: {integrity: sha512-HCb6TyEvwUChR3K+sssLk2LqEAOobSlu1ZATUvoa7Kh952kzhyX+huPddmIFc0LYEctFRJb0+ioQybKMkFLO6A==}
+    engines: {node: '>=14.0'}
 
   mz@2.7.0:
     resolution: {integrity: sha512-z81GNO7nnYMEhrGh9LeymoE4+Yr0Wn5McHIZMK5cfQCl+NDX08sCZgUc9/6MHni9IWuFLm1Z3HTCXu2z9fN62Q==}
@@ -7665,8 +7666,6 @@ snapshots:
   immediate@3.3.0:
     optional: true
 
-  immer@11.2.26: {}
-
   import-lazy@4.0.0: {}
 
   inherits@2.0.4: {}
@@ -8076,6 +8075,8 @@ snapshots:
   ms@2.0.0: {}
 
   ms@2.1.3: {}
+
+  mutative@2.0.0: {}
 
   mz@2.7.0:
     dependencies:

@@ -136,8 +136,8 @@ describe('a blank project', () => {
     expect(outputFiles[0]?.text).not.toMatch(/ReadableState|isBuffer|nextTick/);
   });
 
-  test('bundles immer only for replicated states and rooms', async () => {
-    const usesImmer = async (entry: string) => {
+  test('bundles mutative only for replicated states and rooms', async () => {
+    const usesMutative = async (entry: string) => {
       const { metafile } = await build({
         stdin: { contents: `export * from '${entry}';`, resolveDir: folder },
         bundle: true,
@@ -145,11 +145,11 @@ describe('a blank project', () => {
         metafile: true,
         format: 'esm',
       });
-      return Object.keys(metafile.inputs).some((file) => file.includes('node_modules/immer/'));
+      return Object.keys(metafile.inputs).some((file) => file.includes('node_modules/mutative/'));
     };
-    expect(await usesImmer('@doyen/core/replicated')).toBe(true);
+    expect(await usesMutative('@doyen/core/replicated')).toBe(true);
     for (const entry of ['@doyen/core', '@doyen/core/shared', '@doyen/webrtc', '@doyen/react'])
-      expect(await usesImmer(entry), entry).toBe(false);
+      expect(await usesMutative(entry), entry).toBe(false);
   });
 
   test('starts the signaling server from its CLI', async () => {

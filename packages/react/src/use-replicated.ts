@@ -1,4 +1,4 @@
-// Import only types, so that immer stays out of applications that never call `replicated()`.
+// Import only types, so that mutative stays out of applications that never call `replicated()`.
 import type { Immutable, Replicated } from '@doyen/core/replicated';
 import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 

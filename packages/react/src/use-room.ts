@@ -1,4 +1,4 @@
-// Import only types, so that applications without rooms bundle neither immer nor WebRTC.
+// Import only types, so that applications without rooms bundle neither mutative nor WebRTC.
 import type { DoyenNode } from '@doyen/core';
 import type { Replicated } from '@doyen/core/replicated';
 import { useSyncExternalStore } from 'react';

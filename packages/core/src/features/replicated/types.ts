@@ -1,5 +1,5 @@
-// immer has types with these names. Its `Immutable` fails on recursive unions, and its `Draft` cannot
-// be named in the declarations of an application that does not depend on immer itself.
+// Draft libraries have types with these names, but those fail on recursive unions, and cannot be named
+// in the declarations of an application that does not depend on the library itself.
 
 /** The deeply writable form of a JSON value, which an action modifies. */
 export type Draft<T> = T extends string | number | boolean

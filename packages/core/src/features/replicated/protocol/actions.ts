@@ -1,14 +1,14 @@
 // Runs the application's code. Each function takes a snapshot and returns the next one.
-import { Immer } from 'immer';
 import { equalityDeep } from 'lib0/function';
 import { DoyenError } from '../../../base/error.ts';
 import { serializeThrown } from '../../../base/thrown.ts';
 import { checkValue, formatValue, hasMethods, type Rule } from '../../../base/validation.ts';
 import type { ActionContext } from '../types.ts';
+import { edit, maxSizeOf, seal } from '../value/draft.ts';
 import { shortHash } from '../value/hash.ts';
 import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
 import type { Definition } from './definition.ts';
-import { createInvocation, toStateValue } from './definition.ts';
+import { createInvocation, stateLimits, toStateValue } from './definition.ts';
 import {
   type Caller,
   type Invocation,
@@ -29,7 +29,10 @@ export interface Execution {
 export type Origin = { readonly from: Caller } & Pick<ActionContext, 'id' | 'online'> &
   Partial<Pick<ActionContext, 'isTimer' | 'isReplay' | 'isPreview' | 'firstRunAt'>>;
 
-/** Runs one action completely or not at all. Either way it takes the next index (R9). */
+/**
+ * Runs one action completely or not at all. Either way it takes the next index (R9). Pass the snapshot
+ * to {@link sealActions} after the last action.
+ */
 export function runAction(
   before: Snapshot,
   definition: Definition,
@@ -54,9 +57,7 @@ export function runAction(
       cancel: schedule.cancel,
     };
     let outcome = {};
-    // Measuring a value lets `toJson()` reuse its unchanged parts, which `diff()` then skips.
-    sizeOf(snapshot.value);
-    const produced = immer.produce(snapshot.value as unknown, (draft) => {
+    const recipe = (draft: unknown): void => {
       // The result or error may contain drafts, which are revoked when this callback returns.
       try {
         const result = action.call(definition.actions, draft, mutableCopy(invocation.input), call);
@@ -67,16 +68,25 @@ export function runAction(
         error = serializeError(thrown, operation);
         throw thrown;
       }
-    });
-    const value = toStateValue(produced, operation, snapshot.value);
+    };
+    let value = edit(snapshot.value, recipe, stateLimits(operation));
     const { timers } = schedule;
-    checkTotalSize(value, timers, operation);
+    if (maxSizeOf(value) + sizeOf(timers) > MAX_STATE_BYTES) {
+      value = seal(value);
+      checkTotalSize(value, timers, operation);
+    }
     return { snapshot: { ...snapshot, value, timers }, outcome };
   } catch (thrown) {
     return { snapshot, thrown, outcome: { error: error ?? serializeError(thrown, operation) } };
   } finally {
     schedule.isOpen = false;
   }
+}
+
+/** Freezes the value that actions have left, starting from `start`. Only then may it be measured or shared. */
+export function sealActions(start: Snapshot, end: Snapshot): Snapshot {
+  const value = seal(end.value, start.value);
+  return value === end.value ? end : { ...end, value };
 }
 
 /** Records a failure without running anything. */
@@ -220,8 +230,6 @@ function asyncError(operation: string): DoyenError {
   );
 }
 
-/** A private instance ignores the application's immer settings. `toJson()` does the freezing. */
-const immer = new Immer({ autoFreeze: false });
 const DELAY: Rule = {
   type: 'number',
   expected: 'from 0 to 2^50 milliseconds',

@@ -2,7 +2,7 @@ import { DoyenError } from '../../../base/error.ts';
 import type { Member } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { Actions } from '../types.ts';
-import { type Json, toJson } from '../value/json.ts';
+import { type Json, type JsonLimits, toJson } from '../value/json.ts';
 import type { Ballot } from './ballot.ts';
 import { EMPTY_LOG } from './log.ts';
 import {
@@ -40,13 +40,17 @@ export function initialSnapshot(definition: Definition, ballot: Ballot, time: nu
   return { ...header, ...table, index: 0, callCount: 0, value, time, timers: [], log: EMPTY_LOG };
 }
 
-export function toStateValue(value: unknown, operation: string, base?: Json): Json {
+export function toStateValue(value: unknown, operation: string): Json {
   if (typeof value !== 'object' || value === null) {
     throw new TypeError(
       `${operation}: the state must be an object or an array, such as { count: 0 }, got ${formatValue(value)}`,
     );
   }
-  return toJson(value, { operation, label: 'state', maxBytes: MAX_STATE_BYTES }, base);
+  return toJson(value, stateLimits(operation));
+}
+
+export function stateLimits(operation: string): JsonLimits {
+  return { operation, label: 'state', maxBytes: MAX_STATE_BYTES };
 }
 
 export function outdatedError({ name, version }: Definition, stateVersion: number): DoyenError {

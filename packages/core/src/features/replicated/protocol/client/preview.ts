@@ -1,5 +1,5 @@
 import type { Json } from '../../value/json.ts';
-import { runAction } from '../actions.ts';
+import { runAction, sealActions } from '../actions.ts';
 import type { Definition } from '../definition.ts';
 import type { Call, Caller, LoggedCall, Snapshot } from '../snapshot.ts';
 
@@ -40,7 +40,8 @@ export class Preview {
       last?.base.value === base.value &&
       last.user === self.user &&
       last.calls.every((call, at) => call === calls[at]);
-    let result = canExtend ? last.result : base;
+    const start = canExtend ? last.result : base;
+    let result = start;
     for (const call of calls.slice(canExtend ? last.calls.length : 0)) {
       const replay = 'from' in call ? call : undefined;
       const from = replay?.from ?? { ...self, user: users.get(call) ?? self.user };
@@ -53,6 +54,7 @@ export class Preview {
         firstRunAt: replay?.time ?? time,
       }));
     }
+    result = sealActions(start, result);
     this.#last = { base, user: self.user, calls, result };
     return result.value;
   }

@@ -1,6 +1,6 @@
 import type { Member } from '../../../../base/member.ts';
 import { sizeOf } from '../../value/json.ts';
-import { type Execution, messageOf, runAction, skipAction } from '../actions.ts';
+import { type Execution, messageOf, runAction, sealActions, skipAction } from '../actions.ts';
 import {
   earliestTimeOf,
   evictCallers,
@@ -135,6 +135,10 @@ export class Executor {
 
   /** Runs one step's worth of due timers, replays and queued calls. */
   run(start: Snapshot): Snapshot {
+    return sealActions(start, this.#runStep(start));
+  }
+
+  #runStep(start: Snapshot): Snapshot {
     const hasCalls = this.#queues.size + this.#replays.size > 0;
     const { isPaused } = this;
     if (isPaused && !hasCalls) return start;
