@@ -202,6 +202,18 @@ describe('checkers', () => {
     expect(verdicts(evictionChecker(limits), [heard(5), gone('leave', 6)])).toEqual([]);
   });
 
+  it('M5, M20: discounts one-way traffic only from a member that suspects the receiver', () => {
+    const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
+    const heard = (local: number): Observation => ({ type: 'received', node: a, from: b, local });
+    const joined: Observation = { type: 'memberjoin', node: b, member: a };
+    const suspected: Observation = { type: 'membersuspect', node: b, member: a };
+    const rest = [heard(0), heard(5_000), gone('evicted', 20_000)];
+    expect(verdicts(evictionChecker(limits), [joined, suspected, ...rest])).toEqual([]);
+    expect(verdicts(evictionChecker(limits), [joined, ...rest])).toEqual([
+      expect.stringMatching(/M5: a evicts b after 15000/),
+    ]);
+  });
+
   it('M5: detects a leader abandoned before the suspicion threshold', () => {
     const limits = { suspicionMs: 20_000, minLeaderSuspicionMs: 2_000 };
     const heard: Observation = { type: 'received', node: a, from: b, local: 5 };

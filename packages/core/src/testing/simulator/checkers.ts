@@ -19,6 +19,11 @@ export type Observation =
     }
   | { readonly type: 'memberjoin'; readonly node: Identity; readonly member: Identity }
   | {
+      readonly type: 'membersuspect' | 'memberalive';
+      readonly node: Identity;
+      readonly member: Identity;
+    }
+  | {
       readonly type: 'memberleave';
       readonly node: Identity;
       readonly member: Identity;
@@ -105,7 +110,9 @@ export function allCheckers(options: CheckerOptions): Checker {
   // Most observations are messages, so dispatch by type instead of running every checker.
   const checkers: Record<Observation['type'], readonly Checker[]> = {
     change: [epochs, self, evictions, changes, authors],
-    memberjoin: [roster, size],
+    memberjoin: [roster, size, evictions],
+    membersuspect: [evictions],
+    memberalive: [evictions],
     memberleave: [roster, evictions, ...departures],
     received: [evictions, rivals],
     read: [epochs, self, rivals, size],
@@ -332,6 +339,9 @@ export function evictionChecker(
   const { suspicionMs, minLeaderSuspicionMs } = options;
   const received = new Map<string, Map<string, Reception>>();
   const away = new Set<string>();
+  /** Pairs in which the first node hears the second. Idle pairs have one-way stretches too. */
+  const hearing = new Set<string>();
+  const pairOf = (node: Identity, member: Identity) => `${node.instance} ${member.instance}`;
   const judge = (what: string, of: Identity, by: Identity, local: number, minMs: number) => {
     const silence = local - (received.get(by.instance)?.get(of.instance)?.heardAt ?? -Infinity);
     // Allow half a millisecond for rounding errors from clock rates.
@@ -339,6 +349,11 @@ export function evictionChecker(
     return `M5: ${by.id} ${what} ${of.id} after ${Math.round(silence)} ms of silence`;
   };
   return (observed) => {
+    if ('member' in observed) {
+      const pair = pairOf(observed.node, observed.member);
+      if (observed.type === 'memberjoin' || observed.type === 'memberalive') hearing.add(pair);
+      else hearing.delete(pair);
+    }
     // Signaling stops listing a node that has ended, and members pass that on (M21).
     if (observed.type === 'away' || observed.type === 'ended') away.add(observed.node.instance);
     else if (observed.type === 'received') {
@@ -347,7 +362,8 @@ export function evictionChecker(
       const reception = senders.get(from.instance) ?? { ...NO_RECEPTION };
       received.set(node.instance, senders.set(from.instance, reception));
       reception.oneWaySince = Math.min(reception.oneWaySince, local);
-      if (local >= reception.oneWaySince + ONE_WAY_MS) reception.deafUntil = local + DEAF_MS;
+      const isOneWay = local >= reception.oneWaySince + ONE_WAY_MS;
+      if (isOneWay && !hearing.has(pairOf(from, node))) reception.deafUntil = local + DEAF_MS;
       if (local >= reception.deafUntil) reception.heardAt = local;
       const reverse = received.get(from.instance)?.get(node.instance);
       if (reverse) reverse.oneWaySince = Infinity;

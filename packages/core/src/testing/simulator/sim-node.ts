@@ -132,9 +132,8 @@ function observe(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): void {
   node.addEventListener('statechange', ({ state, error }) => {
     if (state === 'failed') watcher.observed({ type: 'failed', node, code: error?.code });
   });
-  node.addEventListener('memberjoin', ({ member }) => {
-    watcher.observed({ type: 'memberjoin', node, member });
-  });
+  for (const type of ['memberjoin', 'membersuspect', 'memberalive'] as const)
+    node.addEventListener(type, ({ member }) => watcher.observed({ type, node, member }));
   node.addEventListener('memberleave', ({ member, reason }) => {
     const local = host.now();
     watcher.observed({ type: 'memberleave', node, member, reason, local });
