@@ -261,6 +261,20 @@ describe.each(SEEDS)('a room whose losses signaling notices (seed %i)', (seed) =
     expect(eventsSince(sim, lostAt, 'change')).toEqual([]);
     expect(rollbacks).toEqual({});
   });
+
+  it.each([2, 3])('M17d: stops holding a lost socket against the leader of %i', async (count) => {
+    const sim = await roomOf(seed, people(count));
+    const lostAt = sim.now;
+    for (const page of sim.running) sim.hint(page, 'away');
+    for (const page of ['p0', 'p1']) {
+      await sim.run(8000);
+      sim.net.partition([[page]]);
+      await sim.run(3000);
+      sim.net.heal();
+    }
+    await sim.run(3000);
+    expect(eventsSince(sim, lostAt, 'change')).toEqual([]);
+  });
 });
 
 it.each([2, 3])(

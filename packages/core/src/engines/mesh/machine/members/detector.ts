@@ -9,7 +9,7 @@ import { closeLink, linksOf } from '../links/links.ts';
 import { MAX_MISSES, MAX_TIMEOUT_MS, restartPings } from '../links/pings.ts';
 import { asMessage } from '../wire/message.ts';
 import type { MemberRecord } from '../wire/record.ts';
-import { type Entry, isAlly, isSuspect } from './entry.ts';
+import { type Entry, isAlly, isAway, isSuspect } from './entry.ts';
 import { answeredAt, pingNow, pollIndirectProbe, routesTo, watches } from './pinger.ts';
 import { announce, entryOf, others, removeMember, unsuspected } from './roster.ts';
 import { post, send } from './router.ts';
@@ -54,7 +54,7 @@ export function handleHint(view: View, peer: string, hint: Hint): void {
     hint === 'away' && lastPeer === peer && linksOf(view, instance).length === 0;
   const entry = entryOf(view, view.links.get(peer)?.instance) ?? others(view).find(isLate);
   if (!entry) return;
-  if (hint !== 'unreachable') entry.isAway = hint !== 'present';
+  if (hint !== 'unreachable') entry.awayAt = hint === 'present' ? -Infinity : view.now;
   applyHint(view, entry, hint);
 }
 
@@ -63,7 +63,7 @@ export function isKnownLost(view: View, instance: string): boolean {
   const entry = view.known.get(instance);
   if (!entry || isInGracePeriod(view)) return false;
   const { status } = entry.record;
-  return status === 'alive' ? isLost(view, entry) : status === 'left' || entry.isAway;
+  return status === 'alive' ? isLost(view, entry) : status === 'left' || isAway(entry);
 }
 
 /**
@@ -123,6 +123,7 @@ export function beginGracePeriod(view: View, gapMs: number): void {
     restartPings(entry.indirect, view.now);
     entry.heardAt += gapMs;
     entry.suspectedAt += gapMs;
+    entry.awayAt += gapMs;
     if (entry.unheard) entry.unheard.since += gapMs;
   }
 }

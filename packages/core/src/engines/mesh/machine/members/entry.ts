@@ -28,8 +28,8 @@ export interface Entry {
   hint: 'away' | 'closed' | 'present' | null;
   /** Messages received before this time do not clear the hint, because they may predate it. */
   hintUntil: number;
-  /** Whether the member has yet to return to the signaling server. Unlike `hint`, messages do not clear it. */
-  isAway: boolean;
+  /** When the member was reported away or gone, or `-Infinity` if it has returned since. */
+  awayAt: number;
   /** The key of the member's last link once that has ended, so that a late hint still applies. */
   lastPeer: string | null;
   /** When the member first and last reported that it does not hear this node. A reply clears it (M20). */
@@ -70,7 +70,7 @@ export function createEntry(
     leftAt: -Infinity,
     hint: null,
     hintUntil: now,
-    isAway: false,
+    awayAt: -Infinity,
     lastPeer: null,
     unheard: before?.unheard ?? null,
     rival: null,
@@ -82,6 +82,12 @@ export function createEntry(
 
 export const isSuspect = (entry: Entry): boolean => entry.suspectedAt < Infinity;
 
+/**
+ * Whether the signaling server's loss of a member explains its silence. A socket may close shortly
+ * before the links fail, but a member that keeps answering has only lost its socket (M17d).
+ */
+export const isAway = ({ heardAt, awayAt }: Entry): boolean => heardAt < awayAt + AWAY_MS;
+
 /** Whether a member is on this node's side of any partition. */
 export const isAlly = (entry: Entry): boolean => entry.alliedUntil === Infinity;
 
@@ -92,3 +98,5 @@ export function memberOf(record: MemberRecord, status: Member['status'], link: M
   const member = { id, instance, incarnation, startedAt, status, link, visibility, candidate };
   return Object.freeze<Member>(meta ? { ...member, meta: JSON.parse(meta) } : member);
 }
+
+const AWAY_MS = 5000;

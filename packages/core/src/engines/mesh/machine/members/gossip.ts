@@ -52,7 +52,7 @@ export function handleHello(view: View, hello: wire.Message<'hello'>, link: Link
   if (view.self.record.birth === 0) setBirth(view, records);
   // A new link takes a signaling connection, and no hint could report its return without a link.
   const entry = entryOf(view, instance);
-  if (entry && isFirst) entry.isAway = false;
+  if (entry && isFirst) entry.awayAt = -Infinity;
   markAlive(view, instance);
   announce(view, instance);
   if (!known || isFirst) sendHello(view, link);

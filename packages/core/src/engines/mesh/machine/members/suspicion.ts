@@ -1,13 +1,13 @@
 import { linksOf } from '../links/links.ts';
 import { isDeaf } from './deafness.ts';
-import { type Entry, isSuspect } from './entry.ts';
+import { type Entry, isAway, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import type { View } from './view.ts';
 
 /** Whether a member is a suspect that the signaling server has lost too, and so has probably crashed (M17). */
 export function isLost(view: View, entry: Entry): boolean {
   if (!isSuspect(entry)) return false;
-  return entry.hint === 'away' || entry.isAway || (view.isDiscovered && isHearsay(view, entry));
+  return entry.hint === 'away' || isAway(entry) || (view.isDiscovered && isHearsay(view, entry));
 }
 
 /**
