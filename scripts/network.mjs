@@ -82,6 +82,13 @@ export class Network {
     );
   }
 
+  /** Drops the packets of these protocols that arrive at a host, which can still send. An empty list ends that. */
+  dropInbound(host, protocols) {
+    const rules = protocols.map((protocol) => `iifname "eth0" meta l4proto ${protocol} drop;`);
+    const chain = `chain in { type filter hook input priority 0; ${rules.join(' ')} }`;
+    this.#setRules(`host${host}`, `table ip deaf { ${chain}\n}`);
+  }
+
   /**
    * Sets the round trip between any two distant hosts and between each of them and the servers.
    * `lossRate`, from 0 to 1, applies to the packets of `lossyHost` in both directions.

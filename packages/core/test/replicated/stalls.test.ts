@@ -93,6 +93,16 @@ describe('a member that sends but cannot receive', () => {
     await expectToHeal(sim, others[0] as string);
   });
 
+  // WebRTC stops sending when nothing is acknowledged, so the leader looks paused.
+  it('M17a: loses leadership within 20 s even if it cannot report that', async () => {
+    const sim = await roomOf(seed, people(2));
+    sim.net.partition([['p0']]);
+    const elapsedMs = await msToCommit(sim, ['p1']);
+    expect(elapsedMs).toBeGreaterThan(12_000);
+    expect(elapsedMs).toBeLessThan(18_000);
+    await expectToHeal(sim, 'p1');
+  });
+
   it.each([1, 2])(
     'M20: loses leadership as a laptop with three tabs and %i guests',
     async (count) => {

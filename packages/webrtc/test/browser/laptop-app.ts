@@ -8,6 +8,7 @@ const app = {
     room = await joinRoom({ cluster: 'laptop', signaling, initial: { count: 0 }, actions });
   },
   add: () => room.actions.add(),
+  count: () => room.value.count,
   isLeader: () => room.node.leadership.isSelf,
   memberCount: () => room.node.members.length,
 };

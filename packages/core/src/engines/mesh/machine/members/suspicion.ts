@@ -30,11 +30,14 @@ function leaderSuspicionMs(view: View, leader: Entry): number {
   if (isLost(view, leader)) return 0;
   const { suspicionMs, minLeaderSuspicionMs } = view.options.detection;
   const asked = unsuspected(view);
-  const isAlone = asked.length === 0;
-  // A listed leader is probably just paused, unless it is running and says that it cannot hear.
-  const mayBePaused = leader.hint === 'present' && !isDeaf(view, leader.instance);
-  if (view.isIsolated || (isAlone && mayBePaused)) return suspicionMs;
-  if (isAlone) return Math.min(Math.max(UNCONFIRMED_MS, minLeaderSuspicionMs), suspicionMs);
+  if (view.isIsolated) return suspicionMs;
+  if (asked.length === 0) {
+    // A listed leader may just be paused, unless it says that it cannot hear. Over WebRTC, a deaf
+    // leader cannot even say that, so the full window would be too long (M17a).
+    const mayBePaused = leader.hint === 'present' && !isDeaf(view, leader.instance);
+    const waitMs = Math.max(UNCONFIRMED_MS, mayBePaused ? suspicionMs / 2 : 0);
+    return Math.min(Math.max(waitMs, minLeaderSuspicionMs), suspicionMs);
+  }
   const expected = Math.min(MAX_CONFIRMATIONS, asked.length);
   const given = asked.filter(({ instance }) => leader.accusers.has(instance)).length;
   return suspicionWindow(given, expected, minLeaderSuspicionMs, suspicionMs);
