@@ -93,6 +93,14 @@ describe('a member that sends but cannot receive', () => {
     await expectToHeal(sim, others[0] as string);
   });
 
+  it('M16: loses leadership within 20 s if the only witness has no link to it', async () => {
+    const sim = await roomOf(seed, people(2));
+    void open(sim, 'p2');
+    sim.net.cut('p0', 'p2');
+    await sim.run(10_000);
+    expect(await msToCommit(sim, deafen(sim, ['p0']))).toBeLessThan(18_000);
+  });
+
   // WebRTC stops sending when nothing is acknowledged, so the leader looks paused.
   it('M17a: loses leadership within 20 s even if it cannot report that', async () => {
     const sim = await roomOf(seed, people(2));

@@ -80,15 +80,19 @@ export function forward(view: View, message: Message<'relay'>, from: Link): bool
   // Every hop picks the same lane, which preserves ordering between two members.
   const lane = hops >= DATA_LANE || payload.length > MAX_CONTROL_BYTES ? 'data' : 'control';
   const direct = bestLink(view, target);
+  if (direct) {
+    sendBytes(view, [direct], encode(message), lane);
+    return true;
+  }
   const entry = entryOf(view, target);
   // If the direct link is dead and no other route is known, flooding would only multiply the
   // message.
   const isLost = linksOf(view, target).length > 0 || entry?.hint === 'closed';
-  if (direct) sendBytes(view, [direct], encode(message), lane);
-  else if (!entry || hops % DATA_LANE === 0 || (isLost && !learnedRoute(view, target, from)))
+  if (!entry || hops % DATA_LANE === 0 || (isLost && !learnedRoute(view, target, from)))
     return false;
-  else sendBytes(view, nextHops(view, target, from), encode({ ...message, hops: hops - 1 }), lane);
-  return true;
+  const route = nextHops(view, target, from);
+  sendBytes(view, route, encode({ ...message, hops: hops - 1 }), lane);
+  return route.length > 0;
 }
 
 function sendBytes(view: View, links: readonly Link[], bytes: Uint8Array, lane: Lane): void {
