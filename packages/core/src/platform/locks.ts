@@ -36,7 +36,14 @@ export async function hold(
 ): Promise<() => void> {
   const { promise: granted, resolve: grant, reject: refuse } = withResolvers<() => void>();
   const patience = new AbortController();
-  const timer = setTimeout(() => patience.abort(), waitMs);
+  // After a long task, an overdue timer can fire before the grant that has been waiting behind it.
+  // With a series of timers, the long task uses up only one of them.
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const wait = (slices: number): void => {
+    if (slices === 0) patience.abort();
+    else timer = setTimeout(() => wait(slices - 1), waitMs / WAIT_SLICES);
+  };
+  wait(WAIT_SLICES);
   const { promise: released, resolve: release } = withResolvers<void>();
   let isHeld = false;
   const holding = locks.request(name, { signal: patience.signal }, () => {
@@ -70,3 +77,4 @@ export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: 
 
 /** These locks are uncontended, so they are normally granted within milliseconds. */
 const GRANT_MS = 1_000;
+const WAIT_SLICES = 4;

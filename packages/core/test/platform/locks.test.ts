@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { type Locks, whenFree } from '../../src/platform/locks.ts';
+import { hold, type Locks, whenFree } from '../../src/platform/locks.ts';
 
 it('whenFree() reports an exception from its callback as uncaught', () => {
   const tasks: (() => void)[] = [];
@@ -11,4 +11,17 @@ it('whenFree() reports an exception from its callback as uncaught', () => {
   vi.unstubAllGlobals();
   expect(tasks).toHaveLength(1);
   expect(tasks[0]).toThrow('broken');
+});
+
+it('hold() waits for a grant that a long task has delayed past the deadline', async () => {
+  let grant = (): void => undefined;
+  const request = (_name: string, { signal }: { signal: AbortSignal }, granted: () => unknown) =>
+    new Promise((resolve, reject) => {
+      signal.onabort = () => reject(signal.reason);
+      grant = () => resolve(granted());
+    });
+  const holding = hold({ request } as unknown as Locks, 'lock', () => undefined, 40);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  setTimeout(grant);
+  await expect(holding).resolves.toBeTypeOf('function');
 });
