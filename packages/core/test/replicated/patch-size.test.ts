@@ -1,5 +1,6 @@
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { findGaps } from '../../src/features/replicated/value/align.ts';
 import { diff } from '../../src/features/replicated/value/diff.ts';
 import { type Json, toJson } from '../../src/features/replicated/value/json.ts';
 import { applyPatch } from '../../src/features/replicated/value/patch.ts';
@@ -116,4 +117,15 @@ describe.each([
     });
     fc.assert(property, { ...RUNS, numRuns: 8 });
   });
+});
+
+test('aligning unrelated rows of a map takes work in proportion to their length', () => {
+  const createCells = (seed: number) => fc.sample(fc.nat(3), { seed, numRuns: 1000 });
+  const [before, after] = [createCells(1), createCells(2)];
+  // Each step through the edit graph is stored once.
+  const steps = vi.spyOn(Map.prototype, 'set');
+  findGaps(before, after);
+  const { length } = steps.mock.calls;
+  steps.mockRestore();
+  expect(length).toBeLessThan(5 * before.length);
 });

@@ -61,12 +61,17 @@ interface Path {
 
 /**
  * The greedy algorithm from Myers, "An O(ND) Difference Algorithm and Its Variations", section 3.
- * It gives up, and matches nothing, beyond `MAX_EDIT_DISTANCE` insertions and deletions.
+ * It gives up, and matches nothing, if that takes too many insertions and deletions.
  */
 function findCommonSubsequence(a: readonly unknown[], b: readonly unknown[]): Match[] {
   const furthest = new Map<number, Path>();
-  // In a large grid of mostly equal cells, every diagonal matches for almost the whole length.
-  const maxDistance = Math.min(MAX_EDIT_DISTANCE, MAX_COMPARISONS / a.length);
+  const maxDistance = Math.min(
+    MAX_EDIT_DISTANCE,
+    // In a large grid of mostly equal cells, every diagonal matches for almost the whole length.
+    MAX_COMPARISONS / a.length,
+    // The work grows with the square of the distance, and a map can have a thousand unrelated rows.
+    Math.sqrt(8 * (a.length + 32)),
+  );
   for (let distance = 0; distance <= maxDistance; distance += 1) {
     for (let diagonal = -distance; diagonal <= distance; diagonal += 2) {
       const [deleting, inserting] = [furthest.get(diagonal - 1), furthest.get(diagonal + 1)];
