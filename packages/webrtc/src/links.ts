@@ -32,6 +32,8 @@ export class Links implements ContactHost {
   readonly #connectLimiter: RateLimiter;
   #pending = -1;
   #isClosed = false;
+  /** Whether the latest connection had one. */
+  #hasTurnServer = false;
   /** Ongoing faults. Each is reported once until it clears. */
   readonly #activeFaults = new Set<FaultCode>();
 
@@ -183,9 +185,12 @@ export class Links implements ContactHost {
   }
 
   #reportUnreachable({ id, failureCause }: Contact): void {
+    const remedy = this.#hasTurnServer
+      ? "Check the TURN server's address, credentials and open ports"
+      : 'Some networks need a TURN server: see iceServers';
     const detail =
       failureCause === undefined
-        ? 'no network path was found. Some networks need a TURN server: see iceServers'
+        ? `no network path was found. ${remedy}`
         : `${String(failureCause)}. Check that the peer is running, and the webrtc() options at both ends`;
     const message = `webrtc() cannot connect to ${id} and will keep retrying: ${detail}.`;
     this.#reportFault('peer-unreachable', message, failureCause);
@@ -212,7 +217,8 @@ export class Links implements ContactHost {
 
   async #iceServers(): Promise<readonly IceServer[]> {
     const servers = await this.#loadIceServers();
-    if (this.#options.iceTransportPolicy === 'relay' && !hasTurnServer(servers))
+    this.#hasTurnServer = hasTurnServer(servers);
+    if (this.#options.iceTransportPolicy === 'relay' && !this.#hasTurnServer)
       this.#reportFault('ice-servers-failed', NO_TURN_SERVER);
     return servers;
   }

@@ -338,13 +338,16 @@ describe('links', () => {
     });
   });
 
-  it('W12: an ICE failure suggests a TURN server', async () => {
+  it.each([
+    ['using', [], 'need a TURN server'],
+    ['checking', [{ urls: 'turn:127.0.0.1:9', username: 'a', credential: 'b' }], "TURN server's"],
+  ])('W12: an ICE failure suggests %s a TURN server', async (_, iceServers, advice) => {
     const { rtc, setIceState } = scriptedRtc();
     setIceState('failed');
     room.start('a');
-    const b = room.start('b', { rtc });
+    const b = room.start('b', { rtc, iceServers });
     await b.until('the fault', () => b.faults.includes('peer-unreachable'));
-    expect(b.recorder.of('fault')[0]?.message).toContain('TURN');
+    expect(b.recorder.of('fault')[0]?.message).toContain(advice);
   });
 
   it('W5: reports an unreachable peer once until it connects', async () => {
