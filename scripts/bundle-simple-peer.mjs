@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
-import { licenseComment } from './licenses.mjs';
+import { bundledLicenses } from './licenses.mjs';
 import { root } from './workspace.mjs';
 
 /** The export of shims.ts that replaces each module. */
@@ -16,7 +16,6 @@ const SHIMS = {
 };
 
 const folder = path.join(root, 'packages/webrtc/simple-peer');
-const file = path.join(folder, 'index.js');
 
 const shims = {
   name: 'shims',
@@ -42,6 +41,13 @@ const { outputFiles, metafile } = await build({
   metafile: true,
   write: false,
 });
-const code = licenseComment(metafile, root) + outputFiles[0].text;
-// A test or a dev server in another process may be reading the file.
-if (!existsSync(file) || readFileSync(file, 'utf8') !== code) writeFileSync(file, code);
+const licenses = bundledLicenses(metafile, root);
+update(path.join(folder, 'index.js'), `/*!\n${licenses}*/\n${outputFiles[0].text}`);
+// Minifiers can strip the comment, and an application's license report reads only this file.
+const own = readFileSync(path.join(root, 'LICENSE'), 'utf8');
+update(path.join(folder, '../LICENSE'), `${own}\nThis package also contains:\n\n${licenses}`);
+
+/** Leaves an unchanged file alone, because a test or a dev server may be reading it. */
+function update(file, text) {
+  if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
+}

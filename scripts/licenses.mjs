@@ -2,17 +2,16 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 /**
- * Returns a comment with the license of every npm package in an esbuild bundle.
+ * Returns the license of every npm package in an esbuild bundle.
  *
  * @param {import('esbuild').Metafile} metafile - Of a build with one output.
  * @param {string} workingDirectory - That build's `absWorkingDir`.
- * @param {string[]} others - Other licenses to include first.
  */
-export function licenseComment(metafile, workingDirectory, others = []) {
+export function bundledLicenses(metafile, workingDirectory) {
   const [{ inputs }] = Object.values(metafile.outputs);
   const bundled = Object.keys(inputs).flatMap((file) => PACKAGE_FOLDER.exec(file)?.[0] ?? []);
   const folders = [...new Set(bundled)].map((folder) => path.resolve(workingDirectory, folder));
-  return `/*!\n${[...others, ...folders.map(licenseOf)].join('\n')}*/\n`;
+  return folders.map(licenseOf).join('\n');
 }
 
 const PACKAGE_FOLDER = /^.*node_modules\/(@[^/]+\/)?[^/]+/;

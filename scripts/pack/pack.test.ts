@@ -133,6 +133,9 @@ describe('a blank project', () => {
     expect(outputFiles[0]?.text.replaceAll(/\s+/g, ' ')).toContain(
       readFileSync(license, 'utf8').replaceAll(/\s+/g, ' '),
     );
+    expect(readFileSync(path.join(folder, 'node_modules/@doyen/webrtc/LICENSE'), 'utf8')).toContain(
+      readFileSync(license, 'utf8'),
+    );
     expect(outputFiles[0]?.text).not.toMatch(/ReadableState|isBuffer|nextTick/);
   });
 

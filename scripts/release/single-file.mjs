@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
-import { licenseComment } from '../licenses.mjs';
+import { bundledLicenses } from '../licenses.mjs';
 import { root } from '../workspace.mjs';
 
 const ENTRY = `export * from './features/shared/index.js';
@@ -27,6 +27,6 @@ const { outputFiles, metafile } = await build({
 });
 // The file is copied on its own, so it must carry the license of everything in it.
 const own = `@doyen/core\n\n${readFileSync(path.join(root, 'LICENSE'), 'utf8')}`;
-const licenses = licenseComment(metafile, root, [own]);
+const licenses = `/*!\n${own}\n${bundledLicenses(metafile, root)}*/\n`;
 writeFileSync(path.join(dist, 'doyen.js'), outputFiles[0].text + licenses);
 writeFileSync(path.join(dist, 'doyen.d.ts'), ENTRY.replaceAll("'./", "'./types/"));
