@@ -126,8 +126,8 @@ export const PROJECTS = [
   },
   {
     name: 'replication',
-    description: 'random schedules, mutants and slow links of replicated()',
-    include: ['packages/core/test/replicated/{schedules,mutants,slow-links}.test.ts'],
+    description: 'random schedules, mutants, slow links and lost devices of replicated()',
+    include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls}.test.ts'],
   },
   {
     name: 'fuzz',
