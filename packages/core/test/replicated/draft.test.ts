@@ -118,3 +118,12 @@ test('R9: an assigned object cannot be changed afterward, by its owner or by a l
   assigned.x = NaN;
   expect(seal(second)).toEqual({ a: { x: 1, y: 2 } });
 });
+
+test('R9: an object without a prototype, as from Object.groupBy(), can hold parts of the draft', () => {
+  const recipe = (draft: unknown) => {
+    const root = draft as Container;
+    root['groups'] = Object.assign(Object.create(null), { all: [root['a']] });
+  };
+  const edited = edit(toJson({ a: { x: 1 } }, limits), recipe, limits);
+  expect(seal(edited)).toStrictEqual({ a: { x: 1 }, groups: { all: [{ x: 1 }] } });
+});

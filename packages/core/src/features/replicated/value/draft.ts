@@ -21,7 +21,7 @@ import {
  */
 export function edit(value: Json, recipe: (draft: unknown) => void, limits: JsonLimits): Json {
   const oldBytes = maxSizeOf(value);
-  const [edited, patches] = create(value as object, recipe, { enablePatches: true });
+  const [edited, patches] = create(value as object, recipe, { enablePatches: true, mark });
   if (edited === value) return value;
   const bytes = isObject(edited)
     ? oldBytes + convertAssigned(findAssigned(value, edited, patches), limits)
@@ -41,6 +41,11 @@ export function seal(value: Json, base?: Json): Json {
 /** An upper bound on the size of a value, which is exact unless the value is unsealed. */
 export function maxSizeOf(value: Json): number {
   return UNSEALED.get(value as object) ?? sizeOf(value);
+}
+
+/** Mutative would not look for drafts in an object without a prototype, as from `Object.groupBy()`. */
+function mark(value: unknown): 'immutable' | undefined {
+  return isObject(value) && !Object.getPrototypeOf(value) ? 'immutable' : undefined;
 }
 
 /** A property that a recipe has assigned. `parent` is the draft's own copy, so it can be modified. */
