@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { Environment } from '../../src/features/replicated/protocol/environment.ts';
+import { KINDS, type Kind } from '../../src/features/replicated/protocol/messages.ts';
 import { concat, encodeFrame, type Header } from '../../src/features/replicated/transfer/frames.ts';
 import { pack, unpack } from '../../src/features/replicated/transfer/packing.ts';
+import { TransferPeer } from '../../src/features/replicated/transfer/peer.ts';
 import { noise } from './noise.ts';
 import { drive, room } from './room.ts';
 import { codesOf, MiB, range } from './story.ts';
@@ -112,5 +115,32 @@ describe('frames', () => {
     expect(list(member).value).toEqual([text]);
     expect(wire.packets.filter((each) => each.text.includes('"problem":"source"'))).not.toEqual([]);
     expect(codesOf(sim, member, 'violation')).toEqual([]);
+  });
+});
+
+describe('R18: unfinished downloads', () => {
+  function receiver() {
+    const peer = new TransferPeer({ now: () => 0 } as Environment, () => undefined);
+    const receive = (kind: Kind, offset: number, length: number) => {
+      const bytes = new Uint8Array(length);
+      peer.receive({ type: 'part', kind, id: 1, round: 0, offset, total: 16 * MiB, bytes });
+    };
+    const parts = () => [...peer.downloads.values()].flatMap((each) => each.parts);
+    return { receive, parts };
+  }
+
+  test('count toward the limit from their first, empty part', () => {
+    const { receive, parts } = receiver();
+    for (const length of [0, 2048]) for (const kind of KINDS) receive(kind, 0, length);
+    expect(parts()).toHaveLength(2);
+  });
+
+  test.each([1, 2048])('keep little of parts that overlap except for %i bytes', (stride) => {
+    const { receive, parts } = receiver();
+    for (const at of range(100)) receive('calls', at * stride, 60_000);
+    const received = 60_000 + 99 * stride;
+    const kept = parts().reduce((sum, { buffer }) => sum + buffer.byteLength, 0);
+    expect(kept).toBeLessThanOrEqual(received);
+    expect(parts().length).toBeLessThanOrEqual(received / 2048);
   });
 });

@@ -116,10 +116,12 @@ export class TransferPeer {
       this.#send({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
     };
     if (offset > download.received) return void acknowledge('gap');
-    if (end <= download.received) return void acknowledge();
+    // A part that adds little counts as lost, which bounds the number of pieces.
+    const newBytes = end - download.received;
+    if (newBytes < (end < total ? MIN_PART_BYTES : 1)) return void acknowledge();
     const sources = part.sources?.map((key) => this.#sources.find((each) => each.key === -key));
     if (sources && !sources.every((each) => each !== undefined)) return void acknowledge('source');
-    download.parts.push(bytes.subarray(download.received - offset));
+    download.parts.push(bytes.slice(-newBytes));
     download.received = end;
     download.movedAt = this.movedAt = this.#env.now();
     acknowledge();
@@ -139,7 +141,7 @@ export class TransferPeer {
       return known;
     }
     this.downloads.delete(kind);
-    const unfinished = [...this.downloads.values()].filter(({ parts }) => parts.length > 0);
+    const unfinished = [...this.downloads.values()].filter((each) => each.received < each.total);
     const reserved = unfinished.reduce((sum, each) => sum + each.total, total);
     // The sender keeps asking, and continues once the other transfers have ended.
     if (reserved > 2 * MAX_TRANSFER_BYTES) return undefined;
