@@ -56,3 +56,16 @@ test("the guide's outbox is sent by a later leader", async () => {
   await lastOutput(second).toEqual({ outbox: [] });
   expect(await second.evaluate('app.output')).toContainEqual({ id: '1', item: 'tea' });
 });
+
+test("the guide's progress bar fills while a guest downloads, and then disappears", async () => {
+  const board = ["document.body.innerHTML = '<progress></progress>';", guide('// board.ts')];
+  await run('artist', ...board, "await board.actions.add('x'.repeat(900_000));");
+  const guest = await run(
+    'viewer',
+    "new MutationObserver(([{ target }]) => app.output.push(target.value)).observe(document.body, { subtree: true, attributeFilter: ['value'] });",
+    ...board,
+  );
+  await expect.poll(() => guest.locator('progress').isHidden(), EVENTUALLY).toBe(true);
+  const shown = await guest.evaluate<number[]>('app.output');
+  expect([shown.some((value) => value > 0 && value < 1), shown.at(-1)]).toEqual([true, 1]);
+});
