@@ -101,7 +101,7 @@ describe('R31: a 900 kB input at 400 kbit/s', () => {
   test.each([
     { mode: 'devices', nodes: 2, caller: 'n2', slow: 'n2', copies: 1 },
     { mode: 'devices', nodes: 2, caller: 'n1', slow: 'n2', copies: 1 },
-    { mode: 'devices', nodes: 3, caller: 'n2', slow: 'n1', copies: 1 },
+    { mode: 'devices', nodes: 3, caller: 'n2', slow: 'n1', copies: 2 },
     { mode: 'devices', nodes: 3, caller: 'n1', slow: 'n1', copies: 2 },
     { mode: 'devices', nodes: 3, caller: 'n1', slow: 'n2', copies: 0 },
     { mode: 'devices', nodes: 5, caller: 'n2', slow: 'all', copies: 4 },
@@ -122,6 +122,23 @@ describe('R31: a 900 kB input at 400 kbit/s', () => {
     for (const id of sim.ids)
       expect(sim.stats(id).bytesReceived).toBeLessThan(id === leader ? 1.6e6 : 1.1e6);
     expect(trouble).toEqual([]);
+  });
+
+  test('does not delay the third member, although its caller and the leader are a majority', async () => {
+    const { sim, open, play } = await slowRoom('devices', 10, { bandwidthKbps: 400 });
+    expect(sim.node('n1').leadership.isSelf).toBe(true);
+    const player = play('n3', 500);
+    await drive(sim, open('n2').actions.put([1, noise(900_000, 1)]), 47_000);
+    await sim.run(2000);
+    expect(await player.stop()).toBeLessThan(1500);
+  });
+
+  test('does not delay an unrelated step that also travels in parts', async () => {
+    const { sim, open } = await slowRoom('devices', 10, { nodes: 2, bandwidthKbps: 400 });
+    const large = open('n1').actions.put([1, noise(900_000, 1)]);
+    await sim.run(2000);
+    await drive(sim, open('n2').actions.put([2, noise(20_000, 2)]), 4000);
+    await drive(sim, large, 23_000);
   });
 
   test('runs several of them, in each caller’s order', async () => {

@@ -18,6 +18,8 @@ import { Upload } from './upload.ts';
 interface Outgoing {
   readonly ballot: Ballot;
   readonly message: Uint8Array;
+  /** An input that this message repeats. It can refer to that once it has arrived. */
+  readonly awaited: Outgoing | undefined;
   /** `null` until it starts. */
   upload: Upload | null;
 }
@@ -38,7 +40,7 @@ export class TransferPeer {
   /** When a transfer in either direction last made progress. */
   movedAt = -Infinity;
   readonly #env: Environment;
-  readonly #send: (header: Header, bytes?: Uint8Array) => void;
+  readonly #sendFrame: (header: Header, bytes?: Uint8Array) => void;
   /** The latest large inputs that were sent or received, oldest first. */
   #sources: Source[] = [];
   /** How the last upload ended. */
@@ -46,7 +48,14 @@ export class TransferPeer {
 
   constructor(env: Environment, send: (header: Header, bytes?: Uint8Array) => void) {
     this.#env = env;
-    this.#send = send;
+    this.#sendFrame = send;
+  }
+
+  send(kind: Kind, ballot: Ballot, message: Uint8Array): void {
+    const input = kind === 'accept' ? this.outgoing.get('input') : undefined;
+    const awaited = input && repeats(message, input.message) ? input : undefined;
+    this.outgoing.set(kind, { ballot, message, awaited, upload: null });
+    this.poll();
   }
 
   /** Abandons the messages of earlier ballots, which their recipient would ignore. */
@@ -69,10 +78,9 @@ export class TransferPeer {
       if (env.now() >= movedAt + ABANDON_MS) this.downloads.delete(kind);
     if (env.now() >= this.movedAt + SOURCE_MS) this.#sources = [];
     for (const [kind, each] of this.outgoing) {
-      // A step can refer to an input once that has arrived.
-      if (!each.upload && kind === 'accept' && this.outgoing.has('input')) continue;
+      if (!each.upload && each.awaited && each.awaited === this.outgoing.get('input')) continue;
       each.upload ??= this.#start(kind, each.message);
-      each.upload.poll(this.#send);
+      each.upload.poll(this.#sendFrame);
     }
   }
 
@@ -113,7 +121,7 @@ export class TransferPeer {
     if (!download) return;
     const acknowledge = (problem?: Acknowledgment['problem']) => {
       const { received } = download;
-      this.#send({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
+      this.#sendFrame({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
     };
     if (offset > download.received) return void acknowledge('gap');
     // A part that adds little counts as lost, which bounds the number of pieces.
@@ -157,6 +165,12 @@ export class TransferPeer {
     const size = () => sources.reduce((sum, { bytes }) => sum + bytes.length, 0);
     while (sources.length > MAX_SOURCES || size() > MAX_SOURCE_BYTES) sources.shift();
   }
+}
+
+/** Whether referring to an input would save at least half of its size. */
+function repeats(message: Uint8Array, input: Uint8Array): boolean {
+  const packed = pack(message, [input]) ?? message;
+  return message.length - packed.length >= input.length / 2;
 }
 
 const bytesOf = ({ bytes }: Source) => bytes;

@@ -66,9 +66,7 @@ export class Transfers implements TransferStatus {
     if (kind && this.isSending(to, kind)) return;
     if (!kind || !('ballot' in message) || !this.isLarge(data.length))
       return this.#sendPacket(to, data);
-    const peer = this.#peerOf(to);
-    peer.outgoing.set(kind, { ballot: message.ballot, message: data, upload: null });
-    peer.poll();
+    this.#peerOf(to).send(kind, message.ballot, data);
   }
 
   /** Returns the encoded message that a frame completes. @throws if the frame breaks the protocol. */

@@ -1,7 +1,7 @@
 import { sizeOf } from '../../value/json.ts';
 import type { Message } from '../messages.ts';
 import type { Call } from '../snapshot.ts';
-import { isQuorum, type VoterSet } from '../voters.ts';
+import { hasVoter, isQuorum, type VoterSet } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 import type { Follower } from './follower.ts';
 
@@ -31,7 +31,7 @@ export class Staging {
     if (!env.transfers.isLarge(sizeOf(call)) || this.#delivered.has(call)) return true;
     if (this.#current) return false;
     const message = { type: 'input', ballot, input: call.input ?? null } as const;
-    this.#current = { call, message, recipients: new Set([env.self, caller]) };
+    this.#current = { call, caller, message, recipients: new Set([env.self, caller]) };
     env.wakeAt(env.now());
     return false;
   }
@@ -48,6 +48,17 @@ export class Staging {
       current.recipients.add(instance);
     }
     if (!isQuorum(voters, votes)) return;
+    // In a room of three, the caller and the coordinator are a quorum. The third member would see
+    // none of its own calls commit until it had the input too.
+    const others = followers.filter(
+      ({ instance, voter }) =>
+        instance !== env.self &&
+        instance !== current.caller &&
+        voter !== null &&
+        hasVoter(voters, voter),
+    );
+    const isReceiving = ({ instance }: Follower) => env.transfers.isSending(instance, 'input');
+    if (others.length > 0 && others.every(isReceiving)) return;
     this.#delivered.add(current.call);
     this.#current = null;
   }
@@ -55,6 +66,7 @@ export class Staging {
 
 interface Staged {
   readonly call: Call;
+  readonly caller: string;
   readonly message: Message<'input'>;
   /** The members that have the input, or are being sent it. */
   readonly recipients: Set<string>;
