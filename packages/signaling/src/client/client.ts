@@ -260,6 +260,8 @@ export class SignalingClient extends SignalingEventTarget {
         this.dispatchEvent(new SignalEvent(message.from, message.data));
         return;
       case 'error':
+        // A close follows, but a Durable Object is slow to hang up on a socket that has sent nothing.
+        if (message.code === 'room_full' && this.#state === 'connecting') this.#retry();
         this.dispatchEvent(new SignalingErrorEvent(message.code, message));
         return;
       case 'draining':

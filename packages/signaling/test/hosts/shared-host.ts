@@ -15,7 +15,7 @@ import { OPTIONS, type OptionsName } from './options.ts';
 
 const INSTANCES = 3;
 // How many groups to prestart per option set. Otherwise every test would wait 2 s for discovery.
-const GROUPS = { none: 14, others: 2 };
+const GROUPS = { none: 22, others: 2 };
 
 /** Instances in this process that share their rooms over a real broker. */
 export async function startShared(client: ClientName): Promise<Host> {
