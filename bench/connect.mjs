@@ -6,15 +6,13 @@ import { build } from 'esbuild';
 import { ExpressPeerServer } from 'peer';
 import { chromium } from 'playwright-core';
 import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
-import { Network, SERVER_ADDRESS } from '../scripts/network.mjs';
+import { Network, NO_MDNS, SERVER_ADDRESS } from '../scripts/network.mjs';
 import { canCreateNamespaces, iproute2, python } from '../scripts/network-programs.mjs';
 import { provide } from '../scripts/program.mjs';
 import { median, quantile, row, spread, table } from './statistics.mjs';
 
 const [HOST, GUEST] = [1, 2];
 const LIMIT_MS = 15_000;
-/** mDNS names do not resolve across subnets, so the hosts must publish their addresses. */
-const NO_MDNS = '--disable-features=WebRtcHideLocalIpsWithMdns';
 
 /** `targets` has the highest acceptable ratio to PeerJS for each of Doyen's contenders. */
 const CASES = [

@@ -13,6 +13,9 @@ import { coturn, iproute2, nftables, python } from './network-programs.mjs';
 export const SERVER_ADDRESS = '10.23.0.1';
 export const TURN_SERVER = { urls: `turn:${SERVER_ADDRESS}`, username: 'test', credential: 'test' };
 
+/** A Chromium flag. mDNS names do not resolve across subnets, so hosts must publish their addresses. */
+export const NO_MDNS = '--disable-features=WebRtcHideLocalIpsWithMdns';
+
 const NAT_RULES = `table ip nat {
   chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade fully-random; }
   chain in { type filter hook input priority 0; iifname "eth0" drop; }
@@ -96,6 +99,14 @@ export class Network {
   async setConditions({ rttMs, lossRate, lossyHost }) {
     this.#router.stdin.write(`${rttMs / 2} ${lossRate} ${addressOf(lossyHost)}\n`);
     await this.#untilRouterAnswers();
+  }
+
+  /** Counts the packets from an address that reach a host. Returns a function that reads the count. */
+  countPackets(host, address) {
+    const chain = `chain in { type filter hook input priority 0; ip saddr ${address} counter; }`;
+    this.#setRules(`host${host}`, `table ip count { ${chain}\n}`);
+    const list = [...this.#inside(`host${host}`), pathOf(nftables), 'list ruleset'];
+    return () => Number(/counter packets (\d+)/.exec(ip(list))[1]);
   }
 
   /** Returns launch options that start Chromium on a host. */

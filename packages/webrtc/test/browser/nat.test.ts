@@ -9,7 +9,7 @@ import {
   it,
   onTestFinished,
 } from 'vitest';
-import { Network, TURN_SERVER } from '../../../../scripts/network.mjs';
+import { Network, NO_MDNS, TURN_SERVER } from '../../../../scripts/network.mjs';
 import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
 import { bundleApp, Site } from '../../../../test-support/site.ts';
 import type { TestMember, TestPage } from './app/main.ts';
@@ -93,7 +93,7 @@ describe.runIf(canCreateNamespaces)('two browsers with public addresses, with co
     for (const id of [HOST, GUEST]) network.addHost(id);
     [site, turn] = await Promise.all([serveApp(network), network.startTurn()]);
     for (const id of [HOST, GUEST])
-      browsers.push(await chromium.launch(network.chromiumOptions(id)));
+      browsers.push(await chromium.launch(network.chromiumOptions(id, NO_MDNS)));
   });
 
   afterAll(async () => {
@@ -102,8 +102,9 @@ describe.runIf(canCreateNamespaces)('two browsers with public addresses, with co
     await site?.close();
   });
 
-  /** Returns everything that an ordinary host learns from the guest's signals and packets. */
-  async function observeGuest(iceTransportPolicy: 'all' | 'relay'): Promise<string> {
+  /** Returns the signals that an ordinary host receives, and how many packets come from the guest's address. */
+  async function observeGuest(iceTransportPolicy: 'all' | 'relay') {
+    const countPackets = network.countPackets(HOST, GUEST_ADDRESS);
     const [host, guest] = (await Promise.all(browsers.map((one) => one.newPage()))) as [Page, Page];
     const signals: string[] = [];
     host.on('websocket', (socket) =>
@@ -115,30 +116,30 @@ describe.runIf(canCreateNamespaces)('two browsers with public addresses, with co
       cluster: iceTransportPolicy,
     };
     await Promise.all([host.goto(site.origin), guest.goto(site.origin)]);
-    await host.evaluate((given) => page.start({ ...given, id: 'host', rtc: page.rtc }), options);
+    await host.evaluate((given) => page.start({ ...given, id: 'host' }), options);
     await guest.evaluate((given) => page.start({ ...given, id: 'guest' }), {
       ...options,
       iceTransportPolicy,
     });
     const askLeader = () => guest.evaluate(() => member.api.leaderId());
     await expect.poll(askLeader, { timeout: 30_000 }).toBe('host');
-    const stats = await host.evaluate(async () => {
-      const reports = await Promise.all(page.connections.made.map((one) => one.getStats()));
-      return reports.flatMap((report) => [...report.values()]);
-    });
     await Promise.all([host.close(), guest.close()]);
-    return JSON.stringify([signals, stats]);
+    return { signals: signals.join(), packets: countPackets() };
   }
 
-  it('W13: by default, a peer learns the address', async () => {
-    expect(await observeGuest('all')).toContain(GUEST_ADDRESS);
+  it("W13: with the relay policy, a peer learns only the TURN server's address", async () => {
+    const { signals, packets } = await observeGuest('relay');
+    expect(packets).toBe(0);
+    expect(signals).toContain('typ relay');
+    expect(signals).not.toMatch(/typ (host|srflx|prflx)/);
+    expect(signals).not.toContain(GUEST_ADDRESS);
   });
 
-  it("W13: with the relay policy, a peer learns only the TURN server's address", async () => {
-    const learned = await observeGuest('relay');
-    expect(learned).toContain('typ relay');
-    expect(learned).not.toMatch(/typ (host|srflx|prflx)/);
-    expect(learned).not.toContain(GUEST_ADDRESS);
+  // Runs last, because its closing connection could send packets into the next test.
+  it('W13: by default, a peer learns the address', async () => {
+    const { signals, packets } = await observeGuest('all');
+    expect(signals).toContain(GUEST_ADDRESS);
+    expect(packets).toBeGreaterThan(0);
   });
 });
 
