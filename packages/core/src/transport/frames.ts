@@ -1,3 +1,4 @@
+import { concat } from '../base/bytes.ts';
 import type { Lane } from './transport.ts';
 
 /** The maximum message size on either lane: 16 MiB of application data plus headers. */
@@ -58,18 +59,6 @@ export class Reassembler {
     // Create a plain view, even if the input is a subclass such as Buffer.
     parts.push(new Uint8Array(bytes.buffer, bytes.byteOffset + 1, bytes.length - 1));
     this.#lengths[lane] = head & MORE ? length : 0;
-    return head & MORE ? 'partial' : concat(parts.splice(0), length);
+    return head & MORE ? 'partial' : concat(parts.splice(0));
   }
-}
-
-function concat(parts: readonly Uint8Array[], length: number): Uint8Array {
-  const [first] = parts;
-  if (first?.length === length) return first;
-  const message = new Uint8Array(length);
-  let offset = 0;
-  for (const part of parts) {
-    message.set(part, offset);
-    offset += part.length;
-  }
-  return message;
 }

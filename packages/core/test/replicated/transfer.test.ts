@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { concat } from '../../src/base/bytes.ts';
 import type { Environment } from '../../src/features/replicated/protocol/environment.ts';
 import { KINDS, type Kind } from '../../src/features/replicated/protocol/messages.ts';
-import { concat, encodeFrame, type Header } from '../../src/features/replicated/transfer/frames.ts';
+import { encodeFrame, type Header } from '../../src/features/replicated/transfer/frames.ts';
 import { pack, unpack } from '../../src/features/replicated/transfer/packing.ts';
 import { TransferPeer } from '../../src/features/replicated/transfer/peer.ts';
 import { noise } from './noise.ts';

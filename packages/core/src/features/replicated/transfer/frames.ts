@@ -1,5 +1,6 @@
 // A frame is a line of JSON followed by raw bytes. Other packets are JSON without a line break.
 import * as v from 'valibot';
+import { concat } from '../../../base/bytes.ts';
 import { KINDS, type Kind } from '../protocol/messages.ts';
 
 /** A piece of a large message. Without bytes, it only asks for an acknowledgment. */
@@ -47,16 +48,6 @@ export function decodeFrame(data: Uint8Array): readonly [state: string, frame: F
   if (end < 0) return null;
   const [state, header] = v.parse(frameSchema, JSON.parse(decoder.decode(data.subarray(0, end))));
   return [state, { ...(header as Header), bytes: data.slice(end + 1) }];
-}
-
-export function concat(pieces: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let offset = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, offset);
-    offset += piece.length;
-  }
-  return bytes;
 }
 
 /** Fits the largest snapshot together with the largest delta. */

@@ -3,7 +3,8 @@
 //
 // The result is a sequence of instructions. Each has four 32-bit integers and some literal bytes:
 // the number of those bytes, and then the source, offset and length of a run to copy after them.
-import { concat, MAX_TRANSFER_BYTES } from './frames.ts';
+import { concat } from '../../../base/bytes.ts';
+import { MAX_TRANSFER_BYTES } from './frames.ts';
 
 /** Returns `null` if the message has nothing in common with the sources. */
 export function pack(message: Uint8Array, sources: readonly Uint8Array[]): Uint8Array | null {

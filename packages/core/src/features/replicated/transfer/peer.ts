@@ -1,9 +1,9 @@
+import { concat } from '../../../base/bytes.ts';
 import { type Ballot, compareBallots } from '../protocol/ballot.ts';
 import type { Environment } from '../protocol/environment.ts';
 import type { Kind } from '../protocol/messages.ts';
 import {
   type Acknowledgment,
-  concat,
   type Frame,
   type Header,
   MAX_SOURCES,
