@@ -40,5 +40,5 @@ export interface DevicesTopology {
   /** Whether the transport is still looking for peers or connecting to them. */
   isDiscovering(): boolean;
   /** Makes the node weigh each side of a partition by its devices instead of its members (M10, E16). */
-  countDevices(deviceOf: (instance: string) => string): void;
+  groupByDevice(deviceOf: (instance: string) => string): void;
 }

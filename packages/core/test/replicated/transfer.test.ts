@@ -2,7 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { concat } from '../../src/base/bytes.ts';
 import type { Environment } from '../../src/features/replicated/protocol/environment.ts';
-import { KINDS, type Kind } from '../../src/features/replicated/protocol/messages.ts';
+import {
+  TRANSFER_KINDS,
+  type TransferKind,
+} from '../../src/features/replicated/protocol/messages.ts';
 import { encodeFrame, type Header } from '../../src/features/replicated/transfer/frames.ts';
 import { pack, unpack } from '../../src/features/replicated/transfer/packing.ts';
 import { TransferPeer } from '../../src/features/replicated/transfer/peer.ts';
@@ -122,7 +125,7 @@ describe('frames', () => {
 describe('R18: unfinished downloads', () => {
   function receiver() {
     const peer = new TransferPeer({ now: () => 0 } as Environment, () => undefined);
-    const receive = (kind: Kind, offset: number, length: number) => {
+    const receive = (kind: TransferKind, offset: number, length: number) => {
       const bytes = new Uint8Array(length);
       peer.receive({ type: 'part', kind, id: 1, round: 0, offset, total: 16 * MiB, bytes });
     };
@@ -132,7 +135,7 @@ describe('R18: unfinished downloads', () => {
 
   test('count toward the limit from their first, empty part', () => {
     const { receive, parts } = receiver();
-    for (const length of [0, 2048]) for (const kind of KINDS) receive(kind, 0, length);
+    for (const length of [0, 2048]) for (const kind of TRANSFER_KINDS) receive(kind, 0, length);
     expect(parts()).toHaveLength(2);
   });
 

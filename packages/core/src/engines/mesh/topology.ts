@@ -28,6 +28,6 @@ export function topologyOf(
     scope,
     isLost: (instance) => machine.isLost(instance),
     isDiscovering: () => !machine.isDiscovered,
-    countDevices: (deviceOf) => machine.countDevices(deviceOf),
+    groupByDevice: (deviceOf) => machine.groupByDevice(deviceOf),
   };
 }

@@ -216,7 +216,7 @@ export class Machine {
   }
 
   /** Makes members on the same device count once (M10, E16). */
-  countDevices(deviceOf: (instance: string) => string): void {
+  groupByDevice(deviceOf: (instance: string) => string): void {
     this.#view.deviceOf = deviceOf;
   }
 

@@ -1,7 +1,7 @@
 import type { FaultCode } from '../../../base/fault.ts';
 import type { Member } from '../../../base/member.ts';
 import type { RollbackEvent } from '../types.ts';
-import type { Kind, Message, Write } from './messages.ts';
+import type { Message, TransferKind, Write } from './messages.ts';
 import type { Saved } from './snapshot.ts';
 
 /**
@@ -50,11 +50,11 @@ export interface TransferStatus {
   /** Whether a message of this size travels in parts. */
   isLarge(bytes: number): boolean;
   /** Whether such a message is under way. Another one of its kind would be lost. */
-  isSending(to: string, kind: Kind): boolean;
+  isSending(to: string, kind: TransferKind): boolean;
   /** Stops sending such a message. It may have arrived already. */
-  cancel(to: string, kind: Kind): void;
+  cancel(to: string, kind: TransferKind): void;
   /** If such a message is arriving, how much of it has, from 0 to 1. */
-  progressOf(kind: Kind): number | undefined;
+  progressOf(kind: TransferKind): number | undefined;
   /** When a transfer to or from any of these members last made progress. */
   movedAt(isIncluded?: (instance: string) => boolean): number;
 }

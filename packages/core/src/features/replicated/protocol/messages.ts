@@ -112,8 +112,8 @@ export type Message<Type extends keyof Messages = keyof Messages> = {
 }[Type];
 
 /** The messages that can be large. At most one transfer of each kind goes to a member at a time. */
-export const KINDS = ['accept', 'fetched', 'calls', 'input', 'replay', 'chunk'] as const;
-export type Kind = (typeof KINDS)[number];
+export const TRANSFER_KINDS = ['accept', 'fetched', 'calls', 'input', 'replay', 'chunk'] as const;
+export type TransferKind = (typeof TRANSFER_KINDS)[number];
 
 /** The messages that an acceptor answers. */
 export type Request = Message<'prepare' | 'accept' | 'fetch'>;

@@ -32,7 +32,7 @@ class Registry implements Feature {
     this.#node = node;
     this.#device = identifyDevice(node);
     const { topology } = node.engine;
-    if (topology.kind === 'devices') topology.countDevices((instance) => this.#deviceOf(instance));
+    if (topology.kind === 'devices') topology.groupByDevice((instance) => this.#deviceOf(instance));
     if (topology.kind === 'quorum') topology.afterRemoval((id) => this.#awaitRemoval(id));
   }
 

@@ -1,12 +1,12 @@
 // A frame is a line of JSON followed by raw bytes. Other packets are JSON without a line break.
 import * as v from 'valibot';
 import { concat } from '../../../base/bytes.ts';
-import { KINDS, type Kind } from '../protocol/messages.ts';
+import { TRANSFER_KINDS, type TransferKind } from '../protocol/messages.ts';
 
 /** A piece of a large message. Without bytes, it only asks for an acknowledgment. */
 export interface Part {
   readonly type: 'part';
-  readonly kind: Kind;
+  readonly kind: TransferKind;
   /** Each member numbers its transfers from 1. */
   readonly id: number;
   /** Increases whenever the sender goes back, so that it can ignore reports of the same gap. */
@@ -19,7 +19,7 @@ export interface Part {
 
 export interface Acknowledgment {
   readonly type: 'part-ack';
-  readonly kind: Kind;
+  readonly kind: TransferKind;
   readonly id: number;
   readonly round: number;
   /** How many leading bytes have arrived. */
@@ -65,7 +65,11 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
 
 const integer = v.pipe(v.number(), v.safeInteger());
 const size = v.pipe(integer, v.minValue(0), v.maxValue(MAX_TRANSFER_BYTES));
-const common = { kind: v.picklist(KINDS), id: v.pipe(integer, v.minValue(1)), round: integer };
+const common = {
+  kind: v.picklist(TRANSFER_KINDS),
+  id: v.pipe(integer, v.minValue(1)),
+  round: integer,
+};
 const frameSchema = v.strictTuple([
   v.string(),
   v.variant('type', [

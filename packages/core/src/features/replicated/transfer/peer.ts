@@ -1,7 +1,7 @@
 import { concat } from '../../../base/bytes.ts';
 import { type Ballot, compareBallots } from '../protocol/ballot.ts';
 import type { Environment } from '../protocol/environment.ts';
-import type { Kind } from '../protocol/messages.ts';
+import type { TransferKind } from '../protocol/messages.ts';
 import {
   type Acknowledgment,
   type Frame,
@@ -35,8 +35,8 @@ export interface Download {
 
 /** The transfers to and from one member. */
 export class TransferPeer {
-  readonly outgoing = new Map<Kind, Outgoing>();
-  readonly downloads = new Map<Kind, Download>();
+  readonly outgoing = new Map<TransferKind, Outgoing>();
+  readonly downloads = new Map<TransferKind, Download>();
   /** When a transfer in either direction last made progress. */
   movedAt = -Infinity;
   readonly #env: Environment;
@@ -51,7 +51,7 @@ export class TransferPeer {
     this.#sendFrame = send;
   }
 
-  send(kind: Kind, ballot: Ballot, message: Uint8Array): void {
+  send(kind: TransferKind, ballot: Ballot, message: Uint8Array): void {
     const input = kind === 'accept' ? this.outgoing.get('input') : undefined;
     const awaited = input && repeats(message, input.message) ? input : undefined;
     this.outgoing.set(kind, { ballot, message, awaited, upload: null });
@@ -84,7 +84,7 @@ export class TransferPeer {
     }
   }
 
-  #start(kind: Kind, message: Uint8Array): Upload {
+  #start(kind: TransferKind, message: Uint8Array): Upload {
     const id = ++this.#env.counters.transfer;
     const packed = pack(message, this.#sources.map(bytesOf));
     const header = { kind, id, ...(packed && { sources: this.#sources.map(keyOf) }) };
@@ -158,7 +158,7 @@ export class TransferPeer {
     return download;
   }
 
-  #remember(kind: Kind, source: Source): void {
+  #remember(kind: TransferKind, source: Source): void {
     if (kind !== 'calls' && kind !== 'input' && kind !== 'replay') return;
     const sources = this.#sources;
     sources.push(source);

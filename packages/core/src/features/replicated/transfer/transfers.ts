@@ -1,6 +1,6 @@
 import type { Ballot } from '../protocol/ballot.ts';
 import type { Environment, TransferStatus } from '../protocol/environment.ts';
-import { KINDS, type Kind, type Message } from '../protocol/messages.ts';
+import { type Message, TRANSFER_KINDS, type TransferKind } from '../protocol/messages.ts';
 import { encodeFrame, type Frame } from './frames.ts';
 import { type Download, TransferPeer } from './peer.ts';
 
@@ -32,15 +32,15 @@ export class Transfers implements TransferStatus {
     return bytes > this.#wholeBytes;
   }
 
-  isSending(to: string, kind: Kind): boolean {
+  isSending(to: string, kind: TransferKind): boolean {
     return this.#peers.get(to)?.outgoing.has(kind) ?? false;
   }
 
-  cancel(to: string, kind: Kind): void {
+  cancel(to: string, kind: TransferKind): void {
     this.#peers.get(to)?.outgoing.delete(kind);
   }
 
-  progressOf(kind: Kind): number | undefined {
+  progressOf(kind: TransferKind): number | undefined {
     let latest: Download | undefined;
     for (const { downloads } of this.#peers.values()) {
       const download = downloads.get(kind);
@@ -62,7 +62,7 @@ export class Transfers implements TransferStatus {
   /** @param data - The encoded message, which is lost if another of its kind is still under way. */
   send(to: string, message: Message, data: Uint8Array): void {
     if ('ballot' in message) this.#cancelBefore(message.ballot);
-    const kind = KINDS.find((each) => each === message.type);
+    const kind = TRANSFER_KINDS.find((each) => each === message.type);
     if (kind && this.isSending(to, kind)) return;
     if (!kind || !('ballot' in message) || !this.isLarge(data.length))
       return this.#sendPacket(to, data);
