@@ -64,7 +64,7 @@ export class Tabs {
   async inject(fault: (typeof FAULTS)[number], page: Page): Promise<() => Promise<unknown>> {
     const session = await this.#context.newCDPSession(page);
     if (fault === 'hangs') {
-      // A breakpoint blocks the page as a loop would, for exactly as long as the test needs.
+      // A breakpoint blocks the page for exactly as long as the test needs.
       await session.send('Debugger.enable');
       const paused = new Promise((resolve) => session.once('Debugger.paused', resolve));
       await session.send('Runtime.evaluate', { expression: 'setTimeout(() => { debugger; })' });

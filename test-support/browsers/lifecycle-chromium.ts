@@ -131,6 +131,16 @@ export class Tab {
     this.#stoppedPid = undefined;
   }
 
+  /** Pauses the page in the debugger. Returns a function that resumes it. */
+  async stopAtBreakpoint(): Promise<() => Promise<void>> {
+    const session = await this.page.createCDPSession();
+    await session.send('Debugger.enable');
+    const paused = new Promise((resolve) => session.once('Debugger.paused', resolve));
+    await session.send('Runtime.evaluate', { expression: 'setTimeout(() => { debugger; })' });
+    await paused;
+    return () => session.detach();
+  }
+
   /** Kills the renderer without firing any events. */
   async kill(): Promise<void> {
     const pid = await this.#rendererPid();

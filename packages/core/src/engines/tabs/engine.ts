@@ -356,6 +356,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   onStall(): void {
     for (const peer of this.#presence.peers) peer.pingedAt = Infinity;
     this.#leaderSeenAt = this.host.now();
+    this.#presence.refresh();
   }
 
   onMessage(peer: Peer): void {

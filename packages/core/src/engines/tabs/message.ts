@@ -39,8 +39,8 @@ export interface DataMessage {
 export type Message =
   | HereMessage
   | DataMessage
-  /** Acknowledges this many more bytes of data. */
-  | { readonly type: 'ack'; readonly bytes: number }
+  /** `ack` acknowledges the first `bytes` of data. `sent` gives the total so far, and requests an `ack`. */
+  | { readonly type: 'ack' | 'sent'; readonly bytes: number }
   /** Answered with `pong` and the same `at`. */
   | { readonly type: 'ping' | 'pong'; readonly at: number }
   /** The leader sends this to every tab twice a second, even between calls. */
@@ -70,6 +70,7 @@ export const isMessage = messageGuard<Message>({
   },
   data: { channel: isString, epoch: isNumber, data: (data) => typeof data === 'object' },
   ack: { bytes: isNumber },
+  sent: { bytes: isNumber },
   ping: { at: isNumber },
   pong: { at: isNumber },
   heartbeat: {},

@@ -18,10 +18,11 @@ export class Peer {
   heartbeatAt = -Infinity;
   readonly #channel: TabChannel;
   readonly #failed: (error: unknown) => void;
-  /** Bytes sent but not yet acknowledged. */
-  #waitingBytes = 0;
-  /** Bytes received but not yet acknowledged. */
+  /** These four count bytes of data since the channel opened, so a later acknowledgment replaces a lost one. */
+  #sentBytes = 0;
+  #ackedBytes = 0;
   #receivedBytes = 0;
+  #reportedBytes = 0;
 
   constructor(seat: string, channel: TabChannel, failed: (error: unknown) => void) {
     this.seat = seat;
@@ -44,27 +45,42 @@ export class Peer {
 
   /** Returns `queued` if the peer is falling behind, and `dropped` once its backlog is full. */
   send(message: DataMessage): SendResult {
-    const waitingBytes = this.#waitingBytes + sizeOf(message);
+    const sentBytes = this.#sentBytes + sizeOf(message);
+    const waitingBytes = sentBytes - this.#ackedBytes;
     if (waitingBytes > MAX_WAITING_BYTES || !this.post(message)) return 'dropped';
-    this.#waitingBytes = waitingBytes;
+    this.#sentBytes = sentBytes;
     return waitingBytes > WAITING_HIGH_BYTES ? 'queued' : 'sent';
   }
 
   received(message: DataMessage): void {
     this.#receivedBytes += sizeOf(message);
-    if (this.#receivedBytes < ACK_EVERY_BYTES) return;
-    this.post({ type: 'ack', bytes: this.#receivedBytes });
-    this.#receivedBytes = 0;
+    if (this.#receivedBytes - this.#reportedBytes >= ACK_EVERY_BYTES) this.#acknowledge();
+  }
+
+  /** The peer may have missed data. It would never acknowledge that, so its backlog would stay full. */
+  requestAck(): void {
+    this.post({ type: 'sent', bytes: this.#sentBytes });
+  }
+
+  /** Everything up to `bytes` has either arrived or been lost. */
+  skipTo(bytes: number): void {
+    if (bytes > this.#receivedBytes) this.#receivedBytes = bytes;
+    this.#acknowledge();
   }
 
   acked(bytes: number): void {
-    // Other code of the origin may have sent `NaN`.
-    this.#waitingBytes = Math.max(0, this.#waitingBytes - bytes) || 0;
+    // Other code of the origin may have sent any number, including `NaN`.
+    if (bytes > this.#ackedBytes) this.#ackedBytes = Math.min(bytes, this.#sentBytes);
   }
 
   close(): void {
     this.watch.abort();
     this.#channel.close();
+  }
+
+  #acknowledge(): void {
+    this.#reportedBytes = this.#receivedBytes;
+    this.post({ type: 'ack', bytes: this.#receivedBytes });
   }
 }
 

@@ -124,11 +124,24 @@ export class Presence {
       const released = new Promise<void>((release) => {
         this.#release = release;
       });
-      this.#broadcastHello();
-      await this.#discoverPeers();
+      await this.#greet();
       await released;
     };
     this.#browser.locks.request(this.lockName, held).catch((error: unknown) => {
+      if (lobby === this.#lobby) this.#lost('lock-stolen', error);
+    });
+  }
+
+  /**
+   * Has every tab introduce itself again (B7c). Chromium discards the messages to a page that is
+   * paused at a breakpoint. A tab that has missed a leader's announcement would see no leader, and
+   * steal the lock from a healthy one.
+   */
+  refresh(): void {
+    const lobby = this.#lobby;
+    // Until the first discovery, this tab may not hold the lock that a hello promises.
+    if (!lobby || !this.#hasFound) return;
+    this.#greet().catch((error: unknown) => {
       if (lobby === this.#lobby) this.#lost('lock-stolen', error);
     });
   }
@@ -247,8 +260,15 @@ export class Presence {
     const [version, seat, probedSeat, ageMs] = Array.isArray(hello) ? hello : [];
     if (typeof seat !== 'string' || (probedSeat && probedSeat !== this.#seat)) return;
     if (probedSeat) this.#onProbe(seat, ageMs).catch((error) => this.#lost('lock-stolen', error));
-    else if (version === VERSION) this.#connect(seat);
+    else if (version === VERSION) this.#introduceTo(seat);
     else if (!this.#incompatible.has(seat)) this.#watchIncompatible(seat);
+  }
+
+  #introduceTo(seat: string): void {
+    const known = [...this.peers].find((peer) => peer.seat === seat);
+    if (!known) return this.#connect(seat);
+    known.post(this.#here());
+    known.requestAck();
   }
 
   /** Answers a tab of another version once, and waits for its lock to learn when it closes. */
@@ -282,8 +302,9 @@ export class Presence {
     else this.#broadcastHello(by);
   }
 
-  /** Finds other tabs by their locks, so that a lone tab does not have to wait for a timeout. */
-  async #discoverPeers(): Promise<void> {
+  /** Says hello, and finds other tabs by their locks, so that a lone tab need not wait for a timeout. */
+  async #greet(): Promise<void> {
+    this.#broadcastHello();
     const { held = [] } = await this.#browser.locks.query();
     const prefix = this.#lockOf('');
     for (const { name = '' } of held) {
@@ -326,10 +347,13 @@ export class Presence {
     if (message.type === 'here') this.#onAnnouncement(peer, message);
     else if (message.type === 'data') this.#onData(peer, message);
     else if (message.type === 'ack') peer.acked(message.bytes);
+    else if (message.type === 'sent') peer.skipTo(message.bytes);
     else if (message.type === 'ping') this.#sendHeartbeat(peer, { ...message, type: 'pong' });
     else if (message.type === 'pong') peer.rttMs = this.#browser.now() - message.at;
     else if (message.type === 'bye') this.#removePeer(peer, 'leave');
     else if (message.type !== 'heartbeat') this.#listener.onHandover(peer, message.type === 'take');
+    // Only leaders send heartbeats, so an announcement was lost in a pause too short to detect.
+    else if (!peer.here?.leads) this.refresh();
   }
 
   #sendHeartbeat(peer: Peer, message: Message): void {

@@ -59,6 +59,14 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
     expect(await one.evaluate(() => page.write())).toBe(`stale ${epoch}`);
   });
 
+  it('B7c: a leader at a breakpoint is replaced, and resumes as a follower', async () => {
+    const { one, epoch } = await cluster.openThree();
+    const resume = await one.stopAtBreakpoint();
+    const next = await cluster.ledAbove(epoch, ['two', 'three']);
+    await resume();
+    expect(await cluster.led(next.id)).toBe(next.epoch);
+  });
+
   it('B2: preferVisible moves leadership to the visible tab', async () => {
     const tabs: Tab[] = [];
     for (const id of ['one', 'two']) {
