@@ -1,28 +1,36 @@
 import { transform } from 'esbuild';
 import type { Page } from 'playwright-core';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import {
   EVENTUALLY,
   setUpChromium,
-  setUpSignaling,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { Site } from '../../../../../test-support/site.ts';
 import { readSnippet } from '../../../../../test-support/snippet.ts';
 
 const openTab = setUpChromium(new URL('guide-app.ts', import.meta.url));
-const signalingUrl = setUpSignaling();
 const guide = (marker: string) => readSnippet('docs/guide/coordinator.md', marker);
 
-/** Runs snippets as one script on a new device. The page provides their imports as globals. */
-async function run(device: string, ...snippets: string[]): Promise<Page> {
+let server: Site;
+beforeEach(async () => {
+  server = await Site.listen();
+  server.startSignaling({ origins: '*' });
+  return () => server.close();
+});
+
+/** Runs snippets as one script. The page provides their imports as globals. */
+async function runIn(tab: Page, ...snippets: string[]): Promise<Page> {
   const source = snippets
     .join('\n')
     .replace(/^import .*|^export /gm, '')
-    .replace('ws://127.0.0.1:8787/v1', signalingUrl());
+    .replaceAll('ws://127.0.0.1:8787/v1', server.signaling);
   const { code } = await transform(source, { loader: 'ts' });
-  const tab = await openTab(device);
   await tab.evaluate(`(async () => { ${code} })()`);
   return tab;
 }
+
+const run = async (device: string, ...snippets: string[]) =>
+  runIn(await openTab(device), ...snippets);
 
 const lastOutput = (tab: Page) => expect.poll(() => tab.evaluate('app.output.at(-1)'), EVENTUALLY);
 
@@ -69,3 +77,48 @@ test("the guide's progress bar fills while a guest downloads, and then disappear
   const shown = await guest.evaluate<number[]>('app.output');
   expect([shown.some((value) => value > 0 && value < 1), shown.at(-1)]).toEqual([true, 1]);
 });
+
+test("the guide's rooms survive a signaling restart, and a reload of everyone while offline", async () => {
+  const app = [
+    "document.body.innerHTML = '<input><button>Buy</button><output></output><progress></progress>';",
+    `await Promise.all([(async () => {\n${guide('// room.ts')}\n${guide('// main.ts')}\n})(),`,
+    `(async () => {\n${guide('// board.ts')}\nglobalThis.board = board; })()]);`,
+  ];
+  const act = async (tab: Page, seat: string) => {
+    await tab.fill('input', seat);
+    await tab.click('button');
+    await tab.evaluate(`board.actions.add('${seat}'.repeat(50_000))`);
+  };
+  const expectSeats = async (tab: Page, seats: string) => {
+    const sold = async () =>
+      (await tab.textContent('output'))
+        ?.match(/[A-E]\b/g)
+        ?.sort()
+        .join('');
+    const images = () => tab.evaluate("board.value.images.map(([seat]) => seat).sort().join('')");
+    await expect.poll(() => Promise.all([sold(), images()]), EVENTUALLY).toEqual([seats, seats]);
+    await expect.poll(() => tab.locator('progress').isHidden(), EVENTUALLY).toBe(true);
+  };
+  const host = await run('host', ...app);
+  const guest = await run('guest', ...app);
+  await act(host, 'A');
+
+  await server.stopSignaling();
+  await act(guest, 'B');
+  await expectSeats(host, 'AB');
+  server.startSignaling({ origins: '*' });
+  const latecomer = await run('latecomer', ...app);
+  await expectSeats(latecomer, 'AB');
+  await latecomer.close();
+
+  await server.stopSignaling();
+  const continueAlone = async (tab: Page, seat: string) => {
+    await tab.reload();
+    await runIn(tab, ...app);
+    await act(tab, seat);
+    await expectSeats(tab, `AB${seat}`);
+  };
+  await Promise.all([continueAlone(host, 'C'), continueAlone(guest, 'D')]);
+  server.startSignaling({ origins: '*' });
+  for (const tab of [host, guest]) await expectSeats(tab, 'ABCD');
+}, 150_000);
