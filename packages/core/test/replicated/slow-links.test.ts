@@ -64,6 +64,25 @@ describe('R33: a 2 MB state that changes 20 times a second', () => {
     expect(sim.stats('n1').bytesSent).toBeLessThan(fault === 'loss' ? 3e6 : 2.3e6);
   });
 
+  test.each(['joiner', 'sleeper'])(
+    'R11: does not make the last player wait for a %s when the host leaves',
+    async (who) => {
+      const nodes = who === 'joiner' ? 2 : 3;
+      const { sim, open, play } = await slowRoom('devices', 10, { nodes });
+      if (who === 'sleeper') sim.net.partition([['n3']]);
+      await sim.run(35_000);
+      await drive(sim, open('n1').actions.generate(2e6));
+      const slow = open(who === 'joiner' ? sim.add('n3').id : 'n3');
+      sim.net.bandwidth(1000, { node: 'n3' });
+      sim.net.heal();
+      await sim.runUntil(() => slow.progress > 0.5 && slow.progress < 1);
+      const player = play('n2', 200);
+      await drive(sim, sim.node('n1').leave());
+      await sim.runUntil(() => slow.value.count > 0);
+      expect(await player.stop()).toBeLessThan(1000);
+    },
+  );
+
   test('is downloaded once by a joiner that has become the leader', async () => {
     const { sim, open } = await slowRoom('devices', 2e6, { nodes: 3 });
     sim.add('late');

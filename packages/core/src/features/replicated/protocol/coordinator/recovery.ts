@@ -1,12 +1,20 @@
+import { sizeOf } from '../../value/json.ts';
 import { migrate } from '../actions.ts';
 import { isSameStamp, stampOf } from '../ballot.ts';
 import { initialSnapshot, outdatedError } from '../definition.ts';
-import { applyUpdate, extendHistory, type History, startHistory } from '../history.ts';
+import {
+  applyUpdate,
+  extendHistory,
+  type History,
+  startHistory,
+  updateForFollower,
+} from '../history.ts';
 import type { Update } from '../messages.ts';
 import { reviewProvisional } from '../modes/forks.ts';
 import type { Choice, Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
+import type { VoterSet } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 
 /** Paxos phase 1: collects promises, chooses a snapshot, and fetches it from one replica (R3). */
@@ -61,8 +69,12 @@ export class Recovery {
       return startHistory(this.#adopt(initial, choice));
     }
     if (header.version > definition.version) throw outdatedError(definition, header.version);
-    if (this.#history && this.#has(header))
-      return extendHistory(this.#history, this.#adopt(this.#history.head, choice));
+    const history = this.#history;
+    if (history && this.#has(header)) {
+      const forkVoters = choice.forkVoters && this.#withoutLaggards(choice.forkVoters, history);
+      const next = this.#adopt(history.head, { ...choice, ...(forkVoters && { forkVoters }) });
+      return extendHistory(history, next);
+    }
     this.#fetch(header);
     return null;
   }
@@ -97,6 +109,20 @@ export class Recovery {
     const provisional = found.provisional ?? this.#provisionalFrom(found, awaited);
     const next = { ...found, ...fork, ballot, step: found.step + 1, time, provisional };
     return migrate(reviewProvisional(next), definition());
+  }
+
+  /**
+   * A fork's first step needs a quorum of its voters. If one of two were a guest with a long download
+   * ahead, the other could do nothing until that had ended. The guest votes once it has caught up (R33).
+   */
+  #withoutLaggards(voters: VoterSet, history: History): VoterSet {
+    const isLagging = (voter: string): boolean => {
+      const header = this.reports.get(voter)?.header ?? null;
+      if (this.#has(header)) return false;
+      const update = updateForFollower(history, stampOf(header), history.head.step);
+      return this.#context.env.transfers.isLarge(sizeOf(update));
+    };
+    return Object.fromEntries(Object.entries(voters).filter(([voter]) => !isLagging(voter)));
   }
 
   /**
