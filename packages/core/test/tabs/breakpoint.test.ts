@@ -76,6 +76,19 @@ it('B7c: a tab learns of the members that joined or changed during its breakpoin
   }
 });
 
+it('B7c: two tabs whose breakpoints overlap learn of each other’s changes', async () => {
+  const { harness, two, three } = await openTabs();
+  const resumeThree = stopAtBreakpoint(three.page);
+  two.node.setMeta('changed');
+  const resumeTwo = stopAtBreakpoint(two.page);
+  for (const resume of [resumeThree, resumeTwo]) {
+    await harness.run(5_000);
+    resume();
+  }
+  await harness.run(1_000);
+  expect(three.node.members.at(-1)?.meta).toBe('changed');
+});
+
 it("B7c: messages that were lost at a breakpoint no longer count toward the tab's backlog", async () => {
   const { harness, one, two } = await openTabs();
   const data = new Uint8Array(12 * 1024 * 1024);

@@ -141,6 +141,8 @@ export class Presence {
     const lobby = this.#lobby;
     // Until the first discovery, this tab may not hold the lock that a hello promises.
     if (!lobby || !this.#hasFound) return;
+    // Another tab may have resumed first, and asked while this one could not hear it.
+    for (const { seat } of this.peers) this.#introduceTo(seat);
     this.#greet().catch((error: unknown) => {
       if (lobby === this.#lobby) this.#lost('lock-stolen', error);
     });
