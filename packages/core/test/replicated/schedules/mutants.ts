@@ -65,7 +65,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R2: promises do not bind among tabs',
     profile: 'tabs-lying',
-    seed: 1,
+    seed: 11,
     edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
   },
   {
@@ -83,7 +83,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R2: promises are not stored',
     profile: 'tabs-lying',
-    seed: 1,
+    seed: 3,
     edits: [[STORAGE, 'this.#state !== before', 'this.#state.history !== before.history']],
   },
   {
@@ -197,7 +197,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
-    seed: 14,
+    seed: 6,
     edits: [[CALLERS, 'horizon = oldest.index;', '']],
   },
   {
@@ -221,7 +221,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R10: each coordinator uses its own clock',
     profile: 'devices',
-    seed: 3,
+    seed: 1,
     edits: [[PROPOSER, 'env.now() + this.#clockOffset', 'env.wallNow()']],
   },
   {
@@ -233,13 +233,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 8,
+    seed: 1,
     edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
   },
   {
     name: 'R11: a newcomer does not wait for the state',
     profile: 'devices',
-    seed: 20,
+    seed: 16,
     edits: [
       [
         DEVICES,
@@ -311,7 +311,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
-    seed: 19,
+    seed: 2,
     edits: [[EXECUTOR, 'lastId === null || call.id <= lastId', 'lastId === null']],
   },
   {
@@ -341,7 +341,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R23: every user is told of a rejection',
     profile: 'rooms-merges',
-    seed: 5,
+    seed: 27,
     edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
@@ -365,7 +365,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R14: old code runs a newer state',
     profile: 'tabs-versions',
-    seed: 2,
+    seed: 4,
     edits: [[RECOVERY, 'header.version > definition.version', 'false']],
   },
   {
@@ -398,7 +398,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 6,
+    seed: 8,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
