@@ -18,6 +18,8 @@ const RECORDS = 3;
 const MESSAGE_MS = 2;
 /** The machine evicts every member within this time. */
 const EVICTED_MS = 60_000;
+/** The machine remembers this many former members, which takes about 2 MB. */
+const TOMBSTONES = 1024;
 
 /** A mesh node with eight hostile peers, in virtual time. */
 class MachineTarget implements Target<Message> {
@@ -68,6 +70,8 @@ class MachineTarget implements Target<Message> {
 
   /** Drops all links and waits for the machine to evict every member. */
   rest() {
+    // Otherwise the heap would depend on how full this table happens to be at each measurement.
+    for (let count = 0; count < TOMBSTONES; count += 1) this.#link(count % PEERS);
     for (let peer = 0; peer < PEERS; peer += 1)
       this.#machine.input(this.#now, (it) => it.linkDown(String(peer), 'failed'));
     for (const end = this.#now + EVICTED_MS; this.#now < end; ) this.#pass(1_000);
