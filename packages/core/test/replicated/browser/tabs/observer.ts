@@ -48,8 +48,10 @@ export class Observer {
     return this.all('leads').sort((one, two) => two.epoch - one.epoch)[0]?.id ?? '';
   }
 
+  /** The timeout applies to each report, because a slow disk can stretch a hundred of them. */
   async until(type: Report['type'], count = 1): Promise<void> {
-    await expect.poll(() => this.all(type).length, EVENTUALLY).toBeGreaterThanOrEqual(count);
+    for (let seen = this.all(type).length; seen < count; seen = this.all(type).length)
+      await expect.poll(() => this.all(type).length, EVENTUALLY).toBeGreaterThan(seen);
   }
 
   async untilHung(): Promise<void> {
