@@ -63,13 +63,15 @@ describe('services and state over real WebSockets', () => {
     expect(drops).toBeGreaterThan(0);
     const ids = [1, 2, 3, 4, 5, 6, 7, 8];
     const bytes = new Uint8Array(1_000_000);
-    const results = await Promise.allSettled(ids.map((id) => files.upload({ id, bytes })));
+    // The backlog stays on its link for 10 s (M14c), and then has to cross the relay ahead of these.
+    const options = { timeoutMs: 120_000 };
+    const results = await Promise.allSettled(ids.map((id) => files.upload({ id, bytes }, options)));
     lastSocket(hub).resume();
     await files.upload({ id: 9 });
 
-    expect(started).toEqual([0, ...ids, 9]);
     expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
-  });
+    expect(started).toEqual([0, ...ids, 9]);
+  }, 180_000);
 
   it('L2: a retried call that was lost in a reconnect starts before later calls', async () => {
     const hub = await listen();
