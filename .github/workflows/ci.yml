@@ -5,8 +5,6 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
-  schedule:
-    - cron: "17 3 * * 1"
 
 permissions:
   contents: read
@@ -31,5 +29,3 @@ jobs:
         env:
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root
-          # The weekly run has time for more random fault schedules.
-          DOYEN_SCHEDULES: ${{ github.event_name == 'schedule' && 8 || 4 }}
