@@ -337,9 +337,9 @@ importers:
       '@doyen/webrtc':
         specifier: workspace:*
         version: link:../../packages/webrtc
-      '@roamhq/wrtc':
-        specifier: 0.10.0
-        version: 0.10.0
+      node-datachannel:
+        specifier: 0.33.4
+        version: 0.33.4
       redis:
         specifier: 5.12.1
         version: 5.12.1

@@ -1,5 +1,5 @@
 import { webrtc } from '@doyen/webrtc';
-import wrtc from '@roamhq/wrtc';
+import * as rtc from 'node-datachannel/polyfill';
 import { WebSocket } from 'ws';
 
 /**
@@ -9,5 +9,5 @@ import { WebSocket } from 'ws';
  * @param {string} signaling - The signaling server's URL.
  */
 export function createTransport(signaling) {
-  return webrtc({ signaling, rtc: wrtc, WebSocket });
+  return webrtc({ signaling, rtc, WebSocket });
 }

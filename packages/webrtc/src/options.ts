@@ -55,11 +55,11 @@ export interface WebRtcOptions {
    */
   readonly maxLinks?: number;
   /**
-   * The WebRTC implementation. In Node, pass the default export of `@roamhq/wrtc`, or the module
-   * `node-datachannel/polyfill` (0.33).
+   * The WebRTC implementation. In Node, pass the module `node-datachannel/polyfill` (0.33 or
+   * later), on the main thread. The process stays alive for up to 5 s after the last link closes.
    *
-   * `@roamhq/wrtc` crashes in worker threads, and keeps the process alive for about 5 s after the
-   * last link closes. It does not report its send buffer, which limits Doyen to about 15 MB/s.
+   * The default export of `@roamhq/wrtc` also connects, but version 0.10 can crash the process when
+   * a peer closes, and can stall on messages of 500 kB or more.
    *
    * @defaultValue the platform's
    */

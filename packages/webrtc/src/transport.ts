@@ -97,7 +97,7 @@ class WebRtcTransport implements Transport {
 
 function checkPlatform(options: CheckedOptions): void {
   const needs = [
-    ['rtc', 'RTCPeerConnection', '@roamhq/wrtc'],
+    ['rtc', 'RTCPeerConnection', 'node-datachannel/polyfill'],
     ['WebSocket', 'WebSocket', 'ws'],
   ] as const;
   for (const [option, name, example] of needs) {

@@ -1,14 +1,24 @@
 import { transportContract } from '@doyen/core/testing';
+import wrtc from '@roamhq/wrtc';
+import * as datachannel from 'node-datachannel/polyfill';
 import { describe, it } from 'vitest';
 import { openRoom } from './room.ts';
 
-// The timeout is generous: 16 MiB normally takes a second, but much longer under load.
-transportContract({
-  suite: {
-    describe: (title, body) => describe(`webrtc: ${title}`, body),
-    it: (title, body, timeoutMs) => it(`W3: ${title}`, body, timeoutMs),
-  },
-  setup: openRoom,
-  teardown: (room) => room.close(),
-  capabilities: { maxBytes: 16 * 1024 * 1024, eventTimeoutMs: 30_000, quietMs: 200 },
-});
+const IMPLEMENTATIONS = [
+  { name: 'node-datachannel', rtc: datachannel, maxBytes: 16 * 1024 * 1024 },
+  // Beyond about 500 kB, wrtc overruns its own UDP buffer and can stall until the link is replaced.
+  { name: '@roamhq/wrtc', rtc: wrtc, maxBytes: 100_000 },
+];
+
+for (const { name, rtc, maxBytes } of IMPLEMENTATIONS) {
+  transportContract({
+    suite: {
+      describe: (title, body) => describe(`webrtc with ${name}: ${title}`, body),
+      it: (title, body, timeoutMs) => it(`W3: ${title}`, body, timeoutMs),
+    },
+    setup: () => openRoom(rtc),
+    teardown: (room) => room.close(),
+    // The timeout is generous: 16 MiB normally takes a second, but much longer under load.
+    capabilities: { maxBytes, eventTimeoutMs: 30_000, quietMs: 200 },
+  });
+}

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join } from '@doyen/core';
 import { connectSignaling, roomIdOf } from '@doyen/signaling';
+import * as datachannel from 'node-datachannel/polyfill';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../src/index.ts';
@@ -79,8 +80,11 @@ describe('links', () => {
     expect(ofB.signals.length).toBeLessThanOrEqual(4);
   });
 
+  /** wrtc can stall on this much data until its link is replaced. */
+  const bulkPair = () => room.pair({ rtc: datachannel }, { rtc: datachannel });
+
   it('W3: a message of 5 MB arrives, and heartbeats overtake it', async () => {
-    const [a, b] = await room.pair();
+    const [a, b] = await bulkPair();
     const big = new Uint8Array(5_000_000).map((_, index) => index % 253);
     expect(a.send(big, 'data')).toBe('queued');
     const beat = Uint8Array.of(1, 2, 3);
@@ -91,7 +95,7 @@ describe('links', () => {
   });
 
   it('W3: rejects messages under backpressure and delivers accepted ones in order', async () => {
-    const [a, b] = await room.pair();
+    const [a, b] = await bulkPair();
     let accepted = 0;
     for (let index = 0; index < 40; index += 1) {
       const part = new Uint8Array(1_000_000);

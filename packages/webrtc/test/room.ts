@@ -7,16 +7,20 @@ import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../src/index.ts';
 
-/** A signaling server and its transports, using Chromium's WebRTC implementation. */
+type Rtc = NonNullable<WebRtcOptions['rtc']>;
+
+/** A signaling server and its transports. */
 export class Room {
   readonly cluster = 'room';
   #server: SignalingServer;
   readonly #port: number;
+  readonly #rtc: Rtc;
   readonly #ends: End[] = [];
 
-  constructor(server: SignalingServer, port: number) {
+  constructor(server: SignalingServer, port: number, rtc: Rtc) {
     this.#server = server;
     this.#port = port;
+    this.#rtc = rtc;
   }
 
   get url(): string {
@@ -24,7 +28,7 @@ export class Room {
   }
 
   transport(_id: string, options: Partial<WebRtcOptions> = {}): Transport {
-    return webrtc({ signaling: this.url, rtc: wrtc, WebSocket, ...options });
+    return webrtc({ signaling: this.url, rtc: this.#rtc, WebSocket, ...options });
   }
 
   /** Starts a transport. By default all start at the same time, so the greater instance offers. */
@@ -70,10 +74,11 @@ type StartOptions = Partial<WebRtcOptions> & {
   readonly startedAt?: number;
 };
 
-export async function openRoom(): Promise<Room> {
+/** The default is Chromium's WebRTC implementation, which behaves most like a browser. */
+export async function openRoom(rtc: Rtc = wrtc): Promise<Room> {
   const server = createSignalingServer();
   const { port } = await server.listen();
-  return new Room(server, port);
+  return new Room(server, port, rtc);
 }
 
 /** A transport and its recorded events. */

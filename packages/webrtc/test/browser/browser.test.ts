@@ -8,9 +8,10 @@ import {
   type TransportHandler,
 } from '@doyen/core';
 import wrtc from '@roamhq/wrtc';
+import * as datachannel from 'node-datachannel/polyfill';
 import type { Page } from 'playwright-core';
 import { createServer } from 'vite';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { ChromiumFixture } from '../../../../test-support/browsers/chromium-fixture.ts';
 import type { Site } from '../../../../test-support/site.ts';
@@ -80,7 +81,7 @@ describe('Chromium', () => {
     id: string,
     startedAt: number,
     cluster: string,
-    transport = webrtc({ signaling: site.signaling, rtc: wrtc, WebSocket }),
+    transport = webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket }),
   ): Promise<DoyenNode> {
     const node = await join({ id, startedAt, cluster, transport, detection: DETECTION });
     nodes.push(node);
@@ -209,6 +210,34 @@ describe('Chromium', () => {
       await tab.waitForFunction(() => page.nodes[0]?.members.length === 2);
     });
 
+    it('W7: a Node process survives peers that close while it is sending', async () => {
+      const tab = await chromium.openDevice();
+      const options = { cluster: 'busy', signaling: site.signaling };
+      const transport = webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket });
+      const recorder = new Recorder();
+      const { signal } = new AbortController();
+      transport.start(recorder, { cluster: 'busy', id: 'node', instance: 'node', signal });
+      const sending = setInterval(() => {
+        for (const link of recorder.links) transport.send(link, Uint8Array.of(1), 'control');
+      });
+      onTestFinished(() => {
+        clearInterval(sending);
+        return transport.close();
+      });
+      for (let visit = 1; visit <= 30; visit += 1) {
+        await tab.evaluate(async ({ cluster, signaling }) => {
+          const visitor = page.webrtc({ signaling });
+          const seen = new page.Recorder();
+          const id = crypto.randomUUID();
+          visitor.start(seen, { cluster, id, instance: id, signal: page.end.signal });
+          await seen.until('a message', () => seen.of('message').length > 0, 30_000);
+          await visitor.close();
+        }, options);
+        await recorder.until('the close', () => recorder.links.length === 0, 30_000);
+      }
+      expect(recorder.of('linkDown').length).toBeGreaterThanOrEqual(30);
+    });
+
     it('W5: the cluster keeps working without the signaling server', async () => {
       const one = await joinPage('one', 1, 'alone');
       const two = await joinPage('two', 2, 'alone');
@@ -269,7 +298,8 @@ describe('Chromium', () => {
     });
   });
 
-  // ICE takes 17 s to fail, so these tests run concurrently, each with its own `expect`.
+  // ICE takes 17 s to fail, so these tests run concurrently, each with its own `expect`. They use
+  // wrtc for its browser-like ICE states. It is safe here, because a crashed tab closes nothing.
   describe.concurrent('crashed tabs', () => {
     afterAll(clear);
 

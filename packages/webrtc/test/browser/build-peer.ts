@@ -11,7 +11,7 @@ export async function buildPeer(): Promise<string> {
     platform: 'node',
     format: 'esm',
     conditions: ['doyen-source'],
-    external: ['@roamhq/wrtc', 'ws'],
+    external: ['node-datachannel', 'ws'],
   });
   return outfile;
 }

@@ -1,6 +1,6 @@
 import { type DoyenNode, join } from '@doyen/core';
 import { connectSignaling, roomIdOf } from '@doyen/signaling';
-import wrtc from '@roamhq/wrtc';
+import * as rtc from 'node-datachannel/polyfill';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import {
@@ -70,7 +70,7 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
   }
 
   async function joinNode(id: string, cluster: string): Promise<DoyenNode> {
-    const transport = webrtc({ signaling: site.signaling, rtc: wrtc, WebSocket });
+    const transport = webrtc({ signaling: site.signaling, rtc, WebSocket });
     node = await join({ id, cluster, transport });
     return node;
   }

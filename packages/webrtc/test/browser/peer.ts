@@ -1,10 +1,10 @@
 import { join } from '@doyen/core';
-import wrtc from '@roamhq/wrtc';
+import * as rtc from 'node-datachannel/polyfill';
 import { WebSocket } from 'ws';
 import { webrtc } from '../../src/index.ts';
 
 // A member in a child process that tests can kill. Takes JSON options and reports when it has
 // joined.
 const { signaling, ...options } = JSON.parse(process.argv[2] ?? '{}');
-await join({ ...options, transport: webrtc({ signaling, rtc: wrtc, WebSocket }) });
+await join({ ...options, transport: webrtc({ signaling, rtc, WebSocket }) });
 console.log('joined');
