@@ -94,7 +94,7 @@ export const PROJECTS = [
     description: 'WebRTC through NATs and TURN, as root on Linux',
     programs: [chromium, coturn, iproute2, nftables],
     needsRoot: true,
-    include: ['packages/webrtc/test/browser/nat.test.ts'],
+    include: ['packages/webrtc/test/browser/nat.test.ts', 'packages/webrtc/test/turn.test.ts'],
   },
   {
     name: 'redis',

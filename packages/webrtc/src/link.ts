@@ -4,8 +4,8 @@ import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
 import SimplePeer, { type PeerSignal } from '../simple-peer/index.js';
 import type { Binding } from './binding.ts';
 import { Heartbeat, PING, PONG } from './heartbeat.ts';
+import { withWorkarounds } from './node-datachannel.ts';
 import type { RtcImplementation } from './options.ts';
-import { withPlainDescriptions } from './plain-descriptions.ts';
 import { type Candidate, parseCandidate } from './signal.ts';
 
 /** A validated signal in simple-peer's format. */
@@ -114,7 +114,7 @@ export class Link {
       const peer = new SimplePeer({
         initiator,
         config: { iceServers, iceTransportPolicy },
-        ...(rtc && { wrtc: withPlainDescriptions(rtc) }),
+        ...(rtc && { wrtc: withWorkarounds(rtc) }),
       });
       this.#peer = peer;
       this.#listen(peer);
