@@ -4,5 +4,6 @@
  * @packageDocumentation
  */
 export { createSecret } from '@doyen/core/internal';
-export type { RtcImplementation, WebRtcOptions } from './options.ts';
+export type { WebRtcOptions } from './options.ts';
+export type { RtcImplementation } from './rtc.ts';
 export { webrtc } from './transport.ts';

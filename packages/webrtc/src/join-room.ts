@@ -29,7 +29,8 @@ import { tabs } from '@doyen/core/tabs';
 import type { WebRtcOptions } from './options.ts';
 import { webrtc } from './transport.ts';
 
-export type { RtcImplementation, WebRtcOptions } from './options.ts';
+export type { WebRtcOptions } from './options.ts';
+export type { RtcImplementation } from './rtc.ts';
 
 /** Options for `joinRoom()`: its own, and those of `join()`, `webrtc()` and `replicated()`. */
 export interface RoomOptions<State, A extends Actions<State>>

@@ -4,8 +4,7 @@ import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
 import SimplePeer, { type PeerSignal } from '../simple-peer/index.js';
 import type { Binding } from './binding.ts';
 import { Heartbeat, PING, PONG } from './heartbeat.ts';
-import { withWorkarounds } from './node-datachannel.ts';
-import type { RtcImplementation } from './options.ts';
+import { type RtcImplementation, withWorkarounds } from './rtc.ts';
 import { type Candidate, parseCandidate } from './signal.ts';
 
 /** A validated signal in simple-peer's format. */

@@ -7,13 +7,7 @@ import {
   type Rules,
 } from '@doyen/core/internal';
 import { type IceServer, isIceServers, type WebSocketConstructor } from '@doyen/signaling';
-
-/** A WebRTC implementation, for platforms that lack one. */
-export interface RtcImplementation {
-  readonly RTCPeerConnection: new (...parameters: never[]) => object;
-  readonly RTCSessionDescription: new (...parameters: never[]) => object;
-  readonly RTCIceCandidate: new (...parameters: never[]) => object;
-}
+import { isNodeDatachannel, type RtcImplementation } from './rtc.ts';
 
 /** Options for `webrtc()`. */
 export interface WebRtcOptions {
@@ -43,6 +37,7 @@ export interface WebRtcOptions {
    * With `'relay'`, every link goes through a TURN server, so peers see that server's IP address
    * instead of this device's. It protects only the node that sets it, and never falls back to a
    * direct connection. If it gets no TURN server, the node emits an `ice-servers-failed` fault.
+   * node-datachannel cannot honor it, so that combination throws a `RangeError`.
    *
    * @defaultValue `'all'`, which prefers a direct connection
    */
@@ -78,7 +73,11 @@ const MAX_LINKS = 64;
 export function checkOptions(options: WebRtcOptions): CheckedOptions {
   checkRequired(RULES, options, ['signaling'], 'webrtc()');
   if ('secret' in options) checkSecret(options.secret, 'webrtc()');
-  const { maxLinks = MAX_LINKS, iceTransportPolicy = 'all', iceServers } = options;
+  const { maxLinks = MAX_LINKS, iceTransportPolicy = 'all', iceServers, rtc } = options;
+  if (iceTransportPolicy === 'relay' && rtc && isNodeDatachannel(rtc))
+    throw new RangeError(
+      "webrtc(): iceTransportPolicy 'relay' cannot hide this address, because node-datachannel still contacts peers directly. Remove the option, or use another rtc.",
+    );
   if (iceTransportPolicy === 'relay' && Array.isArray(iceServers) && !hasTurnServer(iceServers))
     throw new RangeError(
       "webrtc(): iceTransportPolicy 'relay' needs a turn: or turns: address in iceServers, but it has none.",

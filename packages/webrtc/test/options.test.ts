@@ -1,5 +1,6 @@
 import { DoyenError } from '@doyen/core';
 import wrtc from '@roamhq/wrtc';
+import * as datachannel from 'node-datachannel/polyfill';
 import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
@@ -62,6 +63,15 @@ describe('options', () => {
       type,
       expect.stringContaining(message),
     ]);
+  });
+
+  it('W13: rejects the relay policy with node-datachannel, which would reveal the address', () => {
+    const options = { signaling, iceTransportPolicy: 'relay' } as const;
+    expect(refusalOf(() => webrtc({ ...options, rtc: datachannel }))).toEqual([
+      RangeError,
+      expect.stringContaining('node-datachannel still contacts peers directly'),
+    ]);
+    expect(() => webrtc({ ...options, rtc: wrtc })).not.toThrow();
   });
 
   it('W6: accepts every secret from createSecret()', () => {

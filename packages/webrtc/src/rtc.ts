@@ -1,5 +1,11 @@
 import type { IceServer } from '@doyen/signaling';
-import type { RtcImplementation } from './options.ts';
+
+/** A WebRTC implementation, for platforms that lack one. */
+export interface RtcImplementation {
+  readonly RTCPeerConnection: new (...parameters: never[]) => object;
+  readonly RTCSessionDescription: new (...parameters: never[]) => object;
+  readonly RTCIceCandidate: new (...parameters: never[]) => object;
+}
 
 interface Description {
   readonly type: string;
