@@ -146,16 +146,33 @@ describe('Chromium', () => {
 
     it('W4: a page that unloads leaves cleanly without being suspected', async () => {
       const tab = await joinPage('tab', 1, 'goodbye');
-      const node = await joinNode('node', 2, 'goodbye');
-      await untilNode(node, 'tab', 2);
-      const seen: string[] = [];
-      node.addEventListener('membersuspect', () => seen.push('suspect'));
-      node.addEventListener('memberleave', ({ reason }) => seen.push(reason));
+      const witness = await joinPage('witness', 2, 'goodbye');
+      await untilLeader(witness, 'tab', 2);
+      const seen = await witness.evaluateHandle(() => {
+        const events: string[] = [];
+        page.nodes[0]?.addEventListener('membersuspect', () => events.push('suspect'));
+        page.nodes[0]?.addEventListener('memberleave', ({ reason }) => events.push(reason));
+        return events;
+      });
       // Navigate instead of closing: under load, Chromium may kill a tab before its handlers run.
       await tab.goto('about:blank');
-      await untilNode(node, 'node', 1);
-      await tab.close();
-      expect(seen).toEqual(['leave']);
+      await untilLeader(witness, 'witness', 1);
+      expect(await seen.jsonValue()).toEqual(['leave']);
+    });
+
+    it('W7c: a Node member that is busy while the leader unloads replaces it without a timeout', async () => {
+      const tab = await joinPage('tab', 1, 'missed');
+      const node = await join({
+        cluster: 'missed',
+        transport: webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket }),
+        detection: { ...DETECTION, suspicionMs: 60_000, minLeaderSuspicionMs: 60_000 },
+      });
+      nodes.push(node);
+      await untilNode(node, 'tab', 2);
+      await tab.evaluate(() => void setTimeout(() => location.assign('about:blank'), 100));
+      // Blocks this thread, so that node-datachannel handles the close before the goodbye.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_000);
+      await expect.poll(() => node.leadership.current?.id, { timeout: 20_000 }).toBe(node.id);
     });
 
     it('W10: paused pages keep their link, whichever end offered it', async () => {
