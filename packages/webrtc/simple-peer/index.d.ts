@@ -33,6 +33,9 @@ export default class SimplePeer {
   send(chunk: Uint8Array | string): void;
   /** Calls `drained` once at most 64 KiB is buffered. Wait for it before writing again. */
   write(chunk: Uint8Array, drained: () => void): void;
-  destroy(): void;
+  destroy(error?: Error): void;
   on<E extends keyof Events>(event: E, listener: (...values: Events[E]) => void): this;
+  protected _channel: object | null;
+  /** Adopts a data channel, whichever end created it. */
+  protected _setupData(event: object): void;
 }

@@ -37,6 +37,14 @@ export interface LinkEvents {
   down(why: LinkDownReason, cause?: unknown): void;
 }
 
+/** simple-peer adopts every channel that the other end opens, and leaks a timer for each. */
+class SingleChannelPeer extends SimplePeer {
+  protected override _setupData(event: object): void {
+    if (this._channel) this.destroy(new Error('the peer opened a second data channel'));
+    else super._setupData(event);
+  }
+}
+
 /**
  * Wraps one simple-peer connection and hides its quirks: methods throw after it is destroyed,
  * errors do not distinguish a clean close from a failure, and an unexpected signal breaks it
@@ -110,7 +118,7 @@ export class Link {
     if (this.#state === 'closed') return;
     const { initiator, iceTransportPolicy = 'all', rtc } = options;
     try {
-      const peer = new SimplePeer({
+      const peer = new SingleChannelPeer({
         initiator,
         config: { iceServers, iceTransportPolicy },
         ...(rtc && { wrtc: withWorkarounds(rtc) }),

@@ -125,6 +125,14 @@ describe('links', () => {
     expect(a.recorder.of('linkDown')[0]?.why).toBe('failed');
   });
 
+  it('W3d: a peer that opens a second data channel loses the link', async () => {
+    const { rtc, connections } = watchedRtc();
+    const [a] = await room.pair({}, { rtc });
+    connections[0]?.createDataChannel('second');
+    await a.until('the link down', () => a.recorder.of('linkDown').length === 1);
+    expect(a.recorder.of('linkDown')[0]?.why).toBe('failed');
+  });
+
   it('W4: the last control message before a close arrives, even behind data', async () => {
     const [a, b] = await room.pair();
     a.send(new Uint8Array(500_000), 'data');
