@@ -1,6 +1,7 @@
 import * as datachannel from 'node-datachannel/polyfill';
-import { afterEach, beforeEach, describe, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createSecret } from '../src/index.ts';
+import { withWorkarounds } from '../src/rtc.ts';
 import { exchange, openRoom, type Room } from './room.ts';
 
 describe('node-datachannel as rtc', () => {
@@ -24,5 +25,56 @@ describe('node-datachannel as rtc', () => {
     const large = new Uint8Array(1_000_000).map((_, index) => index % 253);
     a.send(large, 'data');
     await b.untilMessage(large);
+  });
+
+  it('W7b: connects despite ICE server addresses that only browsers can parse', async () => {
+    const iceServers = [
+      { urls: 'stun:[::1]:9' },
+      { urls: ['stuns:127.0.0.1:9', 'stun:127.0.0.1:9'] },
+    ];
+    await exchange(...(await room.pair({ rtc, iceServers }, { rtc, iceServers })));
+  });
+});
+
+describe('the workarounds for node-datachannel', () => {
+  const { prototype } = datachannel.RTCPeerConnection;
+  const Connection = withWorkarounds(datachannel).RTCPeerConnection as typeof RTCPeerConnection;
+  const candidateAt = (address: string) => `candidate:1 1 udp 1 ${address} 9 typ host`;
+  let connection: RTCPeerConnection;
+
+  beforeEach(() => {
+    connection = new Connection({ iceServers: [] });
+  });
+
+  afterEach(() => {
+    vi.restoreAllMocks();
+    connection.close();
+  });
+
+  it('W7d: passes on only the candidates that need no DNS lookup', async () => {
+    const add = vi.spyOn(prototype, 'addIceCandidate').mockResolvedValue();
+    const set = vi.spyOn(prototype, 'setRemoteDescription').mockResolvedValue();
+    const numeric = ['192.0.2.1', '2001:db8::1'].map(candidateAt);
+    const named = [
+      ...['slow.example', 'a.local', '1.2.3.4.5'].map(candidateAt),
+      'candidate: 1 1 udp 192.0.2.1 slow.example 9 typ host',
+    ];
+    const toSdp = (lines: string[]) => `v=0\r\n${lines.map((line) => `a=${line}\r\n`).join('')}`;
+
+    await connection.setRemoteDescription({ type: 'offer', sdp: toSdp([...named, ...numeric]) });
+    for (const candidate of [...named, ...numeric]) await connection.addIceCandidate({ candidate });
+    expect(set.mock.calls).toEqual([[{ type: 'offer', sdp: toSdp(numeric) }]]);
+    expect(add.mock.calls).toEqual(numeric.map((candidate) => [{ candidate }]));
+  });
+
+  it('W7: closes a channel before its connection, or it could keep the process alive', async () => {
+    const close = vi.spyOn(prototype, 'close');
+    const channel = connection.createDataChannel('only');
+    const isClosed = new Promise((resolve) => channel.addEventListener('close', resolve));
+    channel.close();
+    connection.close();
+    expect(close.mock.contexts).not.toContain(connection);
+    await isClosed;
+    expect(close.mock.contexts).toContain(connection);
   });
 });
