@@ -28,7 +28,13 @@ const sdp = v.pipe(
   ),
 );
 
-const line = v.pipe(v.string(), v.maxLength(MAX_CANDIDATE_LENGTH), v.regex(CANDIDATE));
+const line = v.pipe(
+  v.string(),
+  v.maxLength(MAX_CANDIDATE_LENGTH),
+  // node-datachannel emits whole SDP lines. Rejecting them would lose its STUN and TURN addresses.
+  v.transform((value) => value.replace(/^a=/, '')),
+  v.regex(CANDIDATE),
+);
 // Browsers reject a candidate that has neither `sdpMid` nor `sdpMLineIndex`.
 const candidate = v.union([
   v.object({

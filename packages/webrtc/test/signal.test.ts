@@ -55,6 +55,15 @@ describe('signal parsing', () => {
     expect(parseCandidate({ candidate, sdpMid: '0', sdpMLineIndex: 0 })).not.toBeNull();
   });
 
+  it('W7b: accepts a candidate in the form that node-datachannel emits', () => {
+    const candidate = 'candidate:4 1 UDP 1047807 192.0.2.2 62652 typ relay raddr 0.0.0.0 rport 0';
+    const rest = { sdpMid: '0', sdpMLineIndex: null };
+    expect(parseCandidate({ candidate: `a=${candidate}`, ...rest })).toEqual({
+      candidate,
+      ...rest,
+    });
+  });
+
   it.each([
     '',
     'candidate:',

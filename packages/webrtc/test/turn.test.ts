@@ -31,12 +31,15 @@ it('W7b: node-datachannel gets a relay with a TURN username of the form expiry:u
   // TURN providers list all of these, and node-datachannel supports only UDP.
   const urls = [url.replace('turn:', 'turns:'), `${url}?transport=tcp`, `${url}?transport=udp`];
   const server = { urls, username, credential };
-  const signals: string[] = [];
+  // Only trickled ones count: a distant server answers after the offer has been sent.
+  const candidates: string[] = [];
   const ignore = () => undefined;
   const link = new Link(
     { initiator: true, rtc: datachannel, iceServers: async () => [server], binding: undefined },
     {
-      signal: (signal) => signals.push(JSON.stringify(signal)),
+      signal: (signal) => {
+        if (signal.type === 'candidate') candidates.push(signal.candidate.candidate);
+      },
       open: ignore,
       message: ignore,
       unauthenticated: ignore,
@@ -46,5 +49,5 @@ it('W7b: node-datachannel gets a relay with a TURN username of the form expiry:u
     },
   );
   onTestFinished(() => link.close(0));
-  await expect.poll(() => signals.join(), { timeout: 10_000 }).toContain('typ relay');
+  await expect.poll(() => candidates.join(), { timeout: 10_000 }).toContain('typ relay');
 });
