@@ -19,7 +19,8 @@ interface Configuration {
   readonly iceServers: readonly IceServer[];
 }
 
-interface Connection {
+interface Connection extends EventTarget {
+  get connectionState(): string;
   createOffer(options?: object): Promise<Description>;
   createAnswer(options?: object): Promise<Description>;
   setRemoteDescription(description: Description): Promise<void>;
@@ -38,8 +39,19 @@ export function withWorkarounds(rtc: RtcImplementation): RtcImplementation {
   const Base = rtc.RTCPeerConnection as new (configuration: Configuration) => Connection;
 
   class RTCPeerConnection extends Base {
+    #hasConnected = false;
+
     constructor(configuration: Configuration) {
       super({ ...configuration, iceServers: configuration.iceServers.flatMap(toParsable) });
+      this.addEventListener('connectionstatechange', () => {
+        this.#hasConnected ||= super.connectionState === 'connected';
+      });
+    }
+
+    /** A failed handshake is already `closed` when its event fires, which simple-peer would ignore. */
+    override get connectionState() {
+      const state = super.connectionState;
+      return state === 'closed' && !this.#hasConnected ? 'failed' : state;
     }
 
     override createOffer(options?: object) {

@@ -27,6 +27,21 @@ describe('node-datachannel as rtc', () => {
     await b.untilMessage(large);
   });
 
+  it('W7: retries a failed DTLS handshake without waiting for the 10 s timeout', async () => {
+    const wrong = `sha-256 ${Array(32).fill('00').join(':')}`;
+    let answers = 0;
+    class RTCPeerConnection extends rtc.RTCPeerConnection {
+      override setRemoteDescription({ type, sdp = '' }: RTCSessionDescriptionInit) {
+        answers += 1;
+        const given = answers === 1 ? sdp.replace(/sha-256 \S+/, wrong) : sdp;
+        return super.setRemoteDescription({ type, sdp: given });
+      }
+    }
+    // The pair's own deadline is 10 s.
+    await exchange(...(await room.pair({ rtc }, { rtc: { ...rtc, RTCPeerConnection } })));
+    expect(answers).toBeGreaterThan(1);
+  });
+
   it('W7b: connects despite ICE server addresses that only browsers can parse', async () => {
     const iceServers = [
       { urls: 'stun:[::1]:9' },
