@@ -128,7 +128,8 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     const reports = this.#reports.sort((one, other) => one.atMs - other.atMs);
     const line = ({ atMs, id, event, leader, epoch }: Report) =>
       `${Math.round(atMs - (reports[0]?.atMs ?? 0))} ${id}: ${event} (${leader} leads in ${epoch})`;
-    return reports.map(line).join('\n');
+    const hidden = [...this.#pages.values()].flat().length - reports.length;
+    return [...reports.map(line), `${hidden} more reports wait for a missing one`].join('\n');
   }
 
   /** Each page's reports, up to the first one that has not arrived yet. */

@@ -107,9 +107,9 @@ function tell(event: string, atMs = wallMs()): void {
     epoch,
   };
   // `keepalive` lets the request outlive the page. Browsers limit such requests in flight, so fall
-  // back to a regular one.
+  // back to a regular one. Do the same if it hangs: one missing report hides all later ones.
   const request = { method: 'POST', body: JSON.stringify(report) };
-  fetch('/report', { ...request, keepalive: true })
+  fetch('/report', { ...request, keepalive: true, signal: AbortSignal.timeout(5_000) })
     .catch(() => fetch('/report', request))
     // The server has already shut down.
     .catch(() => undefined);
