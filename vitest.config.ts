@@ -9,7 +9,8 @@ const SERIAL = { maxWorkers: 1, isolate: false, testTimeout: 120_000, hookTimeou
 const OVERRIDES: Record<string, TestUserConfig> = {
   // More workers than a small machine has cores, because many tests wait for sockets and processes.
   unit: { maxWorkers: 3 },
-  'real-time': { maxWorkers: 3 },
+  // A process per file, so that native WebRTC threads cannot block a later file.
+  'real-time': { maxWorkers: 3, isolate: true },
   isolated: { maxWorkers: 1, setupFiles: ['packages/yjs/test/setup.ts'] },
   fuzz: { testTimeout: 60_000 * SCHEDULES },
   // The socket examples wait through their outages together.
