@@ -41,6 +41,7 @@ export const PROJECTS = [
     description: 'random fault schedules, large clusters and long replicated() runs',
     include: [
       'packages/core/test/service/random/*.test.ts',
+      'packages/core/test/jobs/{jobs,random}.test.ts',
       'packages/core/test/sim/{random-faults-*,regressions}.test.ts',
       'packages/core/test/rules/{forgotten,large-clusters,storms}.test.ts',
       'packages/core/test/replicated/{copies-limits,costs,durability,limits,log}.test.ts',

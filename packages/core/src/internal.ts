@@ -9,7 +9,7 @@ export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export * from './base/validation.ts';
 export { handOverService } from './features/service/hand-over.ts';
-export { adviseHandover } from './node/advise.ts';
+export { adviseHandover, runOnLeader } from './node/advise.ts';
 export type { Advisor, Proposal } from './node/feature.ts';
 export { Backoff } from './platform/backoff.ts';
 export { MAX_TIMER_MS } from './platform/host.ts';

@@ -1,4 +1,5 @@
 import { DoyenError } from '@doyen/core';
+import { runOnLeader } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './common/fault.ts';
@@ -83,13 +84,8 @@ export class RoomSession {
     if (!upstream) return;
     const { node } = this.#context.options;
     const { signal } = connection;
-    const leading = node.leadership.lead((term) => upstream.run(term), { signal });
-    leading.catch((cause: unknown) => {
-      // `lead()` also rejects on disconnect, and if the node has ended. `status` reports both.
-      if (signal.aborted || node.state === 'left' || node.state === 'failed') return;
-      const message = `The server connection stopped after an unexpected error, and this member will not open it again: ${String(cause)}. Call disconnect() and connect() to retry.`;
-      this.#context.fault({ code: 'connect-failed', message, cause });
-    });
+    // It rejects only on disconnect, and if the node has ended. `status` reports both.
+    runOnLeader(node, (term) => upstream.run(term), signal).catch(() => undefined);
   }
 
   disconnect(): void {

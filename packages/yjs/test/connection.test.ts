@@ -363,12 +363,11 @@ describe('connection events', () => {
   });
 });
 
-test('an unexpected error in the server connection is reported, and another tab connects', async () => {
-  const cause = new Error('bug');
-  const run = vi.spyOn(LeaderConnection.prototype, 'run').mockRejectedValueOnce(cause);
+test('J1: an unexpected error in the server connection is reported, and it connects again', async () => {
+  const run = vi.spyOn(LeaderConnection.prototype, 'run').mockRejectedValueOnce(new Error('bug'));
   undo.push(() => run.mockRestore());
   const cluster = await start();
-  expect(cluster.running.flatMap(({ faults }) => faults)).toMatchObject([
-    { code: 'connect-failed', cause },
-  ]);
+  const faults = cluster.running.flatMap(({ id }) => cluster.sim.node(id).inspect().faults);
+  expect(faults).toMatchObject([{ code: 'work-failed', message: expect.stringContaining('bug') }]);
+  for (const { provider } of cluster.running) expect(provider.status).toBe('connected');
 });

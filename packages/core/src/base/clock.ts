@@ -4,6 +4,8 @@ export interface Clock {
   now(): number;
   /** Calls `callback` once after at least `delayMs`. Returns a function that cancels the timer. */
   timer(callback: () => void, delayMs: number): () => void;
+  /** Like `timer()`, but on time even in a hidden page, at the cost of a message to a worker. */
+  alarm(callback: () => void, delayMs: number): () => void;
   /** Calls `callback` in a later task, without the delay or throttling of a timer. */
   nextTask(callback: () => void): void;
 }

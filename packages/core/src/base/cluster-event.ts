@@ -19,6 +19,8 @@ export type ClusterEvent = Readonly<
   | { type: 'termstart'; epoch: number }
   /** This node's term ended. Precedes every event that this causes. */
   | { type: 'termend'; epoch: number; reason: TermEndReason }
+  /** Another member's job status changed. */
+  | { type: 'jobchange' }
   /** `epoch` is the sender's term, or 0 for an unstamped message. */
   | { type: 'message'; channel: string; from: Member; data: Uint8Array; epoch: number }
   /** `missed` messages from a member were lost. */

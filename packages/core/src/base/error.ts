@@ -9,6 +9,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `unsupported`: the runtime lacks a required API. Supply the one that the message names.
  * - `not-leader`: only the leader can do this. Check `leadership.isSelf` first.
  * - `leadership-lost`: the term ended or could not be confirmed. Stop the leader's work.
+ * - `work-failed`: a run of `lead()` work threw (`term.signal`). Release what that run has opened.
  * - `transfer-failed`: the target did not take over. Retry with a responsive candidate.
  * - `voters-refused`: a voter change was refused. Check `VotersRefusedError.rule`.
  * - `reentrant`: an election strategy called into its node. Remove the side effect.
@@ -53,6 +54,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
 export type DoyenErrorCode =
   | 'leadership-lost'
   | 'not-leader'
+  | 'work-failed'
   | 'transfer-failed'
   | 'leader-lost'
   | 'timeout'

@@ -13,6 +13,10 @@
  *   by the fence or store.
  * - `tiebreaker-failed`: the `setTiebreaker()` callback threw, or its result was invalid or unstable.
  *   Return a stable value or `null`.
+ * - `work-failed`: `lead()` work threw, or one of its fences could not be opened. It runs again after a
+ *   backoff. Check the `cause`.
+ * - `work-blocked`: this member wants the job, but the leader cannot hand over to it, and does not run the
+ *   job itself. Provide what the message names, or give the job a cluster of its own.
  * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one. Make it
  *   return when `term.signal` aborts.
  * - `feature-failed`: a part of Doyen threw while leadership was changing, and was skipped. Report the
@@ -73,6 +77,8 @@ export type FaultCode =
   | 'min-epoch-failed'
   | 'epoch-out-of-reach'
   | 'tiebreaker-failed'
+  | 'work-failed'
+  | 'work-blocked'
   | 'work-stuck'
   | 'feature-failed'
   | 'storage-failed'

@@ -18,6 +18,14 @@ export interface Member {
   readonly meta?: unknown;
 }
 
+/** What a member tells the leader about its `lead()` calls. */
+export interface JobStatus {
+  /** Whether it has a pending `lead()` call. */
+  readonly hasJob: boolean;
+  /** The number of its terms in which the work has failed, since the job last recovered. */
+  readonly failedTurns: number;
+}
+
 /** Describes one side of a network partition. Both numbers range from 0 to 2^53 - 1 and are rounded down. */
 export interface Tiebreak {
   /** How many nodes the application's data covers. The larger count wins. */

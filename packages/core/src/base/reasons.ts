@@ -34,7 +34,7 @@ export type ChangeReason =
  * - `lease-expired`: the lease was not renewed in time. If this is frequent, raise `stickyMs`.
  * - `stalled`: this node was paused long enough to be replaced. Break up long synchronous tasks.
  * - `frozen`: the browser froze the page or put it in the back/forward cache. Stop the leader's work.
- * - `resigned`: this node resigned or withdrew its candidacy, or its work threw. If unexpected, check the work for errors.
+ * - `resigned`: this node resigned or withdrew its candidacy. Finish running work within `drainMs`.
  * - `transferred`: this node is handing leadership over. Finish running work within `drainMs`.
  * - `fenced`: a fence rejected the term's token. If this follows restarts, pass `minEpoch` to `join()`.
  * - `outnumbered`: most linked nodes refuse this one. Give it the same `election` and a unique `id`.
@@ -71,6 +71,8 @@ export type Failure = { readonly code: FailureCode; readonly message: string };
  * - `service-missing`: this node has stopped providing a service that others still provide.
  * - `provider-disconnected`: its Yjs provider is disconnected or refused, so edits cannot reach the server.
  * - `outdated-version`: another member has migrated a replicated state to a newer version.
+ * - `work-failed`: its `lead()` work keeps failing.
+ * - `work-missing`: it has no pending `lead()` call, and another member has one.
  * - `work-stuck`: its `lead()` work from an earlier term has not settled.
  * - `hidden`: its page is hidden, and `preferVisible` is set.
  * - `shared-worker`: a SharedWorker uses the same `shared()` resource, and outlives this tab.
@@ -80,6 +82,8 @@ export type HandoverReason =
   | 'service-missing'
   | 'provider-disconnected'
   | 'outdated-version'
+  | 'work-failed'
+  | 'work-missing'
   | 'work-stuck'
   | 'hidden'
   | 'shared-worker';

@@ -14,10 +14,12 @@ import {
 export const SERVICE_CHANNEL = 'doyen/rpc';
 /** The channel that carries all replicated states. */
 export const REPLICATION_CHANNEL = 'doyen/replicated';
+/** The channel on which a leader says why it cannot hand a job over. */
+export const JOB_CHANNEL = 'doyen/job';
 
 /** Whether a channel belongs to a feature, even on a node that has not added it. */
 export function isReserved(channel: string): boolean {
-  return channel === SERVICE_CHANNEL || channel === REPLICATION_CHANNEL;
+  return channel === SERVICE_CHANNEL || channel === REPLICATION_CHANNEL || channel === JOB_CHANNEL;
 }
 
 /** Events of a {@link Channel}. */

@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { ClusterEvent } from '../base/cluster-event.ts';
 import type { SendResult } from '../base/link.ts';
-import type { Member, Tiebreak } from '../base/member.ts';
+import type { JobStatus, Member, Tiebreak } from '../base/member.ts';
 import type { NodeState } from '../base/reasons.ts';
 import type { Topology } from './topology.ts';
 
@@ -46,6 +46,8 @@ export interface Engine {
   validUntil(): number;
   /** The URL path of a member's page. Present only among tabs. */
   pageOf?(memberId: string): string | undefined;
+  /** What another member last published with `setJobStatus()`. */
+  jobStatusOf(memberId: string): JobStatus | undefined;
   /** Round-trip time to a member in milliseconds, if measured. */
   rtt(memberId: string): number | undefined;
   /**
@@ -86,6 +88,8 @@ export interface Engine {
   beforeOutbid?(drain: () => Promise<void> | undefined): void;
   /** `meta` is plain JSON, or `undefined`. */
   setMeta(meta: unknown): void;
+  /** Publishes the status like `meta`. Other members get a `jobchange` event. */
+  setJobStatus(status: JobStatus): void;
   /** Returns `dropped` if there is no recipient. */
   send(message: OutgoingMessage): SendResult;
 }

@@ -40,8 +40,11 @@ export interface Advisor {
    * backoff.
    */
   propose?(): Proposal | readonly Proposal[] | undefined;
-  /** Whether everything of this feature that works here would work on `member`. `false` is a veto. */
-  canMoveTo?(member: Member, reason: HandoverReason): boolean;
+  /**
+   * Returns `undefined` if everything of this feature that works here would work on `member`. Otherwise it
+   * says why not, as in "it has not called lead()".
+   */
+  veto?(member: Member, reason: HandoverReason): string | undefined;
 }
 
 /** A request for a handover. */
@@ -51,6 +54,10 @@ export interface Proposal {
   readonly targets: readonly Member[];
   /** When to ask again because more members will qualify by then, on the engine's clock. */
   readonly reviewAt?: number;
+  /** Lowers the limit on the delay between repeated handovers, which is otherwise 10 minutes. */
+  readonly maxBackoffMs?: number;
+  /** Called every few seconds for each target, for as long as all of them are vetoed. */
+  onVeto?(member: Member, why: string): void;
 }
 
 /** What a {@link Feature} may use of its node. */
@@ -59,7 +66,7 @@ export interface FeatureHost {
   readonly instance: string;
   readonly tenure: Tenure;
   readonly handover: {
-    /** Call this when the result of `propose()` or `canMoveTo()` may have changed. */
+    /** Call this when the result of `propose()` or `veto()` may have changed. */
     review(): void;
     /** Whether a proposal of this member can be expected to succeed. */
     isViable(member: Member, reason: HandoverReason): boolean;

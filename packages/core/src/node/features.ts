@@ -84,9 +84,9 @@ export class Features {
   }
 
   /** A feature that throws counts as a veto, because nothing says that it would work elsewhere. */
-  canMoveTo(member: Member, reason: HandoverReason): boolean {
-    const answers = this.#collect((feature) => feature.canMoveTo?.(member, reason) ?? true);
-    return answers.length === this.#all.length && answers.every(Boolean);
+  veto(member: Member, reason: HandoverReason): string | undefined {
+    const answers = this.#collect((feature) => feature.veto?.(member, reason) ?? '');
+    return answers.length < this.#all.length ? 'a part of Doyen failed' : answers.find(Boolean);
   }
 
   inspect(): Partial<Inspection> {

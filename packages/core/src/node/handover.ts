@@ -28,6 +28,8 @@ export class HandoverPolicy {
   readonly #attempts = new Map<HandoverReason, Attempts>();
   /** The reasons whose veto has been recorded in this term. */
   readonly #vetoed = new Set<HandoverReason>();
+  /** When `onVeto` is next due, for each reason whose targets are all vetoed. */
+  readonly #vetoReports = new Map<HandoverReason, number>();
   /** When the term or the latest attempt began, whichever is later. */
   #backoffFrom = 0;
   #isScheduled = false;
@@ -53,6 +55,7 @@ export class HandoverPolicy {
       // whose backoffs all expired while they followed.
       this.#backoffFrom = this.#engine.host.now();
       this.#vetoed.clear();
+      this.#vetoReports.clear();
     }
     // If leadership returns because the target closed or went to sleep, it has not bounced.
     for (const attempts of this.#attempts.values()) {
@@ -74,7 +77,7 @@ export class HandoverPolicy {
 
   isViable(member: Member, reason: HandoverReason): boolean {
     const hasFailed = this.#attempts.get(reason)?.hasFailed(member);
-    return !hasFailed && this.#canLead(member) && this.#features.canMoveTo(member, reason);
+    return !hasFailed && this.#canLead(member) && !this.#features.veto(member, reason);
   }
 
   #decide(): void {
@@ -83,7 +86,9 @@ export class HandoverPolicy {
     if (this.#isTransferring || !this.#leadership.isSelf) return;
     const proposals = this.#features.proposals();
     for (const reason of this.#attempts.keys()) {
-      if (!proposals.some((proposal) => proposal.reason === reason)) this.#attempts.delete(reason);
+      if (proposals.some((proposal) => proposal.reason === reason)) continue;
+      this.#attempts.delete(reason);
+      this.#vetoReports.delete(reason);
     }
     if (proposals.length === 0) return;
     const { host } = this.#engine;
@@ -91,28 +96,44 @@ export class HandoverPolicy {
     // No event announces that a blocked tab has started to respond again.
     let wakeAt = now + RECHECK_MS;
     for (const proposal of proposals) {
-      const { reason, reviewAt = Infinity } = proposal;
+      const { reason, reviewAt = Infinity, maxBackoffMs = MAX_BACKOFF_MS } = proposal;
       const attempts = this.#attemptsFor(reason);
       const targets = attempts.rank(this.#allowedTargets(proposal));
       const [target] = targets;
-      const dueAt = target ? this.#backoffFrom + attempts.backoffMs(target) : Infinity;
+      const backoffMs = target ? Math.min(attempts.backoffMs(target), maxBackoffMs) : Infinity;
+      const dueAt = this.#backoffFrom + backoffMs;
       if (target && now >= dueAt) {
         attempts.add(target, targets);
         return void this.#transfer(target, reason);
       }
       wakeAt = Math.min(wakeAt, dueAt, reviewAt);
     }
-    this.#cancelTimer = host.timer(() => this.#decide(), Math.max(0, wakeAt - now));
+    this.#cancelTimer = host.alarm(() => this.#decide(), Math.max(0, wakeAt - now));
   }
 
-  #allowedTargets({ reason, targets }: Proposal): Member[] {
+  #allowedTargets(proposal: Proposal): Member[] {
+    const { reason, targets } = proposal;
     const able = targets.filter((member) => this.#canLead(member));
-    const allowed = able.filter((member) => this.#features.canMoveTo(member, reason));
-    if (able[0] && allowed.length === 0 && !this.#vetoed.has(reason)) {
-      this.#vetoed.add(reason);
-      this.#record({ reason, target: able[0].id, outcome: 'vetoed', error: null });
-    }
-    return allowed;
+    const vetoes = able.flatMap((member) => {
+      const why = this.#features.veto(member, reason);
+      return why ? [{ member, why }] : [];
+    });
+    if (vetoes.length === able.length) this.#reportVetoes(proposal, vetoes);
+    return able.filter((member) => !vetoes.some((veto) => veto.member === member));
+  }
+
+  #reportVetoes({ reason, onVeto }: Proposal, vetoes: { member: Member; why: string }[]): void {
+    const [first] = vetoes;
+    if (!first) return void this.#vetoReports.delete(reason);
+    if (!this.#vetoed.has(reason))
+      this.#record({ reason, target: first.member.id, outcome: 'vetoed', error: first.why });
+    this.#vetoed.add(reason);
+    // The first veto proves little: a new leader vetoes everyone until they have listed their services.
+    const now = this.#engine.host.now();
+    const dueAt = this.#vetoReports.get(reason);
+    if (dueAt !== undefined && now < dueAt) return;
+    this.#vetoReports.set(reason, now + VETO_REPORT_MS);
+    if (dueAt !== undefined) for (const { member, why } of vetoes) onVeto?.(member, why);
   }
 
   async #transfer(target: Member, reason: HandoverReason): Promise<void> {
@@ -160,7 +181,7 @@ class Attempts {
     if (!this.#targets.has(instance)) return 0;
     let total = 0;
     for (const { count } of this.#targets.values()) total += count;
-    return total && Math.min(BACKOFF_MS * 2 ** (total - 1), MAX_BACKOFF_MS);
+    return total && BACKOFF_MS * 2 ** (total - 1);
   }
 
   /** Notes the alternatives too, or every member would hand over to every other without a pause. */
@@ -194,3 +215,4 @@ class Attempts {
 const BACKOFF_MS = 5000;
 const MAX_BACKOFF_MS = 600_000;
 const RECHECK_MS = 5000;
+const VETO_REPORT_MS = 3000;

@@ -1,9 +1,13 @@
-import { fencedEpochOf } from '../base/error.ts';
+import { DoyenError, fencedEpochOf } from '../base/error.ts';
 import { abortable, type Deferred, withResolvers } from '../base/promise.ts';
+import { describeThrown } from '../base/thrown.ts';
+import { formatDuration } from '../base/validation.ts';
 import type { Engine } from './engine.ts';
+import type { ReportFault } from './feature.ts';
+import { RestartBackoff } from './restart-backoff.ts';
 import type { FencingToken, LeadTerm, Term } from './term.ts';
 
-/** The callback that `lead()` runs once per term. */
+/** The callback that `lead()` runs in each term, and again if it throws. */
 export type Work = (term: Term) => Promise<void> | void;
 
 /** The subset of a fence that `lead()` uses. */
@@ -16,12 +20,14 @@ export interface LeadOptions {
   /** Cancels the call, which rejects with the signal's reason once running work has settled. */
   readonly signal?: AbortSignal;
   /**
-   * How long work may keep running after its term ends, in milliseconds.
+   * How long work may keep running after its signal aborts, in milliseconds. In a planned exit, no
+   * successor starts until the work has settled or this time has passed.
    * @defaultValue 5000
    */
   readonly drainMs?: number;
   /**
-   * Fences to open with `term.token` before each term's work starts, which locks out older leaders.
+   * Fences to open with `term.token` before each run, which locks out older leaders. A fence that
+   * fails or takes over 10 s counts as a failure of the work.
    * @defaultValue none
    */
   readonly fences?: readonly LeadFence[];
@@ -31,35 +37,36 @@ export interface LeadOptions {
 export interface LeadContext extends Required<Omit<LeadOptions, 'signal'>> {
   readonly work: Work;
   readonly engine: Engine;
+  /** `false` for the work of another package, which has its own say in where leadership goes. */
+  readonly isJob: boolean;
+  readonly fault: ReportFault;
   /** Work does not start until this returns `undefined`. */
   readiness(): Promise<unknown> | undefined;
   /** Called if the work is still running `drainMs` after its term ended. */
   overran(epoch: number): void;
-  /** Called when the work has settled and can run again. */
-  settled(epoch: number, end: WorkEnd): void;
+  /** A fence that has seen `highestEpoch` rejected the term `epoch` (X2). */
+  fenced(epoch: number, highestEpoch: number): void;
+  /** A run has failed, and the next one is waiting for its backoff. */
+  failed(): void;
+  /** A run has settled or its backoff has ended, so `begin()` may have something to do. */
+  changed(): void;
 }
 
-/** How a term's work ended. */
-export type WorkEnd =
-  /** It returned, or stopped because its term had ended. */
-  | { readonly type: 'finished' }
-  | { readonly type: 'threw' }
-  /** A fence that has seen `highestEpoch` rejected it (X2). */
-  | { readonly type: 'fenced'; readonly highestEpoch: number };
-
-/** One `lead()` call: runs its work once in each term, one run at a time. */
+/** One `lead()` call: runs its work in each term, one run at a time, and restarts it if it fails (J1). */
 export class Lead {
   /** Whether the work is still running more than `drainMs` after its term ended. */
   #hasOverrun = false;
   readonly #context: LeadContext;
   readonly #done = withResolvers<Rejection | null>();
-  /** Set when the caller aborts, the node leaves or the work fails. */
-  #isEnding = false;
+  readonly #backoff = new RestartBackoff();
+  readonly #ending = new AbortController();
   #rejection: Rejection | null = null;
-  /** The latest term. Its signal stays live after the work has returned. */
+  /** The term handle of the latest run. Its signal stays live after the work has returned. */
   #term: LeadTerm | null = null;
   /** Resolves when the running work settles or overruns. */
   #drain: Deferred<void> | null = null;
+  /** Set during the backoff after a failure. */
+  #cancelRestart: (() => void) | null = null;
 
   constructor(context: LeadContext) {
     this.#context = context;
@@ -70,32 +77,49 @@ export class Lead {
     return this.#done.promise;
   }
 
+  get isJob(): boolean {
+    return this.#context.isJob;
+  }
+
+  /** Aborts when the caller cancels or the node ends. The last run may still be finishing. */
+  get ending(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  get isBackingOff(): boolean {
+    return this.#cancelRestart !== null;
+  }
+
   /** Whether overrunning work keeps this call from starting in a new term. */
   get isStuck(): boolean {
-    return this.#hasOverrun && !this.#isEnding;
+    return this.#hasOverrun && !this.ending.aborted;
   }
 
-  /** Awaited before stepping down. `undefined` if no work is running. */
+  /** Awaited before a successor may start. `undefined` if no work is running, or it has overrun. */
   get drained(): Promise<void> | undefined {
-    return this.#drain?.promise;
+    return this.#hasOverrun ? undefined : this.#drain?.promise;
   }
 
-  /** Runs the work in `term`, unless it is still running or has already run in this term. */
+  /** Runs the work in `term`, unless it is running, is backing off or has returned in this term. */
   begin(term: LeadTerm): void {
-    // A failed handover keeps the epoch but has aborted the signal, so the work has to run again.
-    const hasRun = this.#term?.epoch === term.epoch && !this.#term.signal.aborted;
-    if (this.#isEnding || this.#drain || hasRun) return;
+    const isSameEpoch = this.#term?.epoch === term.epoch;
+    // A failed run or handover keeps the epoch but has aborted the signal, so the work has to run again.
+    const hasReturned = isSameEpoch && !this.#term?.signal.aborted;
+    if (this.ending.aborted || this.#drain || this.isBackingOff || hasReturned) return;
+    if (!isSameEpoch) this.#backoff.reset();
     void this.#run(term);
   }
 
   /** Aborts the term's signal and gives the work `drainMs` to settle. */
   interrupt(reason: unknown): void {
+    this.#cancelRestart?.();
+    this.#cancelRestart = null;
     const term = this.#term;
     if (!term || term.signal.aborted) return;
     const drain = this.#drain;
     if (drain) {
       const { engine, drainMs, overran } = this.#context;
-      const cancel = engine.host.timer(() => {
+      const cancel = engine.host.alarm(() => {
         this.#hasOverrun = true;
         drain.resolve();
         overran(term.epoch);
@@ -107,49 +131,73 @@ export class Lead {
 
   /** Ends the call once its work has settled. It rejects with `reason` if `isError`. */
   stop(reason: unknown, isError: boolean): void {
-    if (this.#isEnding) return;
-    this.#isEnding = true;
+    if (this.ending.aborted) return;
     if (isError) this.#rejection = { error: reason };
+    this.#ending.abort();
     this.interrupt(reason);
     if (!this.#drain) this.#done.resolve(this.#rejection);
   }
 
   async #run(term: LeadTerm): Promise<void> {
+    const { engine, readiness, work, changed } = this.#context;
     const drain = withResolvers<void>();
     this.#term = term;
     this.#drain = drain;
-    let end: WorkEnd = { type: 'finished' };
+    let startedAt = Infinity;
+    let failure: Rejection | null = null;
     try {
-      await this.#work(term);
+      // The work starts once older terms are fenced off and this one is valid (Q7, X2).
+      if (this.#context.fences.length > 0) await this.#openFences(term);
+      for (let pending = readiness(); pending; pending = readiness())
+        await abortable(pending, term.signal);
+      // The term may have ended after a promise above resolved, but before this function resumed.
+      term.signal.throwIfAborted();
+      startedAt = engine.host.now();
+      // Work that throws synchronously must not reenter the engine in the middle of `lead()` or an event.
+      await (async () => work(term))();
     } catch (error) {
-      end = classifyError(error, term.signal);
-      if (end.type === 'threw') {
-        this.#isEnding = true;
-        // An earlier abort reason takes precedence.
-        this.#rejection ??= { error };
-      }
+      if (!isInterruption(error, term.signal)) failure = { error };
     }
     this.#drain = null;
     this.#hasOverrun = false;
     drain.resolve();
-    this.#context.settled(term.epoch, end);
-    if (this.#isEnding) this.#done.resolve(this.#rejection);
+    if (failure) this.#onFailure(term, failure.error, engine.host.now() - startedAt);
+    changed();
+    if (this.ending.aborted) this.#done.resolve(this.#rejection);
   }
 
-  /** Starts the work once older terms are fenced off and this one is valid (Q7, X2). */
-  async #work(term: LeadTerm): Promise<void> {
-    const { fences, readiness, work } = this.#context;
-    if (fences.length > 0) {
-      const opened = Promise.all(fences.map((fence) => fence.open(term.token)));
-      // A fence may never respond, so stop waiting when the term ends.
-      await abortable(opened, term.signal);
+  async #openFences({ token, signal }: LeadTerm): Promise<void> {
+    const { engine, fences } = this.#context;
+    const opened = Promise.all(fences.map(async (fence) => fence.open(token)));
+    // A request that is never answered would otherwise keep the job from running for the whole term.
+    const late = withResolvers<never>();
+    const cancel = engine.host.alarm(() => {
+      const message = `A fence did not open within ${formatDuration(FENCE_TIMEOUT_MS)}.`;
+      late.reject(new DoyenError('fence-failed', message));
+    }, FENCE_TIMEOUT_MS);
+    await abortable(Promise.race([opened, late.promise]), signal).finally(cancel);
+  }
+
+  #onFailure(term: LeadTerm, error: unknown, ranMs: number): void {
+    const { engine, fault, fenced, failed, changed } = this.#context;
+    const highestEpoch = fencedEpochOf(error);
+    if (highestEpoch) fenced(term.epoch, highestEpoch);
+    // A fence that ends the term is doing its job. One whose epoch is implausible leaves it running (E11b).
+    if (highestEpoch && term.signal.aborted) return;
+    const outlook = term.signal.aborted ? 'while it was stopping' : 'and will run again';
+    const message = `lead() work failed ${outlook}: ${describe(error)}`;
+    const reason = new DoyenError('work-failed', message, { cause: error });
+    if (!term.signal.aborted) {
+      this.#backoff.onRunEnded(ranMs);
+      // The timer is set first, so that an abort listener that cancels the call also cancels it.
+      this.#cancelRestart = engine.host.alarm(() => {
+        this.#cancelRestart = null;
+        changed();
+      }, this.#backoff.nextDelayMs(engine.host.random()));
+      failed();
+      term.end(reason);
     }
-    for (let pending = readiness(); pending; pending = readiness()) {
-      await abortable(pending, term.signal);
-    }
-    // The term may have ended after a promise above resolved, but before this function resumed.
-    term.signal.throwIfAborted();
-    await work(term);
+    fault('work-failed', message, error ?? reason);
   }
 }
 
@@ -158,16 +206,28 @@ interface Rejection {
   readonly error: unknown;
 }
 
-function classifyError(error: unknown, { aborted, reason }: AbortSignal): WorkEnd {
+/** Whether the work threw only because its signal had aborted. */
+function isInterruption(error: unknown, { aborted, reason }: AbortSignal): boolean {
   try {
-    const { cause, code } = Object(error);
-    // Some platform APIs wrap the signal's reason in an AbortError.
-    if (aborted && (error === reason || cause === reason || code === 'leadership-lost'))
-      return { type: 'finished' };
-    const highestEpoch = fencedEpochOf(error);
-    return highestEpoch ? { type: 'fenced', highestEpoch } : { type: 'threw' };
+    const { cause, code, name } = Object(error);
+    // Some APIs wrap the signal's reason in an AbortError, and some replace it.
+    const isAbort = error === reason || cause === reason || name === 'AbortError';
+    return aborted && (isAbort || code === 'leadership-lost');
   } catch {
     // The work threw a value that cannot be read, such as a revoked proxy.
-    return { type: 'threw' };
+    return false;
   }
 }
+
+function describe(error: unknown): string {
+  try {
+    return String(describeThrown(error)).slice(0, MAX_MESSAGE_LENGTH);
+  } catch {
+    // The fault's `cause` still has the value.
+    return 'a value that cannot be read';
+  }
+}
+
+const FENCE_TIMEOUT_MS = 10_000;
+/** Some errors quote a whole response, and `inspect()` keeps recent messages. */
+const MAX_MESSAGE_LENGTH = 1000;

@@ -22,7 +22,9 @@ import {
 } from './event.ts';
 import type { ReportFault } from './feature.ts';
 import type { Features } from './features.ts';
-import { Lead, type LeadOptions, type Work, type WorkEnd } from './lead.ts';
+import { JobPlacement } from './job-placement.ts';
+import { Lead, type LeadOptions, type Work } from './lead.ts';
+import { watchForStaleWork } from './stale-work.ts';
 import type { Tenure } from './tenure.ts';
 import { type FencingToken, LeadTerm } from './term.ts';
 
@@ -51,6 +53,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   readonly #features: Features;
   readonly #node: LeadershipInit;
   readonly #leads = new Set<Lead>();
+  readonly #placement: JobPlacement;
   readonly #waiters = new Set<Deferred<Member>>();
   /** The epoch of this node's term. 0 if it has none or is stepping down. */
   #termEpoch = 0;
@@ -70,11 +73,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     this.#node = node;
     this.#engine = engine;
     this.#features = features;
-    // Without another candidate it keeps leading, because its services and other work are still useful.
-    features.add({
-      propose: () =>
-        this.#isStuck ? { reason: 'work-stuck', targets: engine.members } : undefined,
-    });
+    this.#placement = features.add(new JobPlacement(engine, this.#leads, node.fault));
     features.onChange = () => {
       if (this.#termEpoch && !this.#isRetired) features.start();
       node.reviewHandover();
@@ -124,18 +123,20 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   /**
    * Sets whether this node may become the leader.
    *
-   * @param isCandidate - `false` ends the current term immediately (`resigned`). Running service
-   * calls get up to 10 s to finish before another member takes over.
+   * @param isCandidate - `false` ends the current term immediately (`resigned`). Before another member
+   * takes over, `lead()` work gets `drainMs` to finish, and running service calls 10 s.
    * @throws TypeError if `isCandidate` is not a boolean.
    */
   setCandidacy(isCandidate: boolean): void {
     checkValue('isCandidate', isCandidate, BOOLEAN, 'setCandidacy()');
+    // Withdrawing now would let a successor start before the work that `leave()` is waiting for has ended.
+    if (this.#isRetired) return;
     this.#wantsCandidacy = isCandidate;
     const apply = (): void => this.#engine.setCandidacy(this.#wantsCandidacy);
-    if (isCandidate || !this.#features.canDrain) apply();
+    if (isCandidate) apply();
     else if (this.#stepDown) void this.#stepDown.then(apply);
     else if (!this.#termEpoch) apply();
-    else void this.#stepDownWith('resigned', apply, []).then(apply);
+    else void this.#stepDownWith('resigned', apply).then(apply);
   }
 
   /**
@@ -160,47 +161,76 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /**
-   * Runs `work` each time this node becomes the leader, and immediately if it already is. Multiple
-   * calls run independently.
+   * Runs a job on one member. Call it on every member that can run the job: `work` starts each time this
+   * node becomes the leader, and immediately if it already is.
    *
-   * - If the work returns, the node keeps leading and does not rerun it in that term.
-   * - If it throws anything but `term.signal.reason`, the node resigns and the call rejects.
-   * - A `FencedError` is the exception: the node steps down, and reruns the work if reelected.
-   * - Runs never overlap. If one outlasts its term by `drainMs`, an `overrun` event fires. A node
-   *   reelected in the meantime emits a `work-stuck` fault and hands over to another candidate.
+   * - If the work throws, its signal aborts, the node emits a `work-failed` fault, and the work runs
+   *   again after 0.5 s, doubling to 10 s. If it keeps failing, another member gets a turn. To give up on
+   *   an error, abort `options.signal`.
+   * - If it throws a `FencedError`, the node steps down, and reruns the work if reelected.
+   * - If it returns, the node keeps leading and does not rerun it in that term.
+   * - A leader without a pending call hands over to a member that has one. All calls on a node count as
+   *   one job, so give independent jobs separate clusters.
+   * - After a planned exit, no successor starts until the work has settled or `drainMs` has passed. Work
+   *   that takes longer fires `overrun`. If the node is reelected meanwhile, it emits `work-stuck`.
    * - If the node uses `state()`, work starts after the newest values have been recovered.
    *
    * @param work - Receives the term. It should stop when `term.signal` aborts.
    * @param options - See {@link LeadOptions}.
    * @returns A promise that resolves once the node has left and the work has settled.
-   * @throws The work's error, the reason of `signal`, or {@link DoyenError} if the node fails or
-   * had already left.
+   * @throws The reason of `signal`, or {@link DoyenError} if the node fails or had already left.
+   * @throws TypeError or RangeError for an invalid argument.
    * @example
-   * await node.leadership.lead((term) => {
-   *   const socket = new WebSocket(url);
-   *   term.signal.addEventListener('abort', () => socket.close());
+   * await node.leadership.lead(async ({ signal, sleep }) => {
+   *   while (true) {
+   *     await checkMail(signal);
+   *     await sleep(30_000);
+   *   }
    * });
    */
-  async lead(work: Work, options: LeadOptions = {}): Promise<void> {
+  lead(work: Work, options: LeadOptions = {}): Promise<void> {
+    return this.run(work, options, { isJob: true });
+  }
+
+  /** @internal Like `lead()`. Work that is not a job does not attract or hold leadership. */
+  async run(work: Work, options: LeadOptions, { isJob }: { isJob: boolean }): Promise<void> {
     checkValue('work', work, FUNCTION, 'lead()');
     checkOptions(LEAD_RULES, options, 'lead()');
     const { signal, drainMs = DRAIN_MS, fences = [] } = options;
+    const { engine, features, tenure, fault, origin } = this.#node;
     this.#throwIfClosed(signal);
     const lead = new Lead({
       work,
       drainMs,
       fences,
-      engine: this.#engine,
-      readiness: () => this.#features.recovery() ?? this.#node.tenure.confirmation(),
+      engine,
+      fault,
+      isJob,
+      readiness: () => this.#canceledWork ?? features.recovery() ?? tenure.confirmation(),
       overran: (epoch) => {
         this.dispatchEvent(new ReportEvent({ type: 'overrun', epoch }));
         this.#reviewStuckWork();
       },
-      settled: (epoch, end) => this.#settled(epoch, end),
+      // A late rejection from an earlier term must not end the current one.
+      fenced: (epoch, highestEpoch) => this.#holds(epoch) && engine.fenced(highestEpoch),
+      failed: () => isJob && this.#placement.onFailure(),
+      changed: () => {
+        this.#begin();
+        this.#reviewStuckWork();
+      },
     });
     this.#leads.add(lead);
-    const abort = (): void => lead.stop(signal?.reason, true);
+    if (isJob) watchForStaleWork(origin.cluster, lead.ending);
+    const review = (): void => {
+      this.#placement.onLeadsChange();
+      this.#node.reviewHandover();
+    };
+    const abort = (): void => {
+      lead.stop(signal?.reason, true);
+      review();
+    };
     signal?.addEventListener('abort', abort);
+    review();
     this.#begin();
     const rejection = await lead.done;
     this.#leads.delete(lead);
@@ -255,8 +285,21 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
 
   /** @internal */
   createTerm(epoch: number): LeadTerm {
-    const token = { ...this.#node.origin, epoch };
-    return new LeadTerm({ engine: this.#engine, channels: this.#node.channels, token });
+    const { origin, channels, tenure } = this.#node;
+    const token = { ...origin, epoch };
+    return new LeadTerm({ engine: this.#engine, channels, tenure, token });
+  }
+
+  /** @internal Like `retire()`, but first waits up to `drainMs` for running work (J3). */
+  drainAndRetire(): Promise<unknown> | undefined {
+    const work = this.#drains;
+    if (work.length === 0) return this.retire();
+    this.#isRetired = true;
+    const error = termEndedError(this.epoch, 'left');
+    // This lets the work save its progress with `state.set()`. Running calls get only as long as the work.
+    if (this.#termEpoch) void this.#features.drain(error);
+    this.#endTerm(error);
+    return Promise.all(work).then(() => this.retire());
   }
 
   /** @internal Ends all leader work before the node leaves. Returns a promise while messages are in flight. */
@@ -308,15 +351,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     for (const lead of this.#leads) lead.interrupt(reason);
   }
 
-  #settled(epoch: number, end: WorkEnd): void {
-    // A late failure from an earlier term must not end the current one.
-    if (this.#holds(epoch)) {
-      if (end.type === 'threw') void this.resign();
-      // A fence has seen a newer leader, so this term ends.
-      else if (end.type === 'fenced') this.#engine.fenced(end.highestEpoch);
-    }
-    this.#begin();
-    this.#reviewStuckWork();
+  /** A new `lead()` call is the successor of a canceled one, as in StrictMode or a hot reload (J3). */
+  get #canceledWork(): Promise<void> | undefined {
+    return [...this.#leads].find((lead) => lead.ending.aborted && lead.drained)?.drained;
   }
 
   /** Whether this node still holds the term, even if it is stepping down. */
@@ -378,9 +415,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   async #stepDownWith<T>(
     reason: 'resigned' | 'transferred',
     act: () => T,
-    work = this.#drains,
   ): Promise<Awaited<T> | undefined> {
     const epoch = this.#termEpoch;
+    const work = this.#drains;
     const { promise, resolve } = withResolvers<void>();
     this.#stepDown = promise;
     const error = termEndedError(epoch, reason);

@@ -82,6 +82,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   readonly #warnings = new FaultWarnings();
   readonly #tenure: Tenure;
   readonly #handover: HandoverPolicy;
+  /** @internal Pending while `leave()` waits for work and replies, before the node says goodbye. */
+  retiring: Promise<unknown> | undefined;
   #leaving: Promise<void> | undefined;
 
   /**
@@ -215,11 +217,15 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   /**
    * Leaves the cluster and closes the node's links. Idempotent.
    *
-   * The current term ends immediately, with the reason `left`. A leader first waits up to 2 s for its
-   * last replies and state values to be acknowledged, then up to 1 s for its goodbye.
+   * The signals of `lead()` work abort immediately, with the reason `left`, and no other member takes over
+   * until that work has settled or its `drainMs` has passed. A leader then waits up to 2 s for its last
+   * replies and state values to be acknowledged, and up to 1 s for its goodbye.
+   *
+   * Inside the work, call it without `await`, or each waits for the other until `drainMs` has passed.
    */
   leave(): Promise<void> {
-    this.#leaving ??= this.leadership.retire()?.then(() => this.#engine.leave());
+    this.retiring ??= this.leadership.drainAndRetire();
+    this.#leaving ??= this.retiring?.then(() => this.#engine.leave());
     return this.#leaving ?? this.#engine.leave();
   }
 
@@ -275,6 +281,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       case 'termconfirm':
       case 'unreadable':
       case 'introduced':
+      case 'jobchange':
         return;
       case 'closing':
         return void this.leadership.retire();

@@ -1,8 +1,11 @@
 import { DoyenError } from '../base/error.ts';
+import { abortable } from '../base/promise.ts';
 import type { FencingToken } from '../base/token.ts';
 import { checkValue, DURATION } from '../base/validation.ts';
+import { sleep } from '../platform/sleep.ts';
 import type { ChannelSender, Channels } from './channel.ts';
 import type { Engine } from './engine.ts';
+import type { Tenure } from './tenure.ts';
 
 export type { FencingToken };
 
@@ -19,8 +22,8 @@ export interface Term {
   /** Pass this with each write to a fenced resource, so that it can reject older leaders. */
   readonly token: FencingToken;
   /**
-   * Aborts when the term ends, before any event reports it. The reason is a {@link DoyenError}
-   * whose `code` says why. It also follows the `signal` passed to `lead()`, with that signal's
+   * Aborts when the term ends, before any event reports it, or when this run of the work throws. The
+   * reason is a {@link DoyenError} whose `code` says why. It also follows the `signal` passed to `lead()`, with that signal's
    * reason.
    */
   readonly signal: AbortSignal;
@@ -34,6 +37,24 @@ export interface Term {
    * catch up. `undefined` if there is none or the election is not `quorum()`.
    */
   readonly evidence: unknown;
+
+  /**
+   * Waits between two rounds of work. Unlike `setTimeout()`, it is on time in a hidden tab, and uses
+   * virtual time in `simulate()`. If the node was paused meanwhile, it resolves only once the node knows
+   * that it still leads. It does not need `this`.
+   *
+   * @param ms - The delay in milliseconds. `Infinity` waits for the end of the term.
+   * @throws The reason of `signal` as soon as that aborts, which `lead()` treats as a normal stop.
+   * @throws TypeError or RangeError if `ms` is not a non-negative number.
+   * @example
+   * await leadership.lead(async ({ signal, sleep }) => {
+   *   while (true) {
+   *     await checkMail(signal);
+   *     await sleep(30_000);
+   *   }
+   * });
+   */
+  readonly sleep: (ms: number) => Promise<void>;
 
   /**
    * Checks the term against the local clock. It fails immediately after a freeze or stall.
@@ -78,6 +99,7 @@ export interface Term {
 export interface TermContext {
   readonly engine: Engine;
   readonly channels: Channels;
+  readonly tenure: Tenure;
   readonly token: FencingToken;
 }
 
@@ -97,6 +119,15 @@ export class LeadTerm implements Term {
     this.evidence = context.engine.evidence;
     this.signal = this.#controller.signal;
   }
+
+  readonly sleep = async (ms: number): Promise<void> => {
+    const { engine, tenure } = this.#context;
+    await sleep(engine.host, ms, this.signal);
+    // A leader that wakes from a long pause would otherwise do one more round beside its successor.
+    for (let pending = tenure.confirmation(); pending; pending = tenure.confirmation())
+      await abortable(pending, this.signal);
+    this.signal.throwIfAborted();
+  };
 
   get validUntil(): number {
     return this.isValid() ? this.#context.engine.validUntil() : 0;

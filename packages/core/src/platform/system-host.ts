@@ -2,6 +2,7 @@ import type { Lifecycle } from '../base/link.ts';
 import { type Host, MAX_TIMER_MS } from './host.ts';
 import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
+import { Alarm } from './worker-timer.ts';
 
 /** The host for a page, a worker or a Node.js process. */
 export function systemHost(): Host {
@@ -20,6 +21,7 @@ export function systemHost(): Host {
       const id = setTimeout(callback, Math.min(Math.ceil(delayMs), MAX_TIMER_MS));
       return () => clearTimeout(id);
     },
+    alarm: (callback, delayMs) => new Alarm(callback, delayMs).cancel,
     watchLifecycle: (listener, signal) => {
       notify = listener;
       watchLifecycle(listener, signal);

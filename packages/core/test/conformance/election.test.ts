@@ -23,6 +23,8 @@ const eventsOf = (sim: Simulation, id: string, type: string) =>
   sim.node(id).events.filter((event) => event.type === type);
 
 function termOf(sim: Simulation, id: string): Promise<Term> {
+  // If only this member wanted the job, leadership would keep returning to it.
+  for (const other of sim.running) void sim.node(other).leadership.lead(() => undefined);
   return new Promise((resolve) => void sim.node(id).leadership.lead(resolve));
 }
 

@@ -115,6 +115,8 @@ export class Conversation {
       createdAt: dice.below(5_000),
       sideSize: dice.below(10),
       hidden: dice.once(2),
+      hasJob: dice.once(2),
+      failedTurns: dice.below(3),
       meta: dice.pick(METAS),
     };
   }

@@ -19,9 +19,9 @@ describe('invalid options', () => {
       'cluster must be 1 to 128 bytes of UTF-8 without control characters, got 7',
     ],
     [
-      { cluster: 'c' },
+      { cluster: 'c', transport: 5 },
       TypeError,
-      'transport must be an object with start, send, close, got undefined',
+      'transport must be an object with start, send, close, got 5',
     ],
     [
       { ...given, cluster: '' },

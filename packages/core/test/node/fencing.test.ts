@@ -65,14 +65,16 @@ describe('a leader and its fence', () => {
     await lead;
   });
 
-  test('X2: lead() rejects if the fence belongs to another cluster', async () => {
+  test('X2: a fence of another cluster is reported, and the work does not run', async () => {
     const sim = simulate({ seed: 1, nodes: 1 });
     const fence = memoryFence();
     await fence.open({ cluster: 'another', epoch: 1, holder: 'x' });
-    const lead = sim.node('n1').leadership.lead(() => undefined, { fences: [fence] });
-    const failure = lead.catch((error: unknown) => error);
+    const seen: unknown[] = [];
+    sim.node('n1').addEventListener('fault', ({ cause }) => seen.push(cause));
+    void sim.node('n1').leadership.lead(() => void seen.push('ran'), { fences: [fence] });
     await sim.run(10_000);
-    expect(await failure).toMatchObject({ code: 'fenced', verdict: 'foreign' });
+    expect(seen[0]).toMatchObject({ code: 'fenced', verdict: 'foreign' });
+    expect(seen).not.toContain('ran');
   });
 
   test('X2: an unresponsive fence blocks neither later terms nor leave()', async () => {
@@ -91,6 +93,7 @@ describe('a leader and its fence', () => {
     void leadership.lead(work, { fences: [fence] }).then(() => {
       isOver = true;
     });
+    void sim.node('n2').leadership.lead(() => undefined);
     await sim.run(5000);
     expect([opened, worked]).toEqual([[1], []]);
     void leadership.transfer('n2');

@@ -133,7 +133,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
 
   it('A1, A2: a feature that vetoes every member keeps the leader in place', async () => {
     const sim = await start();
-    sim.node('n1').features.add({ canMoveTo: () => false });
+    sim.node('n1').features.add({ veto: () => 'it is a test' });
     sim.node('n1').features.add(restless(sim, 'n1'));
     expect(await termsWithin(sim, 10 * MINUTE)).toBe(0);
     expect(leaderOf(sim)).toBe('n1');
@@ -145,7 +145,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
 
   it.each([
     ['propose', 'n2'],
-    ['canMoveTo', 'n1'],
+    ['veto', 'n1'],
     ['start', 'n2'],
     ['drain', 'n2'],
     ['flush', 'n2'],

@@ -57,36 +57,6 @@ describe('lead()', () => {
     expect(epochs).toEqual([1, 2]);
   });
 
-  it.each([
-    ['immediately', () => Promise.reject(new Error('broken'))],
-    [
-      'synchronously',
-      () => {
-        throw new Error('broken');
-      },
-    ],
-  ])('resigns and rejects with the error when work throws %s', async (_when, work) => {
-    const { input, leadership, script } = scriptedEngine();
-    script.reactions['resign'] = () => script.endTerm('resigned');
-    const call = leadership.lead(work);
-    input((s) => s.startTerm(1));
-    await expect(call).rejects.toThrow('broken');
-    expect(script.inputs).toEqual([['resign']]);
-    expect(leadership.isSelf).toBe(false);
-  });
-
-  it('rejects with whatever work throws, even a revoked proxy', async () => {
-    const { input, leadership, script } = scriptedEngine();
-    script.reactions['resign'] = () => script.endTerm('resigned');
-    const { proxy, revoke } = Proxy.revocable({}, {});
-    revoke();
-    const call = leadership.lead(() => Promise.reject(proxy)).catch((error: unknown) => [error]);
-    input((s) => s.startTerm(1));
-    const [error] = (await call) as unknown[];
-    expect(error === proxy).toBe(true);
-    expect(script.inputs).toEqual([['resign']]);
-  });
-
   it("swallows the term's abort reason, even when wrapped as a cause", async () => {
     const { input, leadership, script } = scriptedEngine();
     const epochs: number[] = [];

@@ -30,6 +30,7 @@ export class MemoryCluster {
       wallNow: () => host.wallNow(),
       random: () => host.random(),
       timer: (callback, delayMs) => host.timer(callback, delayMs),
+      alarm: (callback, delayMs) => host.alarm(callback, delayMs),
       nextTask: (callback) => host.nextTask(callback),
       watchLifecycle: (listener, signal) => page.watchLifecycle(listener, signal),
     };

@@ -103,6 +103,10 @@ export class ScriptedMachine {
     this.#input('receive', peer, bytes.length);
   }
 
+  setJobStatus(): void {
+    return undefined;
+  }
+
   leave(): void {
     this.#input('leave');
   }

@@ -36,6 +36,10 @@ export class VirtualHost implements Host {
     return () => this.#timers.delete(timer);
   }
 
+  alarm(callback: () => void, delayMs: number): () => void {
+    return this.timer(callback, delayMs);
+  }
+
   nextTask(callback: () => void): void {
     this.timer(callback, 0);
   }

@@ -223,18 +223,6 @@ describe('resignation', () => {
     expect(sim.now - at).toBeLessThan(12_000);
   });
 
-  it('Q10: work that throws makes its node resign', async () => {
-    const sim = await led();
-    const failure = settle(
-      sim,
-      sim.node('n1').leadership.lead(() => {
-        throw new RangeError('cannot');
-      }),
-    );
-    expect(await failure).toBe('RangeError');
-    await nextLeader(sim, ['n2', 'n3'], 1000);
-  });
-
   it('Q10: a leader that withdraws its candidacy resigns immediately', async () => {
     const sim = await led();
     const term = await termOf(sim, 'n1');

@@ -114,7 +114,8 @@ describe('applications under adversity', () => {
       throw new Error('late');
     };
     // Within `drainMs`, the work does not count as stuck (L18).
-    const led = leadership.lead(work, { drainMs: 60_000 }).catch((error: unknown) => error);
+    void leadership.lead(work, { drainMs: 60_000 });
+    void sim.node('n2').leadership.lead(() => undefined);
     await sim.run(100);
     sim.freeze('n1');
     await sim.run(3000);
@@ -127,7 +128,8 @@ describe('applications under adversity', () => {
     const { epoch } = leadership;
     await sim.run(20_000);
     expect([leadership.isSelf, leadership.epoch]).toEqual([true, epoch]);
-    expect(await led).toEqual(new Error('late'));
+    expect(runs).toBe(2);
+    expect(sim.node('n1').inspect().faults).toMatchObject([{ code: 'work-failed' }]);
   });
 
   it('X1: a stamped message buffered for an unopened channel is dropped when the epoch advances', async () => {

@@ -86,9 +86,14 @@ describe.each(ELECTIONS)('under %s', (_, election) => {
       const leader = await led(sim);
       const { epoch } = sim.node(leader).leadership;
       const { tries } = workBehind(sim, highestEpoch);
-      await sim.run(60_000);
-      expect(tries).toEqual([epoch]);
-      expect(faultsOf(sim)).toMatchObject([{ code: 'epoch-out-of-reach' }]);
+      // After this the work has failed for long enough to get a turn on another member (J1b).
+      await sim.run(9500);
+      expect(tries.length).toBeGreaterThan(1);
+      expect(new Set(tries)).toEqual(new Set([epoch]));
+      expect(faultsOf(sim).slice(0, 2)).toMatchObject([
+        { code: 'epoch-out-of-reach' },
+        { code: 'work-failed' },
+      ]);
       expect(await led(sim)).toBe(leader);
       await goesOn(sim);
       expect(Math.max(...IDS.map((id) => sim.node(id).leadership.epoch))).toBeLessThan(100);

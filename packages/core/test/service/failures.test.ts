@@ -187,6 +187,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     const [one, two] = [sim.node('n1').leadership, sim.node('n2').leadership];
     const finishes: (() => void)[] = [];
     void one.lead(() => new Promise((finish) => finishes.push(finish)));
+    void two.lead(() => undefined);
     await sim.run(5000);
     void one.transfer('n2');
     await sim.run(8000);

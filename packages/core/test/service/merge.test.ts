@@ -14,6 +14,7 @@ async function room(options: Partial<SimulateOptions>, stateless = '') {
     nodes: 6,
     ...options,
     started(node) {
+      node.leadership.lead((term) => void terms.set(node.id, term)).catch(() => undefined);
       if (node.id === stateless) return;
       const shared = state(node, 'value', 'initial');
       seen.set(node.id, []);
@@ -21,7 +22,6 @@ async function room(options: Partial<SimulateOptions>, stateless = '') {
       node.leadership.addEventListener('change', ({ reason }) => {
         if (reason === 'merged') onMerged.set(node.id, shared.value);
       });
-      node.leadership.lead((term) => void terms.set(node.id, term)).catch(() => undefined);
     },
   });
   await sim.run(5000);

@@ -223,8 +223,10 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
   async function withUnawareLeader() {
     const sim = simulate({ engine, seed: 1, nodes: 3, jitter: false });
     const first = state(sim.node('n1'), 'n', 0);
-    void sim.node('n1').leadership.lead((term) => first.set(term, 5));
+    const job = new AbortController();
+    watch(sim.node('n1').leadership.lead((term) => first.set(term, 5), { signal: job.signal }));
     await sim.run(5000);
+    job.abort();
     await settle(sim, sim.node('n1').leadership.transfer('n2'));
     await sim.run(1000);
     return { sim, first, leader: sim.node('n2') };

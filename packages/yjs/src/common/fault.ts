@@ -26,7 +26,6 @@ export type ProviderFaultCode =
   /**
    * The server is unreachable or rejects the handshake, or `params()` or `token()` does not settle.
    * Check those options and `url`. Emitted once per outage, after five failures in a row or a 10 s wait.
-   * Also emitted, only on this member, if an unexpected error in `cause` stops it from connecting.
    */
   | 'connect-failed'
   /**

@@ -72,8 +72,10 @@ export class Handover implements Advisor {
     return { reason: 'provider-disconnected', targets };
   }
 
-  canMoveTo({ id, instance }: Member): boolean {
-    return !this.#room.isConnected || this.#room.participants.get(id)?.instance === instance;
+  veto({ id, instance }: Member): string | undefined {
+    const { isConnected, participants, name } = this.#room;
+    if (!isConnected || participants.get(id)?.instance === instance) return undefined;
+    return `it is not connected to the Yjs room "${name}"`;
   }
 
   #onLeaderChange(): void {

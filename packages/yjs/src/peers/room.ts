@@ -46,6 +46,7 @@ export interface RoomListener {
 /** Tracks a room's participants and carries messages between them. */
 export class Room {
   readonly participants = new Map<string, Participant>();
+  readonly name: string;
   readonly channel: Channel;
   /** A random ID that changes each time this node connects. */
   session = 0;
@@ -61,6 +62,7 @@ export class Room {
     readonly listener: RoomListener;
   }) {
     this.#node = parts.node;
+    this.name = parts.name;
     this.channel = parts.node.channel(CHANNEL_PREFIX + parts.name);
     this.#listener = parts.listener;
     const { signal } = this.#closed;

@@ -1,4 +1,5 @@
 import { preferVisible } from '../../node/prefer-visible.ts';
+import { rejoin } from '../../node/rejoin.ts';
 import type { Topology } from '../../node/topology.ts';
 import type { Host } from '../../platform/host.ts';
 import { systemHost } from '../../platform/system-host.ts';
@@ -24,10 +25,16 @@ import { recover } from './recover.ts';
  * await node.leadership.lead((term) => runJobs(term.signal));
  */
 export async function join(options: JoinOptions): Promise<MeshNode> {
+  // The two `join()` functions are easily confused, and the general message would not mention the other.
+  if (options?.cluster !== undefined && options.transport === undefined) {
+    throw new TypeError(
+      "join(): transport is required to reach other devices. For the tabs of one browser, import join() from '@doyen/core/tabs', which needs none.",
+    );
+  }
   const resolved = resolveOptions(options);
   // Yield once, so that an abort in the same tick (as in React's StrictMode) opens nothing.
   await Promise.resolve();
-  return createNode(resolved, systemHost());
+  return rejoin(resolved, () => createNode(resolved, systemHost()));
 }
 
 /** Like `join()`, with an injected host. `topology` overrides the one that the election implies. */

@@ -1,4 +1,4 @@
-import type { Member, Tiebreak } from '../../base/member.ts';
+import type { JobStatus, Member, Tiebreak } from '../../base/member.ts';
 import { abortable, withResolvers } from '../../base/promise.ts';
 import type { NodeState } from '../../base/reasons.ts';
 import {
@@ -138,6 +138,10 @@ export class MeshEngine implements Engine {
     this.driver.input((machine) => machine.setMeta(meta));
   }
 
+  setJobStatus(status: JobStatus): void {
+    this.driver.input((machine) => machine.setJobStatus(status));
+  }
+
   send(message: OutgoingMessage): SendResult {
     let isRouted = false;
     const result = this.driver.input((machine) => {
@@ -171,6 +175,10 @@ export class MeshEngine implements Engine {
     const until = machine.validUntil(this.host.now());
     if (until === 0 && machine.election.isInTerm) void this.#awaitConfirmation();
     return until;
+  }
+
+  jobStatusOf(memberId: string): JobStatus | undefined {
+    return this.driver.machine.jobStatusOf(memberId);
   }
 
   rtt(memberId: string): number | undefined {

@@ -1,6 +1,6 @@
 import type { FaultCode } from '../../base/fault.ts';
 import type { SendResult } from '../../base/link.ts';
-import type { Member } from '../../base/member.ts';
+import type { JobStatus, Member } from '../../base/member.ts';
 import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../../base/reasons.ts';
 import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../../node/engine.ts';
 import { EventQueue } from '../../node/event-queue.ts';
@@ -51,6 +51,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   /** This tab last stole the lock from a tab that had never introduced itself. */
   #hasDeposedUnknownTab = false;
   #handover: { readonly to: Peer; readonly done: (isDone: boolean) => void } | null = null;
+  #job: JobStatus = { hasJob: false, failedTurns: 0 };
 
   constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
     const root = `doyen/${encodeURIComponent(cluster)}/`;
@@ -90,6 +91,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   pageOf(memberId: string): string | undefined {
     return this.#presence.pageOf(memberId);
+  }
+
+  jobStatusOf(memberId: string): JobStatus | undefined {
+    return this.#presence.peer(memberId)?.here?.job;
   }
 
   rtt(memberId: string): number | undefined {
@@ -181,6 +186,11 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#presence.change({ meta });
   }
 
+  setJobStatus(status: JobStatus): void {
+    this.#job = status;
+    this.#presence.announce();
+  }
+
   send(message: OutgoingMessage): SendResult {
     return this.#presence.send(message);
   }
@@ -226,11 +236,12 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   // PresenceListener
 
-  get leaderStatus(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'> {
+  get leaderStatus(): Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs' | 'job'> {
     return {
       epoch: this.epoch,
       leads: this.#lock.epoch > 0,
       hangTimeoutMs: this.#ownHangTimeoutMs,
+      job: this.#job,
     };
   }
 

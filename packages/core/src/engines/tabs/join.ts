@@ -13,6 +13,7 @@ import { plainMeta } from '../../node/meta.ts';
 import { readMinEpoch } from '../../node/min-epoch.ts';
 import { DoyenNode } from '../../node/node.ts';
 import { checkPreferVisible, preferVisible } from '../../node/prefer-visible.ts';
+import { rejoin } from '../../node/rejoin.ts';
 import type { Browser } from './browser.ts';
 import { TabsEngine } from './engine.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT, type JoinTabsOptions } from './options.ts';
@@ -48,9 +49,11 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   const locks = globalThis.navigator?.locks;
   // In a document with an opaque origin, the API exists but rejects every call.
   const hasLocks = await locks?.query().catch(() => false);
-  if (!hasLocks) return (await import('./without-locks.ts')).joinWithoutLocks(options);
-  options.signal?.throwIfAborted();
-  return createTabsNode(options, systemBrowser(locks));
+  const fallback = hasLocks ? null : await import('./without-locks.ts');
+  return rejoin(options, () => {
+    options.signal?.throwIfAborted();
+    return fallback?.joinWithoutLocks(options) ?? createTabsNode(options, systemBrowser(locks));
+  });
 }
 
 /** Like `join()`, with an injected browser for the simulator. */

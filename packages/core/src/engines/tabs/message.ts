@@ -1,4 +1,4 @@
-import type { Member } from '../../base/member.ts';
+import type { JobStatus, Member } from '../../base/member.ts';
 import {
   hasFields,
   isAnything,
@@ -21,6 +21,7 @@ export interface HereMessage {
   readonly leads: boolean;
   /** The sender's `hangTimeoutMs` option. */
   readonly hangTimeoutMs: number;
+  readonly job: JobStatus;
   /** The sender's URL path. Only `inspect()` uses it, so it is checked there. */
   readonly page?: unknown;
 }
@@ -66,6 +67,7 @@ export const isMessage = messageGuard<Message>({
     epoch: isNumber,
     leads: isBoolean,
     hangTimeoutMs: isNumber,
+    job: hasFields<JobStatus>({ hasJob: isBoolean, failedTurns: Number.isSafeInteger }),
     page: isAnything,
   },
   data: { channel: isString, epoch: isNumber, data: (data) => typeof data === 'object' },

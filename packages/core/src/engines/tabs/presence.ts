@@ -17,7 +17,7 @@ import { Peer } from './peer.ts';
 /** Receives events from {@link Presence}. */
 export interface PresenceListener {
   /** The leadership fields of this tab's announcement. */
-  readonly leaderStatus: Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs'>;
+  readonly leaderStatus: Pick<HereMessage, 'epoch' | 'leads' | 'hangTimeoutMs' | 'job'>;
   /** Called first in every browser callback. */
   detectStall(): void;
   /** Called for every message from a peer. */
@@ -371,8 +371,11 @@ export class Presence {
       return;
     }
     if (!peer.here) peer.post(this.#here());
+    const { hasJob = false, failedTurns = 0 } = peer.here?.job ?? {};
     peer.here = here;
     this.#admit(peer);
+    if (here.job.hasJob !== hasJob || here.job.failedTurns !== failedTurns)
+      this.#listener.emit({ type: 'jobchange' });
     this.#checkComplete();
   }
 

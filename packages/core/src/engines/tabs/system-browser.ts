@@ -1,7 +1,7 @@
 import { MAX_TIMER_MS } from '../../platform/host.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { isPageHidden, watchPage } from '../../platform/page-lifecycle.ts';
-import { WorkerTimer } from '../../platform/worker-timer.ts';
+import { Alarm, WorkerTimer } from '../../platform/worker-timer.ts';
 import type { Browser, PageEvent, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
 
@@ -19,6 +19,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
       const timer = setTimeout(callback, Math.min(delayMs, MAX_TIMER_MS));
       return () => clearTimeout(timer);
     },
+    alarm: (callback, delayMs) => new Alarm(callback, delayMs).cancel,
     nextTask,
     page: () => globalThis.location?.pathname,
     watchPage: (listener, signal) =>

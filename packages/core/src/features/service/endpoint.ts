@@ -139,8 +139,8 @@ export class Endpoint implements Feature {
     return this.server.placement.propose();
   }
 
-  canMoveTo(member: Member): boolean {
-    return this.server.placement.canMoveTo(member);
+  veto(member: Member): string | undefined {
+    return this.server.placement.veto(member);
   }
 
   drain(reason: DoyenError): Promise<void> | undefined {

@@ -219,7 +219,7 @@ export class Participant {
 
   async #open(term: Term): Promise<unknown> {
     const { name, factory, openTimeoutMs, workerHangTimeoutMs } = this.#definition;
-    const { signal, epoch } = term;
+    const { signal, epoch, sleep } = term;
     // Each callback checks this run's signal. A socket of an earlier run reports its close late, and
     // would otherwise take down the run that replaced it.
     const fail = (error: unknown, options?: FailOptions): void => {
@@ -231,6 +231,7 @@ export class Participant {
         key: this.#key,
         epoch,
         signal,
+        sleep,
         // The factory may modify this, which must not alter what other tabs receive or start from.
         previous: cloneValue(this.#state.value, 'shared()', 'previous'),
         publish: (value) => {

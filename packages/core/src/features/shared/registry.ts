@@ -1,5 +1,6 @@
 import { DoyenError } from '../../base/error.ts';
 import { byteLength, formatValue, isName } from '../../base/validation.ts';
+import { isHotReload } from '../../platform/hot-reload.ts';
 import { clusterOf, type Definition } from './definition.ts';
 import { Resource } from './resource.ts';
 
@@ -58,20 +59,4 @@ export class Family {
         : `the name and the key must be valid Unicode of at most 121 bytes together, and the key has ${byteLength(key)}. Use an id, and never a token.`;
     return new DoyenError('invalid-key', `shared(${formatValue(name)}): ${problem}`);
   }
-}
-
-/**
- * Vite loads an edited module under the same path with another query string. The whole stack counts,
- * because that module may call `shared()` through a helper.
- */
-function isHotReload(oldStack: string, newStack: string): boolean {
-  const old = queriesByPath(oldStack);
-  return [...queriesByPath(newStack)].some(
-    ([path, query]) => old.has(path) && old.get(path) !== query,
-  );
-}
-
-function queriesByPath(stack: string): Map<string, string> {
-  const frames = [...stack.matchAll(/(\w+:\/\/[^?\s]*)(\?\S*)?:\d+:\d+/g)];
-  return new Map(frames.map(([, path = '', query = '']) => [path, query]));
 }

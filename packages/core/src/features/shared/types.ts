@@ -9,6 +9,11 @@ export interface Context<Value = undefined> {
   readonly epoch: number;
   /** Aborts when the resource must close. */
   readonly signal: AbortSignal;
+  /**
+   * Resolves after `ms` milliseconds, on time even in a hidden tab. Rejects with the reason of `signal`
+   * once that aborts.
+   */
+  readonly sleep: (ms: number) => Promise<void>;
   /** A copy of the last value that any leader published, or of `initial`. */
   readonly previous: Value;
   /**

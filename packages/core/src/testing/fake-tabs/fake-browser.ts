@@ -62,6 +62,7 @@ export class FakePage {
       random: Math.random,
       uid: randomKey,
       timer: (callback, delayMs) => this.#setTimer(callback, delayMs),
+      alarm: (callback, delayMs) => this.#setTimer(callback, delayMs),
       nextTask: (task) => this.#enqueue(task),
       watchPage: (listener) => this.#onUnload.push(() => listener('pagehide')),
     });

@@ -64,10 +64,18 @@ export class SimHost implements Host {
   }
 
   timer(callback: () => void, delayMs: number): () => void {
+    return this.#start(callback, delayMs, true);
+  }
+
+  alarm(callback: () => void, delayMs: number): () => void {
+    return this.#start(callback, delayMs, false);
+  }
+
+  #start(callback: () => void, delayMs: number, isThrottled: boolean): () => void {
     if (this.#condition === 'stopped') return () => undefined;
     // Platform timers count whole milliseconds and never fire in the same task.
     const due = this.clock.now() + Math.max(1, Math.ceil(delayMs));
-    const timer: Timer = { due, callback, task: null };
+    const timer: Timer = { due, callback, isThrottled, task: null };
     this.#timers.add(timer);
     this.#set(timer);
     return () => this.#clear(timer);
@@ -160,7 +168,8 @@ export class SimHost implements Host {
   #set(timer: Timer): void {
     if (timer.task !== null) timer.task.cancelled = true;
     const at = Math.max(this.clock.virtualAt(timer.due), this.#scheduler.now);
-    timer.task = this.#scheduler.schedule(this.#onGrid(at), () => this.#fire(timer));
+    const firesAt = timer.isThrottled ? this.#onGrid(at) : at;
+    timer.task = this.#scheduler.schedule(firesAt, () => this.#fire(timer));
   }
 
   #onGrid(at: number): number {
@@ -192,6 +201,7 @@ interface Timer {
   /** In the host's own monotonic time. */
   readonly due: number;
   readonly callback: () => void;
+  readonly isThrottled: boolean;
   task: Task | null;
 }
 

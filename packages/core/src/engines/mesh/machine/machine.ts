@@ -1,5 +1,5 @@
 import type { Hint, Lifecycle, LinkDownReason } from '../../../base/link.ts';
-import type { Member } from '../../../base/member.ts';
+import type { JobStatus, Member } from '../../../base/member.ts';
 import type { Failure, NodeState } from '../../../base/reasons.ts';
 import { emit, isDue, isPlausible, violation, wake } from './context.ts';
 import type { Effect } from './effect.ts';
@@ -253,6 +253,10 @@ export class Machine {
     this.#describe({ meta: JSON.stringify(meta) ?? '' });
   }
 
+  setJobStatus(status: JobStatus): void {
+    changeSelf(this.#view, status);
+  }
+
   #describe(patch: Partial<MemberRecord>): void {
     changeSelf(this.#view, patch);
     announce(this.#view, this.#view.self.instance, 'memberupdate');
@@ -295,6 +299,10 @@ export class Machine {
    */
   validUntil(now: number): number {
     return this.#view.stall.isOverdue(now) ? 0 : this.election.validUntil(now);
+  }
+
+  jobStatusOf(id: string): JobStatus | undefined {
+    return this.#view.alive.get(id)?.record;
   }
 
   /** The round-trip time to a member in milliseconds, if measured. */

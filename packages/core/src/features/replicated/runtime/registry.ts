@@ -81,11 +81,12 @@ class Registry implements Feature {
 
   /**
    * Actions keep running under an outdated leader, because another member stands in (R17). So if a new
-   * release breaks a service, leadership may return to the old code, where both work.
+   * release breaks a service or a job, leadership may return to the old code, where both work.
    */
-  canMoveTo(member: Member, reason: HandoverReason): boolean {
-    if (OUTAGES.includes(reason)) return true;
-    return !this.#running.some((driver) => driver.isAheadOf(member));
+  veto(member: Member, reason: HandoverReason): string | undefined {
+    if (OUTAGES.includes(reason)) return undefined;
+    const ahead = this.#running.find((driver) => driver.isAheadOf(member));
+    return ahead && `it has an older version of the state ${formatValue(ahead.name)}`;
   }
 
   inspect(): Pick<Inspection, 'replicas'> {
@@ -176,6 +177,8 @@ const OUTAGES: readonly HandoverReason[] = [
   'service-failed',
   'service-missing',
   'provider-disconnected',
+  'work-failed',
+  'work-missing',
 ];
 const MAX_REPLICATED_STATES = 256;
 const MAX_DEPARTED_MEMBERS = 1024;

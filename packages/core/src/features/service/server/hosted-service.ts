@@ -2,6 +2,7 @@ import { DoyenError, fencedEpochOf } from '../../../base/error.ts';
 import { abortable } from '../../../base/promise.ts';
 import { describeThrown } from '../../../base/thrown.ts';
 import { formatDuration, formatValue } from '../../../base/validation.ts';
+import { RestartBackoff } from '../../../node/restart-backoff.ts';
 import type { LeadTerm } from '../../../node/term.ts';
 import type { Context } from '../context.ts';
 import type { FailureKind, StatusBody, StatusMessage } from '../protocol/messages.ts';
@@ -66,8 +67,7 @@ export class HostedService {
   #timeouts = 0;
   /** When the current outage began, here or on another leader. */
   #outageSince: number | null = null;
-  /** How often the service has been reopened since it was last stable. */
-  #reconnects = 0;
+  readonly #backoff = new RestartBackoff();
   #openedAt = 0;
   /** `reopen()` was called after the current attempt had begun. */
   #isReopenPending = false;
@@ -131,11 +131,8 @@ export class HostedService {
   fail(error: DoyenError, { retry }: { readonly retry: boolean }): void {
     const term = this.#term;
     if (!term || term.signal.aborted || this.#isFailing) return;
-    // A server that accepts connections and drops them right away must not reset the backoff.
-    if (this.activation && this.#now - this.#openedAt >= STABLE_MS) {
-      this.#reconnects = 0;
+    if (this.activation && this.#backoff.onRunEnded(this.#now - this.#openedAt))
       this.#isReopenPending = false;
-    }
     this.#outageSince = this.#now;
     this.#forgetFailures();
     this.#isFailing = true;
@@ -172,7 +169,7 @@ export class HostedService {
   /** Skips the backoff, or ends a stop. Does nothing while the service is open. */
   reopen(): void {
     if (this.activation) return;
-    this.#reconnects = 0;
+    this.#backoff.reset();
     if (!this.#term) this.#failure = null;
     else if (this.#failure) void this.#open();
     // The running attempt may have read the old credentials, so its failure is not the answer.
@@ -284,13 +281,11 @@ export class HostedService {
     fault('service-failed', message, error);
   }
 
-  /** Exponential backoff with the jitter of gRPC's connection backoff, so that browsers do not return in step. */
   #nextDelayMs(): number {
     if (this.#isReopenPending) return 0;
     if (this.#failure?.kind !== 'outage')
       return Math.min(RETRY_MS * 2 ** (this.#failures - 1), MAX_RETRY_MS);
-    const delayMs = Math.min(RECONNECT_MS * 2 ** this.#reconnects++, MAX_RECONNECT_MS);
-    return delayMs * (1 - JITTER + 2 * JITTER * this.#context.engine.host.random());
+    return this.#backoff.nextDelayMs(this.#context.engine.host.random());
   }
 
   #forgetFailures(): void {
@@ -332,8 +327,4 @@ export class HostedService {
 const MAX_DOUBLINGS = 10;
 const RETRY_MS = 1000;
 const MAX_RETRY_MS = 30_000;
-const RECONNECT_MS = 500;
-const MAX_RECONNECT_MS = 10_000;
-const JITTER = 0.2;
-const STABLE_MS = 2000;
 const MAX_OUTAGE_ALLOWANCE_MS = 300_000;

@@ -1,4 +1,5 @@
 import type { Member } from '../../../base/member.ts';
+import { formatValue } from '../../../base/validation.ts';
 import type { Proposal } from '../../../node/feature.ts';
 import type { Context } from '../context.ts';
 import { type CatalogMessage, MAX_NAMES } from '../protocol/messages.ts';
@@ -56,10 +57,13 @@ export class Placement {
   }
 
   /** A handover reopens every service, so the target must be able to run all that work here. */
-  canMoveTo(member: Member): boolean {
-    return [...this.#services.values()].every(
-      ({ name, failures }) => failures > 0 || this.#failuresOn(member, name) === 0,
+  veto(member: Member): string | undefined {
+    const needed = [...this.#services.values()].find(
+      ({ name, failures }) => failures === 0 && this.#failuresOn(member, name) !== 0,
     );
+    if (!needed) return undefined;
+    const problem = this.#failuresOn(member, needed.name) ? 'failed to open' : 'does not provide';
+    return `it ${problem} the service ${formatValue(needed.name)}`;
   }
 
   /**

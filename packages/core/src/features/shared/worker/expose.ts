@@ -1,5 +1,6 @@
 import { DoyenError } from '../../../base/error.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
+import { sleep } from '../../../platform/sleep.ts';
 import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/delegate.ts';
 import type { CallScope } from '../../service/index.ts';
 import { checkFailOptions } from '../fail-options.ts';
@@ -122,7 +123,8 @@ class WorkerServer {
         },
         onBlocked: (isBlocked) => post({ type: isBlocked ? 'blocked' : 'unblocked' }),
       });
-      const result = await this.#factory({ key, epoch, previous, signal, publish, fail });
+      const context = { key, epoch, previous, signal, publish, fail };
+      const result = await this.#factory({ ...context, sleep: (ms) => sleep(CLOCK, ms, signal) });
       this.#methods = methodsOf(result, signal);
       post({ type: 'opened' });
     } catch (error) {
@@ -267,3 +269,11 @@ function publish(value: unknown): void {
 function post(message: WorkerMessage): void {
   postMessage({ doyen: message } satisfies Envelope<WorkerMessage>);
 }
+
+/** Browsers do not throttle the timers of a worker. */
+const CLOCK = {
+  alarm(callback: () => void, delayMs: number) {
+    const timer = setTimeout(callback, delayMs);
+    return () => clearTimeout(timer);
+  },
+};

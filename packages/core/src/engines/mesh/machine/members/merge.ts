@@ -1,5 +1,5 @@
 // Merges remote records into the roster, tolerating reordering and duplicates (M2).
-import { isPlausible, violation, wake } from '../context.ts';
+import { emit, isPlausible, violation, wake } from '../context.ts';
 import { bestLink, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
 import { asMessage } from '../wire/message.ts';
 import { compareRecords, MAX_MEMBERS, type MemberRecord } from '../wire/record.ts';
@@ -105,6 +105,8 @@ function update(view: View, entry: Entry, record: MemberRecord, from: string): v
   roster.markAlive(view, instance);
   const isSeen = PUBLIC_FIELDS.some((field) => before[field] !== record[field]);
   if (isSeen) roster.announce(view, instance, 'memberupdate');
+  if (before.hasJob !== record.hasJob || before.failedTurns !== record.failedTurns)
+    emit(view, { type: 'jobchange' });
   if (before.yielded !== record.yielded) view.change ??= 'update';
 }
 

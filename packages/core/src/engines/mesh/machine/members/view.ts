@@ -137,6 +137,8 @@ function firstRecord({ id, instance, startedAt, meta }: NodeOptions): MemberReco
     succeeds: 0,
     yielded: 0,
     ...WEIGHTLESS,
+    hasJob: false,
+    failedTurns: 0,
     meta: JSON.stringify(meta) ?? '',
   };
 }

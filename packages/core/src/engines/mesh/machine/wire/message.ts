@@ -18,7 +18,7 @@ export const MAX_STARTED_AT = 8.64e15;
 /** The maximum backoff after a fence rejects a leader (X4). */
 export const MAX_FENCE_BACKOFF_MS = 160_000;
 /** Increment for every change that older nodes cannot decode. */
-const VERSION = 2;
+const VERSION = 3;
 
 export const name = field.text(MAX_NAME_BYTES, Boolean);
 const count = field.uint();
@@ -38,6 +38,8 @@ const record = field.fields<MemberRecord>({
   nodeCount: count,
   createdAt: count,
   sideSize: field.uint(MAX_MEMBERS),
+  hasJob: field.flag,
+  failedTurns: count,
   meta: field.json(MAX_META_BYTES),
 });
 const records = field.list(record, MAX_RECORDS);

@@ -1,4 +1,4 @@
-import type { Tiebreak } from '../../../../base/member.ts';
+import type { JobStatus, Tiebreak } from '../../../../base/member.ts';
 
 /** Bounds the roster that a hostile peer can fill (M11), and therefore the size of a side. */
 export const MAX_MEMBERS = 1024;
@@ -8,7 +8,7 @@ const FACTOR = 0x85ebca6b;
 /**
  * The gossiped state of one member instance. As in SWIM, only that instance raises its incarnation.
  */
-export interface MemberRecord extends Weight {
+export interface MemberRecord extends Weight, JobStatus {
   readonly id: string;
   readonly instance: string;
   /**

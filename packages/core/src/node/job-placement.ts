@@ -1,0 +1,173 @@
+import type { JobStatus, Member } from '../base/member.ts';
+import { JOB_CHANNEL } from './channel.ts';
+import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
+import type { Feature, Proposal, ReportFault } from './feature.ts';
+import type { Lead } from './lead.ts';
+
+/**
+ * Advises the handover policy on where the job can run (J1, J2). A node's job is all of its pending `lead()`
+ * calls. Every member publishes a {@link JobStatus}, so that the leader knows who else could run it.
+ */
+export class JobPlacement implements Feature {
+  readonly channel = JOB_CHANNEL;
+  readonly #engine: Engine;
+  readonly #leads: ReadonlySet<Lead>;
+  readonly #fault: ReportFault;
+  #status: JobStatus = { hasJob: false, failedTurns: 0 };
+  /** A leader without a job keeps leading until then, because it may be about to call `lead()`. */
+  #graceUntil: number;
+  #hasHadJob = false;
+  /** The failures in this term. `null` if there are none, or the job has since recovered. */
+  #turn: { readonly startedAt: number; failures: number } | null = null;
+  #cancelRecovery: (() => void) | undefined;
+  /** The last `work-blocked` fault. The leader repeats its message, because any one may be lost. */
+  #blocked = '';
+
+  constructor(engine: Engine, leads: ReadonlySet<Lead>, fault: ReportFault) {
+    this.#engine = engine;
+    this.#leads = leads;
+    this.#fault = fault;
+    this.#graceUntil = engine.createdAt + STARTUP_GRACE_MS;
+  }
+
+  /** A `lead()` call was made or has been canceled. */
+  onLeadsChange(): void {
+    const hasJob = this.#job.length > 0;
+    if (hasJob === this.#status.hasJob) return;
+    this.#hasHadJob = true;
+    this.#blocked = '';
+    if (!hasJob) this.#graceUntil = this.#now + REMOUNT_GRACE_MS;
+    this.#publish({ hasJob });
+  }
+
+  /** A run has failed, and will be restarted. */
+  onFailure(): void {
+    const turn = this.#turn ?? { startedAt: this.#now, failures: 0 };
+    this.#turn = turn;
+    turn.failures += 1;
+    if (turn.failures === 1) this.#publish({ failedTurns: this.#status.failedTurns + 1 });
+    this.#awaitRecovery();
+  }
+
+  onEvent(event: EngineEvent): void {
+    if (event.type === 'message') this.#onBlocked(event.from, event.data);
+    else if (event.type === 'termstart') this.#blocked = '';
+    else if (event.type === 'termend') this.#turn = null;
+    else if (event.type === 'statechange' && hasEnded(event.state)) this.#cancelRecovery?.();
+  }
+
+  propose(): Proposal | undefined {
+    const problem = this.#problem();
+    if (!problem) return undefined;
+    const { reason, dueAt } = problem;
+    const isDue = this.#now >= dueAt;
+    return {
+      reason,
+      targets: isDue ? this.#volunteers : [],
+      ...(!isDue && { reviewAt: dueAt }),
+      // While a member without the job leads, nobody runs it. Minutes of backoff would be an outage.
+      ...(reason === 'work-missing' && { maxBackoffMs: MAX_MISSING_BACKOFF_MS }),
+      onVeto: (member, why) => this.#reportVeto(member, why),
+    };
+  }
+
+  veto(member: Member): string | undefined {
+    // Otherwise another feature could move leadership in the instant between a cleanup and a remount.
+    const isRemounting = this.#hasHadJob && this.#now < this.#graceUntil;
+    if (!this.#status.hasJob && !isRemounting) return undefined;
+    const { hasJob, failedTurns } = this.#statusOf(member);
+    if (!hasJob) return 'it has not called lead()';
+    const isWorkingHere = !this.#job.some((lead) => lead.isBackingOff || lead.isStuck);
+    return failedTurns > 0 && isWorkingHere ? 'its lead() work has been failing' : undefined;
+  }
+
+  /** Why the job is not running on this leader, and from when another member should take over. */
+  #problem(): { reason: Proposal['reason']; dueAt: number } | undefined {
+    if (!this.#status.hasJob) {
+      const isWanted = this.#volunteers.length > 0;
+      return isWanted ? { reason: 'work-missing', dueAt: this.#graceUntil } : undefined;
+    }
+    if (this.#job.some((lead) => lead.isStuck)) return { reason: 'work-stuck', dueAt: 0 };
+    const turn = this.#turn;
+    if (!turn || turn.failures < MIN_FAILURES) return undefined;
+    // A run that is under way may still succeed.
+    const isWaiting = this.#job.some((lead) => lead.isBackingOff);
+    return { reason: 'work-failed', dueAt: isWaiting ? turn.startedAt + this.#turnMs : Infinity };
+  }
+
+  /**
+   * A leader cannot tell its own fault from an outage of the job's server, so members take turns. Each turn
+   * that fails anywhere doubles the next, or an outage would send leadership around the cluster.
+   */
+  get #turnMs(): number {
+    const turns = this.#engine.members.map((member) => this.#statusOf(member).failedTurns);
+    const earlierTurns = turns.reduce((sum, count) => sum + count, 0) - 1;
+    return Math.min(TURN_MS * 2 ** earlierTurns, MAX_TURN_MS);
+  }
+
+  /** Forgets this node's failures once the job has run without any for a while, here or on the leader. */
+  #awaitRecovery(): void {
+    this.#cancelRecovery?.();
+    this.#cancelRecovery = this.#engine.host.alarm(() => {
+      const { leader } = this.#engine;
+      if (leader && leader.link !== 'self' && this.#statusOf(leader).failedTurns > 0)
+        return this.#awaitRecovery();
+      this.#turn = null;
+      if (this.#status.failedTurns > 0) this.#publish({ failedTurns: 0 });
+    }, RECOVERY_MS);
+  }
+
+  #reportVeto({ id }: Member, why: string): void {
+    const { epoch } = this.#engine;
+    const data = new TextEncoder().encode(why);
+    this.#engine.send({ channel: JOB_CHANNEL, to: id, data, epoch });
+  }
+
+  #onBlocked(from: Member, data: unknown): void {
+    const isFromLeader = from.instance === this.#engine.leader?.instance;
+    if (!isFromLeader || !this.#status.hasJob || !ArrayBuffer.isView(data)) return;
+    const why = new TextDecoder().decode(data).slice(0, MAX_REASON_LENGTH);
+    const message = `lead() is waiting, but no member runs the job. The leader (${from.id}) cannot hand over to this member, because ${why}. Make the same calls on every member, or give the job a cluster of its own.`;
+    if (message === this.#blocked) return;
+    this.#blocked = message;
+    this.#fault('work-blocked', message);
+  }
+
+  #publish(change: Partial<JobStatus>): void {
+    this.#status = { ...this.#status, ...change };
+    this.#engine.setJobStatus(this.#status);
+  }
+
+  get #job(): Lead[] {
+    return [...this.#leads].filter((lead) => lead.isJob && !lead.ending.aborted);
+  }
+
+  /** The other members that want the job, starting with those on which it has failed least. */
+  get #volunteers(): Member[] {
+    return this.#engine.members
+      .filter((member) => member.link !== 'self' && this.#statusOf(member).hasJob)
+      .sort((a, b) => this.#statusOf(a).failedTurns - this.#statusOf(b).failedTurns);
+  }
+
+  #statusOf({ id, link }: Member): JobStatus {
+    if (link === 'self') return this.#status;
+    return this.#engine.jobStatusOf(id) ?? { hasJob: false, failedTurns: 0 };
+  }
+
+  get #now(): number {
+    return this.#engine.host.now();
+  }
+}
+
+/** Time for an application to load its settings between `join()` and `lead()`. */
+const STARTUP_GRACE_MS = 5000;
+/** Time for StrictMode, a route change or a hot reload to call `lead()` again. */
+const REMOUNT_GRACE_MS = 2000;
+const MAX_MISSING_BACKOFF_MS = 20_000;
+/** One or two failures are no reason to interrupt everything else that the leader does. */
+const MIN_FAILURES = 3;
+const TURN_MS = 10_000;
+const MAX_TURN_MS = 600_000;
+/** Longer than most request timeouts, or a run that fails slowly would pass for a recovery. */
+const RECOVERY_MS = 60_000;
+const MAX_REASON_LENGTH = 300;

@@ -1,0 +1,21 @@
+import { isHotReload } from '../platform/hot-reload.ts';
+
+/** The page's pending `lead()` calls. A hot reload usually joins again, so one node would not see them all. */
+const calls = new Set<{ readonly cluster: string; readonly stack: string }>();
+
+/**
+ * Warns if a hot reload has left an earlier version of the calling module's `lead()` pending (J6). Call it
+ * synchronously from `lead()`, and abort `signal` when that call ends.
+ */
+export function watchForStaleWork(cluster: string, signal: AbortSignal): void {
+  if (!globalThis.document) return;
+  const call = { cluster, stack: new Error().stack ?? '' };
+  if ([...calls].some((old) => old.cluster === cluster && isHotReload(old.stack, call.stack))) {
+    console.warn(
+      '%s',
+      `[doyen] lead() in cluster "${cluster}" was called again after a hot reload, and the old code is still running. Reload the page, or pass a signal and abort it in import.meta.hot.dispose().`,
+    );
+  }
+  calls.add(call);
+  signal.addEventListener('abort', () => calls.delete(call));
+}
