@@ -1,9 +1,11 @@
 /**
- * React hooks for shared resources and rooms, and for the nodes, services and state beneath them.
+ * React hooks for jobs, shared resources and rooms, and for the nodes, services and state beneath them.
  *
  * @packageDocumentation
  */
 
+export { useIsLeader } from './use-is-leader.ts';
+export { useLead } from './use-lead.ts';
 export { useLeader } from './use-leader.ts';
 export { useMembers } from './use-members.ts';
 export { type Join, useNode } from './use-node.ts';

@@ -4,9 +4,6 @@ import { useCallback, useSyncExternalStore } from 'react';
 /**
  * Subscribes to the current leader.
  *
- * `leader.link` is `'self'` if this page is the leader. Use that for display only. Run leader work
- * in a service or in `lead()`, which are notified when the term ends.
- *
  * @param node - The result of {@link useNode}.
  * @returns The leader, or `null` if there is none or the node has not joined yet.
  * @example

@@ -5,6 +5,8 @@ import { shared } from '@doyen/core/shared';
 import { join } from '@doyen/core/tabs';
 import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
 import {
+  useIsLeader,
+  useLead,
   useLeader,
   useMembers,
   useNode,
@@ -242,5 +244,56 @@ describe('useService()', () => {
     expect(await remote.who()).toBe('here');
     unmount();
     expect(await remote.who()).toBe('there');
+  });
+});
+
+const LeaderBadge = () => String(useIsLeader(useNode(cluster)));
+
+describe('useIsLeader() and useLead()', () => {
+  test('useIsLeader() follows leadership, and is false on a server', async () => {
+    const other = await lead();
+    const { result } = renderHook(() => useIsLeader(useNode(cluster)));
+    await waitFor(() => expect(other.members).toHaveLength(2));
+    expect(result.current).toBe(false);
+    await act(() => other.leave());
+    await waitFor(() => expect(result.current).toBe(true));
+    expect(renderToString(createElement(LeaderBadge))).toBe('false');
+  });
+
+  test('J2: useLead() runs once under StrictMode, survives renders and stops on unmount', async () => {
+    const node = await lead();
+    const signals: AbortSignal[] = [];
+    const { rerender, unmount } = renderHook(() =>
+      useLead(node, ({ signal }) => void signals.push(signal)),
+    );
+    await waitFor(() => expect(signals).toHaveLength(1));
+    await act(async () => rerender());
+    expect(signals.map(({ aborted }) => aborted)).toEqual([false]);
+    unmount();
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+  });
+
+  test("J1: after a failure, useLead() runs the latest render's work", async () => {
+    const node = await lead();
+    const runs: string[] = [];
+    const check = (account: string) => {
+      if (runs.push(account) === 1) throw new Error('HTTP 503');
+    };
+    const { rerender } = renderHook((account) => useLead(node, () => check(account)), {
+      initialProps: 'ann',
+    });
+    await waitFor(() => expect(runs).toEqual(['ann']));
+    rerender('bob');
+    await waitFor(() => expect(runs).toEqual(['ann', 'bob']));
+  });
+
+  test('useLead() throws for invalid work, and for an invalid option', async () => {
+    const node = await lead();
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+    expect(() => renderHook(() => useLead(node, 5 as never))).toThrow('useLead(): work must be');
+    const mount = async () =>
+      void renderHook(() => useLead(node, () => undefined, { drainMs: -1 }));
+    await expect(act(mount)).rejects.toThrow('drainMs must be');
+    logged.mockRestore();
   });
 });
