@@ -85,8 +85,10 @@ describe('a blank project', () => {
       writeFileSync(path.join(folder, `example${at}.ts`), example);
       return `example${at}.ts`;
     });
-    // The examples leave these two to the application.
-    const app = 'declare const url: string; declare function render(value: unknown): void;';
+    // The examples leave these to the application.
+    const app = `declare const url: string;
+      declare function render(value: unknown): void;
+      declare function checkMail(signal: AbortSignal): Promise<void>;`;
     writeFileSync(path.join(folder, 'app.d.ts'), app);
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext'];
     await succeed(run(tool('typescript', 'tsc'), [...options, 'app.d.ts', ...files], folder));

@@ -1,5 +1,11 @@
-// Records what the README's snippet renders and logs. The snippet brings its own copy of the library.
-const app = { leaders: [] as unknown[], work: [] as unknown[] };
+// Records what the README's snippet renders and does. The snippet brings its own copy of the library.
+const app = { rendered: [] as unknown[], work: [] as unknown[] };
+
+async function checkMail(): Promise<void> {
+  if (app.work.length > 0) return void app.work.push('checked');
+  app.work.push('failed');
+  throw new Error('HTTP 503');
+}
 
 console.log = (line: unknown) => void app.work.push(line);
-Object.assign(globalThis, { app, render: (id: unknown) => app.leaders.push(id) });
+Object.assign(globalThis, { app, checkMail, render: (value: unknown) => app.rendered.push(value) });

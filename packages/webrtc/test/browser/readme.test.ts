@@ -13,8 +13,7 @@ import { readSnippet } from '../../../../test-support/snippet.ts';
 const signalingUrl = setUpSignaling();
 
 /** Bundles the snippet with its own imports. Only the signaling server's address differs. */
-async function bundleSnippet(marker: string): Promise<string> {
-  const snippet = readSnippet('README.md', marker);
+async function bundle(snippet: string): Promise<string> {
   const { outputFiles } = await build({
     stdin: {
       contents: snippet.replace('ws://127.0.0.1:8787/v1', signalingUrl()),
@@ -29,61 +28,58 @@ async function bundleSnippet(marker: string): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
-/** The leader that a device has rendered last. */
-const leaderOn = (device: Page) => device.evaluate<string | undefined>('app.leaders.at(-1)');
-const workOn = (device: Page) => device.evaluate<string[]>('app.work');
-const epochOf = (line = '') => Number(/^Working in epoch (\d+)$/.exec(line)?.[1]);
+const readme = (marker: string) => readSnippet('README.md', marker);
+const workOn = (page: Page) => page.evaluate<string[]>('app.work');
 
-/** Waits until the devices agree on a leader other than `previous`, and exactly one of them works. */
-async function settle(devices: Page[], previous?: string) {
-  await expect
-    .poll(async () => {
-      const [first, ...others] = await Promise.all(devices.map(leaderOn));
-      return first !== undefined && first !== previous && others.every((id) => id === first);
-    }, EVENTUALLY)
-    .toBe(true);
-  for (const device of devices) await device.evaluate('app.work.length = 0');
-  // Three lines take over an interval, in which any other device's timer would fire too.
-  const work = () => Promise.all(devices.map(workOn));
-  await expect.poll(async () => (await work()).flat().length, EVENTUALLY).toBeGreaterThan(2);
-  const lines = await work();
-  const [device, ...rivals] = devices.filter((_, index) => lines[index]?.length);
-  expect(rivals.length).toBe(0);
-  if (!device) throw new Error('No device is working');
-  return { device, id: await leaderOn(device), epoch: epochOf(lines.flat().at(-1)) };
-}
+const JOB = readme('leadership.lead(');
+const PLACES = [
+  { where: 'tabs', snippet: JOB, open: (browser: ChromiumFixture) => browser.open() },
+  {
+    where: 'devices',
+    snippet: readme('transport: webrtc(') + JOB.slice(JOB.indexOf('await leadership.lead(')),
+    open: (browser: ChromiumFixture) => browser.openDevice(),
+  },
+];
 
-test("the README's election moves its work to a survivor after a crash and after a close", async () => {
-  const site = await openSite(new URL('readme-app.ts', import.meta.url));
-  onTestFinished(() => site.close());
-  const browser = await ChromiumFixture.launch(site.origin, 'app');
-  onTestFinished(() => browser.close());
-  const content = await bundleSnippet('leadership.lead(');
-  let devices: Page[] = [];
-  for (let count = 0; count < 3; count += 1) {
-    const device = await browser.openDevice();
-    await device.addScriptTag({ content, type: 'module' });
-    devices.push(device);
-  }
+test.each(PLACES)(
+  "J1: the README's job runs on one of three $where, through an error, a crash and a close",
+  async ({ snippet, open }) => {
+    const site = await openSite(new URL('readme-app.ts', import.meta.url));
+    onTestFinished(() => site.close());
+    const browser = await ChromiumFixture.launch(site.origin, 'app');
+    onTestFinished(() => browser.close());
+    const content = await bundle(snippet.replace('await leadership.lead(', READY));
+    const pages: Page[] = [];
+    for (let count = 0; count < 3; count += 1) {
+      const page = await open(browser);
+      await page.addScriptTag({ content, type: 'module' });
+      await page.waitForFunction('app.hasLeader');
+      pages.push(page);
+    }
 
-  let leader = await settle(devices);
-  for (const end of [(tab: Page) => browser.crash(tab), (tab: Page) => tab.close()]) {
-    const previous = leader;
-    await end(previous.device);
-    devices = devices.filter((device) => device !== previous.device);
-    leader = await settle(devices, previous.id);
-    expect(leader.epoch).toBeGreaterThan(previous.epoch);
-  }
-  expect(browser.pageErrors).toEqual([]);
-}, 120_000);
+    for (const end of [(tab: Page) => browser.crash(tab), (tab: Page) => tab.close(), null]) {
+      // Each page's first check fails. The job checks again every 30 s, so only the first two count.
+      const checks = async () =>
+        (await Promise.all(pages.map(workOn))).flatMap((work) => work.slice(0, 2));
+      await expect.poll(checks, EVENTUALLY).toEqual(['failed', 'checked']);
+      const index = (await Promise.all(pages.map(workOn))).findIndex((work) => work.length > 0);
+      for (const leader of pages.splice(index, 1)) await end?.(leader);
+    }
+    expect(browser.pageErrors).toEqual([]);
+  },
+  120_000,
+);
+
+/** Lets the test open each page after the previous one has found its leader. */
+const READY = 'void leadership.waitForLeader().then(() => (app.hasLeader = true));\n$&';
 
 test("the README's room keeps its seat after its host closes and after everyone reloads", async () => {
   const site = await openSite(new URL('readme-app.ts', import.meta.url));
   onTestFinished(() => site.close());
   const browser = await ChromiumFixture.launch(site.origin, 'app');
   onTestFinished(() => browser.close());
-  const content = `${await bundleSnippet('joinRoom(')}\nconsole.log('bought');`;
-  const rendered = (device: Page) => device.evaluate('app.leaders.at(-1)');
+  const content = `${await bundle(readme('joinRoom('))}\nconsole.log('bought');`;
+  const rendered = (device: Page) => device.evaluate('app.rendered.at(-1)');
   const host = await browser.openDevice();
   await host.addScriptTag({ content, type: 'module' });
   await expect.poll(() => workOn(host), EVENTUALLY).toEqual(['bought']);
