@@ -26,18 +26,21 @@ export async function startWorker({ id, voters, voteFile, transport, checkpoints
   node.leadership.addEventListener('change', ({ leader, epoch }) => {
     emit({ type: 'leader', leader: leader?.id ?? null, epoch });
   });
-  // `lead()` opens the fence before each term's work, which blocks writes from older terms.
+  // `lead()` opens the fence before each run, which blocks writes from older terms. If the store is
+  // down, the run throws, and the next one resumes from the last checkpoint.
   const finished = node.leadership.lead((term) => manage(term, { id, checkpoints, emit }), {
     fences: [checkpoints.fence],
   });
   return { node, finished };
 }
 
-/** The work of one term. */
+/** One run of the job. */
 async function manage(term, { id, checkpoints, emit }) {
   const { epoch, signal, token } = term;
-  const lost = () => emit({ type: 'lost', epoch, reason: signal.reason.code });
-  signal.addEventListener('abort', lost, { once: true });
+  signal.onabort = () => {
+    const { code } = signal.reason;
+    emit({ type: code === 'work-failed' ? 'failed' : 'lost', epoch, reason: code });
+  };
   // The fence is open, so in-flight writes from older terms cannot invalidate this read.
   let checkpoint = (await checkpoints.read()) ?? BEGINNING;
   emit({ type: 'manages', epoch, step: checkpoint.step });

@@ -40,6 +40,13 @@ export class Deployment {
     for (const id of this.workers) await this.#startWorker(id, signaling);
   }
 
+  /** Starts the HTTP store again after it was killed, with its data and behind the same proxies. */
+  async restartStore() {
+    this.processes.start('store 2', script('../../examples/job-manager/store.mjs'), [this.#folder]);
+    const { port } = await this.#untilListening('store 2');
+    this.#store.target.port = port;
+  }
+
   /** Returns every checkpoint that the store accepted, oldest first. */
   journal() {
     return this.#store.journal();

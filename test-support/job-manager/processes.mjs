@@ -29,9 +29,18 @@ export class Processes {
     this.#children.set(name, child);
     child.on('message', (report) => this.note({ by: name, ...report }));
     child.once('exit', (code, signal) => {
-      this.#children.delete(name);
-      this.fail(`${name} exited: ${signal ?? `exit code ${code}`}`);
+      // `kill()` has removed a process whose exit is expected.
+      if (this.#children.delete(name))
+        this.fail(`${name} exited: ${signal ?? `exit code ${code}`}`);
     });
+  }
+
+  /** Kills a process without failing the run. */
+  async kill(name) {
+    const child = this.#children.get(name);
+    this.#children.delete(name);
+    child.kill('SIGKILL');
+    await once(child, 'exit');
   }
 
   /** Sends a command to a worker. */

@@ -30,7 +30,7 @@ process.once('disconnect', () => process.exit());
 
 await node.ready();
 emit({ type: 'joined' });
-// Settles when the node leaves or the job fails. On failure, leave gracefully so that another
-// worker takes over immediately, then exit with the error.
-await finished.finally(() => node.leave());
+await finished;
+// `finished` resolves before the links have closed.
+await node.leave();
 process.exit();
