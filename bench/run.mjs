@@ -19,6 +19,7 @@ const PARTS = [
   'connect',
   'tabs',
   'takeover',
+  'jobs',
   'calls',
   'shared',
   'pglite',

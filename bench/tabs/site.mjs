@@ -9,6 +9,7 @@ import { root } from '../../scripts/workspace.mjs';
 
 const PAGES = [
   'election',
+  'job',
   'document',
   'calls',
   'broker',
@@ -27,6 +28,7 @@ export async function openSite() {
   const http = createServer(({ url }, response) => {
     const [page] = url.slice(1).split('?');
     if (PGLITE_FILES.includes(page)) return sendPgliteFile(page, response);
+    if (page === 'mail') return response.writeHead(site.isMailUp ? 200 : 503).end();
     const script = scripts.get(page);
     response.setHeader('content-type', script ? 'text/javascript' : 'text/html');
     if (page === 'calls' || page === 'broker.js') {
@@ -43,10 +45,13 @@ export async function openSite() {
     if (guard.admit(socket, request)) setupWSConnection(socket, request);
   });
   await new Promise((resolve) => http.listen(0, '127.0.0.1', resolve));
-  return new Site({ http, sockets });
+  const site = new Site({ http, sockets });
+  return site;
 }
 
 class Site {
+  /** Whether `/mail` answers 200 or 503. */
+  isMailUp = true;
   #http;
   #sockets;
   #mostOpen = 0;
