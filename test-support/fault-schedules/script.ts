@@ -204,8 +204,8 @@ function changeVoters(sim: Simulation, id: string, [verb, other = '']: readonly 
 
 function storeFailureOf(word = ''): StoreFailure {
   if (word === 'ok') return null;
-  if (word === 'read' || word === 'write' || word === 'torn') return word;
-  throw new TypeError(`store mode must be read, write, torn or ok, got ${word}`);
+  if (word === 'read' || word === 'write' || word === 'lost-ack' || word === 'torn') return word;
+  throw new TypeError(`store mode must be read, write, lost-ack, torn or ok, got ${word}`);
 }
 
 function counterFailureOf(word = ''): CounterFailure {

@@ -18,7 +18,7 @@ export class SimMesh implements SimEnvironment {
   readonly #scheduler: Scheduler;
   readonly #diskRandom: Random;
   readonly #watcher: SimEnvironmentWatcher;
-  /** Each belongs to a voter or to a device. */
+  /** Each belongs to a node or to a device. */
   readonly #stores = new Map<string, SimStore>();
   /** The key in `#stores` for each node. */
   readonly #owners = new Map<string, string>();
@@ -58,15 +58,16 @@ export class SimMesh implements SimEnvironment {
     const transport = this.network.transport(id, host);
     return {
       host,
-      start: ({ election: elect, voter = true, clock: _clock, device = id, ...options }) => {
+      start: ({ election: elect, voter = true, clock: _clock, device = id, ...rest }) => {
+        const { store: given, ...options } = rest;
         host.device = device;
         const election = elect?.();
-        const isVoter = voter && electionMode(election) === 'quorum';
-        const owner = isVoter ? id : device;
+        const isSimulated = given === true || (voter && electionMode(election) === 'quorum');
+        const owner = isSimulated ? id : device;
         this.#owners.set(id, owner);
         const view = () => this.#storeOf(owner).for((callback) => host.arrive(callback));
         host.deviceJournal = (key) => view().journal(key);
-        const store = isVoter && view();
+        const store = isSimulated ? view() : given;
         const made = { ...options, ...(store && { store }), ...(election && { election }) };
         const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
         return createNode(resolved, host);
@@ -82,7 +83,7 @@ export class SimMesh implements SimEnvironment {
     this.network.redial();
   }
 
-  /** Returns the store of a voter, or of any other node's device. It survives crashes. */
+  /** Returns a node's own store, or else that of its device. It survives crashes. */
   store(id: string): SimStore {
     return this.#storeOf(this.#owners.get(id) ?? id);
   }

@@ -34,11 +34,18 @@ export type SimNode = MeshNode & {
 
 /** Options for one simulated node. They override those of the simulation. */
 export interface SimNodeOptions
-  extends Partial<Omit<JoinOptions, 'cluster' | 'transport' | 'id' | 'election' | 'signal'>> {
+  extends Partial<
+    Omit<JoinOptions, 'cluster' | 'transport' | 'id' | 'election' | 'signal' | 'store'>
+  > {
   readonly election?: () => Strategy | Quorum;
   readonly detection?: Partial<Detection>;
   /** As in `join()` from `@doyen/core/tabs`. Only for `engine: 'tabs'`. */
   readonly hangTimeoutMs?: number;
+  /**
+   * As in `join()`. `true` gives the node a simulated store, which survives its restarts and fails
+   * through `sim.store(id)`. A voter always has one. Only for `engine: 'mesh'`.
+   */
+  readonly store?: JoinOptions['store'] | true;
   /** If `false`, the node has no store and only observes quorum elections. */
   readonly voter?: boolean;
   /**

@@ -5,10 +5,14 @@ import { isSameRecord } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 
 /**
- * A store's failure mode. `torn` interrupts writes halfway, `hang` holds every operation until the
- * mode changes, and `null` means healthy.
+ * A store's failure mode, or `null` for a healthy store.
+ *
+ * - `read`, `write`: that operation rejects and changes nothing.
+ * - `lost-ack`: a write takes effect, but rejects.
+ * - `torn`: a write stops halfway, which damages the record permanently.
+ * - `hang`: every operation waits until the mode changes.
  */
-export type StoreFailure = 'read' | 'write' | 'torn' | 'hang' | null;
+export type StoreFailure = 'read' | 'write' | 'lost-ack' | 'torn' | 'hang' | null;
 
 export interface SimDisk {
   /** Adds a line to the trace. */
@@ -108,7 +112,7 @@ export class SimStore {
     const result = operation();
     if (kind === 'read') return result;
     this.#writeCount += 1;
-    if (this.#failure === 'torn') throw new DoyenError('storage-failed', 'simulated torn write');
+    this.#acknowledge();
     return result;
   }
 
@@ -126,7 +130,12 @@ export class SimStore {
     this.#writeCount += 1;
     const isTorn = this.#failure === 'torn';
     this.#records.set(key, isTorn ? next.slice(0, Math.floor(next.length / 2)) : next);
-    if (isTorn) throw new DoyenError('storage-failed', 'simulated torn write');
+    this.#acknowledge();
+  }
+
+  #acknowledge(): void {
+    if (this.#failure === 'torn' || this.#failure === 'lost-ack')
+      throw new DoyenError('storage-failed', `simulated ${this.#failure} write`);
   }
 }
 

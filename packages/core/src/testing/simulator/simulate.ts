@@ -342,7 +342,7 @@ export class Simulation {
     return fence;
   }
 
-  /** The durable store of a voter, or the storage of any other node's `device`. */
+  /** The store of a voter or of a node with `store: true`, or else the storage of its `device`. */
   store(id: string): SimStore {
     this.#process(id);
     return this.#mesh.store(id);
