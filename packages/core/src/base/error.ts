@@ -45,9 +45,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `migration-failed`: `migrate()` threw or returned an invalid state. Fix the `cause`.
  * - `outdated-version`: the state is newer than the code of every candidate. Reload or upgrade.
  *
- * Stores and fences:
- * - `storage-corrupt`: the stored record is unreadable. Inspect it, then replace the store.
- * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
+ * Fences:
  * - `bad-token`: a fencing token is malformed or implausible. Pass `term.token` unchanged.
  * - `fence-failed`: the fence failed for a reason other than the token. Check its server.
  */
@@ -78,9 +76,7 @@ export type DoyenErrorCode =
   | 'outdated-version'
   | 'reentrant'
   | 'unsupported'
-  | 'storage-corrupt'
   | 'voters-refused'
-  | 'storage-conflict'
   | 'bad-token'
   | 'busy'
   | 'fence-failed'

@@ -7,8 +7,8 @@
  * - `election-mismatch`: another node uses a different election, so the two refuse each other. Pass the
  *   same `election` everywhere.
  * - `other-version`: another node runs an incompatible version of Doyen. Reload or upgrade the older one.
- * - `min-epoch-failed`: `minEpoch()` or the first read of the store failed, so this node cannot lead. Fix
- *   the `cause` and join again.
+ * - `min-epoch-failed`: `minEpoch()` failed, and is retried. This node cannot lead until it answers. Check the
+ *   `cause` if it persists.
  * - `epoch-out-of-reach`: an implausibly high epoch was ignored. Check the system clock, and the value held
  *   by the fence or store.
  * - `tiebreaker-failed`: the `setTiebreaker()` callback threw, or its result was invalid or unstable.
@@ -22,11 +22,12 @@
  * - `feature-failed`: a part of Doyen threw while leadership was changing, and was skipped. Report the
  *   `cause` as a bug.
  *
- * Storage (after a `storage-*` fault, a voter becomes an observer):
- * - `storage-failed`: the store threw or timed out. Repair it and restart the node.
- * - `storage-corrupt`: the stored record is unreadable. Give the node an empty store and, if it was a
- *   voter, call `voters.replace()`.
- * - `storage-conflict`: another node wrote the same record. Run only one node per id and store.
+ * Storage:
+ * - `storage-failed`: the store threw or timed out, and is retried. Until it works, this node can neither vote
+ *   nor start a term. Check the `cause` if it persists.
+ * - `storage-corrupt`: stored data is unreadable. If it is the node's own record, the node fails. Inspect it,
+ *   then join again with an empty store.
+ * - `storage-conflict`: another node wrote the same record, so this one fails. Run only one node per id and store.
  * - `epoch-not-stored`: IndexedDB failed, so epochs may restart once all tabs have closed. Pass `minEpoch`
  *   if you use a fence.
  *

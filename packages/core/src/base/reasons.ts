@@ -38,8 +38,8 @@ export type ChangeReason =
  * - `transferred`: this node is handing leadership over. Finish running work within `drainMs`.
  * - `fenced`: a fence rejected the term's token. If this follows restarts, pass `minEpoch` to `join()`.
  * - `outnumbered`: most linked nodes refuse this one. Give it the same `election` and a unique `id`.
- * - `storage-failed`: the store threw or timed out. Repair it and restart the node. From an action, the
- *   storage quota is exceeded and nothing has changed.
+ * - `storage-failed`: the store threw or timed out. The node can lead again once it works. From an action,
+ *   the storage quota is exceeded and nothing has changed.
  * - `left`: the node left the cluster. Join again to take part in elections.
  */
 export type TermEndReason =
@@ -60,8 +60,14 @@ export type TermEndReason =
  *
  * - `duplicate-id`: another node uses this id. Join again with a unique one.
  * - `storage-cleared`: site data was cleared, so newer tabs cannot see this one. Reload the page.
+ * - `storage-corrupt`: a stored record is unreadable, and was left untouched. Inspect it, then replace the store.
+ * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
  */
-export type FailureCode = 'duplicate-id' | 'storage-cleared';
+export type FailureCode =
+  | 'duplicate-id'
+  | 'storage-cleared'
+  | 'storage-corrupt'
+  | 'storage-conflict';
 
 export type Failure = { readonly code: FailureCode; readonly message: string };
 

@@ -1,21 +1,44 @@
 import type { Clock } from '../base/clock.ts';
+import type { FaultCode } from '../base/fault.ts';
 import { abortable } from '../base/promise.ts';
+import { describeThrown } from '../base/thrown.ts';
 import { formatValue } from '../base/validation.ts';
+import { retry } from './retry.ts';
 
-/**
- * Calls the application's `minEpoch` option.
- * @throws if it fails, returns an invalid epoch or takes over 5 s, or if `signal` aborts.
- */
-export async function readMinEpoch(
-  minEpoch: (options: { readonly signal: AbortSignal }) => Promise<number>,
-  {
-    host,
-    signal,
-  }: { readonly host: Pick<Clock, 'timer'>; readonly signal?: AbortSignal | undefined },
+type MinEpoch = (options: { readonly signal: AbortSignal }) => Promise<number>;
+
+/** The engine that waits for `minEpoch`. */
+export interface MinEpochListener {
+  readonly host: Pick<Clock, 'timer'>;
+  readonly lifetime: { readonly signal: AbortSignal };
+  leadAbove(epoch: number): void;
+  fault(code: FaultCode, message: string, cause: unknown): void;
+}
+
+/** Calls the application's `minEpoch` option until it works or the node ends (E14). */
+export async function awaitMinEpoch(minEpoch: MinEpoch, engine: MinEpochListener): Promise<void> {
+  const { host } = engine;
+  const { signal } = engine.lifetime;
+  const onOutage = (error: unknown): void => {
+    const message = `minEpoch() failed, so this node cannot lead until a retry succeeds: ${describeThrown(error)}`;
+    engine.fault('min-epoch-failed', message, error);
+  };
+  const reading = retry(() => readMinEpoch(minEpoch, host, signal), { host, signal, onOutage });
+  // It rejects only because the node has ended.
+  const epoch = await reading.catch(() => 0);
+  if (!signal.aborted) engine.leadAbove(epoch);
+}
+
+/** @throws if `minEpoch` fails, returns an invalid epoch or takes over 5 s, or if `signal` aborts. */
+async function readMinEpoch(
+  minEpoch: MinEpoch,
+  host: Pick<Clock, 'timer'>,
+  signal: AbortSignal,
 ): Promise<number> {
+  signal.throwIfAborted();
   const controller = new AbortController();
-  const abort = (): void => controller.abort(signal?.reason);
-  signal?.addEventListener('abort', abort, { once: true });
+  const abort = (): void => controller.abort(signal.reason);
+  signal.addEventListener('abort', abort, { once: true });
   const cancel = host.timer(
     () => controller.abort(new Error(`minEpoch() timed out after ${READ_TIMEOUT_MS} ms`)),
     READ_TIMEOUT_MS,
@@ -29,7 +52,7 @@ export async function readMinEpoch(
     );
   } finally {
     cancel();
-    signal?.removeEventListener('abort', abort);
+    signal.removeEventListener('abort', abort);
   }
 }
 

@@ -22,7 +22,8 @@ export interface Store {
    *
    * @throws DoyenError `storage-conflict` if the stored record is not `previous`, which means that
    * two nodes share it. Nothing is changed.
-   * @throws DoyenError `storage-failed` if the write fails. Either record may then be stored.
+   * @throws DoyenError `storage-failed` if the write fails. Either record may then be stored. Doyen
+   * repeats the write, so `next` may equal `previous`, and must be made durable even then.
    */
   write(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<void>;
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeBallot } from '../../src/engines/mesh/machine/election/by-vote/ballot-codec.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 import { votingOf } from '../../src/engines/mesh/voters.ts';
-import { events, leads, lone, view } from '../machine/bench.ts';
+import { leads, lone, view } from '../machine/bench.ts';
 import { ballots } from '../machine/voter-arbitraries.ts';
 import {
   ack,
@@ -77,15 +77,16 @@ describe('hostile voting messages', () => {
     );
   });
 
-  it('M11, Q1: arbitrary stored bytes cause a fault and demote the voter to observer', () => {
+  it('M11, Q1: arbitrary stored bytes are rejected, and are neither used nor overwritten', () => {
     const { elect } = quorum({ voters: ['me'] });
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
         const machine = lone({ elect, hasStore: true });
-        machine.input(0, (machine) => votingOf(machine).restore(bytes, 'fresh'));
+        machine.input(0, (machine) => {
+          expect(votingOf(machine).restore(bytes, 'fresh')).toMatch(/^Cannot load/);
+        });
         expect(votingOf(machine).role).toBe('observer');
-        const faults = events(machine.drain()).filter(({ type }) => type === 'fault');
-        expect(faults).toMatchObject([{ code: 'storage-corrupt' }]);
+        expect(machine.drain().filter(({ type }) => type === 'store')).toEqual([]);
       }),
       { numRuns: 200, seed: 6 },
     );
@@ -318,7 +319,7 @@ describe('higher epochs', () => {
     'E11, Q1: a record with an implausible epoch is ignored and reported',
     (stored) => {
       const station = new PollingStation(stored);
-      expect(station.events).toContainEqual(expect.objectContaining({ code: 'storage-corrupt' }));
+      expect(station.problem).toMatch(/implausibly high/);
       expect(votingOf(station.machine).role).toBe('observer');
       expect(station.writeCount).toBe(0);
     },

@@ -1,5 +1,6 @@
 import { memoryStore } from '@doyen/core/store';
 import { describe, expect, it } from 'vitest';
+import { FlakyStore } from '../../../../test-support/flaky-store.ts';
 import {
   eventsOf,
   isLed,
@@ -61,7 +62,7 @@ describe('voter record', () => {
     expect(sim.store('n3').writeCount).toBe(writeCount);
   });
 
-  it('Q1: a torn record is neither used nor overwritten', async () => {
+  it('Q1, E22b: a torn record fails the node, and is neither used nor overwritten', async () => {
     const sim = await led();
     sim.store('n3').fail('torn');
     sim.crash('n1');
@@ -70,16 +71,78 @@ describe('voter record', () => {
     const { writeCount } = sim.store('n3');
     sim.restart('n3');
     sim.restart('n1');
-    expect(await nextLeader(sim)).not.toBe('n3');
-    expect(sim.node('n3').voters.role).toBe('observer');
+    await nextLeader(sim, ['n1', 'n2']);
+    expect(sim.node('n3').state).toBe('failed');
     expect(eventsOf(sim, 'n3', 'fault')).toMatchObject([{ code: 'storage-corrupt' }]);
     await sim.run(20_000);
     expect(sim.store('n3').writeCount).toBe(writeCount);
   });
 });
 
+describe('a store that recovers', () => {
+  it.each(['write', 'lost-ack', 'hang'] as const)(
+    'Q2a, E22: voters whose stores failed during an election elect a leader afterward (%s)',
+    async (failure) => {
+      const sim = await led();
+      for (const id of ['n2', 'n3']) sim.store(id).fail(failure);
+      sim.crash('n1');
+      await sim.run(60_000);
+      expect(leaderOf(sim)).toBeNull();
+      for (const id of ['n2', 'n3']) sim.store(id).fail(null);
+      await nextLeader(sim, undefined, 13_000);
+      const faults = ['n2', 'n3'].flatMap((id) => eventsOf(sim, id, 'fault'));
+      expect(new Set(faults.map(({ code }) => code))).toEqual(new Set(['storage-failed']));
+      expect(faults.length).toBeLessThanOrEqual(2);
+    },
+  );
+
+  it('Q2a: a voter that recovers does not disturb the leader, even without pre-vote', async () => {
+    const sim = await led({ vote: { preVote: false } });
+    sim.store('n3').fail('write');
+    await settle(sim, sim.node('n1').leadership.transfer('n2'));
+    await sim.run(20_000);
+    const { epoch } = sim.node('n2').leadership;
+    sim.store('n3').fail(null);
+    await sim.run(20_000);
+    expect(sim.node('n3').voters.role).toBe('voter');
+    expect([leaderOf(sim), sim.node('n2').leadership.epoch]).toEqual(['n2', epoch]);
+  });
+
+  it.each([false, true])(
+    'Q1e: a record that is readable but not durable is written again first (restart: %s)',
+    async (isRestarted) => {
+      const store = new FlakyStore();
+      const sim = await led({ nodes: ['n1', 'n2', { id: 'n3', voter: false, store }] });
+      store.failure = 'unsynced';
+      sim.crash('n1');
+      await sim.runUntil(() => store.cached !== store.durable, { withinMs: 10_000 });
+      if (isRestarted) sim.restart('n3');
+      await sim.run(30_000);
+      expect([leaderOf(sim), sim.node('n3').voters.role]).toEqual([null, 'observer']);
+      store.losePower();
+      store.failure = null;
+      await nextLeader(sim);
+      expect(store.durable).toEqual(store.cached);
+    },
+  );
+
+  it('E22a: a vote of the previous run that lands after the restart is no conflict', async () => {
+    const store = new FlakyStore();
+    const sim = await led({ nodes: ['n1', 'n2', { id: 'n3', voter: false, store }] });
+    store.failure = 'late';
+    sim.crash('n1');
+    await sim.runUntil(() => store.lateCount > 0, { withinMs: 10_000 });
+    store.failure = null;
+    sim.restart('n3');
+    await sim.run(100);
+    store.land();
+    await nextLeader(sim);
+    expect(eventsOf(sim, 'n3', 'fault')).toEqual([]);
+  });
+});
+
 describe('lost storage', () => {
-  it('Q2: an unreadable store causes a fault and demotes the voter to observer', async () => {
+  it('Q2a, E22: a voter is an observer until its store can be read', async () => {
     const sim = await led();
     sim.crash('n3');
     sim.store('n3').fail('read');
@@ -88,27 +151,25 @@ describe('lost storage', () => {
     expect(sim.node('n3').voters.role).toBe('observer');
     expect(eventsOf(sim, 'n3', 'fault')).toMatchObject([{ code: 'storage-failed' }]);
     expect(isLed(sim)).toBe(true);
+    sim.store('n3').fail(null);
+    await sim.runUntil(() => sim.node('n3').voters.role === 'voter', { withinMs: 10_500 });
   });
 
-  it('Q2: a store that hangs for 10 s counts as failed, even if it responds later', async () => {
-    const held: (() => void)[] = [];
-    const store = {
-      read: async () => null,
-      write: () => new Promise<void>((resolve) => void held.push(resolve)),
-    };
-    const nodes = ['n1', 'n2', { id: 'n3', voter: false, store }];
-    const sim = voting({ nodes });
+  it('Q2a, E22a: a write that hangs for 10 s counts as failed, and may still land', async () => {
+    const store = new FlakyStore();
+    store.failure = 'late';
+    const sim = voting({ nodes: ['n1', 'n2', { id: 'n3', voter: false, store }] });
     await sim.run(9000);
     expect(eventsOf(sim, 'n3', 'fault')).toEqual([]);
-    await sim.run(1500);
+    await sim.run(2000);
+    expect([leaderOf(sim), sim.node('n3').voters.role]).toEqual([null, 'observer']);
+    store.failure = null;
+    store.land();
+    await nextLeader(sim);
     expect(eventsOf(sim, 'n3', 'fault')).toMatchObject([{ code: 'storage-failed' }]);
-    for (const answer of held) answer();
-    await sim.run(5000);
-    expect(sim.node('n3').voters.role).toBe('observer');
-    expect(leaderOf(sim)).toBeNull();
   });
 
-  it('Q1, Q2: a conflicting write to its record demotes the voter to observer', async () => {
+  it('Q1, E22b: a conflicting write to its record fails the voter', async () => {
     const store = memoryStore();
     const sim = await led({ nodes: ['n1', 'n2', { id: 'n3', voter: false, store }] });
     const key = `${sim.cluster}\nn3`;
@@ -117,7 +178,7 @@ describe('lost storage', () => {
     sim.crash('n1');
     await sim.run(15_000);
     expect(eventsOf(sim, 'n3', 'fault')).toMatchObject([{ code: 'storage-conflict' }]);
-    expect(sim.node('n3').voters.role).toBe('observer');
+    expect(sim.node('n3').state).toBe('failed');
     expect(leaderOf(sim)).toBeNull();
   });
 

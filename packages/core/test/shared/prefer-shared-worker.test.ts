@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { TabsEngine } from '../../src/engines/tabs/engine.ts';
 import { service } from '../../src/features/service/index.ts';
 import { clusterOf } from '../../src/features/shared/definition.ts';
 import { type Context, shared } from '../../src/features/shared/index.ts';
@@ -106,9 +107,9 @@ describe('a SharedWorker', () => {
 
   it('H13: gets no second handover after it has failed to take over', async () => {
     const { tabs, pass, finish, name, cluster, runs, tab } = await setUp();
-    // It is a responsive candidate, but cannot lead while minEpoch() is pending.
-    const minEpoch = () => new Promise<number>(() => undefined);
-    const node = await finish(tabs.open().join({ cluster, meta: { isPreferred: true }, minEpoch }));
+    const node = await finish(tabs.open().join({ cluster, meta: { isPreferred: true } }));
+    // It is a responsive candidate, but never takes the lock that it is offered.
+    vi.spyOn(node.engine as TabsEngine, 'onHandover').mockReturnValue();
     service(node, name, () => ({}));
     await pass(SETTLE_MS);
     expect(tab.getSnapshot()).toMatchObject({ status: 'ready', isLeader: true });

@@ -27,8 +27,9 @@ async function faultOf(code: string, options: Partial<JoinTabsOptions> = {}): Pr
   });
 }
 
-it('B9: without locks or IndexedDB, a tab still becomes leader and reports a fault', async () => {
+it('B9a: without locks or IndexedDB, a tab still becomes leader and reports a fault', async () => {
   expect(await faultOf('storage-failed')).toMatch(/^epoch 1 was not stored: SecurityError/);
+  await node?.leadership.waitForLeader();
   expect(node?.leadership.isSelf).toBe(true);
 });
 

@@ -1,48 +1,73 @@
 import { DoyenError } from '../../base/error.ts';
 import type { Driver } from './driver.ts';
-import { problemOf, type StoredRecord } from './stored-record.ts';
+import type { RankElection } from './machine/election/by-rank/by-rank.ts';
+import type { DurableEpoch } from './machine/election/by-rank/durable-epoch.ts';
+import type { Machine } from './machine/machine.ts';
+import type { StoredRecord } from './stored-record.ts';
 
-/** Persists the highest epoch for rank-based elections (E4). */
+/** Persists the highest epoch for rank-based elections (E4b). */
 export class EpochStorage {
+  readonly #driver: Driver;
   readonly #record: StoredRecord;
-  readonly #driver: Pick<Driver, 'fault'>;
-  #epoch = 0;
-  #writing: Promise<void> = Promise.resolve();
+  #stored = 0;
+  #wanted = 0;
+  #isWriting = false;
+  #writes: Promise<void> = Promise.resolve();
 
-  constructor(record: StoredRecord, driver: Pick<Driver, 'fault'>) {
-    this.#record = record;
+  constructor(driver: Driver, record: StoredRecord) {
     this.#driver = driver;
+    this.#record = record;
   }
 
-  /** Returns 0 if nothing is stored. Throws if the store fails or the record is corrupt. */
-  async read(): Promise<number> {
-    const bytes = await this.#record.read();
-    if (!bytes) return 0;
-    const epoch = Number(new TextDecoder().decode(bytes));
-    if (Number.isSafeInteger(epoch) && epoch >= 0) return epoch;
-    throw new DoyenError(
-      'storage-corrupt',
-      `The stored record (${bytes.length} bytes) is not an epoch.`,
-    );
+  /** Loads the epoch of earlier runs, which the machine needs before it can lead. */
+  restore(): Promise<void> {
+    return this.#record.use(() => this.#read());
   }
 
-  /** Stores `epoch` if it is the highest so far. */
-  async raise(epoch: number): Promise<void> {
-    if (epoch <= this.#epoch) return;
-    this.#epoch = epoch;
-    try {
-      // Each write waits for the previous one, whose record it replaces.
-      const bytes = new TextEncoder().encode(String(epoch));
-      const written = this.#writing.then(() => this.#record.write(bytes));
-      // A failure is reported below, and must not fail the next write too.
-      this.#writing = written.catch(() => undefined);
-      await written;
-    } catch (error) {
-      this.#driver.fault(
-        problemOf(error),
-        `epoch ${epoch} was not stored: ${String(error)}`,
-        error,
-      );
+  /** Stores `epoch`, or a higher one if that is requested first. */
+  raise(epoch: number): void {
+    this.#wanted = epoch;
+    if (!this.#isWriting) this.#writes = this.#record.use(() => this.#write());
+  }
+
+  close(): Promise<void> {
+    return this.#record.close(this.#writes);
+  }
+
+  async #read(): Promise<void> {
+    const epoch = decode(await this.#record.read(this.#onOutage));
+    this.#driver.input((machine) => {
+      if (epoch > 0 && machine.checkEpoch(epoch, 'this node does not start above it'))
+        this.#stored = epoch;
+      durableOf(machine).restore(this.#stored);
+    });
+  }
+
+  async #write(): Promise<void> {
+    this.#isWriting = true;
+    while (this.#wanted > this.#stored) {
+      const epoch = this.#wanted;
+      if (await this.#record.write(new TextEncoder().encode(String(epoch)), this.#onOutage)) {
+        this.#driver.input((machine) => durableOf(machine).stored(epoch));
+        this.#stored = epoch;
+      } else await this.#read();
     }
+    this.#isWriting = false;
   }
+
+  readonly #onOutage = (): void => {
+    this.#driver.input((machine) => durableOf(machine).failed());
+  };
 }
+
+function decode(bytes: Uint8Array | null): number {
+  if (!bytes) return 0;
+  const text = new TextDecoder().decode(bytes);
+  if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
+  throw new DoyenError(
+    'storage-corrupt',
+    `The stored record (${bytes.length} bytes) is not an epoch.`,
+  );
+}
+
+const durableOf = ({ election }: Machine): DurableEpoch => (election as RankElection).durable;

@@ -45,7 +45,7 @@ export function createNode(options: ResolvedOptions, host: Host, topology?: Topo
   const engine = new MeshEngine(named, host, createMachine(named, host), topology);
   const node = new MeshNode({ ...named, engine });
   if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
-  recover(options, node, engine);
+  recover(named, engine);
   return node;
 }
 

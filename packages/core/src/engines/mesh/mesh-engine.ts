@@ -44,6 +44,8 @@ export class MeshEngine implements Engine {
   /** Aborts when the node has left or failed, and its links are closed. */
   readonly lifetime = new AbortController();
   readonly confirm: () => Promise<boolean>;
+  /** Set by `recover()` if the node has a store. */
+  storage: { raise?(epoch: number): void; close(): Promise<void> } | undefined;
   readonly #options: NamedOptions;
   readonly #closed = withResolvers<void>();
   #listener!: EngineListener;
@@ -209,6 +211,7 @@ export class MeshEngine implements Engine {
   #onEvent(event: MachineEvent): void {
     if (event.type === 'transferdone') this.#transferDone(event.ok);
     else if (event.type === 'voterschange') this.voters.dispatchEvent(new Event('change'));
+    else if (event.type === 'epochdue') this.storage?.raise?.(event.epoch);
     else this.#listener(event);
     if (event.type === 'statechange' && hasEnded(event.state)) void this.#close();
   }
@@ -237,6 +240,7 @@ export class MeshEngine implements Engine {
     this.#readScope();
     this.driver.stop();
     this.#transferDone(false);
+    const storing = this.storage?.close();
     const { host, lifetime } = this;
     const late = `not closed within ${CLOSE_MS} ms`;
     const cancel = host.timer(() => lifetime.abort(late), CLOSE_MS);
@@ -247,6 +251,8 @@ export class MeshEngine implements Engine {
     }
     cancel();
     lifetime.abort();
+    // A write that outlived `leave()` would race with a restart, or with the removal of the store.
+    await storing;
     this.#closed.resolve();
   }
 }

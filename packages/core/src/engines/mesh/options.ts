@@ -53,12 +53,16 @@ export interface JoinOptions {
   /**
    * Returns an epoch that new terms must exceed, so that fences still accept the cluster after a
    * full restart. If it fails or takes over 5 s, the node emits a `min-epoch-failed` fault and
-   * never leads.
+   * calls it again with backoff. The node is not a candidate until it has answered.
    */
   readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
   /**
    * Durable storage, which requires an `id`. With `quorum()` it holds this node's vote, and a node
-   * without it is only an observer. Otherwise it holds the highest epoch.
+   * without it is only an observer. Otherwise it holds the highest epoch, which is stored before a
+   * term starts.
+   *
+   * While the store fails, the node emits a `storage-failed` fault, retries with backoff, and can
+   * neither vote nor start a term. A corrupt record or a second writer fails the node.
    */
   readonly store?: Store;
   /**
@@ -109,9 +113,9 @@ export interface ResolvedOptions extends JoinOptions {
   readonly detection: Detection;
   readonly joinGraceMs: number;
   readonly candidate: boolean;
-  /** This node may not lead until `recover()` has found the epoch to start above. */
+  /** This node may not lead until `minEpoch` has answered. */
   readonly isMinEpochPending: boolean;
-  /** Whether this node has a store for its vote. */
+  /** Whether this node has a store for its vote or its epoch. */
   readonly hasStore?: boolean;
 }
 
@@ -127,7 +131,6 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
     throw new TypeError('join(): store requires a stable id, because records are stored per id.');
   }
   const { election = oldestNode(), minEpoch, store } = given;
-  const hasStore = store !== undefined;
   return {
     candidate: true,
     joinGraceMs: DEFAULTS.joinGraceMs,
@@ -135,8 +138,8 @@ export function resolveOptions(options: JoinOptions): ResolvedOptions {
     election,
     detection: resolveDetection(given.detection),
     meta: plainMeta(given.meta),
-    hasStore,
-    isMinEpochPending: minEpoch !== undefined || (hasStore && !('elect' in election)),
+    hasStore: store !== undefined,
+    isMinEpochPending: minEpoch !== undefined,
   };
 }
 

@@ -1,43 +1,56 @@
+import { DoyenError } from '../../base/error.ts';
+import { uid } from '../../platform/uid.ts';
 import type { Driver } from './driver.ts';
 import type { StoreEffect } from './machine/effect.ts';
-import { problemOf, type StoredRecord } from './stored-record.ts';
+import type { StoredRecord } from './stored-record.ts';
 import { votingOf } from './voters.ts';
 
 /** Persists a voter's durable state in the application's store (Q1). */
 export class VoterStorage {
   readonly #driver: Driver;
   readonly #record: StoredRecord;
+  /** Identifies an empty store. */
+  readonly #freshId: string;
+  #writes: Promise<void> = Promise.resolve();
 
   constructor(driver: Driver, record: StoredRecord) {
     this.#driver = driver;
     this.#record = record;
+    // Draw the id now: after this task, a simulation without jitter returns constant random numbers.
+    this.#freshId = uid(driver.host);
+    driver.store = (effect) => {
+      this.#writes = record.use(() => this.#write(effect));
+    };
   }
 
-  /**
-   * Loads the record, which the machine needs before it can vote. `freshId` identifies an empty
-   * store.
-   */
-  async restore(freshId: string): Promise<void> {
-    try {
-      const bytes = await this.#record.read();
-      this.#driver.input((machine) => votingOf(machine).restore(bytes, freshId));
-    } catch (error) {
-      this.#failed(error);
-    }
+  /** Loads the record, which the machine needs before it can vote. */
+  restore(): Promise<void> {
+    return this.#record.use(() => this.#read());
   }
 
-  async write({ ticket, bytes }: StoreEffect): Promise<void> {
-    try {
-      await this.#record.write(bytes);
+  close(): Promise<void> {
+    return this.#record.close(this.#writes);
+  }
+
+  async #read(): Promise<void> {
+    const bytes = await this.#record.read(this.#suspend);
+    let problem: string | null = null;
+    this.#driver.input((machine) => {
+      problem = votingOf(machine).restore(bytes, this.#freshId);
+    });
+    if (problem !== null) throw new DoyenError('storage-corrupt', problem);
+  }
+
+  async #write({ ticket, bytes }: StoreEffect): Promise<void> {
+    if (await this.#record.write(bytes, this.#suspend)) {
       this.#driver.input((machine) => votingOf(machine).stored(ticket));
-    } catch (error) {
-      this.#failed(error);
+    } else {
+      this.#suspend();
+      await this.#read();
     }
   }
 
-  #failed(error: unknown): void {
-    const problem = problemOf(error);
-    const message = error instanceof Error ? error.message : String(error);
-    this.#driver.input((machine) => votingOf(machine).storageFailed(problem, message));
-  }
+  readonly #suspend = (): void => {
+    this.#driver.input((machine) => votingOf(machine).storageFailed());
+  };
 }

@@ -26,7 +26,7 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
   }
 
   /**
-   * This node's role: `voter`, `observer` (follows but never votes), `founding` (the initial voters
+   * This node's role: `voter`, `observer` (follows but does not vote, as while its store fails), `founding` (the initial voters
    * are bootstrapping) or `starting` (the store is being read).
    */
   get role(): VoterRole {

@@ -3,9 +3,10 @@
  * IndexedDB, so it survives browser restarts, and is shared by all clusters of the origin.
  */
 export function countEpoch(above: number): Promise<number> {
-  return new Promise((resolve, reject) => {
+  let timer: ReturnType<typeof setTimeout>;
+  return new Promise<number>((resolve, reject) => {
     // Browser bugs can leave a request pending forever.
-    setTimeout(() => reject(new Error('The IndexedDB request timed out.')), ANSWER_MS);
+    timer = setTimeout(() => reject(new Error('The IndexedDB request timed out.')), ANSWER_MS);
     const opening = indexedDB.open(STORE, VERSION);
     opening.onupgradeneeded = () => {
       opening.result.createObjectStore(STORE, { autoIncrement: true });
@@ -25,7 +26,7 @@ export function countEpoch(above: number): Promise<number> {
       // Takes effect after the transaction. An open connection would block `deleteDatabase()`.
       opening.result.close();
     };
-  });
+  }).finally(() => clearTimeout(timer));
 }
 
 /** Even a busy disk responds within a second or two. */

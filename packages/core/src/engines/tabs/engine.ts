@@ -20,8 +20,6 @@ import { isOlder, Presence, type PresenceListener } from './presence.ts';
  */
 export class TabsEngine implements Engine, PresenceListener, LeaderLockListener {
   state: NodeState = 'joining';
-  /** `false` while the `minEpoch` option is pending, which makes this tab ineligible. */
-  hasMinEpoch = true;
   readonly createdAt: number;
   readonly host: Browser;
   readonly #presence: Presence;
@@ -33,6 +31,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     leader: null,
     epoch: 0,
   };
+  /** The application's choice. This tab is a candidate only once `minEpoch` has answered too (E14b). */
+  #isWilling: boolean;
+  #isMinEpochPending: boolean;
   /** This tab is ineligible until then, or until another tab has led. */
   #cooldownUntil = 0;
   /** A cooldown after being fenced, which lasts even if another tab leads (X4). */
@@ -53,7 +54,13 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   #handover: { readonly to: Peer; readonly done: (isDone: boolean) => void } | null = null;
   #job: JobStatus = { hasJob: false, failedTurns: 0 };
 
-  constructor(browser: Browser, cluster: string, self: Member, hangTimeoutMs: number) {
+  constructor(
+    browser: Browser,
+    cluster: string,
+    self: Member,
+    options: { readonly hangTimeoutMs: number; readonly isMinEpochPending: boolean },
+  ) {
+    const { hangTimeoutMs, isMinEpochPending } = options;
     const root = `doyen/${encodeURIComponent(cluster)}/`;
     this.host = browser;
     this.createdAt = browser.now();
@@ -62,7 +69,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#stealBackoffMs = hangTimeoutMs;
     this.#heartbeatMs = Math.min(HEARTBEAT_MS, hangTimeoutMs / 6);
     this.#leaderSeenAt = browser.now();
-    this.#presence = new Presence(browser, root, self, this);
+    this.#isWilling = self.candidate;
+    this.#isMinEpochPending = isMinEpochPending;
+    const candidate = self.candidate && !isMinEpochPending;
+    this.#presence = new Presence(browser, root, { ...self, candidate }, this);
     this.#lock = new LeaderLock(browser, root, this, hangTimeoutMs);
   }
 
@@ -176,7 +186,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     return this.#lock.confirm();
   }
 
-  setCandidacy(candidate: boolean): void {
+  setCandidacy(isWilling: boolean): void {
+    this.#isWilling = isWilling;
+    const candidate = isWilling && !this.#isMinEpochPending;
     this.#presence.change({ candidate });
     if (candidate) this.#lock.queue();
     else this.#lock.release('resigned');
@@ -207,7 +219,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   get isEligible(): boolean {
     const { self, isOpen } = this.#presence;
-    return mayLead(self) && isOpen && this.hasMinEpoch && this.host.now() >= this.#cooldownUntil;
+    return mayLead(self) && isOpen && this.host.now() >= this.#cooldownUntil;
   }
 
   onTermStart(epoch: number): void {
@@ -312,10 +324,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   /** Applies the result of the `minEpoch` option, which makes this tab eligible. */
   leadAbove(minEpoch: number): void {
     this.#lock.observeEpoch(minEpoch);
-    this.hasMinEpoch = true;
-    // This makes a leader with a lower epoch step down.
-    this.#presence.announce();
-    this.#lock.queue();
+    this.#isMinEpochPending = false;
+    // This also announces the epoch, which makes a leader with a lower one step down.
+    this.setCandidacy(this.#isWilling);
   }
 
   // Hang detection

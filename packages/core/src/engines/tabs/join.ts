@@ -10,7 +10,7 @@ import {
   SIGNAL,
 } from '../../base/validation.ts';
 import { plainMeta } from '../../node/meta.ts';
-import { readMinEpoch } from '../../node/min-epoch.ts';
+import { awaitMinEpoch } from '../../node/min-epoch.ts';
 import { DoyenNode } from '../../node/node.ts';
 import { checkPreferVisible, preferVisible } from '../../node/prefer-visible.ts';
 import { rejoin } from '../../node/rejoin.ts';
@@ -72,27 +72,14 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
     meta: plainMeta(options.meta),
   };
   const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
-  const engine = new TabsEngine(browser, cluster, self, hangTimeoutMs);
-  engine.hasMinEpoch = !minEpoch;
+  const engine = new TabsEngine(browser, cluster, self, {
+    hangTimeoutMs,
+    isMinEpochPending: !!minEpoch,
+  });
   const node = new DoyenNode({ cluster, id, instance, engine, signal, debug: options.debug });
-  if (minEpoch) void awaitMinEpoch(engine, readMinEpoch(minEpoch, { host: engine.host, signal }));
+  if (minEpoch) void awaitMinEpoch(minEpoch, engine);
   if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
   return node;
-}
-
-async function awaitMinEpoch(engine: TabsEngine, minEpoch: Promise<number>): Promise<void> {
-  try {
-    engine.leadAbove(await minEpoch);
-  } catch (error) {
-    if (engine.lifetime.signal.aborted) return;
-    // Keep other tabs from handing over to this one.
-    engine.setCandidacy(false);
-    engine.fault(
-      'min-epoch-failed',
-      `This node cannot lead because minEpoch() failed: ${error}`,
-      error,
-    );
-  }
 }
 
 const RULES: Rules<JoinTabsOptions> = {

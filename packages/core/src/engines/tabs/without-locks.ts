@@ -15,8 +15,17 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
   const store = {
     // Some tab has to lead even without storage. The failing `write` reports the fault.
     read: async () => new TextEncoder().encode(String(await countEpoch(0).catch(() => 0))),
-    write: async (_key: string, epoch: Uint8Array) => {
-      await countEpoch(Number(new TextDecoder().decode(epoch)) - 1);
+    write: async (_key: string, bytes: Uint8Array) => {
+      const epoch = Number(new TextDecoder().decode(bytes));
+      // A node waits for a write that rejects, and all tabs share this storage, so none would lead (B9a).
+      await countEpoch(epoch - 1).catch((error: unknown) => {
+        if (!node.hasEnded)
+          node.featureHost.fault(
+            'storage-failed',
+            `epoch ${epoch} was not stored: ${error}`,
+            error,
+          );
+      });
     },
   };
   const { id = randomKey(), hangTimeoutMs, ...common } = options;
@@ -31,5 +40,6 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
     transport: tabs(),
     store,
   });
-  return createNode(resolved, systemHost(), { kind: 'tabs', device: undefined });
+  const node = createNode(resolved, systemHost(), { kind: 'tabs', device: undefined });
+  return node;
 }

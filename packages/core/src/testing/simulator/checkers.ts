@@ -398,6 +398,12 @@ export function departureChecker(): Checker {
         ended.set(observed.node.instance, observed.how);
       return null;
     }
+    // A node that its store has failed says goodbye too (E22b).
+    if (
+      observed.type === 'failed' &&
+      ['storage-corrupt', 'storage-conflict'].includes(observed.code ?? '')
+    )
+      ended.set(observed.node.instance, 'left');
     if (observed.type !== 'memberleave') return null;
     const { node, member, reason } = observed;
     const how = ended.get(member.instance);

@@ -19,10 +19,12 @@ export interface StoreEffect {
   readonly bytes: Uint8Array;
 }
 
-/** Events that the host forwards to the application. */
+/** Events that the host handles, or forwards to the application. */
 export type MachineEvent =
   | ClusterEvent
   /** A transfer finished. `ok` is whether the target took over. */
   | { readonly type: 'transferdone'; readonly ok: boolean }
+  /** The host durably stores this epoch or a later one, then calls `DurableEpoch.stored()`. */
+  | { readonly type: 'epochdue'; readonly epoch: number }
   /** The voters or this node's role changed. The host reads both from the election. */
   | { readonly type: 'voterschange' };

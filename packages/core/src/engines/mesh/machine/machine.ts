@@ -249,6 +249,12 @@ export class Machine {
     beginLeave(this.#view);
   }
 
+  /** Ends the node immediately. It says goodbye once, so that the others need not wait for a timeout. */
+  fail(failure: Failure): void {
+    this.leave();
+    this.#enter('failed', failure);
+  }
+
   setMeta(meta: unknown): void {
     this.#describe({ meta: JSON.stringify(meta) ?? '' });
   }

@@ -13,8 +13,10 @@ export type IneligibilityReason =
   | 'stalled'
   /** Most linked nodes reject this one, so it must not compete with their leader (M18, E12). */
   | 'outnumbered'
-  /** The `minEpoch` option is pending or has failed (E14). */
+  /** The `minEpoch` option has not answered yet (E14). */
   | 'minEpoch'
+  /** The store of a rank-based election is unread, failing or slow (E4c). */
+  | 'storing'
   /** This node resigned or a fence rejected its side, so another should lead next (E13, X4). */
   | 'yielding'
   /** This node is not a voter in a quorum election (Q2). */

@@ -14,6 +14,7 @@ import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage } from '../election.ts';
 import { clearExpired, isEligible, markIneligible, STEADY_MS } from '../eligibility.ts';
 import { compareInQueue, type Strategy } from '../strategy.ts';
+import { DurableEpoch } from './durable-epoch.ts';
 import { compareWeights, isForeign, isReturning, losesWithoutLeader, weightOf } from './sides.ts';
 
 /** Creates a rank-based election that orders candidates by `strategy`. */
@@ -23,7 +24,8 @@ export const byRank = (strategy: Strategy) => (view: View) => new RankElection(v
  * Elects without voting. All members rank the candidates identically, the first candidate claims
  * vacant leadership, and the higher epoch wins. Each side of a partition elects its own leader.
  */
-class RankElection extends Election {
+export class RankElection extends Election {
+  readonly durable: DurableEpoch;
   readonly #strategy: Strategy;
   /**
    * When the stall that put this node's leadership in doubt ended (E15). Like `#rival` and
@@ -47,10 +49,13 @@ class RankElection extends Election {
    * contest goes away, because its services may already have closed for the new term.
    */
   #outbid: { at: number } | null = null;
+  /** The last offer of leadership, which this node accepts once it has stored the next epoch. */
+  #offered = { epoch: 0, until: -Infinity };
 
   constructor(view: View, strategy: Strategy) {
     super(view, TRANSFER_MS);
     this.#strategy = strategy;
+    this.durable = new DurableEpoch(view, this.ineligibility);
   }
 
   /**
@@ -115,7 +120,9 @@ class RankElection extends Election {
     if (this.current.poll()) this.#batch();
     this.#pollConfirmation(this.view);
     clearExpired(this.view, this.ineligibility);
+    this.durable.poll();
     this.#pollWeight(this.view);
+    this.#pollOffered(this.view);
     this.#pollLead(this.view);
     this.offer.poll();
   }
@@ -126,9 +133,12 @@ class RankElection extends Election {
     if (message.type === 'ballot')
       violation(view, peer, 'E12', 'received a voter message in a rank-based election');
     else if (message.type === 'transfer') {
+      if (!isLeader || message.epoch !== epochOf(view)) return;
+      if (view.options.hasStore)
+        this.#offered = { epoch: message.epoch, until: view.now + OFFER_MS };
       // A node that just resumed may not be eligible yet. The leader repeats an offer that still
       // stands.
-      if (isLeader && message.epoch === epochOf(view) && this.#mayLead) this.#claim('transferred');
+      if (this.#mayLead) this.#claim('transferred');
     } else if (isLeader && isPlausible(view, message.epoch)) {
       this.#backOff(message.epoch, message.backoffMs);
     } else
@@ -226,6 +236,11 @@ class RankElection extends Election {
     );
   }
 
+  #pollOffered(view: View): void {
+    const { epoch, until } = this.#offered;
+    if (view.now < until && epoch === epochOf(view) && this.#mayLead) this.#claim('transferred');
+  }
+
   /** Claims vacant leadership if this node is the first candidate in line (E3). */
   #pollLead(view: View): void {
     const { leader, awaitedUntil } = this.current;
@@ -247,6 +262,8 @@ class RankElection extends Election {
   #pollOutbid(view: View): void {
     if (this.#isContested) this.#outbid ??= this.#planOutbid(view);
     if (!this.#outbid || !isDue(view, this.#outbid.at)) return;
+    // Both sides would keep their leaders for as long as this one cannot store a higher epoch (E4c).
+    if (this.ineligibility.has('storing')) return this.relinquish('storage-failed');
     // Keep `transferred`, which protects this leader from preemption (E7a). Repeating `preempted`
     // would tell the application that the leader had preempted itself.
     const { reason } = view.self.record;
@@ -296,6 +313,8 @@ class RankElection extends Election {
 
   #claim(reason: ClaimReason): void {
     const { view, isInTerm } = this;
+    // The poll that follows the write decides again, because another member may lead by then.
+    if (!this.durable.require(view.epochSeen + 1)) return;
     // Marks a transfer or preemption, so that nobody mistakes it for a merge: a newcomer that
     // preempts may not be an ally yet, and could lose on weight. An election gets no mark, because
     // a member that was cut off also replaces the claim that the others still follow.
@@ -357,6 +376,8 @@ const BATCH_MS = 100;
 const MAX_MERGE_DRAIN_MS = 2000;
 /** Timeout for the target of a transfer to take over. */
 const TRANSFER_MS = 5000;
+/** The leader repeats an offer this often. Accepting an older one could depose a leader that has resumed. */
+const OFFER_MS = 500;
 /**
  * Backoff after the first fence rejection. It doubles with each repeat, and jitter removes up to
  * half (X4).

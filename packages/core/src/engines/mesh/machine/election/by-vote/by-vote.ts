@@ -31,7 +31,7 @@ import {
   receiveRequestVote,
   voteOf,
 } from './voter-state.ts';
-import type { ChangeDone, StorageProblem, VoterRole, VotersChange, Voting } from './voting.ts';
+import type { ChangeDone, VoterRole, VotersChange, Voting } from './voting.ts';
 
 /**
  * Raft-style leader election. A node leads after a majority of voters grants it an epoch, and for
@@ -122,20 +122,24 @@ export class QuorumElection extends Election implements Voting {
 
   // Inputs from the machine.
 
-  restore(bytes: Uint8Array | null, freshId: string): void {
-    this.#durable.restore(bytes, freshId);
+  restore(bytes: Uint8Array | null, freshId: string): string | null {
+    const problem = this.#durable.restore(bytes, freshId);
     // A restarted voter may have acknowledged a lease that is still running.
     if (bytes) this.#asFollower.renewLease(null);
     this.#bootstrap.expedite();
+    return problem;
   }
 
-  storageFailed(problem: StorageProblem, message: string): void {
+  storageFailed(): void {
     this.#endTerm('storage-failed');
-    this.#durable.fail(problem, message);
+    this.#durable.suspend();
     wake(this.view);
   }
 
   stored(ticket: number): void {
+    // A suspended voter has ignored heartbeats, so its election timeout has passed even if there is a
+    // leader. Without time to hear from it, the voter would campaign against it.
+    if (!this.#durable.voterState) this.#asFollower.defer(2 * this.#settings.heartbeatMs);
     this.#durable.stored(ticket);
     this.#bootstrap.expedite();
   }

@@ -5,15 +5,15 @@ import type { QuorumSettings } from './settings.ts';
 import { compareConfigs, hasVoter, type VoterConfig } from './voter-config.ts';
 import { blankRecord, type VoterRecord } from './voter-record.ts';
 import {
-  createVoterState,
   receiveConfig,
+  recoverVoterState,
   stepDown,
   stored,
   type VoterEffect,
   type VoterState,
   type VoterStep,
 } from './voter-state.ts';
-import type { StorageProblem, VoterRole } from './voting.ts';
+import type { VoterRole } from './voting.ts';
 
 /** The voter effects that the election executes. */
 export type ElectionEffect = Exclude<VoterEffect, { readonly type: 'store' }>;
@@ -27,6 +27,8 @@ export class DurableVoter {
   readonly #settings: QuorumSettings;
   readonly #execute: (effect: ElectionEffect) => void;
   #voterState: VoterState | null = null;
+  /** The record whose write has failed and is being retried. There is no voter state meanwhile. */
+  #unstored: VoterRecord | null = null;
   /** Whether the stored record is still loading. */
   #isPending: boolean;
   #isBootstrapped = false;
@@ -83,18 +85,18 @@ export class DurableVoter {
     this.#isBootstrapped = true;
   }
 
-  /** Loads the stored record, or creates one if the store was empty (Q1). */
-  restore(bytes: Uint8Array | null, freshId: string): void {
-    if (!this.#isPending) return;
-    const { id, instance } = this.#context.options;
+  /** Loads the stored record, or creates one if the store was empty (Q1). Returns a problem or `null`. */
+  restore(bytes: Uint8Array | null, freshId: string): string | null {
+    this.#isPending = false;
+    this.#unstored = null;
     try {
       const record = bytes ? this.#read(bytes) : blankRecord(freshId);
-      this.#isPending = false;
-      this.#voterState = { ...createVoterState(id, instance, record), isStoring: bytes === null };
-      if (!bytes) this.#store(record);
+      this.#voterState = recoverVoterState(this.#context.options, record);
+      this.#store(record);
+      return null;
     } catch (error) {
       if (!(error instanceof CodecError)) throw error;
-      this.fail('storage-corrupt', `Cannot load the stored voter record: ${error.message}`);
+      return `Cannot load the stored voter record: ${error.message}`;
     }
   }
 
@@ -105,18 +107,18 @@ export class DurableVoter {
     throw new CodecError(`epoch ${reached} is implausibly high`);
   }
 
-  /** Permanently demotes this node to an observer after a storage failure (Q2). */
-  fail(problem: StorageProblem, message: string): void {
-    if (!this.#isPending && !this.#voterState) return;
+  /** Makes this node an observer while its store fails (Q2a). Replies that were withheld are lost. */
+  suspend(): void {
     this.#isPending = false;
     this.#knownConfig = this.config;
+    this.#unstored ??= this.#voterState?.record ?? null;
     this.#voterState = null;
     this.#deferred = [];
-    const detail = `This node cannot vote until it restarts with a working store. ${message}`;
-    emit(this.#context, { type: 'fault', code: problem, message: detail });
   }
 
   stored(ticket: number): void {
+    if (this.#unstored) this.#voterState = recoverVoterState(this.#context.options, this.#unstored);
+    this.#unstored = null;
     if (!this.isStoring || ticket !== this.#ticket) return;
     this.step((voterState) => stored(voterState));
     for (const input of this.#deferred.splice(0)) this.whenStored(input);

@@ -67,6 +67,11 @@ export class FollowerRole {
     this.#openAt = this.#context.now + delayMs;
   }
 
+  /** Like `open()`, but never shortens the wait, which would cut into a promised lease (Q6). */
+  defer(delayMs: number): void {
+    this.#openAt = Math.max(this.#openAt, this.#context.now + delayMs);
+  }
+
   /** Backs off after a failed campaign. */
   failed(): void {
     this.#failures += 1;

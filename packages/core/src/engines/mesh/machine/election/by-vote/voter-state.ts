@@ -95,6 +95,8 @@ export interface SafetyRules {
   /** Whether a new config discards the acknowledgments of the previous one. */
   readonly clearsHolders: boolean;
   readonly maxDifference: number;
+  /** Whether a voter writes its record again after a restart or a failed write. */
+  readonly rewritesRecord: boolean;
 }
 
 export const SAFETY_RULES: SafetyRules = /* @__PURE__ */ Object.freeze({
@@ -109,6 +111,7 @@ export const SAFETY_RULES: SafetyRules = /* @__PURE__ */ Object.freeze({
   countsOwnEpoch: true,
   clearsHolders: true,
   maxDifference: 1,
+  rewritesRecord: true,
 });
 
 /** Creates a follower from a stored record. */
@@ -122,6 +125,19 @@ export function createVoterState(id: string, instance: string, record: VoterReco
     holders: [],
     withheld: [],
   };
+}
+
+/**
+ * Creates a follower from a record that may not be durable, because it was read at startup or its
+ * write failed. After a failed `fsync`, a read can return a vote that a power failure would undo. A
+ * voter that repeated that vote could later vote for someone else in the same epoch (Q1e).
+ */
+export function recoverVoterState(
+  { id, instance }: Pick<CandidateId, 'id' | 'instance'>,
+  record: VoterRecord,
+  rules: SafetyRules = SAFETY_RULES,
+): VoterState {
+  return { ...createVoterState(id, instance, record), isStoring: rules.rewritesRecord };
 }
 
 /**

@@ -6,9 +6,6 @@ import type { VoterConfig } from './voter-config.ts';
  */
 export type VoterRole = 'starting' | 'founding' | 'voter' | 'observer';
 
-/** Why a voter lost its storage. */
-export type StorageProblem = 'storage-failed' | 'storage-corrupt' | 'storage-conflict';
-
 /** A request to add or remove a voter (Q9). */
 export interface VotersChange {
   readonly kind: 'add' | 'remove';
@@ -24,10 +21,14 @@ export interface Voting {
   readonly role: VoterRole;
   /** The newest evidence among the voters that elected this node (Q11). */
   readonly evidence: unknown;
-  /** Loads the stored record. If `bytes` is `null`, creates one with the storage id `freshId`. */
-  restore(bytes: Uint8Array | null, freshId: string): void;
+  /**
+   * Loads the stored record. If `bytes` is `null`, creates one with the storage id `freshId`.
+   * Returns what is wrong with the record, or `null`.
+   */
+  restore(bytes: Uint8Array | null, freshId: string): string | null;
   stored(ticket: number): void;
-  storageFailed(problem: StorageProblem, message: string): void;
+  /** Makes this node an observer until the host calls `stored()` or `restore()` after all. */
+  storageFailed(): void;
   /** Calls `done` once, with the refusal or with `null` on success. */
   changeVoters(change: VotersChange, done: ChangeDone): void;
 }
