@@ -30,6 +30,12 @@ export const BROKEN_RULES: readonly BrokenRule[] = [
   }),
   broken('votesOnce', 'a voter votes twice in one epoch', { votesOnce: false }),
   broken(
+    'rewritesRecord',
+    'a voter trusts a record that it can read after a failed write',
+    { rewritesRecord: false },
+    { epochs: 1, versions: 1 },
+  ),
+  broken(
     'hasVoter',
     'a voter keeps voting after losing its storage',
     { hasVoter: (config, { id }) => config?.voters.some((voter) => voter.id === id) ?? false },

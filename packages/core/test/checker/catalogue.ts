@@ -122,14 +122,15 @@ export class Catalogue {
     );
   }
 
-  #inputsOf({ voterState }: ModelVoter): Input[] {
+  #inputsOf({ voterState, disk }: ModelVoter): Input[] {
     const { role, record, isStoring } = voterState;
     const { isCalm, rules } = this.#options;
     const inputs: Input[] = isCalm ? [] : [{ type: 'crash', isWritten: true }];
     // During a write, a voter steps down only because its lease expired.
     const isLeaving = isCalm || isStoring ? role === 'leader' : role !== 'follower';
     if (isLeaving) inputs.push({ type: 'step-down' });
-    if (isStoring) return [...inputs, { type: 'crash', isWritten: false }, { type: 'stored' }];
+    if (disk) inputs.push({ type: 'crash', isWritten: false });
+    if (isStoring) return [...inputs, { type: 'stored' }, ...(isCalm ? [] : [FAIL])];
     const isFree = role === 'follower' || role === 'candidate';
     if (isFree && record.config) inputs.push({ type: 'campaign' });
     const changes = this.#changesOf(record.config?.voters ?? []);
@@ -161,8 +162,11 @@ export class Catalogue {
       .map((kind) => ({ ...kind, number: this.#kinds.number(kind), input: number }));
   }
 
-  /** A write either completes, is lost in a crash, or is followed by a crash before the reply. */
-  #endsOf({ state, sent, won }: Outcome, violation: string | null): Kind[] {
+  /**
+   * A write completes, is lost in a crash, is followed by a crash before the reply, or fails. If it
+   * is then repeated, failing again leads nowhere new.
+   */
+  #endsOf({ state, sent, won }: Outcome, violation: string | null, hasFailed = false): Kind[] {
     if (!this.#isWithin(state)) return [];
     const { hasOpenWrites, isCalm, rules } = this.#options;
     if (hasOpenWrites || !state.voterState.isStoring) {
@@ -170,11 +174,17 @@ export class Catalogue {
       const inOrder = [...packets].sort((a, b) => a - b);
       return [{ state: this.state(state), sent: inOrder, won, violation }];
     }
-    const ends = isCalm ? ENDS_OF_WRITE.slice(0, 1) : ENDS_OF_WRITE;
+    const ends = isCalm
+      ? ENDS_OF_WRITE.slice(0, 1)
+      : [...ENDS_OF_WRITE, ...(hasFailed ? [] : [FAIL])];
     return ends.flatMap((end) => {
       const next = outcomeOf(state, end, rules);
       const both = { ...next, sent: [...sent, ...next.sent], won: won || next.won };
-      return this.#endsOf(both, violation ?? violationOf(diskOf(state), diskOf(next.state)));
+      return this.#endsOf(
+        both,
+        violation ?? violationOf(diskOf(state), diskOf(next.state)),
+        end === FAIL,
+      );
     });
   }
 
@@ -200,6 +210,7 @@ export class Catalogue {
   }
 }
 
+const FAIL: Input = { type: 'fail' };
 const ENDS_OF_WRITE: readonly Input[] = [
   { type: 'stored' },
   { type: 'crash', isWritten: false },

@@ -24,7 +24,7 @@ describe('every state of three voters', { timeout: LIMIT_MS }, () => {
     exhausted({ epochs: 1, hasLoss: true });
   });
 
-  it('Q1, Q8, Q9: crashing during a write never causes a second winner', () => {
+  it('Q1, Q1e, Q8, Q9: a write that fails or is interrupted never causes a second winner', () => {
     exhausted({ epochs: 2, versions: 2, hasOpenWrites: true });
   });
 });

@@ -15,6 +15,7 @@ import {
   receiveRequestVote,
   receiveVote,
   reconfigure,
+  recoverVoterState,
   type SafetyRules,
   startCampaign,
   stepDown,
@@ -28,7 +29,7 @@ import { gossipOf, type Packet, packetsOf } from './packet.ts';
 /** A voter in the model: the production state plus its disk. */
 export interface ModelVoter {
   readonly voterState: VoterState;
-  /** The previous record while a write is pending, otherwise `null`. */
+  /** What a power failure would leave, or `null` if the voter's record is durable. */
   readonly disk: VoterRecord | null;
 }
 
@@ -42,6 +43,11 @@ export type Input =
   | { readonly type: 'step-down' }
   | { readonly type: 'reconfigure'; readonly voters: readonly Voter[] }
   | { readonly type: 'stored' }
+  /**
+   * The pending write reports a failure, or the voter restarts during it. Either way its record is
+   * readable from then on, but perhaps not durable.
+   */
+  | { readonly type: 'fail' }
   /** `isWritten` is whether the pending write reached the disk. */
   | { readonly type: 'crash'; readonly isWritten: boolean };
 
@@ -66,13 +72,16 @@ export function outcomeOf(state: ModelVoter, input: Input, rules: SafetyRules): 
   const sent = effects.flatMap((effect) => sentWith(effect, state.voterState));
   const news = isStored ? [...gossipOf(before), ...heartbeatsOf(voterState)] : [];
   return {
-    state: { voterState, disk: voterState.isStoring ? before : null },
+    state: { voterState, disk: voterState.isStoring ? before : isStored ? null : state.disk },
     sent: [...sent, ...news],
     won: wonIn(effects),
   };
 }
 
-/** Restarts a voter. See `World` for why it keeps its instance name. */
+/**
+ * Restarts a voter with a durable record, which rewriting does not change. See `World` for why it
+ * keeps its instance name.
+ */
 function crash({ voterState, disk }: ModelVoter, isWritten: boolean): Outcome {
   const { id, instance } = voterState.self;
   const record = isWritten || !disk ? voterState.record : disk;
@@ -92,6 +101,11 @@ function stepOf(voterState: VoterState, input: Input, rules: SafetyRules): Voter
       return reconfigure(voterState, input.voters, rules);
     case 'stored':
       return stored(voterState, rules);
+    case 'fail':
+      return {
+        voterState: recoverVoterState(voterState.self, voterState.record, rules),
+        effects: [],
+      };
     case 'crash':
       throw new TypeError('a crash is not a voter transition');
   }

@@ -35,6 +35,8 @@ function cause(input: Input): string {
       return `changes the voters to ${namesOf(input.voters)}`;
     case 'stored':
       return 'has written its record';
+    case 'fail':
+      return 'fails to write its record, which stays readable';
     case 'crash':
       return input.isWritten ? 'restarts' : 'restarts and loses the write';
   }
@@ -73,6 +75,7 @@ function after(world: World, { actor, state }: Step): string {
   if (grants.length > 0) parts.push(`granted by ${namesOf(grants)}`);
   if (role === 'leader') parts.push(`held by ${namesOf(holders)}`);
   if (isStoring) parts.push(`writing, over epoch ${disk?.epoch}`);
+  else if (disk) parts.push(`only epoch ${disk.epoch} is durable`);
   return `${nameOf(voterState.self)}: ${parts.join(', ')}`;
 }
 
