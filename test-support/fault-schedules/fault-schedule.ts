@@ -306,7 +306,7 @@ class ScheduleBuilder {
 
   store(): void {
     const id = this.#pick(this.#initialVoters);
-    this.lines.push(`store ${id} ${this.#pick(['read', 'write', 'ok', 'ok'])}`);
+    this.lines.push(`store ${id} ${this.#pick(['read', 'write', 'lost-ack', 'ok', 'ok', 'ok'])}`);
   }
 
   voters(): void {

@@ -121,8 +121,7 @@ export class ScriptRunner {
     const voters = new Set([...this.#initialVoters, ...named.map(({ id }) => id)]);
     for (const id of voters) {
       await this.execute(`store ${id} ok`);
-      const isUp = sim.running.includes(id);
-      if (!isUp || sim.node(id).voters.role === 'observer') await this.execute(`restart ${id}`);
+      if (!sim.running.includes(id)) await this.execute(`restart ${id}`);
     }
     await sim.run(LEAVE_MS);
   }
