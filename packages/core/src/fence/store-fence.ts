@@ -1,3 +1,4 @@
+import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
 import type { Store } from '../store/store.ts';
@@ -39,6 +40,8 @@ export function storeFence(options: StoreFenceOptions): FunctionFence {
 class StoreFence implements FunctionFence {
   readonly #options: StoreFenceOptions & { readonly key: string };
   readonly #mutex = new Mutex();
+  /** The epoch of the last mark that this fence has written successfully. */
+  #durableEpoch = 0;
   #lastRead: Promise<unknown> = Promise.resolve();
   #nextRead: Promise<number> | null = null;
 
@@ -77,17 +80,30 @@ class StoreFence implements FunctionFence {
 
   async #read(): Promise<number> {
     const { store, key } = this.#options;
-    return decode(await store.read(key))?.epoch ?? 0;
+    return decode(await timed(store.read(key)))?.epoch ?? 0;
   }
 
   /** The caller must hold the mutex. */
   async #raise(token: FencingToken): Promise<void> {
     const { store, key, cluster } = this.#options;
-    const previous = await store.read(key);
+    const previous = await timed(store.read(key));
     const mark = decode(previous);
     const next = raiseMark({ mark, token, cluster });
-    if (next.epoch !== mark?.epoch) await store.write(key, encode(next), previous);
+    // Reading the mark does not prove that it is durable: its write may have failed in `fsync`.
+    if (next.epoch === mark?.epoch && next.epoch === this.#durableEpoch) return;
+    await timed(store.write(key, encode(next), previous));
+    this.#durableEpoch = next.epoch;
   }
+}
+
+/** Operations take turns, so one that never settled would block the fence permanently. */
+function timed<T>(operation: Promise<T>): Promise<T> {
+  let timer: ReturnType<typeof setTimeout>;
+  const late = new Promise<never>((_resolve, reject) => {
+    const message = `storeFence(): the store timed out after ${MAX_STORE_MS} ms; the effect did not run`;
+    timer = setTimeout(() => reject(new DoyenError('storage-failed', message)), MAX_STORE_MS);
+  });
+  return Promise.race([operation, late]).finally(() => clearTimeout(timer));
 }
 
 function encode({ cluster, epoch, holder }: FencingToken): Uint8Array {
@@ -107,6 +123,8 @@ function tryParse(text: string): unknown {
     return undefined;
   }
 }
+
+const MAX_STORE_MS = 10_000;
 
 const RULES: Rules<StoreFenceOptions> = {
   cluster: NAME,

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { FlakyStore } from '../../../../test-support/flaky-store.ts';
 import { storeFence } from '../../src/fence/index.ts';
 import { DoyenError } from '../../src/index.ts';
 import { memoryStore, type Store } from '../../src/store/index.ts';
@@ -29,6 +30,34 @@ describe('X3: storeFence', () => {
     // The second attempt failed after storing the high-water mark.
     expect(await fence.highestEpoch()).toBe(2);
     await expect(fence.open(token(1))).rejects.toMatchObject({ code: 'fenced', highestEpoch: 2 });
+  });
+
+  it('X1a: a mark that is readable but not durable is written again before an effect', async () => {
+    const store = new FlakyStore();
+    store.failure = 'unsynced';
+    const fence = storeFence({ store });
+    await expect(fence.open(token(2))).rejects.toThrow('EIO');
+    await expect(fence.open(token(2))).rejects.toThrow('EIO');
+    store.failure = null;
+    await storeFence({ store }).open(token(2));
+    store.losePower();
+    expect(await fence.highestEpoch()).toBe(2);
+  });
+
+  it('X1: recovers after reads that never settle', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const store = memoryStore();
+    let lostCount = 2;
+    const read = (key: string) =>
+      lostCount-- > 0 ? new Promise<never>(() => undefined) : store.read(key);
+    const fence = storeFence({ store: { read, write: store.write.bind(store) } });
+    const lost = Promise.allSettled([fence.open(token(1)), fence.highestEpoch()]);
+    await vi.advanceTimersByTimeAsync(10_000);
+    const failed = { reason: { code: 'storage-failed' } };
+    expect(await lost).toMatchObject([failed, failed]);
+    await fence.open(token(1));
+    expect(await fence.highestEpoch()).toBe(1);
   });
 
   it('X1: a corrupt high-water mark rejects all tokens and is not overwritten', async () => {
