@@ -47,9 +47,8 @@ describe('saved copies in a file store', () => {
     await node?.leave();
     const store = fileStore(path.join(folder, 'a'));
     node = await join({ cluster: 'files', id: 'a', transport, store });
-    node.addEventListener('fault', ({ code, message }) => {
-      // A node that has left may still be writing its epoch, which can fail with the same codes.
-      if (message.includes('copy of')) faults.push(code);
+    node.addEventListener('fault', ({ code }) => {
+      if (code === 'storage-failed' || code === 'storage-corrupt') faults.push(code);
     });
     const list = replicated(node, 'list', [] as string[], {
       actions: { add: (items, item: string) => items.push(item) },
