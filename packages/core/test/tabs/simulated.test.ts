@@ -26,6 +26,23 @@ describe('tabs in a simulated browser', () => {
     }
   });
 
+  it('B5c: a tab leads while its epoch cannot be stored, and stores epochs again afterward', async () => {
+    const sim = simulate({ seed: 1, engine: 'tabs', nodes: 1 });
+    const faults = () => sim.node('n1').events.filter(({ type }) => type === 'fault');
+    const { leadership } = sim.node('n1');
+    sim.browser.failCounter('full');
+    await sim.runUntil(() => leadership.isSelf, { withinMs: 3000 });
+    await sim.run(30_000);
+    expect(faults().map(({ code }) => code)).toEqual(['epoch-not-stored', 'epoch-not-stored']);
+    sim.browser.failCounter(null);
+    void leadership.resign();
+    await sim.runUntil(() => leadership.isSelf && leadership.epoch === 2, { withinMs: 15_000 });
+    expect(faults()).toHaveLength(2);
+    sim.restart('n1');
+    await sim.runUntil(() => sim.node('n1').leadership.isSelf);
+    expect(sim.node('n1').leadership.epoch).toBeGreaterThan(2);
+  });
+
   it('B7: a leader keeps leadership if it resumes before a successor stores its epoch', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     sim.browser.failCounter('slow');
