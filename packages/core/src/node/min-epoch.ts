@@ -3,13 +3,14 @@ import type { FaultCode } from '../base/fault.ts';
 import { abortable } from '../base/promise.ts';
 import { describeThrown } from '../base/thrown.ts';
 import { formatValue } from '../base/validation.ts';
+import type { Engine } from './engine.ts';
 import { retry } from './retry.ts';
 
 type MinEpoch = (options: { readonly signal: AbortSignal }) => Promise<number>;
 
 /** The engine that waits for `minEpoch`. */
 export interface MinEpochListener {
-  readonly host: Pick<Clock, 'timer'>;
+  readonly host: Engine['host'];
   readonly lifetime: { readonly signal: AbortSignal };
   leadAbove(epoch: number): void;
   fault(code: FaultCode, message: string, cause: unknown): void;

@@ -1,8 +1,9 @@
-import type { Clock } from '../base/clock.ts';
-import { abortable, withResolvers } from '../base/promise.ts';
+import { sleep } from '../platform/sleep.ts';
+import type { Engine } from './engine.ts';
+import { RestartBackoff } from './restart-backoff.ts';
 
 export interface RetryOptions {
-  readonly host: Pick<Clock, 'timer'>;
+  readonly host: Pick<Engine['host'], 'alarm' | 'random'>;
   /** Ends the retries. An attempt in progress still runs to its end. */
   readonly signal: AbortSignal;
   /** Called for the first failure only, or an outage would report a fault every few seconds. */
@@ -19,6 +20,7 @@ export async function retry<T>(
   attempt: () => Promise<T>,
   { host, signal, onOutage, isFinal }: RetryOptions,
 ): Promise<T> {
+  const backoff = new RestartBackoff();
   for (let failures = 0; ; failures++) {
     try {
       return await attempt();
@@ -27,11 +29,6 @@ export async function retry<T>(
       if (isFinal?.(error)) throw error;
       if (failures === 0) onOutage(error);
     }
-    const { promise, resolve } = withResolvers<void>();
-    const cancel = host.timer(resolve, Math.min(FIRST_RETRY_MS * 2 ** failures, MAX_RETRY_MS));
-    await abortable(promise, signal).finally(cancel);
+    await sleep(host, backoff.nextDelayMs(host.random()), signal);
   }
 }
-
-const FIRST_RETRY_MS = 500;
-const MAX_RETRY_MS = 10_000;

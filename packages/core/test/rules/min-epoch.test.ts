@@ -42,7 +42,10 @@ describe.each([
 
   it('E14a: retries back off from 0.5 s to 10 s, and end with the node', async () => {
     const source = outage();
-    const sim = start({ nodes: ['n1', 'n2', { id: 'n3', minEpoch: source.minEpoch }] });
+    const sim = start({
+      jitter: false,
+      nodes: ['n1', 'n2', { id: 'n3', minEpoch: source.minEpoch }],
+    });
     const times: number[] = [];
     source.onCall = () => void times.push(sim.now);
     await sim.run(40_000);
