@@ -62,7 +62,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   #closed: DoyenError | null = null;
   #isRetired = false;
   #isDrainingCalls = false;
-  /** The latest candidacy that was asked for. It reaches the engine once running calls have drained. */
+  /** The latest candidacy that was asked for. It reaches the engine once work and calls have drained. */
   #wantsCandidacy = true;
   #stuckReportedEpoch = 0;
 
@@ -132,11 +132,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     // Withdrawing now would let a successor start before the work that `leave()` is waiting for has ended.
     if (this.#isRetired) return;
     this.#wantsCandidacy = isCandidate;
-    const apply = (): void => this.#engine.setCandidacy(this.#wantsCandidacy);
-    if (isCandidate) apply();
-    else if (this.#stepDown) void this.#stepDown.then(apply);
-    else if (!this.#termEpoch) apply();
-    else void this.#stepDownWith('resigned', apply).then(apply);
+    // Stepping down applies a withdrawal once the work has drained.
+    if (isCandidate || !(this.#stepDown || this.#termEpoch)) this.#engine.setCandidacy(isCandidate);
+    else if (!this.#stepDown) void this.#stepDownWith('resigned', () => undefined);
   }
 
   /**
@@ -273,7 +271,8 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   handle(event: LeadershipReport): void {
     if (event.type === 'termend') return this.#endTerm(termEndedError(event.epoch, event.reason));
     if (event.type === 'termstart') {
-      this.#termEpoch = event.epoch;
+      // A merge can start a new term while a leader that has withdrawn is still draining.
+      if (this.#wantsCandidacy || !this.#stepDown) this.#termEpoch = event.epoch;
       return;
     }
     // A queued event may describe an earlier leader, although this node's term has started.
@@ -434,8 +433,9 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     } finally {
       this.#stepDown = null;
       resolve();
+      if (!this.#wantsCandidacy) this.#engine.setCandidacy(false);
       // After a failed transfer this node keeps the term and restarts its work.
-      if (this.#holds(epoch) && !this.#isRetired) this.#termEpoch = epoch;
+      if (!this.#isRetired) this.#termEpoch = this.#node.tenure.epoch;
       this.#begin();
       this.#reviewStuckWork();
     }
