@@ -22,7 +22,7 @@ export interface Member {
 export interface JobStatus {
   /** Whether it has a pending `lead()` call. */
   readonly hasJob: boolean;
-  /** The number of its terms in which the work has failed, since the job last recovered. */
+  /** The number of its terms in which the work kept failing, since the job last recovered. */
   readonly failedTurns: number;
 }
 

@@ -18,7 +18,7 @@ export class JobPlacement implements Feature {
   #graceUntil: number;
   #hasHadJob = false;
   /** The failures in this term. `null` if there are none, or the job has since recovered. */
-  #turn: { readonly startedAt: number; failures: number } | null = null;
+  #turn: { readonly startedAt: number; failures: number; hasFailed: boolean } | null = null;
   #cancelRecovery: (() => void) | undefined;
   /** The last `work-blocked` fault. The leader repeats its message, because any one may be lost. */
   #blocked = '';
@@ -42,10 +42,15 @@ export class JobPlacement implements Feature {
 
   /** A run has failed, and will be restarted. */
   onFailure(): void {
-    const turn = this.#turn ?? { startedAt: this.#now, failures: 0 };
+    const turn = this.#turn ?? { startedAt: this.#now, failures: 0, hasFailed: false };
     this.#turn = turn;
     turn.failures += 1;
-    if (turn.failures === 1) this.#publish({ failedTurns: this.#status.failedTurns + 1 });
+    const isPersistent =
+      turn.failures >= MIN_FAILURES && this.#now >= turn.startedAt + MIN_FAILING_MS;
+    if (isPersistent && !turn.hasFailed) {
+      turn.hasFailed = true;
+      this.#publish({ failedTurns: this.#status.failedTurns + 1 });
+    }
     this.#awaitRecovery();
   }
 
@@ -53,6 +58,8 @@ export class JobPlacement implements Feature {
     if (event.type === 'message') this.#onBlocked(event.from, event.data);
     else if (event.type === 'termstart') this.#blocked = '';
     else if (event.type === 'termend') this.#turn = null;
+    // A new leader's turn does not count as failed yet, so it would pass for a recovery.
+    else if (event.type === 'change' && this.#status.failedTurns > 0) this.#awaitRecovery();
     else if (event.type === 'statechange' && hasEnded(event.state)) this.#cancelRecovery?.();
   }
 
@@ -89,7 +96,7 @@ export class JobPlacement implements Feature {
     }
     if (this.#job.some((lead) => lead.isStuck)) return { reason: 'work-stuck', dueAt: 0 };
     const turn = this.#turn;
-    if (!turn || turn.failures < MIN_FAILURES) return undefined;
+    if (!turn?.hasFailed) return undefined;
     // A run that is under way may still succeed.
     const isWaiting = this.#job.some((lead) => lead.isBackingOff);
     return { reason: 'work-failed', dueAt: isWaiting ? turn.startedAt + this.#turnMs : Infinity };
@@ -102,7 +109,9 @@ export class JobPlacement implements Feature {
   get #turnMs(): number {
     const turns = this.#engine.members.map((member) => this.#statusOf(member).failedTurns);
     const earlierTurns = turns.reduce((sum, count) => sum + count, 0) - 1;
-    return Math.min(TURN_MS * 2 ** earlierTurns, MAX_TURN_MS);
+    // A member that has just opened with a fix would otherwise wait up to ten minutes.
+    const hasUntried = this.#volunteers.some((member) => this.#statusOf(member).failedTurns === 0);
+    return Math.min(TURN_MS * 2 ** earlierTurns, hasUntried ? MAX_UNTRIED_WAIT_MS : MAX_TURN_MS);
   }
 
   /** Forgets this node's failures once the job has run without any for a while, here or on the leader. */
@@ -164,10 +173,12 @@ const STARTUP_GRACE_MS = 5000;
 /** Time for StrictMode, a route change or a hot reload to call `lead()` again. */
 const REMOUNT_GRACE_MS = 2000;
 const MAX_MISSING_BACKOFF_MS = 20_000;
-/** One or two failures are no reason to interrupt everything else that the leader does. */
+/** Less than both of these is no reason to interrupt everything else that the leader does. */
 const MIN_FAILURES = 3;
+const MIN_FAILING_MS = 5000;
 const TURN_MS = 10_000;
 const MAX_TURN_MS = 600_000;
+const MAX_UNTRIED_WAIT_MS = 30_000;
 /** Longer than most request timeouts, or a run that fails slowly would pass for a recovery. */
 const RECOVERY_MS = 60_000;
 const MAX_REASON_LENGTH = 300;

@@ -86,6 +86,17 @@ describe.each(MODES)('a job (%s)', (mode) => {
     }
   });
 
+  it('J1c: after a long outage, a member that starts with a fix gets the job soon', async () => {
+    const { sim, broken, running, lead } = await start(mode);
+    for (const id of sim.ids) broken.add(id) && lead(id);
+    await sim.run(6 * MINUTE);
+    const follower = sim.ids.find((id) => !sim.node(id).leadership.isSelf) as string;
+    broken.delete(follower);
+    sim.restart(follower);
+    lead(follower);
+    await sim.runUntil(() => running.has(follower), { withinMs: 10_000 });
+  });
+
   it('J1: waits for a fence that is down or silent', async () => {
     const { sim, running, lead, faults } = await start(mode);
     const open = vi
@@ -235,6 +246,26 @@ it.each(['tabs', 'mesh'] as const)(
     expect(runs).toEqual(['n1']);
   },
 );
+
+it('J3: a leader that wins a merge while it withdraws starts no work', async () => {
+  const { sim, log, lead } = await start('devices');
+  sim.net.partition([['n3']]);
+  await sim.run(30_000);
+  lead('n1', { cleanupMs: 4000 });
+  const epochs: number[] = [];
+  void sim.node('n1').leadership.lead(({ epoch }) => void epochs.push(epoch));
+  await sim.run(1000);
+  sim.net.heal();
+  sim.node('n1').leadership.setCandidacy(false);
+  await sim.run(10_000);
+  expect(
+    sim
+      .node('n1')
+      .inspect()
+      .changes.filter(({ leader }) => leader === 'n1'),
+  ).toHaveLength(2);
+  expect([log, epochs]).toEqual([['start n1', 'stop n1'], [1]]);
+});
 
 describe('a lone member', () => {
   async function alone() {
