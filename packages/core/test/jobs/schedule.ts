@@ -1,6 +1,6 @@
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
-import { type SimNode, type Simulation, simulate } from '../../src/testing/index.ts';
+import { type Simulation, simulate } from '../../src/testing/index.ts';
 import { POLL_MS, reachFence, Worker, type Workplace } from './worker.ts';
 
 export const MODES = ['tabs', 'devices', 'quorum'] as const;
@@ -36,11 +36,10 @@ export const PROFILE_COUNT = PROFILES.length;
  * Runs a job under random faults, and judges only what its user wants: a minute after the last fault,
  * exactly one member that wants the job runs it, and planned exits never overlap.
  *
- * @param sabotage - Removes a rule from each node that starts.
  * @returns What went wrong, and the simulation.
  */
-export async function runSchedule(mode: Mode, seed: number, sabotage?: (node: SimNode) => void) {
-  const schedule = new Schedule(mode, seed, sabotage);
+export async function runSchedule(mode: Mode, seed: number) {
+  const schedule = new Schedule(mode, seed);
   await schedule.run();
   return { problems: [...schedule.problems], sim: schedule.sim };
 }
@@ -57,13 +56,11 @@ class Schedule implements Workplace {
   isSignalingDown = false;
   readonly #ids: string[];
   readonly #profile: (typeof PROFILES)[number];
-  readonly #sabotage: ((node: SimNode) => void) | undefined;
   #lastFaultEndsAt = 0;
 
-  constructor(mode: Mode, seed: number, sabotage?: (node: SimNode) => void) {
+  constructor(mode: Mode, seed: number) {
     this.mode = mode;
     this.dice = new Dice(seed);
-    this.#sabotage = sabotage;
     this.#profile = PROFILES[seed % PROFILES.length] as (typeof PROFILES)[number];
     const count = mode === 'quorum' ? 3 : 1 + this.dice.below(4);
     const ids = Array.from({ length: count }, (_, index) => `n${index + 1}`);
@@ -72,6 +69,7 @@ class Schedule implements Workplace {
       seed,
       nodes: [],
       engine: mode === 'tabs' ? 'tabs' : 'mesh',
+      ...(mode === 'devices' && this.dice.once(2) && { store: true }),
       preferVisible: { afterMs: 1000 },
       minEpoch: async () => (await reachFence(this)).highestEpoch(),
       replay: `replay with DOYEN_REPLAY=${mode}:${seed} npx vitest run jobs/random`,
@@ -107,9 +105,8 @@ class Schedule implements Workplace {
   start(id: string): void {
     const { sim, dice } = this;
     const node = sim.add(id);
-    this.#sabotage?.(node);
     if (this.isSignalingDown) for (const other of sim.ids) if (other !== id) sim.net.cut(id, other);
-    const worker = new Worker(this, node, dice.pick([0, 1000, 4000]));
+    const worker = new Worker(this, node, dice.pick([0, 1000, MAX_CLEANUP_MS]));
     this.workers.push(worker);
     this.after(dice.pick([0, 0, 1500]), () => worker.isPresent && worker.lead());
   }
@@ -151,7 +148,9 @@ class Schedule implements Workplace {
     const [only] = running;
     if (running.length !== 1) this.#report(`${running.length} members run the job`);
     else if (!only?.wantsJob) this.#report('a member runs a job that it does not want');
-    else if (only.polledAt < sim.now - 2 * POLL_MS) this.#report('the job makes no progress');
+    // `preferVisible` may still move the job, which does not poll while it cleans up.
+    else if (only.polledAt < sim.now - 2 * POLL_MS - MAX_CLEANUP_MS)
+      this.#report('the job makes no progress');
     for (const { node, rejection } of workers) {
       if (rejection) this.#report(`lead() rejected on ${node.id}: ${rejection}`);
     }
@@ -254,7 +253,7 @@ function breakStores(schedule: Schedule): void {
     sim.browser.failCounter(dice.pick(['full', 'refused', 'slow']));
     return schedule.after(schedule.durationMs, () => sim.browser.failCounter(null));
   }
-  const failure = dice.pick(['read', 'write', 'hang']);
+  const failure = dice.pick(['read', 'write', 'lost-ack', 'hang']);
   for (const id of sim.ids.filter(() => !dice.once(3))) {
     sim.store(id).fail(failure);
     schedule.after(schedule.durationMs, () => sim.store(id).fail(null));
@@ -280,6 +279,7 @@ function partition(schedule: Schedule): void {
   schedule.after(schedule.durationMs, () => sim.net.heal());
 }
 
+const MAX_CLEANUP_MS = 4000;
 const FAULTS_MS = 60_000;
 const RECOVERY_MS = 60_000;
 /** The work's `drainMs`, the store's last write, the goodbye and the restart. */
