@@ -62,8 +62,10 @@ export class Site {
   }
 
   startSignaling(options?: Parameters<typeof createSignalingServer>[0]): void {
+    const isRestart = this.#signaling !== undefined;
     this.#signaling = createSignalingServer(options);
-    this.#signaling.attach(this.#server);
+    if (isRestart) this.#signaling.attach(this.#server);
+    else this.#signaling.attachAtNewAddress(this.#server);
   }
 
   async stopSignaling(): Promise<void> {

@@ -188,18 +188,33 @@ describe('sending', () => {
 });
 
 describe('reconnecting', () => {
-  test('S22: backs off exponentially from 1 s to 30 s with full jitter', async () => {
+  /** Ends `count` attempts with `code`, and returns the seconds that the client waited after each. */
+  async function waitsAfter(code: number, count: number): Promise<number[]> {
     const client = await connect({ random: () => 0.999 });
     const waits: number[] = [];
-    for (let i = 0; i < 8; i += 1) {
-      FakeSocket.last.end(1006);
+    for (let i = 0; i < count; i += 1) {
+      FakeSocket.last.end(code);
       expect(client.state).toBe('waiting');
-      const count = FakeSocket.made.length;
       const start = Date.now();
-      while (FakeSocket.made.length === count) await vi.advanceTimersByTimeAsync(100);
+      await vi.advanceTimersToNextTimerAsync();
+      expect(client.state).toBe('connecting');
       waits.push(Math.round((Date.now() - start) / 1_000));
     }
-    expect(waits).toEqual([1, 2, 4, 8, 16, 30, 30, 30]);
+    return waits;
+  }
+
+  test('S22: backs off exponentially from 1 s to 30 s with full jitter', async () => {
+    expect(await waitsAfter(1013, 8)).toEqual([1, 2, 4, 8, 16, 30, 30, 30]);
+  });
+
+  test('S22: retries a server that does not answer every 2 s, for 400 attempts', async () => {
+    expect(await waitsAfter(1006, 402)).toEqual([1, ...Array(399).fill(2), 30, 30]);
+  });
+
+  test('S22: retries a refused connection even if no close event follows the error', async () => {
+    const client = await connect();
+    FakeSocket.last.fail();
+    expect(client.state).toBe('waiting');
   });
 
   test('S22: jitter can reduce even the longest delay to almost zero', async () => {

@@ -59,6 +59,11 @@ export class FakeSocket implements WebSocketLike {
     this.#fire({ type: 'close', code });
   }
 
+  /** Fires `error` without `close`. */
+  fail(): void {
+    this.#fire({ type: 'error' });
+  }
+
   #fire(event: SocketEvent): void {
     for (const listener of this.#listeners.get(event.type) ?? []) listener(event);
   }

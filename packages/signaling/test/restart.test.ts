@@ -39,6 +39,17 @@ test('S4, S16: clients rediscover each other automatically after a server restar
     for (const peer of peers.keys()) expect(ids.has(peer)).toBe(true);
 });
 
+test('S30: only a server at a known address says that clients may still be returning', async () => {
+  const first = await start();
+  const client = connect(first.url, () => 0.05);
+  await once(client, 'ready');
+  expect(client.warmupMs).toBe(0);
+  await first.server.close();
+  await start(first.port);
+  await once(client, 'ready');
+  expect(client.warmupMs).toBeGreaterThan(0);
+});
+
 test('S22: connects to a server that starts later', async () => {
   const reserved = await start();
   await reserved.server.close();

@@ -1,5 +1,5 @@
 import type { FaultCode, Lane, SendResult, TransportHandler } from '@doyen/core';
-import { RateLimiter } from '@doyen/core/internal';
+import { Alarm, RateLimiter } from '@doyen/core/internal';
 import {
   type ClientErrorCode,
   type IceServer,
@@ -30,7 +30,10 @@ export class Links implements ContactHost {
   readonly #routes = new Map<string, Contact>();
   /** Rate-limits new connections, because peer churn could exhaust the browser's allowance. */
   readonly #connectLimiter: RateLimiter;
+  /** As last reported, or -1 until discovery has completed. */
   #pending = -1;
+  /** Delays the first discovery while a server that has just started awaits its former clients. */
+  #warmup: Alarm | undefined;
   #isClosed = false;
   /** Whether the latest connection had one. */
   #hasTurnServer = false;
@@ -81,6 +84,7 @@ export class Links implements ContactHost {
   /** Closes every link and leaves the room without emitting events. */
   async close(lingerMs: number): Promise<void> {
     this.#isClosed = true;
+    this.#warmup?.cancel();
     this.#signaling.close();
     await Promise.all(this.#all.map((contact) => contact.close(lingerMs)));
   }
@@ -122,7 +126,7 @@ export class Links implements ContactHost {
     if (unreachable) this.#reportUnreachable(unreachable);
     else this.#activeFaults.delete('peer-unreachable');
     const pending = this.#all.filter((contact) => contact.isPending).length;
-    if (pending === this.#pending) return;
+    if (pending === this.#pending || this.#warmup) return;
     this.#pending = pending;
     this.handler.discovery(pending);
   }
@@ -175,6 +179,7 @@ export class Links implements ContactHost {
     if (state === 'ready') {
       this.#activeFaults.delete('signaling-unreachable');
       this.#activeFaults.delete('signaling-refused');
+      this.#awaitWarmup();
     } else if (state === 'waiting') {
       // Browsers cannot distinguish a wrong path from a server that is down.
       const hint = /\/v1\/*$/.test(new URL(url).pathname) ? '' : ' Is /v1 missing from the path?';
@@ -182,6 +187,16 @@ export class Links implements ContactHost {
     } else if (state === 'failed') {
       this.#refused(`code ${code}${reason && ` (${reason})`}; not retrying`);
     }
+  }
+
+  /** The room's leader may not be back yet, and this node would elect itself beside it (S30). */
+  #awaitWarmup(): void {
+    const { warmupMs } = this.#signaling;
+    if (this.#pending >= 0 || this.#warmup || warmupMs <= 0) return;
+    this.#warmup = new Alarm(() => {
+      this.#warmup = undefined;
+      this.changed();
+    }, warmupMs);
   }
 
   #reportUnreachable({ id, failureCause }: Contact): void {

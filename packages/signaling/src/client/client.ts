@@ -4,6 +4,7 @@ import {
   HELLO_PARAMETER,
   type IceServer,
   MAX_DATA_BYTES,
+  MAX_OUTAGE_RETRY_MS,
   MAX_TOKEN_LENGTH,
   NON_RETRYABLE,
   type PeerInfo,
@@ -12,6 +13,7 @@ import {
   parseServerMessage,
   type ServerMessage,
   SUBPROTOCOL,
+  WARMUP_MS,
 } from '../protocol/protocol.ts';
 import {
   ReadyEvent,
@@ -36,6 +38,8 @@ const UPTIME_RESET_MS = 10_000;
 // (S5).
 const DRAINED_UPTIME_RESET_MS = 2_000;
 const BACKOFF = { baseMs: 1_000, maxMs: 30_000 };
+// About ten minutes' worth. A page that is offline all day must not poll this fast throughout.
+const MAX_OUTAGE_RETRIES = 400;
 const MIN_HEARTBEAT_MS = 1_000;
 const MAX_HEARTBEAT_MS = 60_000;
 // The server accepts 64 KiB per second, so a backlog this large means the network has stalled.
@@ -43,6 +47,8 @@ const MAX_BUFFERED_BYTES = 1024 * 1024;
 
 /** `readyState` of a socket that can send. */
 const OPEN = 1;
+/** The close code of a socket that ended without a close frame, or never opened. */
+const ABNORMAL_CLOSURE = 1006;
 const MAX_SPREAD_MS = 60_000;
 
 /** Connection settings for a room. */
@@ -96,6 +102,10 @@ export class SignalingClient extends SignalingEventTarget {
   #readyAtMs = 0;
   #maxMessageBytes = 0;
   #spreadMs: number | undefined;
+  #warmupMs = 0;
+  #isWelcomed = false;
+  /** Consecutive attempts that did not reach a server. */
+  #unansweredCount = 0;
 
   /** @internal The caller must validate the options. */
   constructor(options: ClientOptions) {
@@ -133,6 +143,11 @@ export class SignalingClient extends SignalingEventTarget {
   /** STUN and TURN servers that the signaling server sent with its last `ready`. */
   get iceServers(): readonly IceServer[] | undefined {
     return this.#iceServers;
+  }
+
+  /** @internal How long after its last `ready` the server expected its former clients to return. */
+  get warmupMs(): number {
+    return this.#warmupMs;
   }
 
   /**
@@ -185,7 +200,8 @@ export class SignalingClient extends SignalingEventTarget {
     this.#disconnect();
     const attempt = this.#attempt;
     this.#spreadMs = undefined;
-    this.#after(CONNECT_TIMEOUT_MS, () => this.#retry());
+    this.#isWelcomed = false;
+    this.#after(CONNECT_TIMEOUT_MS, () => this.#retryUnanswered());
     this.#setState('connecting');
     try {
       // Deferred, so that the application can add listeners after the constructor returns.
@@ -220,10 +236,13 @@ export class SignalingClient extends SignalingEventTarget {
         if (this.#socket === socket && typeof data === 'string') this.#receive(data);
       });
       socket.addEventListener('close', ({ code, reason }) => {
-        if (this.#socket === socket) this.#handleClose(code ?? CLOSE.goingAway, reason);
+        if (this.#socket === socket) this.#handleClose(code ?? ABNORMAL_CLOSURE, reason);
       });
-      // `ws` throws if an error has no listener. A more informative `close` event always follows.
-      socket.addEventListener('error', () => undefined);
+      // Node 22 fires no `close` for a refused connection. After any later error, a more
+      // informative `close` follows.
+      socket.addEventListener('error', () => {
+        if (this.#socket === socket && !this.#isWelcomed) this.#retryUnanswered();
+      });
     } catch (cause) {
       // The URL is valid, so a page policy such as mixed content blocking must be the cause.
       this.#fail();
@@ -278,6 +297,8 @@ export class SignalingClient extends SignalingEventTarget {
   #handleWelcome(message: Extract<ServerMessage, { type: 'welcome' }>): void {
     if (this.#state !== 'connecting') return;
     const { heartbeatMs, limits, hasHello } = message;
+    this.#isWelcomed = true;
+    this.#unansweredCount = 0;
     this.#maxMessageBytes = limits.maxMessageBytes;
     this.#heartbeatMs = Math.min(Math.max(heartbeatMs, MIN_HEARTBEAT_MS), MAX_HEARTBEAT_MS);
     this.#after(READY_TIMEOUT_MS, () => this.#retry());
@@ -289,6 +310,7 @@ export class SignalingClient extends SignalingEventTarget {
     this.#peer = message.peer;
     this.#resume = message.resume;
     this.#iceServers = message.iceServers;
+    this.#warmupMs = Math.min(message.warmupMs ?? 0, WARMUP_MS);
     this.#view.replace(message.peers);
     this.#readyAtMs = performance.now();
     this.#after(this.#heartbeatMs, () => this.#heartbeat());
@@ -314,6 +336,7 @@ export class SignalingClient extends SignalingEventTarget {
 
   #handleClose(code: number, reason: string | undefined): void {
     if (NON_RETRYABLE.has(code)) this.#fail(code, reason);
+    else if (code === ABNORMAL_CLOSURE && !this.#isWelcomed) this.#retryUnanswered();
     else this.#retry();
   }
 
@@ -324,21 +347,35 @@ export class SignalingClient extends SignalingEventTarget {
     this.#setState('failed');
   }
 
+  /**
+   * A leader that is still backing off when the server returns is invisible to a starting node, which
+   * then leads beside it (S30). Attempts cost a server that is down nothing, and one that is
+   * overloaded answers with a close code, which gets the full backoff.
+   */
+  #retryUnanswered(): void {
+    const { random = Math.random } = this.#options;
+    const isRecent = ++this.#unansweredCount <= MAX_OUTAGE_RETRIES;
+    this.#retry(isRecent ? (MAX_OUTAGE_RETRY_MS * (1 + random())) / 2 : Infinity);
+  }
+
   /** Drops the socket and schedules another attempt. */
-  #retry(): void {
+  #retry(maxDelayMs = Infinity): void {
     const resetMs = this.#spreadMs === undefined ? UPTIME_RESET_MS : DRAINED_UPTIME_RESET_MS;
     const isSettled = performance.now() - this.#readyAtMs >= resetMs;
     if (this.#state === 'ready' && isSettled) this.#backoff.reset();
     this.#disconnect();
-    this.#after(this.#backoff.nextDelayMs(this.#spreadMs), () => void this.#connect());
+    const delayMs = Math.min(this.#backoff.nextDelayMs(this.#spreadMs), maxDelayMs);
+    this.#after(delayMs, () => void this.#connect());
     this.#setState('waiting');
   }
 
   /** Releases the socket and its timers. Later events from that socket are ignored. */
   #disconnect(code?: number): void {
     this.#attempt += 1;
-    this.#socket?.close(code);
+    const socket = this.#socket;
+    // Cleared first, because closing a socket that is still connecting can fire `error` synchronously.
     this.#socket = undefined;
+    socket?.close(code);
     this.#peer = undefined;
     this.#timer?.cancel();
     this.#cancelPongTimeouts();

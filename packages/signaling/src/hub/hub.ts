@@ -27,7 +27,6 @@ import { type Arrival, Sockets, type SocketsState } from './sockets.ts';
 import { UNSENT_RETRY_MS } from './traffic.ts';
 
 export type { HelloMessage } from '../protocol/client-messages.ts';
-export type { IceServer } from '../protocol/protocol.ts';
 export type { AllowedVerdict, Effect, SignalOrigin, Verdict } from './effect.ts';
 export { resolveLimits, type SignalingLimits } from './limits.ts';
 export { LogEvent } from './log-event.ts';
@@ -39,6 +38,8 @@ export interface HubOptions extends Ids {
   readonly limits: SignalingLimits;
   /** Called when a client joins, disconnects or is rejected. Must not call back into the hub. */
   readonly log?: (event: LogEvent) => void;
+  /** The time until which clients of a previous server at this address may still be returning. */
+  readonly warmupEndsAt?: () => number;
 }
 
 /** A snapshot of the hub's counts. */
@@ -78,6 +79,7 @@ export interface HubState<C> extends SocketsState<C> {
 export class Hub<C> {
   readonly #limits: SignalingLimits;
   readonly #log: HubOptions['log'];
+  readonly #warmupEndsAt: HubOptions['warmupEndsAt'];
   readonly #sockets: Sockets<C>;
   readonly #presence: Presence<C>;
   #effects: Effect<C>[] = [];
@@ -87,6 +89,7 @@ export class Hub<C> {
   constructor(options: HubOptions) {
     this.#limits = options.limits;
     this.#log = options.log;
+    this.#warmupEndsAt = options.warmupEndsAt;
     this.#sockets = new Sockets(options.limits);
     const send = (socket: C, message: ServerMessage): void => this.#send(socket, message);
     this.#presence = new Presence({ ...options, send });
@@ -401,23 +404,18 @@ export class Hub<C> {
     this.#evict(placed.replaced, closing(resumed ? 'replaced' : 'room full'));
     this.#revision += 1;
     this.#sockets.markJoined(connection, placed.member, now + validMs);
-    this.#ready(placed.member, { socket, isBack: resumed !== undefined, iceServers });
+    this.#ready(placed.member, { socket, isBack: resumed !== undefined, iceServers, now });
     this.#emitLog('joined', connection);
   }
 
-  #ready(
-    member: Member<C>,
-    {
-      socket,
-      isBack,
-      iceServers,
-    }: { socket: C; isBack: boolean; iceServers: readonly IceServer[] | undefined },
-  ): void {
+  #ready(member: Member<C>, { socket, isBack, iceServers, now }: Admission<C>): void {
     const { peer, seq, room } = member;
     const peers = room.viewOf(member);
     const resume = this.#presence.renewToken(member);
     const servers = iceServers === undefined ? {} : { iceServers };
-    this.#send(socket, { type: 'ready', peer, resume, peers, seq, ...servers });
+    const warmupMs = Math.ceil((this.#warmupEndsAt?.() ?? now) - now);
+    const warmup = warmupMs > 0 ? { warmupMs } : {};
+    this.#send(socket, { type: 'ready', peer, resume, peers, seq, ...servers, ...warmup });
     // Makes a resuming client replace any peer list that it kept while disconnected.
     if (isBack) this.#send(socket, { type: 'peers', peers, seq });
   }
@@ -498,6 +496,13 @@ export class Hub<C> {
     this.#effects = [];
     return effects;
   }
+}
+
+interface Admission<C> {
+  readonly socket: C;
+  readonly isBack: boolean;
+  readonly iceServers: readonly IceServer[] | undefined;
+  readonly now: number;
 }
 
 /** The logged fields of a client, which may have been rejected before it had a `Connection`. */

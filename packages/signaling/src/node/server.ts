@@ -32,7 +32,7 @@ import { spreadMsOf } from '../hub/spread.ts';
 import { within } from '../hub/within.ts';
 import type { HelloMessage } from '../protocol/client-messages.ts';
 import { type Closing, closing } from '../protocol/closing.ts';
-import { SUBPROTOCOL } from '../protocol/protocol.ts';
+import { SUBPROTOCOL, WARMUP_MS } from '../protocol/protocol.ts';
 import {
   boundAddresses,
   boundedServer,
@@ -80,6 +80,8 @@ export interface SignalingServer {
    * @throws `TypeError` if `server` is not an HTTP server.
    */
   attach(server: Server): void;
+  /** @internal Like `attach()`, for an address that no earlier server can have had clients at. */
+  attachAtNewAddress(server: Server): void;
   /**
    * Starts a standalone HTTP server. Can be called only once.
    *
@@ -161,6 +163,7 @@ class NodeSignalingServer implements SignalingServer {
   #standalone: Server | undefined;
   #sweeper: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
+  #warmupEndsAt = 0;
 
   constructor(options: SignalingServerOptions) {
     checkServerOptions(options);
@@ -173,6 +176,7 @@ class NodeSignalingServer implements SignalingServer {
       randomId: () => randomBytes(16).toString('base64url'),
       digest: (text) => createHash('sha256').update(text).digest('base64url'),
       log: (event) => void emitLog(options, event),
+      warmupEndsAt: () => this.#warmupEndsAt,
     };
     this.#shared = options.backplane && this.#share(options.backplane, hubOptions);
     this.#hub = this.#shared ?? new Hub(hubOptions);
@@ -180,6 +184,15 @@ class NodeSignalingServer implements SignalingServer {
 
   attach(server: Server): void {
     checkHttpServer(server);
+    const beginWarmup = (): void => {
+      this.#warmupEndsAt = now() + WARMUP_MS;
+    };
+    if (server.listening) beginWarmup();
+    else server.once('listening', beginWarmup);
+    this.attachAtNewAddress(server);
+  }
+
+  attachAtNewAddress(server: Server): void {
     if (this.#attached.has(server) || this.#closing !== undefined) return;
     const onUpgrade = (...args: UpgradeArguments): void => this.#upgrade(server, ...args);
     this.#attached.set(server, onUpgrade);
@@ -199,7 +212,9 @@ class NodeSignalingServer implements SignalingServer {
     // Behind a proxy all connections come from one address.
     if (this.#options.address === undefined) boundAddresses(server, this.#limits, onRefusal);
     this.#standalone = server;
-    this.attach(server);
+    // No client can be waiting to return to a port that has yet to be picked.
+    if (port === 0) this.attachAtNewAddress(server);
+    else this.attach(server);
     const onError = (error: Error): void => report(this.#options, error, 'server');
     const bound = await startListening(server, { port, host }, onError);
     const name = host.includes(':') ? `[${host}]` : host;

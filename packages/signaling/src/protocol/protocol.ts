@@ -26,6 +26,11 @@ const MAX_REF_LENGTH = 64;
 export const MAX_VIEW_PEERS = 1024;
 const MAX_ICE_SERVERS = 32;
 
+/** The longest that a client waits between attempts while the server does not answer (S22e). */
+export const MAX_OUTAGE_RETRY_MS = 2_000;
+/** How long after a server starts its former clients may still be returning (S30). */
+export const WARMUP_MS = MAX_OUTAGE_RETRY_MS + 500;
+
 /** Close codes of the protocol. */
 export const CLOSE = Object.freeze({
   bye: 1000,
@@ -143,6 +148,7 @@ const serverMessage = v.variant('type', [
     peers,
     seq: v.number(),
     iceServers: v.exactOptional(iceServers),
+    warmupMs: v.exactOptional(v.number()),
   }),
   v.object({ type: v.literal('peers'), peers, seq: v.number() }),
   v.object({ type: v.literal('joined'), peer: id, seq: v.number(), meta: v.exactOptional(meta) }),
