@@ -152,7 +152,19 @@ describe.each([
     network.link(first, second);
     network.run(30_000);
     expect([host.leader?.instance, host.epoch]).toEqual([first, epoch]);
-    expect(double.leader).toBeNull();
+    expect([host.state, double.state, double.leader]).toEqual(['joined', 'failed', null]);
+  });
+
+  it('and is succeeded by it if it falls silent within 5 s', () => {
+    const network = new MachineNetwork();
+    const host = network.add('x', first, 1000);
+    network.run(8000);
+    const double = network.add('x', second, 9000);
+    network.link(first, second);
+    network.run(4000);
+    host.input(network.now, (it) => it.lifecycle('pagehide'));
+    network.run(30_000);
+    expect([double.state, double.leader?.instance]).toEqual(['joined', second]);
   });
 });
 

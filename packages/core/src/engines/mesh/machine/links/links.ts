@@ -29,6 +29,8 @@ export interface Refusal {
   readonly code: 'duplicate-id' | 'election-mismatch';
   /** Whether the peer's side wins if both sides are the same size. */
   readonly isAhead: boolean;
+  /** When the link was first refused. */
+  readonly since: number;
 }
 
 /** This node's connections, indexed by key and by remote instance. */

@@ -13,11 +13,16 @@ import { addMember, removeMember, store } from './roster.ts';
 import { post, send } from './router.ts';
 import type { View } from './view.ts';
 
-export function refuse(view: View, link: Link, refusal: Refusal, message: string): void {
+export function refuse(
+  view: View,
+  link: Link,
+  refusal: Omit<Refusal, 'since'>,
+  message: string,
+): void {
   const { code } = refusal;
   const isFirst = count(view, ({ refused }) => refused?.code === code) === 0;
   if (isFirst) emit(view, { type: 'fault', code, message });
-  link.refused = refusal;
+  link.refused = { ...refusal, since: link.refused?.since ?? view.now };
   // Keep exchanging hellos to learn whether the other side has elected a leader.
   link.known = false;
   wake(view);
@@ -69,10 +74,17 @@ export function isOutnumbered(view: View): boolean {
   return surplus > 0 || (surplus === 0 && count(view, ({ refused }) => refused?.isAhead) > 0);
 }
 
-/** Whether several nodes refuse this one because of its id, and no member accepts it. */
+/**
+ * Whether no member accepts this node, and its id is refused by several nodes or by one that stays.
+ * A single refusal may come from this node's predecessor, which is about to leave (M18b).
+ */
 export function isDuplicate(view: View): boolean {
   const duplicates = count(view, ({ refused }) => refused?.code === 'duplicate-id');
-  return duplicates > 1 && count(view, isUsable) === 0;
+  const isLasting = ({ refused, heardAt }: Link) =>
+    refused?.code === 'duplicate-id' &&
+    refused.isAhead &&
+    heardAt >= refused.since + PREDECESSOR_MS;
+  return (duplicates > 1 || count(view, isLasting) > 0) && count(view, isUsable) === 0;
 }
 
 /** Permanently rejects an instance and notifies it. */
@@ -99,3 +111,5 @@ function count(view: View, matches: (link: Link) => unknown): number {
 const SILENT_HELLOS = 10;
 /** A new instance replaces one that has been silent for this long (M1). */
 const REPLACE_AFTER_MS = 1000;
+/** How long a node waits for a live instance with its id to leave. */
+const PREDECESSOR_MS = 5000;
