@@ -419,8 +419,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
       if (event === 'cached') this.#presence.hide();
     } else if (this.#presence.self.status !== 'alive') {
       this.detectStall();
-      this.#presence.open();
-      this.#presence.change({ status: 'alive' });
+      this.#presence.resume();
       this.#lock.queue();
     }
   }

@@ -155,6 +155,15 @@ export class Presence {
     this.close();
   }
 
+  /** Ends a freeze, or a stay in the back/forward cache. */
+  resume(): void {
+    // The others saw a cached page leave. With its old age, it would make a tab fail that has
+    // rightly taken over its id since (B4c).
+    const rejoined = this.#lobby ? {} : { startedAt: this.#browser.wallNow() };
+    this.open();
+    this.change({ status: 'alive', ...rejoined });
+  }
+
   /** Synchronous, because this may be the page's last task. */
   close(): void {
     const lobby = this.#lobby;

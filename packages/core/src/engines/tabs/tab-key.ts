@@ -7,10 +7,12 @@ import { randomKey } from '../../platform/random-key.ts';
  * Returns a key for this tab that survives reloads, for use as a node's `id` or in its `meta`.
  *
  * The key is stored in `sessionStorage` and claimed with a Web Lock, so a duplicated tab or a frame
- * gets its own.
+ * gets its own. A page in the back/forward cache cannot hold the lock. If a duplicate takes the key
+ * meanwhile, the page gets a new one when it returns, and a node that it joined with the old one fails
+ * with `duplicate-id`.
  *
  * @param name - Distinguishes multiple keys in one tab.
- * @returns The key, which is stable for a given `name`.
+ * @returns The key, which is otherwise stable for a given `name`.
  * @throws {@link DoyenError} `unsupported` without Web Locks or `sessionStorage`, as in insecure
  * contexts, workers and Node.js.
  * @example
@@ -36,31 +38,33 @@ async function claimKey(name: string): Promise<string> {
     // A page that is busy loading can miss the short deadline even for a free lock. It would then
     // take itself for a duplicate, and lose its key.
     const waitMs = (await isHeld(locks, lock)) ? RELOAD_MS : GRANT_MS;
-    if (await claim(locks, lock, waitMs)) return stored;
+    if (await claim(name, locks, lock, waitMs)) return stored;
   }
   const key = randomKey();
   // Claim before storing, or a duplicated tab could claim the key first.
-  if (!(await claim(locks, `${entry}/${key}`, GRANT_MS)))
+  if (!(await claim(name, locks, `${entry}/${key}`, GRANT_MS)))
     throw unsupported('no Web Lock was granted');
   storage.setItem(entry, key);
   return key;
 }
 
-/**
- * Holds a lock until `pagehide`, and reacquires it when the page is restored. Returns `false` if it
- * is not granted within `waitMs`.
- */
-async function claim(locks: Locks, lock: string, waitMs: number): Promise<boolean> {
+/** Holds a lock until `pagehide`. Returns `false` if it is not granted within `waitMs`. */
+async function claim(name: string, locks: Locks, lock: string, waitMs: number): Promise<boolean> {
   // It rejects if a duplicated tab holds the lock. The caller then picks another key or throws.
-  const take = () => hold(locks, lock, () => undefined, waitMs).catch(() => null);
-  let release = await take();
+  const release = await hold(locks, lock, () => undefined, waitMs).catch(() => null);
   if (!release) return false;
-  watchPage({
-    hide: () => release?.(),
-    show: async () => {
-      release = await take();
-    },
-  });
+  const watching = new AbortController();
+  const hide = (): void => {
+    release();
+    // Not left until `pageshow`, where an earlier listener would still get the unprotected key.
+    keys.delete(name);
+  };
+  const show = (): void => {
+    watching.abort();
+    // If this fails, the application's next call tries again and reports it.
+    tabKey(name).catch(() => undefined);
+  };
+  watchPage({ hide, show }, watching.signal);
   return true;
 }
 

@@ -139,6 +139,24 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.led(cluster.ids[0] ?? '');
     });
 
+    it('B4: a copy keeps a key that it took while the original had navigated away', async () => {
+      const enter = async () => page.enter({ id: await page.tabKey() });
+      const tab = await browser.open(`${cluster.url('')}&wait`);
+      await tab.evaluate(enter);
+      const key = await tab.evaluate(() => page.tabKey());
+      await cluster.led(key, [key]);
+      const stored = await tab.evaluate(() => ({ ...sessionStorage }));
+      await tab.navigate(`${site.origin}/`);
+      const copy = await browser.open(`${cluster.url('')}&wait`);
+      await copy.evaluate((values) => void Object.assign(sessionStorage, values), stored);
+      await copy.evaluate(enter);
+      expect(await copy.evaluate(() => page.tabKey())).toBe(key);
+      await tab.back();
+      expect(await tab.evaluate(() => page.tabKey())).not.toBe(key);
+      if (isCached) await expect.poll(() => tab.evaluate(() => page.state())).toBe('failed');
+      await expect.poll(() => copy.evaluate(() => page.state())).toBe('joined');
+    });
+
     it('B5, E4: the epoch increases after the browser is killed and restarted', async () => {
       const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));
       const epochs: number[] = [];

@@ -40,7 +40,10 @@ async function enter(options: Partial<JoinTabsOptions> = {}): Promise<void> {
   const news = node.channel('news');
   news.addEventListener('message', ({ from, data }) => tell(`${from.id}: ${data}`));
   news.addEventListener('stale', ({ from }) => tell(`stale ${from.id}`));
-  void node.leadership.lead(lead);
+  node.leadership.lead(lead).catch((error) => {
+    // A test that chooses the id here may provoke this, and checks `state()`.
+    if (!options.id || error.code !== 'duplicate-id') throw error;
+  });
   tell('enter');
 }
 
@@ -126,6 +129,7 @@ const page = {
   write,
   forget,
   tabKey,
+  state: () => node?.state,
   resign: () => node?.leadership.resign(),
   transfer: (to: string) => node?.leadership.transfer(to),
 };
