@@ -73,7 +73,8 @@ const MAX_LINKS = 64;
 export function checkOptions(options: WebRtcOptions): CheckedOptions {
   checkRequired(RULES, options, ['signaling'], 'webrtc()');
   if ('secret' in options) checkSecret(options.secret, 'webrtc()');
-  const { maxLinks = MAX_LINKS, iceTransportPolicy = 'all', iceServers, rtc } = options;
+  const { maxLinks = MAX_LINKS, iceTransportPolicy = 'all', iceServers } = options;
+  const rtc = options.rtc ?? globalNodeDatachannel();
   if (iceTransportPolicy === 'relay' && rtc && isNodeDatachannel(rtc))
     throw new RangeError(
       "webrtc(): iceTransportPolicy 'relay' cannot hide this address, because node-datachannel still contacts peers directly. Remove the option, or use another rtc.",
@@ -82,11 +83,17 @@ export function checkOptions(options: WebRtcOptions): CheckedOptions {
     throw new RangeError(
       "webrtc(): iceTransportPolicy 'relay' needs a turn: or turns: address in iceServers, but it has none.",
     );
-  return { ...options, maxLinks, iceTransportPolicy };
+  return { ...options, ...(rtc && { rtc }), maxLinks, iceTransportPolicy };
 }
 
 export function hasTurnServer(servers: readonly IceServer[]): boolean {
   return servers.flatMap(({ urls }) => urls).some((url) => /^turns?:/i.test(url));
+}
+
+/** Without this, simple-peer would pick up the global itself, and use it without the workarounds. */
+function globalNodeDatachannel(): RtcImplementation | undefined {
+  const platform = globalThis as unknown as RtcImplementation;
+  return hasMethods(platform, ...RTC) && isNodeDatachannel(platform) ? platform : undefined;
 }
 
 const RTC = ['RTCPeerConnection', 'RTCSessionDescription', 'RTCIceCandidate'];

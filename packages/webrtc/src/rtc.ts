@@ -30,7 +30,7 @@ interface Connection extends EventTarget {
 
 /** Recognizes node-datachannel by one of its extensions to the standard. */
 export function isNodeDatachannel(rtc: RtcImplementation): boolean {
-  return 'ext_maxMessageSize' in rtc.RTCPeerConnection.prototype;
+  return 'ext_maxMessageSize' in Object(rtc.RTCPeerConnection.prototype);
 }
 
 /** Makes node-datachannel behave like a browser. Other implementations are returned unchanged. */

@@ -1,5 +1,5 @@
 import * as datachannel from 'node-datachannel/polyfill';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createSecret } from '../src/index.ts';
 import { withWorkarounds } from '../src/rtc.ts';
 import { exchange, openRoom, type Room } from './room.ts';
@@ -25,6 +25,14 @@ describe('node-datachannel as rtc', () => {
     const large = new Uint8Array(1_000_000).map((_, index) => index % 253);
     a.send(large, 'data');
     await b.untilMessage(large);
+  });
+
+  it('W7: connects if it is installed as a global', async () => {
+    for (const name of ['RTCPeerConnection', 'RTCSessionDescription', 'RTCIceCandidate'] as const)
+      vi.stubGlobal(name, rtc[name]);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const platform = { rtc: undefined as never };
+    await exchange(...(await room.pair(platform, platform)));
   });
 
   it('W7: retries a failed DTLS handshake without waiting for the 10 s timeout', async () => {

@@ -1,7 +1,7 @@
 import { DoyenError } from '@doyen/core';
 import wrtc from '@roamhq/wrtc';
 import * as datachannel from 'node-datachannel/polyfill';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { createSecret, type WebRtcOptions, webrtc } from '../src/index.ts';
@@ -72,6 +72,14 @@ describe('options', () => {
       expect.stringContaining('node-datachannel still contacts peers directly'),
     ]);
     expect(() => webrtc({ ...options, rtc: wrtc })).not.toThrow();
+  });
+
+  it('W13: also rejects the relay policy if node-datachannel is installed as a global', () => {
+    vi.stubGlobal('RTCPeerConnection', datachannel.RTCPeerConnection);
+    vi.stubGlobal('RTCSessionDescription', datachannel.RTCSessionDescription);
+    vi.stubGlobal('RTCIceCandidate', datachannel.RTCIceCandidate);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(() => webrtc({ signaling, iceTransportPolicy: 'relay' })).toThrow(RangeError);
   });
 
   it('W6: accepts every secret from createSecret()', () => {
