@@ -73,6 +73,9 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * network partition, and replays one side's calls afterward. An action can reject its replay, so only
  * `quorum()` makes a result final.
  *
+ * Outside browsers there is no `tabs()`, and the state is saved only in a `store`. Without one, it logs
+ * a warning unless `persist` is `false`.
+ *
  * @param options - See {@link RoomOptions}. `cluster`, `signaling`, `initial` and `actions` are required.
  * @returns The room, once it is ready. A page that finds nobody continues from this device's copy, or
  * from `initial`. There is no timeout: pass `signal` to give up, or to leave later.
@@ -104,6 +107,7 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
     const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
     await whenReady(state, options);
     if (isKept) return state as Room<State, A>;
+    if (!isBrowser() && !options.store && options.persist !== false) console.warn(NOT_SAVED);
     OPEN_ROOMS.set(node, { node, identity });
     const forget = state.forget.bind(state);
     return Object.assign(state, { node, forget: () => forget().finally(() => node.leave()) });
@@ -128,12 +132,20 @@ async function whenReady(
 }
 
 function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
-  const transport = combine(tabs(), webrtc(pick(options, WEBRTC_RULES)));
+  const remote = webrtc(pick(options, WEBRTC_RULES));
+  // A server has no other tabs, and `tabs()` would advise it to use HTTPS to get Web Locks.
+  const transport = isBrowser() ? combine(tabs(), remote) : combine(remote);
   return join({
     ...pick(options, JOIN_RULES),
     transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
   });
 }
+
+/** Includes workers, which have no `document`. */
+const isBrowser = (): boolean => 'indexedDB' in globalThis;
+
+const NOT_SAVED =
+  '[doyen] joinRoom(): the state is not saved in this process, because it has no IndexedDB. Pass an id and a store such as fileStore(), or persist: false to keep it in memory only.';
 
 /** Keeps an explicit `undefined`, so that `webrtc()` still refuses a missing secret. */
 function pick<Options, Name extends keyof Options>(options: Options, names: Record<Name, unknown>) {

@@ -1,7 +1,11 @@
 import { MemoryNetwork, memory } from '@doyen/core';
+import { memoryStore } from '@doyen/core/store';
+import wrtc from '@roamhq/wrtc';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { WebSocket } from 'ws';
 import { createSecret } from '../src/index.ts';
 import { joinRoom } from '../src/join-room.ts';
+import { openRoom } from './room.ts';
 
 function counter(step = 1, network = new MemoryNetwork()) {
   const finished = new AbortController();
@@ -11,6 +15,7 @@ function counter(step = 1, network = new MemoryNetwork()) {
     signaling: 'ws://127.0.0.1:9/v1',
     signal: finished.signal,
     wrapTransport: () => memory({ network }),
+    persist: false,
     initial: { count: 0 },
     actions: { add: (draft: { count: number }) => (draft.count += step) },
   };
@@ -55,6 +60,20 @@ test('an abort while waiting for the state rejects with its reason', async () =>
   const signal = AbortSignal.timeout(50);
   const joining = joinRoom({ ...counter(), candidate: false, signal });
   await expect(joining).rejects.toMatchObject({ name: 'TimeoutError' });
+});
+
+test.each([
+  ['warns that nothing is saved', {}, 1],
+  ['does not warn with a store', { id: 'server', store: memoryStore() }, 0],
+  ['does not warn with persist: false', { persist: false }, 0],
+])('W14: in Node, it %s, and never about Web Locks', async (_, given, count) => {
+  const server = await openRoom();
+  onTestFinished(() => server.close());
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  const { wrapTransport: _memory, persist: _persist, ...options } = counter();
+  await joinRoom({ ...options, signaling: server.url, rtc: wrtc, WebSocket, ...given });
+  expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('not saved')]));
 });
 
 test('forget() also leaves', async () => {
