@@ -46,7 +46,7 @@ describe('a SharedWorker', () => {
     expect(await leads(next)).toBe(true);
   });
 
-  it('H13a: is not preferred again after its factory has failed', async () => {
+  it('H13a: is replaced by a tab after its factory has failed', async () => {
     const { runs, server, tab, startWorker } = await setUp();
     server.onOpen = () => {
       if (runs.length === 2) throw new Error('Broken');
@@ -64,6 +64,29 @@ describe('a SharedWorker', () => {
     await startWorker();
     expect(tab.getSnapshot()).toMatchObject({ status: 'ready', isLeader: true });
     expect(runs).toHaveLength(3);
+  });
+
+  it('H13b: is preferred again a minute after its first connection has failed', async () => {
+    const { pass, runs, server, startWorker, leads } = await setUp();
+    server.onOpen = () => {
+      if (runs.length === 2) server.drop();
+    };
+    const worker = await startWorker();
+    expect(await leads(worker)).toBe(false);
+    await pass(30_000);
+    expect([await leads(worker), runs.length]).toEqual([true, 4]);
+  });
+
+  it('H13b: interrupts the tabs less and less often if it never connects', async () => {
+    const { pass, runs, server, tab, startWorker } = await setUp();
+    server.onOpen = () => {
+      if (runs.length % 2 === 0) server.drop();
+    };
+    await startWorker();
+    // Its turns come after 1 and 5 minutes, and then not before 21.
+    await pass(10 * 60_000);
+    expect(runs).toHaveLength(7);
+    expect(tab.getSnapshot()).toMatchObject({ status: 'ready', isLeader: true });
   });
 
   it('H13a: hands back only once if no one can open the resource', async () => {

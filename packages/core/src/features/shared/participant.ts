@@ -73,7 +73,11 @@ export class Participant {
       onStatusChange: review,
     });
     this.#preference = node.features.add(
-      new SharedWorkerPreference(node.featureHost, () => this.#failure !== undefined),
+      new SharedWorkerPreference(
+        node.featureHost,
+        () => this.#failure !== undefined,
+        () => this.#announce(),
+      ),
     );
     this.#state.subscribe(() => this.#notify());
     for (const type of NODE_EVENTS) node.addEventListener(type, review);

@@ -4,21 +4,27 @@ import type { ServiceStatus } from '../service/handle.ts';
 /**
  * Proposes a SharedWorker as the leader, because it outlives the tabs that it serves (H13).
  *
- * A worker volunteers in its `meta`, and only until it has led. One that was replaced because it hung or
- * failed would otherwise get leadership back, and interrupt the resource again each time.
+ * A worker volunteers in its `meta`. One that was replaced because it hung or failed pauses for longer
+ * each time (H13b), because every attempt interrupts a resource that works in a tab.
  */
 export class SharedWorkerPreference implements Advisor {
   readonly #host: FeatureHost;
   readonly #isFailing: () => boolean;
   readonly #isSharedWorker = 'SharedWorkerGlobalScope' in globalThis;
+  readonly #onChange: () => void;
   #hasLed = false;
-  /** Whether this worker is in its first term, and has yet to open the resource. */
+  #pauseMs = FIRST_PAUSE_MS;
+  #cancelPause: (() => void) | undefined;
+  /** Whether this worker leads as a volunteer, and has yet to open the resource. */
   #isOnTrial = false;
   #isInOutage = false;
 
-  constructor(host: FeatureHost, isFailing: () => boolean) {
+  /** @param onChange - Called when a pause ends, which changes {@link isPreferred}. */
+  constructor(host: FeatureHost, isFailing: () => boolean, onChange: () => void) {
     this.#host = host;
     this.#isFailing = isFailing;
+    this.#onChange = onChange;
+    host.engine.lifetime.signal.addEventListener('abort', () => this.#cancelPause?.());
   }
 
   /** Records this member's role, and returns whether that has changed {@link isPreferred}. */
@@ -31,6 +37,11 @@ export class SharedWorkerPreference implements Advisor {
     this.#isInOutage = status.type === 'failed' && status.kind === 'outage';
     // Making way for a higher version is not a failure, so the worker volunteers again afterward.
     this.#hasLed = isCandidate && (this.#hasLed || isLeader);
+    if (this.#isSharedWorker && this.#hasLed && !isLeader) this.#cancelPause ??= this.#pause();
+    else {
+      this.#cancelPause?.();
+      this.#cancelPause = undefined;
+    }
     return this.isPreferred !== wasPreferred;
   }
 
@@ -52,6 +63,15 @@ export class SharedWorkerPreference implements Advisor {
     return { reason: 'shared-worker', targets };
   }
 
+  #pause(): () => void {
+    return this.#host.engine.host.timer(() => {
+      this.#cancelPause = undefined;
+      this.#pauseMs = Math.min(4 * this.#pauseMs, MAX_VOLUNTEER_PAUSE_MS);
+      this.#hasLed = false;
+      this.#onChange();
+    }, this.#pauseMs);
+  }
+
   /**
    * `fail()` reopens the resource on the same leader (H6). If only the worker cannot connect, for
    * example because of its own Content Security Policy, the tabs would wait for it forever (H13a).
@@ -62,3 +82,6 @@ export class SharedWorkerPreference implements Advisor {
     return { reason: 'service-failed', targets };
   }
 }
+
+const FIRST_PAUSE_MS = 60_000;
+const MAX_VOLUNTEER_PAUSE_MS = 24 * 60 * 60_000;
