@@ -21,8 +21,8 @@ export const WORKER_SCRIPT =
  * before using any of them, because those that already exist keep the previous setting.
  *
  * @param createWorker - Returns a new worker that runs {@link WORKER_SCRIPT}. It is called each time the
- * page is hidden. If the worker fails, nodes emit a `no-worker-timers` fault. With `false`, there is no
- * worker and no fault, and a hidden page uses the browser's throttled timers.
+ * page is hidden. If the worker fails, nodes emit a `no-worker-timers` fault and try again later. With
+ * `false`, there is no worker and no fault, and a hidden page uses the browser's throttled timers.
  * @throws TypeError if `createWorker` is neither a function nor `false`.
  * @example
  * setTimerWorker(() => new Worker('/doyen-timers.js'));
@@ -58,6 +58,8 @@ export class WorkerTimer {
   /** `null` if only plain timers are used. */
   #thread: TimerThread | null;
   #watching: AbortController | undefined;
+  #failureCount = 0;
+  #retryAt = 0;
 
   /** @param onBlocked - Called once if the worker cannot be started. */
   constructor(onBlocked?: (message: string) => void) {
@@ -66,8 +68,11 @@ export class WorkerTimer {
     this.#client = {
       onTimeout: (id) => this.#timers.get(id)?.fire(),
       onBlocked: (reason) => {
-        this.close();
-        onBlocked?.(`Could not start the timer worker (${reason}). ${BLOCKED_ADVICE}`);
+        this.#thread?.release(this.#client);
+        // The script may only have failed to download. A policy that blocks it logs every attempt.
+        this.#retryAt = performance.now() + RETRY_MS * 2 ** this.#failureCount++;
+        if (this.#failureCount === 1)
+          onBlocked?.(`Could not start the timer worker (${reason}). ${BLOCKED_ADVICE}`);
       },
     };
   }
@@ -88,7 +93,7 @@ export class WorkerTimer {
     if (id !== undefined && globalThis.document) {
       this.#timers.set(id, { dueAt: performance.now() + ms, fire });
       this.#watchVisibility();
-      if (isPageHidden()) this.#thread?.schedule(this.#client, id, ms);
+      if (isPageHidden()) this.#schedule(id, ms);
     }
     return cancel;
   }
@@ -110,8 +115,12 @@ export class WorkerTimer {
   #onVisibilityChange(): void {
     if (!isPageHidden()) return this.#thread?.release(this.#client);
     for (const [id, { dueAt }] of this.#timers) {
-      this.#thread?.schedule(this.#client, id, Math.ceil(dueAt - performance.now()));
+      this.#schedule(id, Math.ceil(dueAt - performance.now()));
     }
+  }
+
+  #schedule(id: number, ms: number): void {
+    if (performance.now() >= this.#retryAt) this.#thread?.schedule(this.#client, id, ms);
   }
 }
 
@@ -202,6 +211,9 @@ class TimerThread {
     for (const client of this.#clients) client.onBlocked(reason);
   }
 }
+
+/** Doubles with each failure. */
+const RETRY_MS = 10_000;
 
 const BLOCKED_ADVICE =
   'Timers will be throttled while the page is hidden. In the Content Security Policy, allow "worker-src blob:", and add "doyen" to "trusted-types" if it has that directive. Or serve the script yourself and call setTimerWorker() first.';

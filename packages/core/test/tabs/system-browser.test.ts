@@ -1,5 +1,6 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { systemBrowser } from '../../src/engines/tabs/system-browser.ts';
+import { WorkerTimer } from '../../src/platform/worker-timer.ts';
 
 afterEach(() => {
   vi.useRealTimers();
@@ -34,4 +35,27 @@ it('B3: a blocked worker is reported once, however often the page is hidden', ()
   expect(onfault.mock.calls).toEqual([
     ['no-worker-timers', expect.stringContaining('worker-src blob:')],
   ]);
+});
+
+it('B3: a worker that failed to start is tried again later', () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  const [worker, onBlocked] = [{ postMessage: vi.fn(), terminate: vi.fn() }, vi.fn()];
+  const start = vi.fn(function Worker() {
+    if (start.mock.calls.length < 3) throw new Error('refused');
+    return worker;
+  });
+  vi.stubGlobal('document', Object.assign(new EventTarget(), { visibilityState: 'hidden' }));
+  vi.stubGlobal('Worker', start);
+  const timers = new WorkerTimer(onBlocked);
+  onTestFinished(() => {
+    timers.close();
+    vi.useRealTimers();
+  });
+  for (let second = 0; second <= 30; second += 1) {
+    expect(worker.postMessage).not.toHaveBeenCalled();
+    timers.set(() => undefined, 1000);
+    vi.advanceTimersByTime(1000);
+  }
+  expect(worker.postMessage).toHaveBeenCalledOnce();
+  expect(onBlocked).toHaveBeenCalledOnce();
 });
