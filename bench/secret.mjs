@@ -1,9 +1,7 @@
-import { gzipSync } from 'node:zlib';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { createSecret, webrtc } from '@doyen/webrtc';
 import wrtc from '@roamhq/wrtc';
 import { WebSocket } from 'ws';
-import { bundle, CORE, use } from './sizes.mjs';
 import { spread, table } from './statistics.mjs';
 
 const LINK_LIMIT_MS = 30_000;
@@ -11,8 +9,6 @@ const LINK_LIMIT_MS = 30_000;
 /** Measures the overhead of `webrtc({ secret })`. */
 export async function run({ isSmoke }) {
   await compareLinks(isSmoke ? 1 : 200);
-  console.log('');
-  await compareBundles();
 }
 
 /** The variants alternate, so changes in system load affect both. */
@@ -24,7 +20,7 @@ async function compareLinks(pairs) {
     { name: 'without a secret', links: [], options: () => ({}) },
     { name: 'with a secret', links: [], options: () => ({ secret: createSecret() }) },
   ];
-  // The first link of each kind also loads its code, and does not count.
+  // The first link of each kind also warms up its code, and does not count.
   for (let turn = 0; turn <= pairs; turn += 1)
     for (const { links, options } of turn % 2 ? kinds : kinds.toReversed()) {
       const link = await measure({ signaling, ...options() }, `pair-${turn}`);
@@ -96,45 +92,4 @@ function watched({ sent, received }) {
     }
   }
   return { WebSocket: Watched };
-}
-
-/** The encryption code is in lazy chunks that load only when there is a secret. */
-async function compareBundles() {
-  const lines = [use('@doyen/core', CORE), use('@doyen/webrtc', ['webrtc'])];
-  const split = { hasLateParts: true, splitting: true, outdir: 'out' };
-  const { metafile, outputFiles } = await bundle(lines, split);
-  const outputs = Object.entries(metafile.outputs);
-  const holding = (name) =>
-    outputs.find(([, { inputs }]) => Object.keys(inputs).some((input) => input.endsWith(name)))[0];
-  const entry = outputs.find(([, { entryPoint }]) => entryPoint === '<stdin>')[0];
-  const always = loadedBy(entry, metafile);
-  const secretFiles = loadedBy(holding('/private-room.js'), metafile);
-  loadedBy(holding('/transport/proof.js'), metafile, secretFiles);
-  const late = [...secretFiles].filter((file) => !always.has(file));
-  const kilobytes = (files) => {
-    const contents = outputFiles.filter(({ path }) =>
-      [...files].some((file) => path.endsWith(file)),
-    );
-    const bytes = contents.reduce(
-      (sum, file) => sum + gzipSync(file.contents, { level: 9 }).length,
-      0,
-    );
-    return `${(bytes / 1000).toFixed(2)} kB`;
-  };
-  table(
-    ['what a page loads', 'gzip'],
-    [
-      ['always: `join`, `oldestNode`, `memory`, `webrtc`, with simple-peer', kilobytes(always)],
-      ['additionally, with a secret', kilobytes(late)],
-    ],
-  );
-}
-
-/** Returns a file and its transitive static imports. */
-function loadedBy(file, { outputs }, found = new Set()) {
-  if (found.has(file)) return found;
-  found.add(file);
-  for (const { kind, path } of outputs[file].imports)
-    if (kind === 'import-statement') loadedBy(path, { outputs }, found);
-  return found;
 }

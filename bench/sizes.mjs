@@ -7,8 +7,6 @@ import { table } from './statistics.mjs';
 
 const LARGEST_COUNT = 20;
 /** The core imports for a multi-device page. */
-export const CORE = ['join', 'oldestNode', 'memory'];
-
 /** Prints the download size of Vite production builds, and the modules that contribute most. */
 export async function run({ isSmoke }) {
   const rows = [];

@@ -22,8 +22,8 @@ export const APPS = {
   room: { '@doyen/webrtc/room': ['joinRoom'] },
 };
 
-/** Loaded only on plain HTTP or with a `secret`. Every other `import()` counts toward the size. */
-const OPTIONAL_CHUNKS = new Set(['without-locks', 'private-room', 'proof']);
+/** Loaded only on plain HTTP. Every other `import()` counts toward the size. */
+const OPTIONAL_CHUNKS = new Set(['without-locks']);
 
 /**
  * Returns the gzipped bytes that a Vite production build downloads before its first call can succeed.

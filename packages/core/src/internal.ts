@@ -15,6 +15,6 @@ export { Backoff } from './platform/backoff.ts';
 export { MAX_TIMER_MS } from './platform/host.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
 export { Alarm } from './platform/worker-timer.ts';
-export { declareSecret, loadSecret } from './transport/declare-secret.ts';
+export { declareSecret } from './transport/declare-secret.ts';
 export type { SharedSecret } from './transport/proof.ts';
 export { checkSecret, createSecret } from './transport/secret.ts';

@@ -16,7 +16,7 @@ export interface WebRtcOptions {
   /**
    * A shared secret from `createSecret()`. Peers must prove that they know it before they become
    * members, and the signaling server cannot read their signals. An explicit `undefined` throws;
-   * omit the option for an open cluster. The encryption code loads on demand.
+   * omit the option for an open cluster.
    *
    * @defaultValue none, so anyone who knows the cluster name can join
    */

@@ -6,7 +6,7 @@ import type { Room } from './room.ts';
 
 /**
  * A room protected by a shared secret. The server cannot learn the cluster name, or read or modify
- * signals (W6). Only `webrtc({ secret })` loads this module and its ciphers.
+ * signals (W6).
  */
 export class PrivateRoom implements Room {
   readonly id: string;

@@ -6,10 +6,11 @@ import {
   type TransportHandler,
   type TransportStartOptions,
 } from '@doyen/core';
-import { declareSecret, loadSecret, watchPage } from '@doyen/core/internal';
+import { declareSecret, watchPage } from '@doyen/core/internal';
 import { Links } from './links.ts';
 import { type CheckedOptions, checkOptions, type WebRtcOptions } from './options.ts';
-import { openRoom, type Room } from './room.ts';
+import { PrivateRoom } from './private-room.ts';
+import { openRoom } from './room.ts';
 
 /**
  * Creates a transport that connects browsers, devices and processes over WebRTC data channels.
@@ -50,21 +51,15 @@ class WebRtcTransport implements Transport {
     this.#end = new AbortController();
     const { cluster, id, instance, signal } = options;
     const introduction = { id, instance, startedAt: Date.now() };
-    const enter = (room: Room) => {
-      const open = () => new Links(this.#options, room, introduction, handler);
-      this.#links = open();
-      this.#watchPage(handler, open);
-    };
     signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     const { secret } = this.#options;
-    if (secret === undefined) return enter(openRoom(cluster));
-    const { signal: end } = this.#end;
-    declareSecret(secret, instance, end);
-    // Pages without a secret do not load the ciphers.
-    Promise.all([import('./private-room.ts'), loadSecret(secret)]).then(
-      ([{ PrivateRoom }, shared]) => end.aborted || enter(new PrivateRoom(shared, cluster)),
-      (error) => end.aborted || handler.fault('secret-unavailable', `${NOT_LOADED} (${error}).`),
-    );
+    const room =
+      secret === undefined
+        ? openRoom(cluster)
+        : new PrivateRoom(declareSecret(secret, instance, this.#end.signal), cluster);
+    const open = () => new Links(this.#options, room, introduction, handler);
+    this.#links = open();
+    this.#watchPage(handler, open);
   }
 
   send(peer: string, bytes: Uint8Array, lane: Lane): SendResult {
@@ -106,9 +101,6 @@ function checkPlatform(options: CheckedOptions): void {
     throw new DoyenError('unsupported', `webrtc(): ${name} is not available. ${remedy}.`);
   }
 }
-
-const NOT_LOADED =
-  'webrtc() could not load its encryption module and cannot find peers. Reload the page';
 
 /** How long close() lets final messages flush: half of the time that a leaving node waits. */
 const LINGER_MS = 500;

@@ -58,8 +58,6 @@
  * - `links-exhausted`: the transport reached `maxLinks`. Raise it, or use smaller clusters.
  * - `peer-unauthenticated`: a peer did not prove that it knows the `secret`, and was refused. If it is
  *   one of yours, give it the same secret.
- * - `secret-unavailable`: the lazily loaded cryptography failed to load. Deploy all of the bundle's
- *   chunks, and join again.
  * - `websocket-unreachable`: the connection failed, and is retried. Check the URL and the network.
  * - `websocket-refused`: the other end refused the connection. Check its cluster name, `secret` and `maxLinks`.
  * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check the URL and
@@ -102,7 +100,6 @@ export type FaultCode =
   | 'close-failed'
   | 'links-exhausted'
   | 'peer-unauthenticated'
-  | 'secret-unavailable'
   | 'websocket-unreachable'
   | 'websocket-refused'
   | 'signaling-unreachable'

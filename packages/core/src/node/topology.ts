@@ -32,9 +32,9 @@ export interface DevicesTopology {
   readonly journal: ((key: string) => Journal) | undefined;
   /**
    * Identifies the secrets that the node's transports have declared so far, without revealing them.
-   * Empty without a secret, and `null` while that is being derived.
+   * Empty without a secret.
    */
-  scope(): string | null;
+  scope(): string;
   /** Whether a member is a suspect that the signaling server has lost too (M17). No event reports a change. */
   isLost(instance: string): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */

@@ -1,6 +1,6 @@
 /**
  * Authenticates peers with an HMAC keyed by the cluster's secret. Uses `@noble/hashes` because
- * `crypto.subtle` is unavailable over plain HTTP. Only loaded if there is a secret.
+ * `crypto.subtle` is unavailable over plain HTTP.
  *
  * @packageDocumentation
  */

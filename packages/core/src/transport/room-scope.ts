@@ -4,7 +4,6 @@
  */
 export class RoomScope extends EventTarget {
   readonly #tags = new Set<string>();
-  #pendingTags = 0;
   #users = 0;
 
   /**
@@ -21,9 +20,9 @@ export class RoomScope extends EventTarget {
     return scope;
   }
 
-  /** Identifies the rooms: empty without a secret, and `null` while a tag is being derived. */
-  get name(): string | null {
-    return this.#pendingTags > 0 ? null : [...this.#tags].sort().join('+');
+  /** Identifies the rooms. Empty without a secret. */
+  get name(): string {
+    return [...this.#tags].sort().join('+');
   }
 
   /** Counts a user until `signal` aborts, then calls `onUnused` if it was the last. */
@@ -35,12 +34,10 @@ export class RoomScope extends EventTarget {
     });
   }
 
-  /** Adds a room. If `tag` rejects, the name stays `null`, so the node links to no tab. */
-  async add(tag: Promise<string>): Promise<void> {
-    this.#pendingTags += 1;
-    this.dispatchEvent(new Event('change'));
-    this.#tags.add(await tag);
-    this.#pendingTags -= 1;
+  /** Adds a room. */
+  add(tag: string): void {
+    if (this.#tags.has(tag)) return;
+    this.#tags.add(tag);
     this.dispatchEvent(new Event('change'));
   }
 }

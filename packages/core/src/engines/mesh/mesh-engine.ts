@@ -231,7 +231,7 @@ export class MeshEngine implements Engine {
   }
 
   /** Remembers the scope, or a private node would look public once its transports have closed. */
-  #readScope(): string | null {
+  #readScope(): string {
     this.#scope = roomScopes().get(this.#options.instance) ?? this.#scope;
     return this.#scope ? this.#scope.name : '';
   }

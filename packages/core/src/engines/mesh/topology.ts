@@ -7,7 +7,7 @@ export function topologyOf(
   { election, store }: ResolvedOptions,
   { machine, host }: Driver,
   voters: Voters,
-  scope: () => string | null,
+  scope: () => string,
 ): Topology {
   if ('elect' in election) {
     return {

@@ -2,7 +2,7 @@ import { DoyenError } from '../../base/error.ts';
 import type { FaultCode } from '../../base/fault.ts';
 import { watchPage } from '../../platform/page-lifecycle.ts';
 import { WorkerTimer } from '../../platform/worker-timer.ts';
-import { declareSecret, loadSecret } from '../declare-secret.ts';
+import { declareSecret } from '../declare-secret.ts';
 import { RoomScope } from '../room-scope.ts';
 import type {
   Lane,
@@ -79,12 +79,7 @@ class ChannelTransport implements TabsTransport {
     signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     this.#scope = RoomScope.of(options.instance, this.#end.signal);
     const { secret } = this.#options;
-    if (secret !== undefined) {
-      declareSecret(secret, options.instance, this.#end.signal);
-      loadSecret(secret).catch((error) =>
-        this.#fault('secret-unavailable', `tabs(): failed to load the hash functions (${error}).`),
-      );
-    }
+    if (secret !== undefined) declareSecret(secret, options.instance, this.#end.signal);
     this.#scope.addEventListener('change', () => this.#reopen(), { signal: this.#end.signal });
     this.#open();
     watchPage({ hide: () => this.#suspend(), show: () => this.#reopen() }, this.#end.signal);
@@ -106,8 +101,8 @@ class ChannelTransport implements TabsTransport {
   }
 
   #open(): void {
-    const scope = this.#scope?.name ?? null;
-    if (scope === null || !this.#start || this.#end.signal.aborted) return;
+    if (!this.#scope || !this.#start || this.#end.signal.aborted) return;
+    const scope = this.#scope.name;
     const { handler, options, channelClass } = this.#start;
     const { name, maxLinks, locks = globalThis.navigator?.locks ?? null } = this.#options;
     this.#openCount += 1;

@@ -75,20 +75,10 @@ class SocketTransport implements WebSocketTransport {
     own.signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     const { secret } = this.#options;
     if (secret === undefined) return this.#begin({ handler, own });
-    declareSecret(secret, own.instance, this.#end.signal);
-    // Members without a secret do not load the code for it.
-    import('../proof.ts').then(
-      ({ SharedSecret }) => this.#begin({ handler, own, secret: new SharedSecret(secret) }),
-      (error) =>
-        handler.fault(
-          'secret-unavailable',
-          `websocket(): failed to load the authentication module (${error}).`,
-        ),
-    );
+    this.#begin({ handler, own, secret: declareSecret(secret, own.instance, this.#end.signal) });
   }
 
   #begin(start: Start): void {
-    if (this.#end.signal.aborted) return;
     this.#start = start;
     if (this.#options.url !== undefined) this.#dial();
     else this.#cancelNext = this.timer(() => this.#discovered(), LISTEN_MS);

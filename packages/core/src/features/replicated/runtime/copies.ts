@@ -162,11 +162,10 @@ class DeviceCopies implements Copies {
     const { node, topology } = this.#setup;
     const { host } = node.engine;
     const deadline = host.now() + WAIT_SECONDS * 1000;
-    const isUnsure = () => topology.scope() === null || !(this.#isScopeSettled || node.hasEnded);
+    const isUnsure = () => !this.#isScopeSettled && !node.hasEnded;
     while (!this.#isBound && isUnsure() && host.now() < deadline) await pause(host, SCOPE_CHECK_MS);
     await this.#running;
-    const scope = this.#isBound ? this.#scope : topology.scope();
-    if (scope === null) throw new Error("the room's secret is not available");
+    const scope = (this.#isBound ? this.#scope : null) ?? topology.scope();
     await this.#index.delete(this.#keyOf(scope));
   }
 
@@ -188,8 +187,6 @@ class DeviceCopies implements Copies {
     const scope = this.#setup.topology.scope();
     if (scope === this.#scope || this.#isClosed) return this.#scope !== null;
     if (this.#isBound) {
-      // Another transport may be declaring the same secret.
-      if (scope === null) return false;
       this.#fail(new Error('a transport declared a secret after the state was first used'));
       this.#work = null;
       this.close();
@@ -200,7 +197,7 @@ class DeviceCopies implements Copies {
     this.#offers = [];
     this.#closeJournal();
     if (wasKnown) void this.load().then(() => this.#isClosed || this.#setup.listener.onLoaded());
-    return scope !== null;
+    return true;
   }
 
   /** Hashed, so that a listing of the storage names neither the room nor its scope. */
@@ -223,8 +220,7 @@ class DeviceCopies implements Copies {
   #startWait(): Wait {
     const { promise, resolve } = withResolvers<void>();
     const cancel = this.#afterSeconds(WAIT_SECONDS, () => {
-      // A transport that cannot load its secret reports that itself.
-      if (this.#scope !== null) this.#fail(timeoutAfter(WAIT_SECONDS));
+      this.#fail(timeoutAfter(WAIT_SECONDS));
       if (this.#wait?.promise === promise) this.#wait = null;
       resolve();
     });
@@ -270,10 +266,7 @@ class DeviceCopies implements Copies {
   }
 
   #scheduleRetry(): void {
-    const delayMs =
-      this.#scope === null
-        ? SCOPE_CHECK_MS
-        : Math.min(1000 * 2 ** this.#retryCount++, MAX_RETRY_MS);
+    const delayMs = Math.min(1000 * 2 ** this.#retryCount++, MAX_RETRY_MS);
     this.#cancelRetry = this.#setup.node.engine.host.timer(() => {
       this.#cancelRetry = null;
       this.#running ??= this.#run();
