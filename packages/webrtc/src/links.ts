@@ -174,19 +174,32 @@ export class Links implements ContactHost {
   }
 
   #stateChanged(): void {
-    const { state, code, reason } = this.#signaling;
+    const { state } = this.#signaling;
     const { signaling: url } = this.#options;
     if (state === 'ready') {
       this.#activeFaults.delete('signaling-unreachable');
       this.#activeFaults.delete('signaling-refused');
       this.#awaitWarmup();
-    } else if (state === 'waiting') {
+    } else if (state === 'waiting' && !this.#activeFaults.has('signaling-refused')) {
       // Browsers cannot distinguish a wrong path from a server that is down.
       const hint = /\/v1\/*$/.test(new URL(url).pathname) ? '' : ' Is /v1 missing from the path?';
       this.#reportFault('signaling-unreachable', `Cannot reach ${url}; retrying.${hint}`);
     } else if (state === 'failed') {
-      this.#refused(`code ${code}${reason && ` (${reason})`}; not retrying`);
+      this.#failed();
     }
+  }
+
+  /**
+   * A token can be renewed and a server reconfigured. A node that gave up would stay `joined`, and lead
+   * alone for as long as it runs (W5h).
+   */
+  #failed(): void {
+    const { code, reason } = this.#signaling;
+    // The page blocks the socket, which cannot change. The `error` event that follows has the cause.
+    if (code === undefined) return;
+    const isFinal = reason === 'removed';
+    this.#refused(`code ${code}${reason && ` (${reason})`}; ${isFinal ? 'not ' : ''}retrying`);
+    if (!isFinal) this.#signaling.retryRefusal();
   }
 
   /** The room's leader may not be back yet, and this node would elect itself beside it (S30). */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { join } from '@doyen/core';
 import { connectSignaling, roomIdOf } from '@doyen/signaling';
 import * as datachannel from 'node-datachannel/polyfill';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../src/index.ts';
 import { exchange, openRoom, type Room, scriptedRtc, watchedRtc, watchedSockets } from './room.ts';
@@ -251,7 +251,32 @@ describe('links', () => {
     const a = room.start('a', { WebSocket: Foreign });
     await a.until('the fault', () => a.faults.includes('signaling-refused'));
     const [fault] = a.recorder.of('fault');
-    expect(fault?.message).toContain('code 1008 (origin not allowed); not retrying');
+    expect(fault?.message).toContain('code 1008 (origin not allowed); retrying');
+  });
+
+  it('W5: a node that the server has refused joins once its token is accepted', async () => {
+    await room.stopServer();
+    await room.startServer({ authorize: ({ token }) => token === 'valid' });
+    let token = 'expired';
+    const a = room.start('a', { token: () => token });
+    room.start('b', { token: () => 'valid' });
+    await a.until('the fault', () => a.faults.includes('signaling-refused'));
+    token = 'valid';
+    await a.untilLinks(1);
+    expect(a.faults).toEqual(['signaling-refused']);
+  });
+
+  it('S28: a node that the application has removed does not come back', async () => {
+    const a = room.start('a');
+    await a.until('discovery', () => a.recorder.of('discovery').length > 0);
+    const random = vi.spyOn(Math, 'random').mockReturnValue(0);
+    onTestFinished(() => random.mockRestore());
+    await room.server.remove({ room: roomIdOf(room.cluster) });
+    await a.until('the fault', () => a.faults.includes('signaling-refused'));
+    // With no backoff, a retry would have arrived before these two have linked.
+    const [b, c] = [room.start('b'), room.start('c')];
+    await Promise.all([b.untilLinks(1), c.untilLinks(1)]);
+    expect(room.server.metrics().members).toBe(2);
   });
 
   it('W5: suggests /v1 when the URL lacks it', async () => {
@@ -270,7 +295,7 @@ describe('links', () => {
     expect(b.recorder.of('linkUp').length).toBe(1);
   });
 
-  it('W5: stops connecting at maxLinks and reports it once', async () => {
+  it('W5: stops connecting at maxLinks, reports it once, and resumes when a link ends', async () => {
     const a = room.start('a', { maxLinks: 1 });
     const b = room.start('b');
     await a.untilLinks(1);
@@ -279,6 +304,9 @@ describe('links', () => {
     await Promise.all([b.untilLinks(2), c.untilLinks(1)]);
     expect(a.links.length).toBe(1);
     expect(a.faults).toEqual(['links-exhausted']);
+    const { key } = a;
+    await b.transport.close();
+    await a.until('a link to c', () => a.links.some((link) => link !== key));
   });
 
   it('W5: retries a connection that the platform refused', async () => {

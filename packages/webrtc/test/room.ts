@@ -1,6 +1,10 @@
 import type { Lane, Transport } from '@doyen/core';
 import type { WebSocketConstructor } from '@doyen/signaling';
-import { createSignalingServer, type SignalingServer } from '@doyen/signaling/node';
+import {
+  createSignalingServer,
+  type SignalingServer,
+  type SignalingServerOptions,
+} from '@doyen/signaling/node';
 import wrtc from '@roamhq/wrtc';
 import { vi } from 'vitest';
 import { WebSocket } from 'ws';
@@ -52,14 +56,18 @@ export class Room {
     return ends;
   }
 
+  get server(): SignalingServer {
+    return this.#server;
+  }
+
   /** Stops the server, dropping all sockets and state. */
   async stopServer(): Promise<void> {
     await this.#server.close({ spreadMs: 0 });
   }
 
   /** Starts a new server at the same address. */
-  async startServer(): Promise<void> {
-    this.#server = createSignalingServer();
+  async startServer(options?: SignalingServerOptions): Promise<void> {
+    this.#server = createSignalingServer(options);
     await this.#server.listen({ port: this.#port });
   }
 

@@ -187,6 +187,14 @@ export class SignalingClient extends SignalingEventTarget {
     this.#probe = new Alarm(() => void this.#connect(), timeoutMs);
   }
 
+  /** @internal Tries again, with backoff, after a refusal that would otherwise be final. */
+  retryRefusal(): void {
+    if (this.#state !== 'failed') return;
+    // After 4409, another socket has the session. Resuming it would throw that one out in turn.
+    this.#resume = undefined;
+    this.#retry();
+  }
+
   /** Leaves the room permanently. Idempotent. */
   close(): void {
     if (this.#state === 'closed' || this.#state === 'failed') return;
