@@ -77,11 +77,11 @@ class Sentinel {
   }
 
   #onFailed(failures: number): void {
-    if (failures < MAX_RECONNECTS)
-      setTimeout(() => this.#connect(failures + 1), RECONNECT_MS * 2 ** failures);
     // The data is out of reach, as after clearing and blocking it, and a logout must not be missed.
-    // Where storage was blocked from the start, there is nothing to clear.
-    else if (this.#id !== undefined) this.#onCleared();
+    if (failures >= MAX_RECONNECTS && this.#id !== undefined) return this.#onCleared();
+    // Storage that has failed from the start has nothing to clear yet, but may begin to work.
+    const delayMs = RECONNECT_MS * 2 ** Math.min(failures, MAX_RECONNECTS);
+    setTimeout(() => this.#connect(failures + 1), delayMs);
   }
 
   #onCleared(): void {

@@ -1,0 +1,33 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { forgetSentinel, watchStorage } from '../../src/features/shared/sentinel.ts';
+
+it('B8: cleared site data is noticed even if IndexedDB failed for the first minute', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => {
+    forgetSentinel();
+    vi.useRealTimers();
+    vi.unstubAllGlobals();
+  });
+  const requests: { onsuccess?: () => void }[] = [];
+  const database = { objectStoreNames: ['before'], close: vi.fn(), onclose: () => undefined };
+  const open = vi.fn((): object => {
+    throw new DOMException('The storage process is restarting', 'UnknownError');
+  });
+  vi.stubGlobal('indexedDB', { open });
+  const onCleared = vi.fn();
+  watchStorage(onCleared);
+  vi.advanceTimersByTime(60_000);
+
+  open.mockImplementation(() => {
+    const request = { result: database };
+    requests.push(request as never);
+    return request;
+  });
+  vi.advanceTimersByTime(60_000);
+  requests.pop()?.onsuccess?.();
+  expect(onCleared).not.toHaveBeenCalled();
+  database.objectStoreNames = ['after'];
+  database.onclose();
+  requests.pop()?.onsuccess?.();
+  expect(onCleared).toHaveBeenCalledOnce();
+});
