@@ -305,6 +305,15 @@ describe('a disconnected leader', () => {
     expect(cluster.leader?.id).toBe('n1');
     expect(cluster.tab('n2').faults.map(({ code }) => code)).toEqual(['leader-absent']);
   });
+
+  test('Y10: followers sync again once an absent leader reconnects', async () => {
+    const cluster = await start({ nodes: ['n1', { id: 'n2', candidate: false }] });
+    cluster.act('n1', ({ provider }) => provider.disconnect());
+    await cluster.sim.runUntil(() => cluster.tab('n2').faults.length > 0);
+    cluster.act('n1', ({ provider }) => provider.connect());
+    await cluster.sim.runUntil(() => areSynced(cluster.running));
+    expect(cluster.tab('n2').provider.status).toBe('connected');
+  });
 });
 
 describe('connection events', () => {

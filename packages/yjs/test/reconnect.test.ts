@@ -81,6 +81,21 @@ test.each<[string, Accept]>([
   }
 });
 
+test('Y13: syncs once a server that stayed silent is fixed', async () => {
+  const silent = new Wires(
+    () => undefined,
+    () => 5,
+  ).socketClass('n1');
+  let current = silent;
+  const { cluster, provider, faults } = await start({
+    WebSocket: new Proxy(silent, { construct: (_, given) => Reflect.construct(current, given) }),
+  });
+  await cluster.sim.run(10_000);
+  expect(faults).toEqual(['sync-failed']);
+  current = cluster.wires.socketClass('n1');
+  await cluster.sim.runUntil(() => provider.synced, { withinMs: 60_000 });
+});
+
 test('Y13: a params() that never settles is a fault', async () => {
   const { cluster, faults } = await start({ params: () => new Promise(() => undefined) });
   await cluster.sim.run(10_000);

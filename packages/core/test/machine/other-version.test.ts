@@ -28,3 +28,12 @@ it('M11: peers with another wire version cause one fault that names both version
 it('M11: a wrong version byte from a member is a violation', () => {
   expect(reportsOf(['a'], [current, newer])).toMatchObject([{ type: 'violation', rule: 'M11' }]);
 });
+
+it('M11: a peer that had another wire version becomes a member once it is upgraded', () => {
+  const machine = lone();
+  for (const [peer, bytes] of Object.entries({ before: newer, after: current })) {
+    machine.input(0, () => machine.linkUp(peer));
+    machine.input(0, () => machine.receive(peer, bytes));
+  }
+  expect(machine.members).toHaveLength(2);
+});

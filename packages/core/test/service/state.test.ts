@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type SharedState, service, state } from '../../src/features/service/index.ts';
+import { Payloads } from '../../src/features/service/protocol/payload.ts';
 import type { Term } from '../../src/node/term.ts';
 import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 import { ENGINES, faultsOf, intercept, settle, watch } from './simulated-service.ts';
@@ -42,6 +43,23 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     await sim.run(3000);
     expect(values()).toEqual(['a', 'a', 'a', 'a']);
     expect(changes).toBe(1);
+  });
+
+  it('L9: a value that cannot be decoded is dropped, and the next one arrives', async () => {
+    const { sim, set, values } = bench(2);
+    await sim.run(5000);
+    set('n1', 'a');
+    const unpack = vi.spyOn(Payloads.prototype, 'unpack');
+    onTestFinished(() => unpack.mockRestore());
+    unpack.mockImplementation(() => {
+      throw new Error('undecodable');
+    });
+    await sim.run(200);
+    unpack.mockRestore();
+    expect(faultsOf(sim, 'n2')).toContain('state-dropped');
+    set('n1', 'b');
+    await sim.run(200);
+    expect(values()).toEqual(['b', 'b']);
   });
 
   it('subscribe() passes each new value, and does not call the listener immediately', async () => {

@@ -84,6 +84,59 @@ it('B1: a leader whose channels all fail keeps leading and reports about two fau
   expect(codes.length).toBeLessThanOrEqual(21);
 });
 
+it('B1: a tab whose channels failed for a while finds the other tabs afterward', async () => {
+  const harness = new BrowserHarness();
+  createTabsNode({ cluster: 'c', id: 'one' }, harness.page('one'));
+  await harness.run(1000);
+  const page = harness.page('two');
+  const open = page.openChannel.bind(page);
+  page.openChannel = (name) =>
+    Object.assign(open(name), {
+      postMessage: () => {
+        throw new DOMException('The channel is closed', 'InvalidStateError');
+      },
+    });
+  const node = createTabsNode({ cluster: 'c', id: 'two' }, page);
+  const codes = new Set<string>();
+  node.addEventListener('fault', ({ code }) => codes.add(code));
+  await harness.run(2000);
+  page.openChannel = open;
+  await harness.run(5000);
+  expect([...codes]).toEqual(['channel-failed']);
+  expect([node.members.length, node.leadership.current?.id]).toEqual([2, 'one']);
+});
+
+it('B5: a tab whose lock requests failed for a while leads afterward', async () => {
+  const harness = new BrowserHarness();
+  const page = harness.page('one');
+  const request = page.locks.request.bind(page.locks) as (...all: unknown[]) => Promise<unknown>;
+  let isFailing = true;
+  const failOrRequest = (name: string, ...rest: unknown[]) =>
+    isFailing && !name.includes('alive/')
+      ? Promise.reject(new DOMException('The lock manager is gone', 'InvalidStateError'))
+      : request(name, ...rest);
+  Object.assign(page.locks, { request: failOrRequest });
+  const node = createTabsNode({ cluster: 'c', id: 'one' }, page);
+  const codes = new Set<string>();
+  node.addEventListener('fault', ({ code }) => codes.add(code));
+  await harness.run(5000);
+  expect([[...codes], node.leadership.isSelf]).toEqual([['lock-failed'], false]);
+  isFailing = false;
+  await harness.run(5000);
+  expect(node.leadership.isSelf).toBe(true);
+});
+
+it('B5: a tab that cannot store its epoch reports that, and still leads', async () => {
+  const harness = new BrowserHarness();
+  const page = harness.page('one');
+  page.count = () => Promise.reject(new Error('The disk is full'));
+  const node = createTabsNode({ cluster: 'c', id: 'one' }, page);
+  const codes = new Set<string>();
+  node.addEventListener('fault', ({ code }) => codes.add(code));
+  await harness.run(5000);
+  expect([[...codes], node.leadership.isSelf]).toEqual([['epoch-not-stored'], true]);
+});
+
 it('B1: a tab that cannot query its locks to answer a probe reports a fault and rejoins', async () => {
   const harness = new BrowserHarness();
   const page = harness.page('one');

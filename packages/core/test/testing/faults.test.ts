@@ -103,6 +103,9 @@ describe('faults', () => {
     a.faulty.thaw();
     expect(a.heard()).toHaveLength(16_384);
     expect(a.recorder.of('fault').map(({ code }) => code)).toEqual(['held-overflow']);
+    b.say(1);
+    await delivered();
+    expect(a.heard()).toHaveLength(16_385);
   });
 });
 

@@ -100,6 +100,19 @@ describe('WebSocket links', () => {
     expect(listener.of('linkUp')).toEqual([]);
   });
 
+  it('W8: a dialer that was refused connects once the listener has room', async () => {
+    const listener = start(endpoint.listener, 'edge');
+    const first = endpoint.dialer();
+    start(first, 'ada');
+    for (const id of ['bob', 'cy']) start(endpoint.dialer(), id);
+    await listener.until('three links', () => listener.links.length === 3, 5000);
+    const dialer = start(endpoint.dialer(), 'dee');
+    await dialer.until('a fault', () => dialer.of('fault').length === 1, 5000);
+    expect(dialer.of('fault')[0]).toMatchObject({ code: 'websocket-refused' });
+    await first.close();
+    await dialer.until('a link', () => dialer.links.length === 1, 5000);
+  });
+
   it.each([
     ['is not a greeting', 'hello'],
     ['is bytes', Uint8Array.of(1, 2)],

@@ -1,0 +1,236 @@
+// A temporary fault has a temporary effect. Each code names its outcome, and the test that shows it.
+import type { FaultCode } from '../../packages/core/src/base/fault.ts';
+import type { ClientErrorCode } from '../../packages/signaling/src/client/events.ts';
+import type { ProviderFaultCode } from '../../packages/yjs/src/common/fault.ts';
+
+/** There is no third kind: nothing may look healthy and stay idle after the cause has gone. */
+export interface Outcome {
+  readonly kind: 'recovers' | 'fails';
+  /** Relative to `packages/`. */
+  readonly file: string;
+  readonly title: string;
+}
+
+/** It carries on despite the fault, or works again once the cause is gone. */
+const recovers = (file: string, title: string): Outcome => ({ kind: 'recovers', file, title });
+/** The node, resource or operation ends in a state that the application can see. */
+const fails = (file: string, title: string): Outcome => ({ kind: 'fails', file, title });
+
+export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outcome> = {
+  'duplicate-id': fails(
+    'core/test/cases.test.ts',
+    'M18: one of two live nodes with the same id fails with duplicate-id, without affecting others',
+  ),
+  'election-mismatch': recovers(
+    'core/test/node/node.test.ts',
+    'E12: reports an election mismatch and waits',
+  ),
+  'other-version': recovers(
+    'core/test/machine/other-version.test.ts',
+    'M11: a peer that had another wire version becomes a member once it is upgraded',
+  ),
+  'min-epoch-failed': fails(
+    'core/test/node/node.test.ts',
+    'E14: minEpoch is awaited before the first claim, and the epoch starts above it',
+  ),
+  'epoch-out-of-reach': recovers(
+    'core/test/rules/epochs.test.ts',
+    'E11: an implausible minEpoch is ignored and reported',
+  ),
+  'tiebreaker-failed': recovers(
+    'core/test/rules/merge.test.ts',
+    'E19: is reported once and causes no ping-pong if it %s',
+  ),
+  'work-stuck': recovers(
+    'core/test/service/failures.test.ts',
+    'L18: a node whose earlier work is stuck reports it and yields until the work settles',
+  ),
+  'feature-failed': recovers(
+    'core/test/node/handover.test.ts',
+    'A5: a feature whose %s() throws is reported, and %s leads',
+  ),
+  'storage-failed': fails(
+    'core/test/quorum/storage.test.ts',
+    'Q1: a vote that cannot be persisted is not granted',
+  ),
+  'storage-corrupt': fails(
+    'core/test/quorum/storage.test.ts',
+    'Q1: a torn record is neither used nor overwritten',
+  ),
+  'storage-conflict': fails(
+    'core/test/quorum/storage.test.ts',
+    'Q1, Q2: a conflicting write to its record demotes the voter to observer',
+  ),
+  'epoch-not-stored': recovers(
+    'core/test/tabs/foreign-code.test.ts',
+    'B5: a tab that cannot store its epoch reports that, and still leads',
+  ),
+  'service-failed': recovers(
+    'core/test/service/failures.test.ts',
+    'L6: a member whose factory failed earlier gets another turn',
+  ),
+  'service-slow': recovers(
+    'core/test/service/failures.test.ts',
+    'L6: a factory that never resolves is replaced in a cluster of %i',
+  ),
+  'state-dropped': recovers(
+    'core/test/service/state.test.ts',
+    'L9: a value that cannot be decoded is dropped, and the next one arrives',
+  ),
+  'state-overwritten': recovers(
+    'core/test/service/state.test.ts',
+    'L15: overwriting a value that has not arrived yet is reported',
+  ),
+  'timer-failed': recovers(
+    'core/test/replicated/timers.test.ts',
+    'R10: timers run in order for their caller, and one that throws is reported once',
+  ),
+  'migration-failed': fails(
+    'core/test/replicated/versions.test.ts',
+    'R14: a failed migration changes nothing and can be fixed (%s)',
+  ),
+  'outdated-version': recovers(
+    'core/test/replicated/versions.test.ts',
+    'R14: a rolled-back deploy leaves the state intact for the next one',
+  ),
+  'no-web-locks': recovers(
+    'core/test/tabs/browser/browser.test.ts',
+    'B6: an insecure page elects a leader without locks, reports a fault, and rejects tabKey()',
+  ),
+  'no-worker-timers': recovers(
+    'core/test/tabs/system-browser.test.ts',
+    'B3: a worker that failed to start is tried again later',
+  ),
+  'lock-stolen': recovers(
+    'core/scenarios/tabs-stolen-lock.txt',
+    'B5: a leader whose lock is stolen by other code steps down and reports it',
+  ),
+  'lock-failed': recovers(
+    'core/test/tabs/foreign-code.test.ts',
+    'B5: a tab whose lock requests failed for a while leads afterward',
+  ),
+  'channel-failed': recovers(
+    'core/test/tabs/foreign-code.test.ts',
+    'B1: a tab whose channels failed for a while finds the other tabs afterward',
+  ),
+  'send-failed': recovers(
+    'core/test/mesh/driver.test.ts',
+    'a throwing transport drops the message, raises one fault and stays in use',
+  ),
+  'close-failed': recovers(
+    'core/test/node/node.test.ts',
+    'reports a fault when its transport does not close',
+  ),
+  'links-exhausted': recovers(
+    'webrtc/test/links.test.ts',
+    'W5: stops connecting at maxLinks, reports it once, and resumes when a link ends',
+  ),
+  'peer-unauthenticated': recovers(
+    'webrtc/test/secret.test.ts',
+    'W6: rejects and reports a peer with a different secret',
+  ),
+  'websocket-unreachable': recovers(
+    'core/test/websocket/websocket.test.ts',
+    'W8: a lost link reconnects and reports one fault',
+  ),
+  'websocket-refused': recovers(
+    'core/test/websocket/websocket.test.ts',
+    'W8: a dialer that was refused connects once the listener has room',
+  ),
+  'signaling-unreachable': recovers(
+    'webrtc/test/links.test.ts',
+    'W5: reports an unreachable server once and keeps retrying until it finds its peers',
+  ),
+  'signaling-refused': recovers(
+    'webrtc/test/links.test.ts',
+    'W5: a node that the server has refused joins once its token is accepted',
+  ),
+  'peer-unreachable': recovers(
+    'webrtc/test/links.test.ts',
+    'W5: reports an unreachable peer once until it connects',
+  ),
+  'ice-servers-failed': recovers(
+    'webrtc/test/links.test.ts',
+    'W5: an iceServers() failure does not prevent local links',
+  ),
+  'held-overflow': recovers(
+    'core/test/testing/faults.test.ts',
+    'M11: the freeze buffer is bounded, and overflow is reported',
+  ),
+};
+
+export const PROVIDER_FAULTS: Record<ProviderFaultCode, Outcome> = {
+  malformed: recovers(
+    'yjs/test/hostile.test.ts',
+    'Y5: random bytes cause a fault and change nothing',
+  ),
+  'apply-failed': recovers(
+    'yjs/test/provider.test.ts',
+    'Y4: a throwing observer does not stop syncing',
+  ),
+  // The edit stays in `unsynced`.
+  'too-large': fails(
+    'yjs/test/provider.test.ts',
+    'Y5: a document that does not fit into a message is a fault, not an exception',
+  ),
+  'leader-absent': recovers(
+    'yjs/test/connection.test.ts',
+    'Y10: followers sync again once an absent leader reconnects',
+  ),
+  fenced: recovers(
+    'yjs/test/islands.test.ts',
+    'Y6: a crashed lone tab is readmitted once the gate forgets its epoch',
+  ),
+  refused: recovers(
+    'yjs/test/provider.test.ts',
+    'Y1: a final close code causes a fault and is retried after 30 s',
+  ),
+  'connect-failed': recovers(
+    'yjs/test/reconnect.test.ts',
+    'Y13: failed handshakes are one fault per outage, and a quick restart is none',
+  ),
+  'sync-failed': recovers(
+    'yjs/test/reconnect.test.ts',
+    'Y13: syncs once a server that stayed silent is fixed',
+  ),
+};
+
+export const SIGNALING_ERRORS: Record<ClientErrorCode, Outcome> = {
+  bad_message: fails(
+    'signaling/test/hosts/contract.ts',
+    'S8, S10: malformed messages get bad_message, and the third closes with 4400',
+  ),
+  unsupported: recovers(
+    'signaling/test/hub-limits.test.ts',
+    'S10: an unknown type gets unsupported and never closes the socket',
+  ),
+  no_such_peer: recovers(
+    'signaling/test/hub.test.ts',
+    'S21: does not queue signals for an away peer',
+  ),
+  rate_limited: recovers(
+    'signaling/test/hub-limits.test.ts',
+    'S10: retrying after the delay in rate_limited succeeds',
+  ),
+  too_large: fails(
+    'signaling/test/client.test.ts',
+    'S10: rejects oversized signals locally to avoid being disconnected',
+  ),
+  // The client's state is `failed`. `webrtc()` then retries: see `signaling-refused`.
+  unauthorized: fails(
+    'signaling/test/client.test.ts',
+    'S22: close codes 1003, 1008, 4400, 4401 and 4409 are fatal, and all others are retried',
+  ),
+  room_full: recovers(
+    'signaling/test/hosts/contract.ts',
+    'S10, S22: a client reports a full room and joins when a slot opens',
+  ),
+  token_failed: recovers(
+    'signaling/test/client.test.ts',
+    'S22: reports a token() failure and retries',
+  ),
+  socket_blocked: fails(
+    'signaling/test/client.test.ts',
+    'S22: fails permanently if the page blocks the socket',
+  ),
+};
