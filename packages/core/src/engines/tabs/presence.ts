@@ -377,6 +377,9 @@ export class Presence {
     if (record.id === this.self.id) {
       if (isOlder(record, this.self))
         this.#listener.onFailure('duplicate-id', `Another tab already uses the id "${record.id}".`);
+      // This tab's own announcement is lost if it opened the channel first. The duplicate would then
+      // see no leader, and steal the lock from a healthy one before it fails.
+      else if (isOlder(this.self, record)) peer.post(this.#here());
       return;
     }
     if (!peer.here) peer.post(this.#here());
