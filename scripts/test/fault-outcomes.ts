@@ -29,9 +29,9 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/machine/other-version.test.ts',
     'M11: a peer that had another wire version becomes a member once it is upgraded',
   ),
-  'min-epoch-failed': fails(
-    'core/test/node/node.test.ts',
-    'E14: minEpoch is awaited before the first claim, and the epoch starts above it',
+  'min-epoch-failed': recovers(
+    'core/test/rules/min-epoch.test.ts',
+    'E14a: the cluster elects a leader once minEpoch works',
   ),
   'epoch-out-of-reach': recovers(
     'core/test/rules/epochs.test.ts',
@@ -41,6 +41,14 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/rules/merge.test.ts',
     'E19: is reported once and causes no ping-pong if it %s',
   ),
+  'work-failed': recovers(
+    'core/test/jobs/jobs.test.ts',
+    'J1: runs again after a short outage, on the same member',
+  ),
+  'work-blocked': recovers(
+    'core/test/jobs/jobs.test.ts',
+    'J2c: a member whose job is vetoed is told why, and runs it once that is fixed',
+  ),
   'work-stuck': recovers(
     'core/test/service/failures.test.ts',
     'L18: a node whose earlier work is stuck reports it and yields until the work settles',
@@ -49,21 +57,21 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/node/handover.test.ts',
     'A5: a feature whose %s() throws is reported, and %s leads',
   ),
-  'storage-failed': fails(
-    'core/test/quorum/storage.test.ts',
-    'Q1: a vote that cannot be persisted is not granted',
+  'storage-failed': recovers(
+    'core/test/rules/stored-epochs.test.ts',
+    'E22: a failed first read is retried',
   ),
   'storage-corrupt': fails(
-    'core/test/quorum/storage.test.ts',
-    'Q1: a torn record is neither used nor overwritten',
+    'core/test/mesh/kept-epoch.test.ts',
+    'E22b: unrecognized store contents fail the node and are not overwritten',
   ),
   'storage-conflict': fails(
     'core/test/quorum/storage.test.ts',
-    'Q1, Q2: a conflicting write to its record demotes the voter to observer',
+    'Q1, E22b: a conflicting write to its record fails the voter',
   ),
   'epoch-not-stored': recovers(
-    'core/test/tabs/foreign-code.test.ts',
-    'B5: a tab that cannot store its epoch reports that, and still leads',
+    'core/test/tabs/simulated.test.ts',
+    'B5c: a tab leads while its epoch cannot be stored, and stores epochs again afterward',
   ),
   'service-failed': recovers(
     'core/test/service/failures.test.ts',
