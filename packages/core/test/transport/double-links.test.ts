@@ -17,9 +17,9 @@ async function twoLinks(ids: readonly [string, string], other: Partial<JoinOptio
   return nodes;
 }
 
-it('M1: with a duplicate id over two links, one node leads and both stay joined', async () => {
+it('M1: with a duplicate id over two links, one node leads and the other fails', async () => {
   const nodes = await twoLinks(['ada', 'ada']);
-  expect(nodes.map(({ state }) => state)).toEqual(['joined', 'joined']);
+  expect(nodes.map(({ state }) => state)).toEqual(['joined', 'failed']);
   expect(nodes.filter(({ leadership }) => leadership.isSelf)).toHaveLength(1);
 });
 
