@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 
+export { MAX_TIMER_MS } from './base/clock.ts';
 export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export * from './base/validation.ts';
@@ -12,7 +13,6 @@ export { handOverService } from './features/service/hand-over.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';
 export type { Advisor, Proposal } from './node/feature.ts';
 export { Backoff } from './platform/backoff.ts';
-export { MAX_TIMER_MS } from './platform/host.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
 export { Alarm } from './platform/worker-timer.ts';
 export { declareSecret } from './transport/declare-secret.ts';

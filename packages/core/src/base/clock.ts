@@ -9,3 +9,6 @@ export interface Clock {
   /** Calls `callback` in a later task, without the delay or throttling of a timer. */
   nextTask(callback: () => void): void;
 }
+
+/** Longer delays overflow and fire immediately. */
+export const MAX_TIMER_MS = 2 ** 31 - 1;

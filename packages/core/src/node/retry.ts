@@ -1,4 +1,4 @@
-import { sleep } from '../platform/sleep.ts';
+import { sleep } from '../base/sleep.ts';
 import type { Engine } from './engine.ts';
 import { RestartBackoff } from './restart-backoff.ts';
 

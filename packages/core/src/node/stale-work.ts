@@ -1,4 +1,4 @@
-import { isHotReload } from '../platform/hot-reload.ts';
+import { isHotReload } from '../base/hot-reload.ts';
 
 /** The page's pending `lead()` calls. A hot reload usually joins again, so one node would not see them all. */
 const calls = new Set<{ readonly cluster: string; readonly stack: string }>();

@@ -1,8 +1,8 @@
 import { DoyenError } from '../base/error.ts';
 import { abortable } from '../base/promise.ts';
+import { sleep } from '../base/sleep.ts';
 import type { FencingToken } from '../base/token.ts';
 import { checkValue, DURATION } from '../base/validation.ts';
-import { sleep } from '../platform/sleep.ts';
 import type { ChannelSender, Channels } from './channel.ts';
 import type { Engine } from './engine.ts';
 import type { Tenure } from './tenure.ts';

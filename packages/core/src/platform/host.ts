@@ -20,6 +20,3 @@ export interface Host extends Clock {
   /** Reports page lifecycle events until `signal` aborts. Each host serves one node. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
 }
-
-/** Longer delays overflow and fire immediately. */
-export const MAX_TIMER_MS = 2 ** 31 - 1;

@@ -1,5 +1,6 @@
+import { MAX_TIMER_MS } from '../base/clock.ts';
 import type { Lifecycle } from '../base/link.ts';
-import { type Host, MAX_TIMER_MS } from './host.ts';
+import type { Host } from './host.ts';
 import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
 import { Alarm } from './worker-timer.ts';

@@ -1,5 +1,5 @@
+import { MAX_TIMER_MS } from '../base/clock.ts';
 import { checkValue, FUNCTION } from '../base/validation.ts';
-import { MAX_TIMER_MS } from './host.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
 /** The subset of `Worker` that Doyen uses. */

@@ -1,10 +1,10 @@
 // What a job meets in a page or a process, as opposed to a cluster.
 import { afterEach, expect, it, vi } from 'vitest';
+import { MAX_TIMER_MS } from '../../src/base/clock.ts';
+import { sleep } from '../../src/base/sleep.ts';
 import { join as joinTabs } from '../../src/engines/tabs/index.ts';
 import { shared } from '../../src/features/shared/index.ts';
 import { type DoyenNode, join, memory } from '../../src/index.ts';
-import { MAX_TIMER_MS } from '../../src/platform/host.ts';
-import { sleep } from '../../src/platform/sleep.ts';
 import { fakeTabs } from '../../src/testing/index.ts';
 
 afterEach(() => vi.restoreAllMocks());

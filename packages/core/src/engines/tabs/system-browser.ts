@@ -1,4 +1,4 @@
-import { MAX_TIMER_MS } from '../../platform/host.ts';
+import { MAX_TIMER_MS } from '../../base/clock.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { isPageHidden, watchPage } from '../../platform/page-lifecycle.ts';
 import { Alarm, WorkerTimer } from '../../platform/worker-timer.ts';

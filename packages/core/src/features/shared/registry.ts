@@ -1,6 +1,6 @@
 import { DoyenError } from '../../base/error.ts';
+import { isHotReload } from '../../base/hot-reload.ts';
 import { byteLength, formatValue, isName } from '../../base/validation.ts';
-import { isHotReload } from '../../platform/hot-reload.ts';
 import { clusterOf, type Definition } from './definition.ts';
 import { Resource } from './resource.ts';
 

@@ -1,8 +1,8 @@
+import { MAX_TIMER_MS } from '../../base/clock.ts';
 import type { Browser, TabChannel } from '../../engines/tabs/browser.ts';
 import { createTabsNode } from '../../engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
 import type { DoyenNode } from '../../node/node.ts';
-import { MAX_TIMER_MS } from '../../platform/host.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import { MemoryJournals } from '../../store/memory-journal.ts';

@@ -1,6 +1,6 @@
 import { DoyenError } from '../../../base/error.ts';
+import { sleep } from '../../../base/sleep.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
-import { sleep } from '../../../platform/sleep.ts';
 import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/delegate.ts';
 import type { CallScope } from '../../service/index.ts';
 import { checkFailOptions } from '../fail-options.ts';

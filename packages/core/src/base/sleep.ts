@@ -1,7 +1,6 @@
-import type { Clock } from '../base/clock.ts';
-import { abortable, withResolvers } from '../base/promise.ts';
-import { checkValue, DURATION } from '../base/validation.ts';
-import { MAX_TIMER_MS } from './host.ts';
+import { type Clock, MAX_TIMER_MS } from './clock.ts';
+import { abortable, withResolvers } from './promise.ts';
+import { checkValue, DURATION } from './validation.ts';
 
 /**
  * Resolves after `ms`, or rejects with the reason of `signal`.
