@@ -289,16 +289,18 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     return new LeadTerm({ engine: this.#engine, channels, tenure, token });
   }
 
-  /** @internal Like `retire()`, but first waits up to `drainMs` for running work (J3). */
+  /** @internal Like `retire()`, but also waits for running work, and for a handover that has begun (J3). */
   drainAndRetire(): Promise<unknown> | undefined {
     const work = this.#drains;
-    if (work.length === 0) return this.retire();
+    const stepDown = this.#stepDown;
+    if (work.length === 0 && !stepDown) return this.retire();
     this.#isRetired = true;
     const error = termEndedError(this.epoch, 'left');
     // This lets the work save its progress with `state.set()`. Running calls get only as long as the work.
     if (this.#termEpoch) void this.#features.drain(error);
     this.#endTerm(error);
-    return Promise.all(work).then(() => this.retire());
+    // A goodbye in the middle of a transfer would start both its target and the next member in line.
+    return Promise.all([stepDown, Promise.all(work).then(() => this.retire())]);
   }
 
   /** @internal Ends all leader work before the node leaves. Returns a promise while messages are in flight. */

@@ -217,6 +217,18 @@ describe.each(MODES)('a job (%s)', (mode) => {
     expect(other?.value).toBe(7);
   });
 
+  it('J3d: leaving during a transfer starts only its target', async () => {
+    for (let seed = 1; seed <= 5; seed += 1) {
+      const { sim, log, lead } = await start(mode, { seed });
+      for (const id of sim.ids) lead(id, { cleanupMs: 1000 });
+      await sim.run(1000);
+      const node = sim.node('n1');
+      void node.leadership.transfer('n3').then(() => node.leave());
+      await sim.run(10_000);
+      expect([node.state, log]).toEqual(['left', ['start n1', 'stop n1', 'start n3']]);
+    }
+  });
+
   it('J5: sleep() does not resume a leader that was replaced during a pause', async () => {
     const { sim, lead } = await start(mode);
     let rounds = 0;
