@@ -229,6 +229,20 @@ describe.each(MODES)('a job (%s)', (mode) => {
     }
   });
 
+  it('J2d: a past outage of a service does not keep the job from a follower', async () => {
+    const { sim, running, lead } = await start(mode);
+    let isUp = false;
+    const open = () => (isUp ? {} : Promise.reject(new Error('ECONNREFUSED')));
+    for (const id of sim.ids) service(sim.node(id), 'db', open);
+    const calls = new Map(sim.ids.map((id) => [id, lead(id)]));
+    await sim.run(40_000);
+    isUp = true;
+    await sim.run(2 * MINUTE);
+    const leader = leaderOf(sim) as string;
+    calls.get(leader)?.cancel();
+    await sim.runUntil(() => running.size === 1 && !running.has(leader), { withinMs: 3000 });
+  });
+
   it('J5: sleep() does not resume a leader that was replaced during a pause', async () => {
     const { sim, lead } = await start(mode);
     let rounds = 0;

@@ -1,6 +1,6 @@
 import { DoyenError, termEndedError } from '../../base/error.ts';
 import type { Member } from '../../base/member.ts';
-import type { Failure } from '../../base/reasons.ts';
+import type { Failure, HandoverReason } from '../../base/reasons.ts';
 import { formatValue, hasMethods } from '../../base/validation.ts';
 import { SERVICE_CHANNEL } from '../../node/channel.ts';
 import { type EngineEvent, hasEnded } from '../../node/engine.ts';
@@ -139,8 +139,8 @@ export class Endpoint implements Feature {
     return this.server.placement.propose();
   }
 
-  veto(member: Member): string | undefined {
-    return this.server.placement.veto(member);
+  veto(member: Member, reason: HandoverReason): string | undefined {
+    return this.server.placement.veto(member, reason);
   }
 
   drain(reason: DoyenError): Promise<void> | undefined {

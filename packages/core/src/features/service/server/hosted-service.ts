@@ -107,6 +107,11 @@ export class HostedService {
     return this.#failingSince === null ? 0 : this.#now - this.#failingSince;
   }
 
+  /** How long the service has been open, or 0 if it is not. */
+  get openMs(): number {
+    return this.activation ? this.#now - this.#openedAt : 0;
+  }
+
   start(): void {
     if (this.#term) return;
     if (!this.isStopped) return void this.#open();

@@ -1,4 +1,5 @@
 import type { Member } from '../../../base/member.ts';
+import type { HandoverReason } from '../../../base/reasons.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { Proposal } from '../../../node/feature.ts';
 import type { Context } from '../context.ts';
@@ -57,10 +58,14 @@ export class Placement {
   }
 
   /** A handover reopens every service, so the target must be able to run all that work here. */
-  veto(member: Member): string | undefined {
-    const needed = [...this.#services.values()].find(
-      ({ name, failures }) => failures === 0 && this.#failuresOn(member, name) !== 0,
-    );
+  veto(member: Member, reason: HandoverReason): string | undefined {
+    const isForJob = reason === 'work-missing' || reason === 'work-failed';
+    const needed = [...this.#services.values()].find(({ name, failures, openMs }) => {
+      const there = this.#failuresOn(member, name);
+      // A follower cannot try its factory again, so one past outage would keep the job from it forever (J2d).
+      const isStale = there !== undefined && isForJob && openMs >= STALE_FAILURE_MS;
+      return failures === 0 && there !== 0 && !isStale;
+    });
     if (!needed) return undefined;
     const problem = this.#failuresOn(member, needed.name) ? 'failed to open' : 'does not provide';
     return `it ${problem} the service ${formatValue(needed.name)}`;
@@ -113,5 +118,6 @@ export class Placement {
 }
 
 const CATALOG_WAIT_MS = 1000;
+const STALE_FAILURE_MS = 30_000;
 /** How long a leader retries by itself before a member that has also failed gets another turn. */
 const TURN_MS = 30_000;
