@@ -121,6 +121,7 @@ export class Lead {
       const { engine, drainMs, overran } = this.#context;
       const cancel = engine.host.alarm(() => {
         this.#hasOverrun = true;
+        term.isFinishing = false;
         drain.resolve();
         overran(term.epoch);
       }, drainMs);
@@ -134,6 +135,7 @@ export class Lead {
     if (this.ending.aborted) return;
     if (isError) this.#rejection = { error: reason };
     this.#ending.abort();
+    if (this.#term && this.drained) this.#term.isFinishing = true;
     this.interrupt(reason);
     if (!this.#drain) this.#done.resolve(this.#rejection);
   }
@@ -160,6 +162,7 @@ export class Lead {
     }
     this.#drain = null;
     this.#hasOverrun = false;
+    term.isFinishing = false;
     drain.resolve();
     if (failure) this.#onFailure(term, failure.error, engine.host.now() - startedAt);
     changed();

@@ -109,6 +109,8 @@ export class LeadTerm implements Term {
   readonly token: FencingToken;
   readonly signal: AbortSignal;
   readonly evidence: unknown;
+  /** Set while the work of a canceled `lead()` call is finishing. Its signal has aborted, but the term goes on. */
+  isFinishing = false;
   readonly #context: TermContext;
   readonly #controller = new AbortController();
 

@@ -204,15 +204,18 @@ describe.each(MODES)('a job (%s)', (mode) => {
     await sim.runUntil(() => running.has('n2') && call.value === 'done', { withinMs: 2500 });
   });
 
-  it('J3: work that leave() interrupts can still save its progress', async () => {
+  it.each(['leave', 'cancel'])('J3b: work can save its progress after "%s"', async (exit) => {
+    const job = new AbortController();
     const { sim } = await start(mode);
     const [own, other] = sim.ids.map((id) => state(sim.node(id), 'cursor', 0));
-    void sim.node('n1').leadership.lead(async (term) => {
+    const work = async (term: Term) => {
       await term.sleep(Infinity).catch(() => sim.sleep(1000));
       own?.set(term, 7);
-    });
+    };
+    outcomeOf(sim.node('n1').leadership.lead(work, { signal: job.signal }));
     await sim.run(2000);
-    sim.leave('n1');
+    if (exit === 'leave') sim.leave('n1');
+    else job.abort();
     await sim.run(5000);
     expect(other?.value).toBe(7);
   });

@@ -7,7 +7,7 @@ import { type EngineEvent, hasEnded } from '../../node/engine.ts';
 import type { Feature, FeatureHost, Proposal } from '../../node/feature.ts';
 import type { ServiceInspection } from '../../node/inspection.ts';
 import type { DoyenNode } from '../../node/node.ts';
-import type { Term } from '../../node/term.ts';
+import type { LeadTerm, Term } from '../../node/term.ts';
 import { Client } from './client/client.ts';
 import { ParcelInbox } from './client/parcel-inbox.ts';
 import type { Context } from './context.ts';
@@ -87,11 +87,12 @@ export class Endpoint implements Feature {
     return this.stateSync.recovery;
   }
 
-  /** Whether a term may set states. Work that a handover is waiting for may still save its results. */
-  canPublish({ token, signal }: Term): boolean {
+  /** Whether a term may set states. Work that a successor is waiting for may still save its results. */
+  canPublish(term: Term): boolean {
+    const { token, signal, isFinishing } = term as LeadTerm;
     const { instance, tenure } = this.#context;
     if (token.holder !== instance || token.epoch !== tenure.epoch) return false;
-    return !signal.aborted || signal.reason === this.#drainReason;
+    return !signal.aborted || isFinishing || signal.reason === this.#drainReason;
   }
 
   onEvent(event: EngineEvent): void {
