@@ -19,6 +19,8 @@ export class JobPlacement implements Feature {
   #hasHadJob = false;
   /** The failures in this term. `null` if there are none, or the job has since recovered. */
   #turn: { readonly startedAt: number; failures: number; hasFailed: boolean } | null = null;
+  /** How often this member was the first to fail a turn, since the job last worked here. */
+  #soloFailures = 0;
   #cancelRecovery: (() => void) | undefined;
   /** The last `work-blocked` fault. The leader repeats its message, because any one may be lost. */
   #blocked = '';
@@ -40,8 +42,8 @@ export class JobPlacement implements Feature {
     this.#publish({ hasJob });
   }
 
-  /** A run has failed, and will be restarted. */
-  onFailure(): void {
+  /** A run has failed after `ranMs`, and will be restarted. */
+  onFailure(ranMs: number): void {
     const turn = this.#turn ?? { startedAt: this.#now, failures: 0, hasFailed: false };
     this.#turn = turn;
     turn.failures += 1;
@@ -49,17 +51,19 @@ export class JobPlacement implements Feature {
       turn.failures >= MIN_FAILURES && this.#now >= turn.startedAt + MIN_FAILING_MS;
     if (isPersistent && !turn.hasFailed) {
       turn.hasFailed = true;
+      // Failing where nobody else does points to a fault of this member's own.
+      if (this.#failedTurns === 0) this.#soloFailures += 1;
       this.#publish({ failedTurns: this.#status.failedTurns + 1 });
     }
-    this.#awaitRecovery();
+    // A loop that sleeps first and then always throws would otherwise recover before each failure.
+    this.#awaitRecovery(Math.max(RECOVERY_MS, 2 * ranMs));
   }
 
   onEvent(event: EngineEvent): void {
     if (event.type === 'message') this.#onBlocked(event.from, event.data);
     else if (event.type === 'termstart') this.#blocked = '';
     else if (event.type === 'termend') this.#turn = null;
-    // A new leader's turn does not count as failed yet, so it would pass for a recovery.
-    else if (event.type === 'change' && this.#status.failedTurns > 0) this.#awaitRecovery();
+    else if (event.type === 'change') this.#onLeaderChange(event.leader);
     else if (event.type === 'statechange' && hasEnded(event.state)) this.#cancelRecovery?.();
   }
 
@@ -107,23 +111,36 @@ export class JobPlacement implements Feature {
    * that fails anywhere doubles the next, or an outage would send leadership around the cluster.
    */
   get #turnMs(): number {
-    const turns = this.#engine.members.map((member) => this.#statusOf(member).failedTurns);
-    const earlierTurns = turns.reduce((sum, count) => sum + count, 0) - 1;
+    const earlierTurns = this.#failedTurns - 1;
     // A member that has just opened with a fix would otherwise wait up to ten minutes.
     const hasUntried = this.#volunteers.some((member) => this.#statusOf(member).failedTurns === 0);
     return Math.min(TURN_MS * 2 ** earlierTurns, hasUntried ? MAX_UNTRIED_WAIT_MS : MAX_TURN_MS);
   }
 
-  /** Forgets this node's failures once the job has run without any for a while, here or on the leader. */
-  #awaitRecovery(): void {
+  get #failedTurns(): number {
+    const turns = this.#engine.members.map((member) => this.#statusOf(member).failedTurns);
+    return turns.reduce((sum, count) => sum + count, 0);
+  }
+
+  /** The wait starts over, because a new leader has not failed its turn yet and would pass for a recovery. */
+  #onLeaderChange(leader: Member | null): void {
+    if (this.#status.failedTurns === 0 && this.#soloFailures === 0) return;
+    // Otherwise `preferVisible` would take a working job to the same broken member every minute.
+    const relapses = leader?.link === 'self' ? 0 : Math.max(0, this.#soloFailures - 1);
+    this.#awaitRecovery(RECOVERY_MS * 4 ** relapses);
+  }
+
+  /** Forgets this node's failures once the job has run without any for `ms`, here or on the leader. */
+  #awaitRecovery(ms: number): void {
     this.#cancelRecovery?.();
-    this.#cancelRecovery = this.#engine.host.alarm(() => {
+    const check = (): void => {
       const { leader } = this.#engine;
-      if (leader && leader.link !== 'self' && this.#statusOf(leader).failedTurns > 0)
-        return this.#awaitRecovery();
+      if (leader?.link === 'self') this.#soloFailures = 0;
+      else if (leader && this.#statusOf(leader).failedTurns > 0) return this.#awaitRecovery(ms);
       this.#turn = null;
       if (this.#status.failedTurns > 0) this.#publish({ failedTurns: 0 });
-    }, RECOVERY_MS);
+    };
+    this.#cancelRecovery = this.#engine.host.alarm(check, Math.min(ms, MAX_RECOVERY_MS));
   }
 
   #reportVeto({ id }: Member, why: string): void {
@@ -181,4 +198,5 @@ const MAX_TURN_MS = 600_000;
 const MAX_UNTRIED_WAIT_MS = 30_000;
 /** Longer than most request timeouts, or a run that fails slowly would pass for a recovery. */
 const RECOVERY_MS = 60_000;
+const MAX_RECOVERY_MS = 30 * 60_000;
 const MAX_REASON_LENGTH = 300;

@@ -46,8 +46,8 @@ export interface LeadContext extends Required<Omit<LeadOptions, 'signal'>> {
   overran(epoch: number): void;
   /** A fence that has seen `highestEpoch` rejected the term `epoch` (X2). */
   fenced(epoch: number, highestEpoch: number): void;
-  /** A run has failed, and the next one is waiting for its backoff. */
-  failed(): void;
+  /** A run has failed after `ranMs`, and the next one is waiting for its backoff. */
+  failed(ranMs: number): void;
   /** A run has settled or its backoff has ended, so `begin()` may have something to do. */
   changed(): void;
 }
@@ -197,7 +197,7 @@ export class Lead {
         this.#cancelRestart = null;
         changed();
       }, this.#backoff.nextDelayMs(engine.host.random()));
-      failed();
+      failed(ranMs);
       term.end(reason);
     }
     fault('work-failed', message, error ?? reason);

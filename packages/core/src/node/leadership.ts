@@ -211,7 +211,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
       },
       // A late rejection from an earlier term must not end the current one.
       fenced: (epoch, highestEpoch) => this.#holds(epoch) && engine.fenced(highestEpoch),
-      failed: () => isJob && this.#placement.onFailure(),
+      failed: (ranMs) => isJob && this.#placement.onFailure(ranMs),
       changed: () => {
         this.#begin();
         this.#reviewStuckWork();

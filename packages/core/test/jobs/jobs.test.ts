@@ -246,6 +246,23 @@ describe.each(MODES)('a job (%s)', (mode) => {
     await sim.runUntil(() => running.size === 1 && !running.has(leader), { withinMs: 3000 });
   });
 
+  it('J1d: work that fails a minute into every run moves too', async () => {
+    const { sim, running, lead } = await start(mode);
+    lead('n2');
+    const work = ({ sleep }: Term) => sleep(MINUTE).then(() => Promise.reject(new Error('401')));
+    void sim.node('n1').leadership.lead(work);
+    await sim.runUntil(() => running.has('n2'), { withinMs: 3.1 * MINUTE });
+  });
+
+  it('J1d: preferVisible tries a member on which it never works less and less often', async () => {
+    const { sim, broken, lead, handovers } = await start(mode, { preferVisible: { afterMs: 100 } });
+    broken.add('n1');
+    sim.hide('n2');
+    for (const id of ['n1', 'n2']) lead(id);
+    await sim.run(20 * MINUTE);
+    expect(handovers().filter(({ reason }) => reason === 'work-failed')).toHaveLength(3);
+  });
+
   it('J5: sleep() does not resume a leader that was replaced during a pause', async () => {
     const { sim, lead } = await start(mode);
     let rounds = 0;
