@@ -67,6 +67,8 @@ export class Lead {
   #drain: Deferred<void> | null = null;
   /** Set during the backoff after a failure. */
   #cancelRestart: (() => void) | null = null;
+  /** Whether a fence rejected the latest run. */
+  #wasFenced = false;
 
   constructor(context: LeadContext) {
     this.#context = context;
@@ -106,7 +108,8 @@ export class Lead {
     // A failed run or handover keeps the epoch but has aborted the signal, so the work has to run again.
     const hasReturned = isSameEpoch && !this.#term?.signal.aborted;
     if (this.ending.aborted || this.#drain || this.isBackingOff || hasReturned) return;
-    if (!isSameEpoch) this.#backoff.reset();
+    if (!isSameEpoch && !this.#wasFenced) this.#backoff.reset();
+    this.#wasFenced = false;
     void this.#run(term);
   }
 
@@ -183,23 +186,24 @@ export class Lead {
 
   #onFailure(term: LeadTerm, error: unknown, ranMs: number): void {
     const { engine, fault, fenced, failed, changed } = this.#context;
+    const isStopping = term.signal.aborted;
     const highestEpoch = fencedEpochOf(error);
+    this.#wasFenced = highestEpoch !== null;
     if (highestEpoch) fenced(term.epoch, highestEpoch);
-    // A fence that ends the term is doing its job. One whose epoch is implausible leaves it running (E11b).
-    if (highestEpoch && term.signal.aborted) return;
-    const outlook = term.signal.aborted ? 'while it was stopping' : 'and will run again';
+    const outlook = isStopping ? 'while it was stopping' : 'and will run again';
     const message = `lead() work failed ${outlook}: ${describe(error)}`;
     const reason = new DoyenError('work-failed', message, { cause: error });
-    if (!term.signal.aborted) {
+    // This also applies if a fence has just ended the term, or a reelected node would retry in a tight loop.
+    if (!isStopping && !this.ending.aborted) {
       this.#backoff.onRunEnded(ranMs);
       // The timer is set first, so that an abort listener that cancels the call also cancels it.
       this.#cancelRestart = engine.host.alarm(() => {
         this.#cancelRestart = null;
         changed();
       }, this.#backoff.nextDelayMs(engine.host.random()));
-      failed(ranMs);
-      term.end(reason);
     }
+    if (!term.signal.aborted) failed(ranMs);
+    term.end(reason);
     fault('work-failed', message, error ?? reason);
   }
 }

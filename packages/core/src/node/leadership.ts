@@ -165,7 +165,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    * - If the work throws, its signal aborts, the node emits a `work-failed` fault, and the work runs
    *   again after 0.5 s, doubling to 10 s. If it keeps failing, another member gets a turn. To give up on
    *   an error, abort `options.signal`.
-   * - If it throws a `FencedError`, the node steps down, and reruns the work if reelected.
+   * - If it throws a `FencedError`, the node also steps down, and reruns the work if reelected.
    * - If it returns, the node keeps leading and does not rerun it in that term.
    * - A leader without a pending call hands over to a member that has one. All calls on a node count as
    *   one job, so give independent jobs separate clusters.

@@ -263,6 +263,17 @@ describe.each(MODES)('a job (%s)', (mode) => {
     expect(handovers().filter(({ reason }) => reason === 'work-failed')).toHaveLength(3);
   });
 
+  it('J1a: work that a fence always rejects is reported, and retried at a bounded rate', async () => {
+    const { sim, faults } = await start(mode);
+    const work = vi.fn(({ epoch }: Term) => {
+      throw Object.assign(new Error('stale'), { code: 'fenced', highestEpoch: epoch + 100 });
+    });
+    for (const id of sim.ids) void sim.node(id).leadership.lead(work);
+    await sim.run(MINUTE);
+    expect(work.mock.calls.length).toBeLessThanOrEqual(30);
+    expect(faults('n1')[0]).toMatchObject({ code: 'work-failed' });
+  });
+
   it('J5: sleep() does not resume a leader that was replaced during a pause', async () => {
     const { sim, lead } = await start(mode);
     let rounds = 0;
