@@ -80,6 +80,7 @@ export type Failure = { readonly code: FailureCode; readonly message: string };
  * - `work-failed`: its `lead()` work keeps failing.
  * - `work-missing`: it has no pending `lead()` call, and another member has one.
  * - `work-stuck`: its `lead()` work from an earlier term has not settled.
+ * - `outranked`: it has a job, and under `highestId()` a member with a higher id has one too.
  * - `hidden`: its page is hidden, and `preferVisible` is set.
  * - `shared-worker`: a SharedWorker uses the same `shared()` resource, and outlives this tab.
  */
@@ -91,5 +92,6 @@ export type HandoverReason =
   | 'work-failed'
   | 'work-missing'
   | 'work-stuck'
+  | 'outranked'
   | 'hidden'
   | 'shared-worker';

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { eventsOf, leaderOf, outcomeOf } from '../../../../test-support/simulated-cluster.ts';
+import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 import { service, state } from '../../src/features/service/index.ts';
 import type { FaultEvent, LeadOptions, Term } from '../../src/index.ts';
@@ -322,6 +323,24 @@ it('J3: a leader that wins a merge while it withdraws starts no work', async () 
       .changes.filter(({ leader }) => leader === 'n1'),
   ).toHaveLength(2);
   expect([log, epochs]).toEqual([['start n1', 'stop n1'], [1]]);
+});
+
+it('J2e: under highestId(), the job moves to each higher id that wants it, without overlap', async () => {
+  const { sim, log, lead } = await start('devices', { nodes: 1, election: highestId });
+  lead('n1', { cleanupMs: 1000 });
+  for (const id of ['n2', 'n3', 'n4']) {
+    sim.add(id);
+    if (id !== 'n4') lead(id, { cleanupMs: 1000 });
+    await sim.run(10_000);
+  }
+  expect(log).toEqual(['start n1', 'stop n1', 'start n2', 'stop n2', 'start n3']);
+  // Being outranked has not moved anyone to the back of the line.
+  const { changes } = sim.node('n3').inspect();
+  expect(changes.at(-1)).toMatchObject({ leader: 'n3', reason: 'preempted' });
+  sim.leave('n4');
+  sim.leave('n3');
+  await sim.run(10_000);
+  expect(log.slice(5)).toEqual(['stop n3', 'start n2']);
 });
 
 describe('a lone member', () => {

@@ -1,4 +1,5 @@
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 import { type Simulation, simulate } from '../../src/testing/index.ts';
 import { POLL_MS, reachFence, Worker, type Workplace } from './worker.ts';
@@ -70,6 +71,7 @@ class Schedule implements Workplace {
       nodes: [],
       engine: mode === 'tabs' ? 'tabs' : 'mesh',
       ...(mode === 'devices' && this.dice.once(2) && { store: true }),
+      ...(mode === 'devices' && this.dice.once(3) && { election: highestId }),
       preferVisible: { afterMs: 1000 },
       minEpoch: async () => (await reachFence(this)).highestEpoch(),
       replay: `replay with DOYEN_REPLAY=${mode}:${seed} npx vitest run jobs/random`,

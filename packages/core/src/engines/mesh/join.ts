@@ -45,6 +45,12 @@ export function createNode(options: ResolvedOptions, host: Host, topology?: Topo
   const engine = new MeshEngine(named, host, createMachine(named, host), topology);
   const node = new MeshNode({ ...named, engine });
   if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
+  node.features.add({
+    propose() {
+      const targets = engine.driver.machine.election.preemptors;
+      return targets.length > 0 ? { reason: 'outranked', targets } : undefined;
+    },
+  });
   recover(named, engine);
   return node;
 }

@@ -1,4 +1,4 @@
-import type { Tiebreak } from '../../../../base/member.ts';
+import type { Member, Tiebreak } from '../../../../base/member.ts';
 import type { ChangeReason, LeaveReason, TermEndReason } from '../../../../base/reasons.ts';
 import { wake } from '../context.ts';
 import type { Link } from '../links/links.ts';
@@ -44,6 +44,11 @@ export abstract class Election {
   /** Whether this node has a running term, even an unconfirmed one. */
   get isInTerm(): boolean {
     return this.current.leader === this.view.self;
+  }
+
+  /** The members that would preempt this leader if it had no job, best first (J2e). */
+  get preemptors(): Member[] {
+    return [];
   }
 
   /** Whether a member has never been on this node's side of a partition. */

@@ -1,4 +1,4 @@
-import type { Tiebreak } from '../../../../../base/member.ts';
+import type { Member, Tiebreak } from '../../../../../base/member.ts';
 import type { LeaveReason, TermEndReason } from '../../../../../base/reasons.ts';
 import { emit, isDue, isPlausible, violation, wake } from '../../context.ts';
 import type { Link } from '../../links/links.ts';
@@ -84,6 +84,15 @@ export class RankElection extends Election {
     this.#backOff(epoch, backoffMs);
   }
 
+  override get preemptors(): Member[] {
+    const own = this.view.self.record;
+    if (!own.hasJob) return [];
+    return others(this.view)
+      .filter(({ record }) => this.#preempts(record, own))
+      .sort((a, b) => compareInQueue(a.record, b.record, this.#strategy))
+      .map(({ member }) => member);
+  }
+
   requestConfirmation(): void {
     pingNow(this.view);
   }
@@ -138,7 +147,7 @@ export class RankElection extends Election {
         this.#offered = { epoch: message.epoch, until: view.now + OFFER_MS };
       // A node that just resumed may not be eligible yet. The leader repeats an offer that still
       // stands.
-      if (this.#mayLead) this.#claim('transferred');
+      if (this.#mayLead) this.#accept();
     } else if (isLeader && isPlausible(view, message.epoch)) {
       this.#backOff(message.epoch, message.backoffMs);
     } else
@@ -194,7 +203,8 @@ export class RankElection extends Election {
     // overturning the merge. A member that has yielded does not preempt (E18). A newcomer that only
     // led alone while it was connecting keeps that right, unless it has a tiebreaker.
     const mustYield = isMerge && this.#strategy.preempts && (this.tiebreaker || isReturning(view));
-    if (isTransferred || mustYield) changeSelf(view, { yielded: epochOf(view) });
+    const isChosen = isTransferred && claim.reason !== 'preempted';
+    if (isChosen || mustYield) changeSelf(view, { yielded: epochOf(view) });
     super.adopt(claim, isMerge ? 'merged' : isLed ? claim.reason : 'elected');
     this.#batch();
   }
@@ -238,7 +248,14 @@ export class RankElection extends Election {
 
   #pollOffered(view: View): void {
     const { epoch, until } = this.#offered;
-    if (view.now < until && epoch === epochOf(view) && this.#mayLead) this.#claim('transferred');
+    if (view.now < until && epoch === epochOf(view) && this.#mayLead) this.#accept();
+  }
+
+  /** A leader with a job hands over to its preemptor. Unlike a chosen leader, that one can be preempted in turn. */
+  #accept(): void {
+    const leader = this.current.leader?.record;
+    const isPreemption = leader?.hasJob && this.#preempts(this.view.self.record, leader);
+    this.#claim(isPreemption ? 'preempted' : 'transferred');
   }
 
   /** Claims vacant leadership if this node is the first candidate in line (E3). */
@@ -250,7 +267,9 @@ export class RankElection extends Election {
     if (this.isInTerm && this.#unconfirmedSince === null) this.#pollOutbid(view);
     if (!isDue(view, this.#batchUntil ?? view.now)) return;
     this.#batchUntil = null;
-    if (this.isInTerm || !this.#mayLead || (leader && !this.#preempts(own, leader.record))) return;
+    if (this.isInTerm || !this.#mayLead) return;
+    // Preempting a running job would overlap with it, so its leader hands over instead (J2e).
+    if (leader && (leader.record.hasJob || !this.#preempts(own, leader.record))) return;
     const isBefore = (other: Entry) => compareInQueue(other.record, own, this.#strategy) < 0;
     if (others(view).filter(isEligible).some(isBefore)) return;
     // The former leader has named a successor whose own claim is still on its way. Filling the
