@@ -1,6 +1,6 @@
 import type { DoyenNode, LeadOptions, Term } from '@doyen/core';
 import { checkValue, FUNCTION } from '@doyen/core/internal';
-import { useEffect, useRef, useState } from 'react';
+import { useCallback, useEffect, useRef, useState } from 'react';
 
 /**
  * Runs a job with `lead()` in one of the pages that have this component mounted.
@@ -10,7 +10,7 @@ import { useEffect, useRef, useState } from 'react';
  *
  * @param node - The result of {@link useNode}. Pass `null` to stop wanting the job.
  * @param work - Receives the term. Each run uses the latest render's function, but rendering does not
- * restart a run. To restart it when a prop changes, give the component a `key`.
+ * restart a run, although a hot reload does. To restart it when a prop changes, give the component a `key`.
  * @param options - Passed to `lead()` when the component mounts or `node` changes.
  * @throws TypeError if `work` is not a function. An invalid option reaches the nearest error boundary.
  * @example
@@ -32,6 +32,9 @@ export function useLead(
     latest.current = { work, options };
   });
 
+  // Fast Refresh creates this again, which restarts the work with the new code. Under StrictMode, it does
+  // not rerun an effect whose dependencies are the same.
+  const run = useCallback((term: Term) => latest.current.work(term), []);
   const [invalid, setInvalid] = useState<Error | null>(null);
   useEffect(() => {
     if (!node) return;
@@ -40,7 +43,6 @@ export function useLead(
     const lead = async () => {
       // StrictMode unmounts within the same task, and the work would otherwise run twice.
       await Promise.resolve();
-      const run = (term: Term) => latest.current.work(term);
       await node.leadership.lead(run, { ...latest.current.options, signal });
     };
     lead().catch((error: unknown) => {
@@ -48,6 +50,6 @@ export function useLead(
       if (error instanceof TypeError || error instanceof RangeError) setInvalid(error);
     });
     return () => mounted.abort();
-  }, [node]);
+  }, [node, run]);
   if (invalid) throw invalid;
 }

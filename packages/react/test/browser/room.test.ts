@@ -26,17 +26,22 @@ async function bundle(extraOptions: string): Promise<string> {
     .replace(/^import .*/gm, '')
     .replace('Auction', 'Edited')
     .replace('{ price, endsAt', '{ price: 2 * price, endsAt');
-  const contents = `${auction}${edited}
+  return bundleWithEdit(`${auction}${edited}`, 'Auction');
+}
+
+/** Renders the component `name`, and adds a `hotReload()` that replaces it with `Edited`. */
+async function bundleWithEdit(source: string, name: string): Promise<string> {
+  const contents = `${source}
     import { StrictMode } from 'react';
     import refresh from 'react-refresh/runtime';
     refresh.injectIntoGlobalHook(window);
-    refresh.register(Auction, 'Auction');
+    refresh.register(${name}, 'App');
     globalThis.hotReload = () => {
-      refresh.register(Edited, 'Auction');
+      refresh.register(Edited, 'App');
       refresh.performReactRefresh();
     };
     // React DOM must load after the hook is in place.
-    require('react-dom/client').createRoot(document.body).render(<StrictMode><Auction /></StrictMode>);`;
+    require('react-dom/client').createRoot(document.body).render(<StrictMode><${name} /></StrictMode>);`;
   const { outputFiles } = await build({
     stdin: { contents, loader: 'tsx', resolveDir: fileURLToPath(new URL('.', import.meta.url)) },
     bundle: true,
@@ -65,6 +70,26 @@ test("Fast Refresh replaces the actions of the guide's room, which exists only i
   await tab.evaluate('hotReload()');
   await bid(tab, 2);
   await shows(tab, 'Bid 5');
+});
+
+test("J2a: Fast Refresh restarts the guide's job with the new code, in the same term", async () => {
+  const job = readSnippet('docs/guide/frameworks.md', 'function KeepAlive')
+    .replace(
+      "await fetch('/keep-alive', { signal });",
+      "runs.push('old ' + node.leadership.epoch);",
+    )
+    .replace('5000', 'Infinity');
+  const edited = job
+    .replace(/^import .*/gm, '')
+    .replace('KeepAlive', 'Edited')
+    .replace('old', 'new');
+  const tab = await open(await bundleWithEdit(`globalThis.runs = [];${job}${edited}`, 'KeepAlive'));
+  const runs = () => tab.evaluate<string[]>('runs');
+  await expect.poll(runs, EVENTUALLY).toHaveLength(1);
+  await shows(tab, 'This tab keeps');
+  await tab.evaluate('hotReload()');
+  const [first = ''] = await runs();
+  await expect.poll(runs, EVENTUALLY).toEqual([first, first.replace('old', 'new')]);
 });
 
 test('M18b: a lone host keeps its room when it opens a second tab with the same id', async () => {
