@@ -67,8 +67,7 @@ export class Lead {
   #drain: Deferred<void> | null = null;
   /** Set during the backoff after a failure. */
   #cancelRestart: (() => void) | null = null;
-  /** Whether a fence rejected the latest run. */
-  #wasFenced = false;
+  #failedAt = -Infinity;
 
   constructor(context: LeadContext) {
     this.#context = context;
@@ -104,12 +103,9 @@ export class Lead {
 
   /** Runs the work in `term`, unless it is running, is backing off or has returned in this term. */
   begin(term: LeadTerm): void {
-    const isSameEpoch = this.#term?.epoch === term.epoch;
     // A failed run or handover keeps the epoch but has aborted the signal, so the work has to run again.
-    const hasReturned = isSameEpoch && !this.#term?.signal.aborted;
+    const hasReturned = this.#term?.epoch === term.epoch && !this.#term.signal.aborted;
     if (this.ending.aborted || this.#drain || this.isBackingOff || hasReturned) return;
-    if (!isSameEpoch && !this.#wasFenced) this.#backoff.reset();
-    this.#wasFenced = false;
     void this.#run(term);
   }
 
@@ -188,7 +184,6 @@ export class Lead {
     const { engine, fault, fenced, failed, changed } = this.#context;
     const isStopping = term.signal.aborted;
     const highestEpoch = fencedEpochOf(error);
-    this.#wasFenced = highestEpoch !== null;
     if (highestEpoch) fenced(term.epoch, highestEpoch);
     const outlook = isStopping ? 'while it was stopping' : 'and will run again';
     const message = `lead() work failed ${outlook}: ${describe(error)}`;
@@ -196,6 +191,9 @@ export class Lead {
     // This also applies if a fence has just ended the term, or a reelected node would retry in a tight loop.
     if (!isStopping && !this.ending.aborted) {
       this.#backoff.onRunEnded(ranMs);
+      // The backoff outlives a term, or every handover during an outage would start a burst of requests.
+      if (engine.host.now() >= this.#failedAt + BACKOFF_MEMORY_MS) this.#backoff.reset();
+      this.#failedAt = engine.host.now();
       // The timer is set first, so that an abort listener that cancels the call also cancels it.
       this.#cancelRestart = engine.host.alarm(() => {
         this.#cancelRestart = null;
@@ -236,5 +234,6 @@ function describe(error: unknown): string {
 }
 
 const FENCE_TIMEOUT_MS = 10_000;
+const BACKOFF_MEMORY_MS = 60_000;
 /** Some errors quote a whole response, and `inspect()` keeps recent messages. */
 const MAX_MESSAGE_LENGTH = 1000;

@@ -222,10 +222,10 @@ describe.each(MODES)('a job (%s)', (mode) => {
   });
 
   it('J3d: leaving during a transfer starts only its target', async () => {
-    for (let seed = 1; seed <= 5; seed += 1) {
-      const { sim, log, lead } = await start(mode, { seed });
+    for (let round = 1; round <= 5; round += 1) {
+      const { sim, log, lead } = await start(mode);
       for (const id of sim.ids) lead(id, { cleanupMs: 1000 });
-      await sim.run(1000);
+      await sim.run(1000 * round);
       const node = sim.node('n1');
       void node.leadership.transfer('n3').then(() => node.leave());
       await sim.run(10_000);
