@@ -211,6 +211,15 @@ describe('reconnecting', () => {
     expect(await waitsAfter(1006, 402)).toEqual([1, ...Array(399).fill(2), 30, 30]);
   });
 
+  test('S22: returns promptly if the server fails again soon after an outage', async () => {
+    await waitsAfter(1006, 10);
+    FakeSocket.last.admit();
+    const count = FakeSocket.made.length;
+    FakeSocket.last.end(1006);
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(FakeSocket.made.length).toBe(count + 1);
+  });
+
   test('S22: retries a refused connection even if no close event follows the error', async () => {
     const client = await connect();
     FakeSocket.last.fail();
@@ -229,7 +238,7 @@ describe('reconnecting', () => {
   test('S22: resets the backoff only after 10 s in the room', async () => {
     await connect();
     for (let i = 0; i < 4; i += 1) {
-      FakeSocket.last.end(1006);
+      FakeSocket.last.end(1013);
       await vi.advanceTimersByTimeAsync(8_000);
     }
     FakeSocket.last.admit();

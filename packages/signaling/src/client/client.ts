@@ -306,6 +306,8 @@ export class SignalingClient extends SignalingEventTarget {
     if (this.#state !== 'connecting') return;
     const { heartbeatMs, limits, hasHello } = message;
     this.#isWelcomed = true;
+    // The outage has run the backoff up to 30 s. A second restart would leave the client away that long.
+    if (this.#unansweredCount > 0) this.#backoff.reset();
     this.#unansweredCount = 0;
     this.#maxMessageBytes = limits.maxMessageBytes;
     this.#heartbeatMs = Math.min(Math.max(heartbeatMs, MIN_HEARTBEAT_MS), MAX_HEARTBEAT_MS);
