@@ -198,7 +198,10 @@ export class Links implements ContactHost {
     // The page blocks the socket, which cannot change. The `error` event that follows has the cause.
     if (code === undefined) return;
     const isFinal = reason === 'removed';
-    this.#refused(`code ${code}${reason && ` (${reason})`}; ${isFinal ? 'not ' : ''}retrying`);
+    const hint = reason === 'origin not allowed' ? ORIGIN_HINT : '';
+    this.#refused(
+      `code ${code}${reason && ` (${reason})`}; ${isFinal ? 'not ' : ''}retrying${hint}`,
+    );
     if (!isFinal) this.#signaling.retryRefusal();
   }
 
@@ -282,3 +285,6 @@ const PROBE_TIMEOUT_MS = 2_000;
 
 /** Error codes that mean a signal was not delivered. */
 const UNDELIVERED: ReadonlySet<ClientErrorCode> = new Set(['no_such_peer', 'rate_limited']);
+
+const ORIGIN_HINT =
+  ". Until the server's --origins lists this page's exact origin, this node elects itself";
