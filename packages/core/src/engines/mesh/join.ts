@@ -10,6 +10,7 @@ import type { Redeliver } from './machine/members/redelivery.ts';
 import { MeshEngine, type NamedOptions } from './mesh-engine.ts';
 import { MeshNode } from './mesh-node.ts';
 import { type JoinOptions, type ResolvedOptions, resolveOptions } from './options.ts';
+import { preferHigherRank } from './prefer-higher-rank.ts';
 import { recover } from './recover.ts';
 
 /**
@@ -45,12 +46,7 @@ export function createNode(options: ResolvedOptions, host: Host, topology?: Topo
   const engine = new MeshEngine(named, host, createMachine(named, host), topology);
   const node = new MeshNode({ ...named, engine });
   if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
-  node.features.add({
-    propose() {
-      const targets = engine.driver.machine.election.preemptors;
-      return targets.length > 0 ? { reason: 'outranked', targets } : undefined;
-    },
-  });
+  node.features.add(preferHigherRank(engine));
   recover(named, engine);
   return node;
 }

@@ -19,6 +19,13 @@ import { Transfer } from './transfer.ts';
 /** Only rank-based elections use `fenced`, and only quorum elections use `ballot`. */
 export type ElectionMessage = Message<'transfer' | 'fenced' | 'ballot'>;
 
+/** A member that outranks the leader. */
+export interface Preemptor {
+  readonly member: Member;
+  /** Until it follows this leader, it may be about to lose a merge, and with it the right to preempt (E18). */
+  readonly isFollowing: boolean;
+}
+
 /** Creates the election for a machine. */
 export type Elect = (view: View) => Election;
 
@@ -47,7 +54,7 @@ export abstract class Election {
   }
 
   /** The members that would preempt this leader if it had no job, best first (J2e). */
-  get preemptors(): Member[] {
+  get preemptors(): Preemptor[] {
     return [];
   }
 

@@ -1,4 +1,4 @@
-import type { Member, Tiebreak } from '../../../../../base/member.ts';
+import type { Tiebreak } from '../../../../../base/member.ts';
 import type { LeaveReason, TermEndReason } from '../../../../../base/reasons.ts';
 import { emit, isDue, isPlausible, violation, wake } from '../../context.ts';
 import type { Link } from '../../links/links.ts';
@@ -11,7 +11,7 @@ import { claimHashOf, epochOf, observeEpoch, type View } from '../../members/vie
 import { asMessage, MAX_FENCE_BACKOFF_MS } from '../../wire/message.ts';
 import { type ClaimReason, type MemberRecord, WEIGHTLESS } from '../../wire/record.ts';
 import { isYielded } from '../current-claim.ts';
-import { Election, type ElectionMessage } from '../election.ts';
+import { Election, type ElectionMessage, type Preemptor } from '../election.ts';
 import { clearExpired, isEligible, markIneligible, STEADY_MS } from '../eligibility.ts';
 import { compareInQueue, type Strategy } from '../strategy.ts';
 import { DurableEpoch } from './durable-epoch.ts';
@@ -84,13 +84,13 @@ export class RankElection extends Election {
     this.#backOff(epoch, backoffMs);
   }
 
-  override get preemptors(): Member[] {
+  override get preemptors(): Preemptor[] {
     const own = this.view.self.record;
     if (!own.hasJob) return [];
     return others(this.view)
       .filter(({ record }) => this.#preempts(record, own))
       .sort((a, b) => compareInQueue(a.record, b.record, this.#strategy))
-      .map(({ member }) => member);
+      .map((entry) => ({ member: entry.member, isFollowing: isAlly(entry) }));
   }
 
   requestConfirmation(): void {
