@@ -68,6 +68,8 @@ export class Lead {
   /** Set during the backoff after a failure. */
   #cancelRestart: (() => void) | null = null;
   #failedAt = -Infinity;
+  /** How many of the recent failures were rejections by a fence that ended the term. */
+  #fencedTerms = 0;
 
   constructor(context: LeadContext) {
     this.#context = context;
@@ -181,28 +183,36 @@ export class Lead {
   }
 
   #onFailure(term: LeadTerm, error: unknown, ranMs: number): void {
-    const { engine, fault, fenced, failed, changed } = this.#context;
+    const { fault, fenced, failed } = this.#context;
     const isStopping = term.signal.aborted;
     const highestEpoch = fencedEpochOf(error);
     if (highestEpoch) fenced(term.epoch, highestEpoch);
     const outlook = isStopping ? 'while it was stopping' : 'and will run again';
     const message = `lead() work failed ${outlook}: ${describe(error)}`;
     const reason = new DoyenError('work-failed', message, { cause: error });
-    // This also applies if a fence has just ended the term, or a reelected node would retry in a tight loop.
-    if (!isStopping && !this.ending.aborted) {
-      this.#backoff.onRunEnded(ranMs);
-      // The backoff outlives a term, or every handover during an outage would start a burst of requests.
-      if (engine.host.now() >= this.#failedAt + BACKOFF_MEMORY_MS) this.#backoff.reset();
-      this.#failedAt = engine.host.now();
-      // The timer is set first, so that an abort listener that cancels the call also cancels it.
-      this.#cancelRestart = engine.host.alarm(() => {
-        this.#cancelRestart = null;
-        changed();
-      }, this.#backoff.nextDelayMs(engine.host.random()));
-    }
+    if (!isStopping && !this.ending.aborted) this.#backOff(term, ranMs);
     if (!term.signal.aborted) failed(ranMs);
     term.end(reason);
     fault('work-failed', message, error ?? reason);
+  }
+
+  /** Call this before aborting the run, so that an abort listener that cancels the call also cancels the timer. */
+  #backOff(term: LeadTerm, ranMs: number): void {
+    const { engine, changed } = this.#context;
+    // The backoff outlives a term, or every handover during an outage would start a burst of requests.
+    if (engine.host.now() >= this.#failedAt + BACKOFF_MEMORY_MS) {
+      this.#backoff.reset();
+      this.#fencedTerms = 0;
+    }
+    this.#failedAt = engine.host.now();
+    // A fence has ended the term, and the next starts above its epoch. Only a fence that stays ahead
+    // needs a backoff, or the node would be reelected in a tight loop.
+    if (term.signal.aborted && ++this.#fencedTerms <= IMMEDIATE_FENCED_RESTARTS) return;
+    this.#backoff.onRunEnded(ranMs);
+    this.#cancelRestart = engine.host.alarm(() => {
+      this.#cancelRestart = null;
+      changed();
+    }, this.#backoff.nextDelayMs(engine.host.random()));
   }
 }
 
@@ -235,5 +245,6 @@ function describe(error: unknown): string {
 
 const FENCE_TIMEOUT_MS = 10_000;
 const BACKOFF_MEMORY_MS = 60_000;
+const IMMEDIATE_FENCED_RESTARTS = 3;
 /** Some errors quote a whole response, and `inspect()` keeps recent messages. */
 const MAX_MESSAGE_LENGTH = 1000;

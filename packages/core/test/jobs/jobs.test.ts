@@ -271,7 +271,8 @@ describe.each(MODES)('a job (%s)', (mode) => {
     });
     for (const id of sim.ids) void sim.node(id).leadership.lead(work);
     await sim.run(MINUTE);
-    expect(work.mock.calls.length).toBeLessThanOrEqual(30);
+    // Each member gets three immediate runs, and then the ten that a minute of backoff allows.
+    expect(work.mock.calls.length).toBeLessThanOrEqual(3 * 13);
     expect(faults('n1')[0]).toMatchObject({ code: 'work-failed' });
   });
 
