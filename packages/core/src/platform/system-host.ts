@@ -3,11 +3,12 @@ import type { Lifecycle } from '../base/link.ts';
 import type { Host } from './host.ts';
 import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
-import { Alarm } from './worker-timer.ts';
+import { WorkerTimer } from './worker-timer.ts';
 
 /** The host for a page, a worker or a Node.js process. */
 export function systemHost(): Host {
   let notify: (kind: Lifecycle) => void = () => undefined;
+  const timers = new WorkerTimer();
   return {
     now: sleepAwareClock(
       () => performance.now(),
@@ -22,9 +23,10 @@ export function systemHost(): Host {
       const id = setTimeout(callback, Math.min(Math.ceil(delayMs), MAX_TIMER_MS));
       return () => clearTimeout(id);
     },
-    alarm: (callback, delayMs) => new Alarm(callback, delayMs).cancel,
+    alarm: (callback, delayMs) => timers.set(callback, delayMs),
     watchLifecycle: (listener, signal) => {
       notify = listener;
+      signal.addEventListener('abort', () => timers.close());
       watchLifecycle(listener, signal);
     },
   };

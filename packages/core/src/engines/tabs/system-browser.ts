@@ -1,12 +1,13 @@
 import { MAX_TIMER_MS } from '../../base/clock.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { isPageHidden, watchPage } from '../../platform/page-lifecycle.ts';
-import { Alarm, WorkerTimer } from '../../platform/worker-timer.ts';
+import { WorkerTimer } from '../../platform/worker-timer.ts';
 import type { Browser, PageEvent, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
 
 /** The browser that this page or worker runs in. */
 export function systemBrowser(locks: Browser['locks']): Browser {
+  const timers = new WorkerTimer((message) => browser.onfault?.('no-worker-timers', message));
   const browser: Browser = {
     locks,
     openChannel: (name) => new BroadcastChannel(name) as TabChannel,
@@ -19,11 +20,10 @@ export function systemBrowser(locks: Browser['locks']): Browser {
       const timer = setTimeout(callback, Math.min(delayMs, MAX_TIMER_MS));
       return () => clearTimeout(timer);
     },
-    alarm: (callback, delayMs) => new Alarm(callback, delayMs).cancel,
+    alarm: (callback, delayMs) => timers.set(callback, delayMs),
     nextTask,
     page: () => globalThis.location?.pathname,
-    watchPage: (listener, signal) =>
-      watchTab(listener, signal, (message) => browser.onfault?.('no-worker-timers', message)),
+    watchPage: (listener, signal) => watchTab(listener, signal, timers),
   };
   return browser;
 }
@@ -32,9 +32,8 @@ export function systemBrowser(locks: Browser['locks']): Browser {
 function watchTab(
   listener: (event: PageEvent) => void,
   signal: AbortSignal,
-  onBlocked: (message: string) => void,
+  timers: WorkerTimer,
 ): void {
-  const timers = new WorkerTimer(onBlocked);
   let cancelTick: (() => void) | undefined;
   const scheduleTick = (): void => {
     cancelTick?.();
