@@ -8,6 +8,7 @@ export function preferHigherRank({ driver, host }: MeshEngine): Feature {
       const { preemptors } = driver.machine.election;
       if (preemptors.length === 0) return undefined;
       const targets = preemptors.flatMap(({ member, isFollowing }) => (isFollowing ? member : []));
+      if (targets.length === preemptors.length) return { reason: 'outranked', targets };
       // No event announces that a member has begun to follow.
       return { reason: 'outranked', targets, reviewAt: host.now() + RECHECK_MS };
     },
