@@ -84,6 +84,8 @@ test('a late joiner receives the finished tiles and can start a new picture', as
 async function openAtWork(tabs: Tabs): Promise<{ all: Tab[]; leader: Tab; others: Tab[] }> {
   const all = await tabs.openMany(3, LONG_WORK);
   const { leader, others } = await split(all);
+  // A leader that has only just been elected has no picture yet, and reports revision 0.
+  await expect.poll(async () => (await leader.progress()).revision).toBeGreaterThan(0);
   const { revision } = await leader.progress();
   await leader.click('New picture');
   await others[0]?.hasDone(8, revision + 1);
