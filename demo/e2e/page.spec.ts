@@ -5,6 +5,24 @@ import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { agree, expect, test } from './tabs.ts';
 
+test('a visitor can add peers, crash the leader and see its successor without scrolling', async ({
+  tabs,
+}) => {
+  const tab = await tabs.open();
+  await agree([tab]);
+  // What remains of a 1366×768 screen below a browser's toolbars.
+  await tab.page.setViewportSize({ width: 1366, height: 650 });
+  await tab.addPeer();
+  await tab.addPeer();
+  for (const id of ['#verdict', '#add-peer', '#crash'])
+    await expect(tab.page.locator(id)).toBeInViewport({ ratio: 1 });
+  await tab.page.click('#crash');
+  await expect(tab.page.locator('#verdict')).toHaveText(
+    /^This tab has crashed\. \w+ \w+ leads now\.$/,
+  );
+  expect(await tab.page.evaluate(() => scrollY)).toBe(0);
+});
+
 test('the page is accessible in both color schemes and fits a phone', async ({ tabs }) => {
   const [first, second] = await tabs.openMany(2);
   if (!first || !second) throw new Error('two tabs');

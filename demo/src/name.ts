@@ -1,5 +1,6 @@
+// No colors, because a member's color is unrelated to its name.
 const QUALITIES =
-  'amber azure brisk calm clever coral crisp dusky eager fair fleet gentle golden hazel ivory jade keen lilac lucid mellow merry nimble olive pearly quiet rosy ruby silver sunny teal velvet wry'.split(
+  'agile bold brave brisk calm clever crisp deft eager fair fleet gentle hardy jolly keen kind lively lucid mellow merry modest nimble plucky proud quiet sly spry steady swift tidy wise wry'.split(
     ' ',
   );
 const ANIMALS =

@@ -84,7 +84,8 @@ export class Page {
     const cluster = clusterOf(tab, progress);
     const isActive = tab.condition === 'running';
     const problem = this.#problem ?? (cluster.members.length === 1 ? tab.problem : null);
-    drawState({ condition: tab.condition, state: tab.node.state, cluster, problem });
+    const { leadingPeer } = this.#peers;
+    drawState({ condition: tab.condition, state: tab.node.state, cluster, problem, leadingPeer });
     this.#roster.show(cluster);
     this.#members.show(cluster, isActive);
     this.#peers.show(isActive ? tab.address : null, cluster.leader);

@@ -5,7 +5,7 @@ import { tabs } from '@doyen/core/tabs';
 import { Computation } from '../computation/computation.ts';
 import { renderTile } from '../rendering/mandelbrot.ts';
 import { runInSlices } from '../rendering/time-slicing.ts';
-import type { PeerCommand, PeerStatus } from './peer.ts';
+import type { PeerCommand, PeerReport, PeerStatus } from './peer.ts';
 
 const work = new AbortController();
 
@@ -20,6 +20,10 @@ async function run({ id, address, network }: PeerCommand & { type: 'join' }): Pr
   const transport = tabs({ name: network, ...(secret !== null && { secret }) });
   const node = await join({ id, cluster, transport });
   const computation = new Computation(node, picture);
+  const { leadership } = node;
+  const reportLeadership = () => send({ type: 'leadership', isSelf: leadership.isSelf });
+  leadership.addEventListener('change', reportLeadership);
+  reportLeadership();
   report('running');
   await computation.contribute((...tile) => runInSlices(renderTile(...tile)), work.signal);
   await node.leave();
@@ -33,5 +37,9 @@ function hang(ms: number): void {
 }
 
 function report(status: PeerStatus): void {
-  postMessage(status);
+  send({ type: 'status', status });
+}
+
+function send(message: PeerReport): void {
+  postMessage(message);
 }

@@ -13,6 +13,11 @@ export type PeerCommand =
 
 export type PeerStatus = 'starting' | 'running' | 'hung' | 'closing' | 'failed' | 'gone';
 
+/** A message from a peer's worker to the page. */
+export type PeerReport =
+  | { readonly type: 'status'; readonly status: PeerStatus }
+  | { readonly type: 'leadership'; readonly isSelf: boolean };
+
 /**
  * Names the `tabs()` network that links this page to its peers. It is unique to the page, so that
  * other tabs still connect over WebRTC.
@@ -28,16 +33,22 @@ export class Peer {
   readonly #worker = new Worker(new URL('./peer-worker.ts', import.meta.url), { type: 'module' });
   readonly #onChange: () => void;
   #status: PeerStatus = 'starting';
+  #isLeader = false;
 
   constructor(address: Address, onChange: () => void) {
     this.#onChange = onChange;
-    this.#worker.addEventListener('message', ({ data }) => this.#setStatus(data));
+    this.#worker.addEventListener('message', ({ data }) => this.#onReport(data));
     this.#worker.addEventListener('error', () => this.#setStatus('failed'));
     this.#send({ type: 'join', id: this.id, address, network: PEER_NETWORK });
   }
 
   get status(): PeerStatus {
     return this.#status;
+  }
+
+  /** Whether the peer itself believes that it leads. */
+  get isLeader(): boolean {
+    return this.#isLeader && this.#status === 'running';
   }
 
   /** Leaves the cluster gracefully. */
@@ -59,6 +70,14 @@ export class Peer {
 
   #send(command: PeerCommand): void {
     this.#worker.postMessage(command);
+  }
+
+  #onReport(report: PeerReport): void {
+    if (report.type === 'status') this.#setStatus(report.status);
+    else {
+      this.#isLeader = report.isSelf;
+      this.#onChange();
+    }
   }
 
   #setStatus(status: PeerStatus): void {

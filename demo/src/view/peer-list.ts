@@ -23,8 +23,13 @@ export class PeerList {
   /** @param address - Where new peers join, or `null` while this tab cannot connect them. */
   show(address: Address | null, leader: string | null): void {
     this.#address = address;
-    this.#leader = address ? leader : null;
+    this.#leader = address ? leader : this.leadingPeer;
     this.#draw();
+  }
+
+  /** The ID of the peer that reports being the leader. A tab that has stopped cannot find out otherwise. */
+  get leadingPeer(): string | null {
+    return [...this.#rows.keys()].find(({ isLeader }) => isLeader)?.id ?? null;
   }
 
   #add(): void {
