@@ -1,22 +1,46 @@
+import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
-import { PROJECTS } from './scripts/suites.mjs';
+import { PROJECTS, type Suite } from './scripts/suites.mjs';
 import { SCHEDULES } from './test-support/fault-schedules/schedule-count.ts';
 
-/** These projects test the built packages, so they do not inherit the settings below. */
+/** These projects test the built packages, so they do not inherit the settings of the root. */
 const END_TO_END = ['examples', 'pack'];
-const SERIAL = { maxWorkers: 1, isolate: false, testTimeout: 120_000, hookTimeout: 120_000 };
+const SLOW = { testTimeout: 120_000, hookTimeout: 120_000 };
+const source = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 const OVERRIDES: Record<string, TestUserConfig> = {
-  // More workers than a small machine has cores, because many tests wait for sockets and processes.
-  unit: { maxWorkers: 3 },
-  // A process per file, so that native WebRTC threads cannot block a later file.
-  'real-time': { maxWorkers: 3, isolate: true },
-  isolated: { maxWorkers: 1, setupFiles: ['packages/yjs/test/setup.ts'] },
+  isolated: { isolate: true, setupFiles: [source('packages/yjs/test/setup.ts')] },
   fuzz: { testTimeout: 60_000 * SCHEDULES },
   // The socket examples wait through their outages together.
-  examples: { ...SERIAL, maxConcurrency: 16 },
-  pack: SERIAL,
+  examples: { ...SLOW, maxConcurrency: 16 },
+  'docs-tools': { isolate: true },
+  pack: { ...SLOW, isolate: true },
 };
+
+/** The settings of a project that follow from its description in suites.mjs. */
+export function workerSettings({
+  name,
+  workers = 1,
+  isRealTime = false,
+}: Pick<Suite, 'name' | 'workers' | 'isRealTime'>): TestUserConfig {
+  // A process per file keeps the threads of a native addon from blocking a later file. Simulations
+  // share theirs, because loading the sources would take as long as most of their tests.
+  const { isolate = isRealTime, setupFiles = [], ...overrides } = OVERRIDES[name] ?? {};
+  return {
+    // Native WebRTC for Node crashes in worker threads.
+    pool: 'forks',
+    maxWorkers: workers,
+    isolate,
+    // Simulations allocate many short-lived objects. The other flag shows where a worker hangs.
+    execArgv: ['--min-semi-space-size=16', '--trace-sigint'],
+    setupFiles: [
+      source('test-support/register-worker.ts'),
+      ...(isolate ? [] : [source('test-support/guard-shared-worker.ts')]),
+      ...[setupFiles].flat(),
+    ],
+    ...overrides,
+  };
+}
 
 /**
  * Redirects imports of the core's sources to its build, which Node loads natively. Vitest turns every use of an
@@ -38,11 +62,6 @@ export default defineConfig({
   resolve: { conditions: ['doyen-source'] },
   ssr: { resolve: { conditions: ['doyen-source'] } },
   test: {
-    // Native WebRTC for Node crashes in worker threads; child processes are safe.
-    pool: 'forks',
-    maxWorkers: 2,
-    // Reloading the sources for each file would take as long as most tests.
-    isolate: false,
     // Generous, because these only guard against hangs and shared machines can be slow.
     testTimeout: 60_000,
     hookTimeout: 60_000,
@@ -50,25 +69,25 @@ export default defineConfig({
     // Many tests provoke faults without listening for them.
     onConsoleLog: (log) => !log.startsWith('[doyen] '),
     server: { deps: { external: [/\/packages\/core\/dist\//] } },
-    // Simulations allocate many short-lived objects.
-    execArgv: ['--min-semi-space-size=16'],
+    // Keeps the output to about one line per file.
+    slowTestThreshold: 10_000,
     coverage: {
       include: ['packages/*/src/**/*.ts'],
       reporter: ['text-summary', 'html'],
       reportOnFailure: true,
     },
-    projects: PROJECTS.map(({ name, include }, index) => ({
-      ...(!END_TO_END.includes(name) && { extends: true }),
+    projects: PROJECTS.map((suite, index) => ({
+      ...(!END_TO_END.includes(suite.name) && { extends: true }),
       test: {
-        name,
-        include,
+        name: suite.name,
+        include: suite.include,
         exclude: [
           '**/node_modules/**',
           '.*/**',
           ...PROJECTS.slice(index + 1).flatMap((later) => later.include),
         ],
         sequence: { groupOrder: index + 1 },
-        ...OVERRIDES[name],
+        ...workerSettings(suite),
       },
     })),
   },

@@ -1,7 +1,7 @@
 // Runs one benchmark for run.mjs in a separate process, so each starts with a clean heap.
-import { forwardSignals } from '../scripts/command.mjs';
+import { exitOnSignal } from '../scripts/command.mjs';
 
 const [part, options] = process.argv.slice(2);
-forwardSignals();
+exitOnSignal();
 const { run } = await import(`./${part}.mjs`);
 await run(JSON.parse(options));

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { command, forwardSignals } from '../scripts/command.mjs';
+import { command, exitOnSignal } from '../scripts/command.mjs';
 import { install, root, tool } from '../scripts/workspace.mjs';
 
 const PARTS = [
@@ -104,5 +104,5 @@ function systemName() {
   return `${name ?? 'Linux'}, kernel ${os.release()}`;
 }
 
-forwardSignals();
+exitOnSignal();
 await main();

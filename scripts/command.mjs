@@ -1,46 +1,54 @@
 import { spawn } from 'node:child_process';
-
-const running = new Set();
+import { createInterface } from 'node:readline';
 
 /** How long to keep reading a program's output after it exits. */
 const DRAIN_MS = 1_000;
+const hasProcessGroups = process.platform !== 'win32';
 
 /**
  * Runs a program in its own process group, without stdin, and waits for it to exit.
  *
- * The whole group is killed after `limitMs`, including any browser that a hung test started.
+ * The whole group is killed when the program exits, after `limitMs`, and when this process ends.
  * Never throws: a program that cannot be started yields exit code 127.
  *
  * @param {string} file
  * @param {string[]} args
- * @param {{ limitMs: number, cwd?: string, env?: Record<string, string | undefined>, quiet?: boolean, shell?: boolean }} options
- * @returns {Promise<{ code: number, output: string, timedOut: boolean }>} `output` is captured only if `quiet`.
+ * @param {object} options
+ * @param {number} options.limitMs
+ * @param {string} [options.cwd]
+ * @param {Record<string, string | undefined>} [options.env]
+ * @param {boolean} [options.shell]
+ * @param {boolean} [options.quiet] Captures the output instead of printing it.
+ * @param {(line: string) => void} [options.onLine] Receives each captured line.
+ * @param {() => Promise<void>} [options.onTimeout] Runs after `limitMs`, while the program is still alive.
+ * @returns {Promise<{ code: number, output: string, timedOut: boolean }>}
  */
-export function command(file, args, { limitMs, cwd, env, quiet = false, shell = false }) {
+export function command(file, args, options) {
+  const { limitMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
   const child = spawn(file, args, {
     cwd,
     env: { ...process.env, ...env },
     stdio: ['ignore', quiet ? 'pipe' : 'inherit', quiet ? 'pipe' : 'inherit'],
-    detached: process.platform !== 'win32',
+    detached: hasProcessGroups,
     shell,
   });
-  running.add(child);
+  const killGroup = superviseGroup(child);
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) {
-    stream?.on('data', (chunk) => {
+  for (const input of quiet ? [child.stdout, child.stderr] : []) {
+    input.on('data', (chunk) => {
       output += chunk;
     });
+    if (onLine) createInterface({ input }).on('line', onLine);
   }
-  let timedOut = false;
+  let timeout;
   const limit = setTimeout(() => {
-    timedOut = true;
-    killGroup(child);
+    timeout = Promise.resolve(onTimeout?.()).finally(killGroup);
   }, limitMs);
   return new Promise((resolve) => {
-    const end = (code) => {
+    const end = async (code) => {
       clearTimeout(limit);
-      if (running.delete(child)) killGroup(child);
-      resolve({ code, output, timedOut });
+      await timeout;
+      resolve({ code, output, timedOut: timeout !== undefined });
     };
     child.once('error', (error) => {
       output += String(error);
@@ -50,38 +58,40 @@ export function command(file, args, { limitMs, cwd, env, quiet = false, shell = 
       const finish = () => end(code ?? (signal ? 128 : 1));
       // Output may still be buffered in the pipes.
       child.once('close', finish);
-      // An orphaned grandchild could keep the pipes open forever.
+      // A grandchild in another group could keep the pipes open forever.
       setTimeout(finish, DRAIN_MS).unref();
     });
   });
 }
 
-/** Kills any processes that remain in a child's process group. */
-function killGroup(child) {
-  if (child.pid === undefined) return;
-  if (process.platform === 'win32') {
-    if (child.exitCode === null) spawn('taskkill', ['/pid', String(child.pid), '/T', '/F']);
-    return;
+/**
+ * Kills a detached child's process group when the child exits, when this process ends, or when the
+ * returned function is called.
+ *
+ * A signal for this process does not reach that group, and a handler cannot run after SIGKILL. The
+ * group is therefore killed by a watchdog when its stdin closes, which happens however this process ends.
+ *
+ * @param {import('node:child_process').ChildProcess} child
+ */
+export function superviseGroup(child) {
+  const { pid } = child;
+  if (pid === undefined) return () => undefined;
+  if (!hasProcessGroups) {
+    return () => {
+      if (child.exitCode === null) spawn('taskkill', ['/pid', String(pid), '/T', '/F']);
+    };
   }
-  try {
-    process.kill(-child.pid, 'SIGKILL');
-  } catch (error) {
-    // ESRCH means that the whole group has already exited.
-    if (error.code !== 'ESRCH') throw error;
-  }
+  const watchdog = spawn('/bin/sh', ['-c', `read -r _; kill -s KILL -- -${pid}`], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
+  const kill = () => void watchdog.stdin.destroy();
+  child.once('exit', kill);
+  return kill;
 }
 
-/**
- * Kills all running commands on a termination signal. Returns a function that removes the handlers.
- */
-export function forwardSignals() {
-  const codes = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
-  const end = (signal) => {
-    for (const child of running) killGroup(child);
-    process.exit(codes[signal]);
-  };
-  for (const signal of Object.keys(codes)) process.once(signal, end);
-  return () => {
-    for (const signal of Object.keys(codes)) process.off(signal, end);
-  };
+/** Turns a termination signal into a normal exit, so that `exit` handlers can clean up. */
+export function exitOnSignal() {
+  for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 }))
+    process.once(signal, () => process.exit(code));
 }

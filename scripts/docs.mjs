@@ -1,7 +1,7 @@
 // `npm run docs` installs dependencies, generates the reference and serves the site with live reload.
 // `npm run docs:build` writes it to docs/.vitepress/dist, for the base path in DOCS_BASE.
 // Options: --port and --outDir.
-import { command, forwardSignals } from './command.mjs';
+import { command } from './command.mjs';
 import { install, nodeProblem, root, tool } from './workspace.mjs';
 
 const BUILD_LIMIT_MS = 180_000;
@@ -10,13 +10,11 @@ const PACKAGES = ['webrtc', 'signaling', 'yjs', 'react'].map((name) => `packages
 async function main() {
   const problem = nodeProblem();
   if (problem) return fail(problem);
-  const stopForwarding = forwardSignals();
   if (!(await install())) return fail('The dependencies could not be installed.');
   console.log('Generating the reference…');
   const args = [tool('typescript', 'tsc'), '-b', ...PACKAGES];
   const { code } = await command(process.execPath, args, { cwd: root, limitMs: BUILD_LIMIT_MS });
   if (code !== 0) return fail('The packages could not be built.');
-  stopForwarding();
   // Imported lazily, because its dependencies may have just been installed.
   const { run } = await import('../docs/tools/cli.mjs');
   await run();

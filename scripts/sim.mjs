@@ -2,7 +2,6 @@ import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { forwardSignals } from './command.mjs';
 import { install, root } from './workspace.mjs';
 
 const USAGE = `Runs a cluster with random faults in virtual time, and prints what happened:
@@ -37,7 +36,6 @@ const nodes = number('nodes', 1);
 const forMs = number('seconds', 0) * 1000;
 const withinMs = number('within', 0) * 1000;
 
-forwardSignals();
 const { knownFaults, runSchedule, scenarioOf, shrinkSchedule } = await loadSchedules();
 
 const faults = new Set(knownFaults({ voting: values.quorum, tabs: values.tabs }));

@@ -2,7 +2,7 @@
 // sources and reloads on changes.
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { command, forwardSignals } from './command.mjs';
+import { command } from './command.mjs';
 import { install, nodeProblem, root, tool } from './workspace.mjs';
 
 const PORT = 5173;
@@ -11,11 +11,9 @@ const BUILD_LIMIT_MS = 180_000;
 async function main() {
   const problem = nodeProblem() ?? portProblem();
   if (problem) return fail(problem);
-  const stopForwarding = forwardSignals();
   if (!(await install())) return fail('The dependencies could not be installed.');
   const dev = process.argv.includes('--dev');
   if (!(await build({ dev }))) return fail('The demo could not be built.');
-  stopForwarding();
   await serve({ dev });
 }
 
@@ -24,7 +22,8 @@ async function build({ dev }) {
   console.log('Building…');
   const names = ['webrtc', 'signaling', 'yjs', 'react'].map((name) => `packages/${name}`);
   const packages = await run('typescript', 'tsc', ['-b', ...names]);
-  return packages && (dev || (await run('vite', 'vite', ['build', 'demo', '--logLevel', 'warn'])));
+  // On a slow machine, the bundler warns about its own timing.
+  return packages && (dev || (await run('vite', 'vite', ['build', 'demo', '--logLevel', 'error'])));
 }
 
 async function run(packageName, binName, args) {
@@ -45,8 +44,10 @@ async function serve({ dev }) {
   console.log(`\nDoyen\n`);
   for (const url of demo.local) console.log(`  this machine    ${url}`);
   for (const url of demo.network) console.log(`  your network    ${url}`);
-  console.log('\nOpen it in three tabs, on this or other devices, to see them elect a leader.');
-  console.log('Close the leader to see a failover. Other pages show a shared editor and database.');
+  console.log('\nOpen it, add two peers and crash the leader to see a failover.');
+  console.log(
+    'Other tabs and devices can join too. More pages show an editor, a database and a game.',
+  );
   console.log('Ctrl-C stops the server.\n');
 }
 

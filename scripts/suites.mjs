@@ -9,6 +9,10 @@ import { findMissing } from './program.mjs';
  * @typedef {object} Suite
  * @property {string} name
  * @property {string} description
+ * @property {number} seconds How long it usually takes in a full run on two cores. Its time limit follows from this.
+ * @property {boolean} [isRealTime] Its tests wait for real timers, sockets or browsers, so it must not compete with simulations.
+ * @property {boolean} [isRandomized] `DOYEN_SCHEDULES` multiplies its work.
+ * @property {number} [workers] How many processes it keeps busy. Defaults to one.
  * @property {boolean} [isDefault] Runs without `--all`, provided that its programs are installed.
  * @property {import('./program.mjs').Program[]} [programs]
  * @property {boolean} [needsRoot]
@@ -26,31 +30,77 @@ export const PROJECTS = [
   {
     name: 'unit',
     description: 'unit and simulator tests',
+    seconds: 110,
+    workers: 2,
     isDefault: true,
     include: ['**/*.test.ts'],
   },
   {
-    // The Yjs tests replace the clock before libraries capture it, and hub-evicted re-imports other test files.
+    // The Yjs tests replace the clock before libraries capture it, hub-evicted re-imports other test
+    // files, and the bundler is a native addon.
     name: 'isolated',
-    description: 'unit tests that need their own module cache',
+    description: 'unit tests that need a process of their own',
+    seconds: 30,
+    isRandomized: true,
     isDefault: true,
-    include: ['packages/yjs/test/**/*.test.ts', 'packages/signaling/test/**/hub-evicted.test.ts'],
+    include: [
+      'packages/yjs/test/**/*.test.ts',
+      'packages/signaling/test/**/hub-evicted.test.ts',
+      'scripts/test/{bundle-size,lazy-imports}.test.ts',
+    ],
   },
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
+    seconds: 130,
+    workers: 2,
+    isRandomized: true,
     include: [
       'packages/core/test/service/random/*.test.ts',
       'packages/core/test/jobs/{jobs,random}.test.ts',
-      'packages/core/test/sim/{random-faults-*,regressions}.test.ts',
-      'packages/core/test/rules/{forgotten,large-clusters,storms}.test.ts',
-      'packages/core/test/replicated/{copies-limits,costs,durability,limits,log}.test.ts',
+      'packages/core/test/machine/{ballot-codec,random-lies}.test.ts',
+      'packages/core/test/node/handover.test.ts',
+      'packages/core/test/quorum/candidacy.test.ts',
+      'packages/core/test/sim/{random-faults*,regressions}.test.ts',
+      'packages/core/test/rules/{busy-work,forgotten,large-clusters,storms}.test.ts',
+      'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks}.test.ts',
+      'packages/core/test/replicated/{limits,log,network,versions}.test.ts',
+      'packages/core/test/service/{forged,merge}.test.ts',
+      'packages/signaling/test/hub-properties.test.ts',
       'scripts/test/sim.test.ts',
     ],
   },
   {
+    name: 'io',
+    description: 'quick tests with real timers, sockets and processes',
+    seconds: 50,
+    workers: 2,
+    isRealTime: true,
+    isDefault: true,
+    include: [
+      'demo/test/sync-server.test.ts',
+      'packages/core/test/conformance/platform.test.ts',
+      'packages/core/test/fence/{guard,http-fence}.test.ts',
+      'packages/core/test/jobs/page.test.ts',
+      'packages/core/test/node/{import,system-host}.test.ts',
+      'packages/core/test/shared/frameworks.test.ts',
+      'packages/core/test/store/file-{race,store}.test.ts',
+      'packages/core/test/tabs/{contract,links,secret,threads,without-locks}.test.ts',
+      'packages/core/test/testing/{faults,faulty-nodes,guide-failover}.test.ts',
+      'packages/core/test/transport/{combine,guide,memory}.test.ts',
+      'packages/core/test/websocket/*.test.ts',
+      'packages/react/test/**/*.test.ts',
+      'packages/signaling/test/{connections,metrics,node,options,permission,restart}.test.ts',
+      'packages/webrtc/test/**/*.test.ts',
+      'scripts/test/{ci,command}.test.ts',
+    ],
+  },
+  {
     name: 'real-time',
-    description: 'tests that wait for real timeouts, processes or the disk',
+    description: 'slow tests with real timers, sockets and processes',
+    seconds: 80,
+    workers: 2,
+    isRealTime: true,
     include: [
       'packages/core/test/store/{file-journal,file-process}.test.ts',
       'packages/core/test/replicated/{file-copies,file-store}.test.ts',
@@ -58,17 +108,23 @@ export const PROJECTS = [
       'packages/signaling/test/hosts/{durable-room,node}.test.ts',
       'packages/webrtc/test/{links,repair}.test.ts',
       'packages/yjs/test/hocuspocus.test.ts',
+      'scripts/test/run-suite.test.ts',
     ],
   },
   {
     name: 'browser',
     description: 'the remaining Chromium tests: storage, WebRTC, Yjs and React',
+    seconds: 380,
+    workers: 2,
+    isRealTime: true,
     programs: [chromium],
     include: ['packages/*/test/**/browser/**/*.test.ts'],
   },
   {
     name: 'browser-core',
     description: 'election, failover and services in Chromium tabs',
+    seconds: 50,
+    isRealTime: true,
     isDefault: true,
     programs: [chromium],
     include: [
@@ -79,6 +135,9 @@ export const PROJECTS = [
   {
     name: 'cross-browser',
     description: 'Chromium, Firefox and WebKit, on Linux',
+    seconds: 400,
+    workers: 2,
+    isRealTime: true,
     programs: [chromium, firefox, webkit, xvfb],
     include: [
       'packages/core/test/tabs/browser/election/election.test.ts',
@@ -93,6 +152,8 @@ export const PROJECTS = [
   {
     name: 'nat',
     description: 'WebRTC through NATs and TURN, as root on Linux',
+    seconds: 45,
+    isRealTime: true,
     programs: [chromium, coturn, iproute2, nftables],
     needsRoot: true,
     include: ['packages/webrtc/test/browser/nat.test.ts', 'packages/webrtc/test/turn.test.ts'],
@@ -100,6 +161,8 @@ export const PROJECTS = [
   {
     name: 'redis',
     description: 'fencing and signaling with Redis',
+    seconds: 75,
+    isRealTime: true,
     programs: [redis],
     include: [
       'packages/core/test/fence/redis-fence.test.ts',
@@ -111,33 +174,45 @@ export const PROJECTS = [
   {
     name: 'nats',
     description: 'signaling with NATS',
+    seconds: 25,
+    isRealTime: true,
     programs: [nats],
     include: ['packages/signaling/test/hosts/nats.test.ts'],
   },
   {
     name: 'broker-failures',
     description: 'signaling during Redis and NATS outages',
+    seconds: 60,
+    isRealTime: true,
     programs: [redis, nats],
     include: ['packages/signaling/test/cluster/failures.test.ts'],
   },
   {
     name: 'model-check',
     description: 'exhaustive state search of the quorum election',
+    seconds: 50,
     include: ['packages/core/test/checker/{checker,relevance}.test.ts'],
   },
   {
     name: 'replication',
     description: 'random schedules, mutants, slow links and lost devices of replicated()',
+    seconds: 130,
+    workers: 2,
+    isRandomized: true,
     include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls}.test.ts'],
   },
   {
     name: 'fuzz',
     description: 'mutated messages for the mesh, the signaling hub and private rooms',
+    seconds: 20,
+    isRandomized: true,
     include: ['**/fuzz/*.test.ts'],
   },
   {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
+    seconds: 30,
+    isRealTime: true,
     include: [
       'packages/core/test/runtimes/*.test.ts',
       'packages/signaling/test/hosts/workerd.test.ts',
@@ -146,50 +221,95 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
+    seconds: 500,
+    isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
   },
   {
     name: 'docs-tools',
     description: 'the checks for snippets, links and error codes',
+    seconds: 20,
     include: ['docs/test/*.test.ts'],
   },
   {
     name: 'pack',
     description: 'the tarballs, installed into a blank project',
+    seconds: 60,
     programs: [chromium],
     include: ['scripts/pack/*.test.ts'],
   },
 ];
 
+/**
+ * Runs before every other suite.
+ *
+ * @type {Suite}
+ */
+export const BUILD = {
+  name: 'types',
+  description: 'the build',
+  seconds: 20,
+  script: ['typecheck'],
+};
+
 /** @type {Suite[]} */
 export const SUITES = [
-  { name: 'lint', description: 'formatting and lint rules', isDefault: true, script: ['lint'] },
-  { name: 'imports', description: 'import rules', isDefault: true, script: ['lint:imports'] },
-  { name: 'unused', description: 'dead code', isDefault: true, script: ['lint:unused'] },
-  { name: 'api', description: 'API reports', isDefault: true, script: ['api:check'] },
+  {
+    name: 'lint',
+    description: 'formatting and lint rules',
+    seconds: 5,
+    isDefault: true,
+    script: ['lint'],
+  },
+  {
+    name: 'imports',
+    description: 'import rules',
+    seconds: 8,
+    isDefault: true,
+    script: ['lint:imports'],
+  },
+  {
+    name: 'unused',
+    description: 'dead code',
+    seconds: 8,
+    isDefault: true,
+    script: ['lint:unused'],
+  },
+  { name: 'api', description: 'API reports', seconds: 10, isDefault: true, script: ['api:check'] },
   ...PROJECTS,
   {
     name: 'snippets',
     description: 'types of the code in guides and READMEs',
+    seconds: 15,
     script: ['docs:snippets'],
   },
   {
     name: 'demo',
     description: 'the demo, end to end',
+    seconds: 360,
+    isRealTime: true,
     programs: [chromium],
     script: ['test:demo'],
   },
   {
     name: 'docs',
     description: 'the documentation site, end to end',
+    seconds: 140,
+    isRealTime: true,
     programs: [chromium],
+    // Building the site takes a core of its own.
+    workers: 2,
     script: ['test:docs'],
   },
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect only as root)',
+    seconds: 180,
+    isRealTime: true,
     programs: [chromium, redis, nats, ...(canCreateNamespaces ? [iproute2, python] : [])],
+    // It mixes simulations with deadlines, so it runs alone.
+    workers: Infinity,
     script: ['bench', '--', '--smoke'],
   },
 ];

@@ -69,8 +69,7 @@ export function playwrightTally(file) {
 function read(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
-  } catch (error) {
-    console.log(`(no report: ${error.message})`);
+  } catch {
     return undefined;
   }
 }

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { superviseGroup } from './command.mjs';
 import { root } from './workspace.mjs';
 
 /**
@@ -32,6 +33,8 @@ export async function startWorkerd({
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
+  // The launcher's child process would survive if only the launcher were killed.
+  const killGroup = superviseGroup(child);
   child.stderr.on('data', (text) => print(String(text)));
   const exited = once(child, 'exit');
   const [line] = await Promise.race([
@@ -44,9 +47,7 @@ export async function startWorkerd({
     port: Number(JSON.parse(String(line).split('\n')[0] ?? '').port),
     /** Kills the runtime without warning, as when Cloudflare relocates a Durable Object. */
     async kill() {
-      // Kill the whole group, because the launcher's child process would otherwise survive.
-      const hasExited = child.exitCode !== null || child.signalCode !== null;
-      if (child.pid !== undefined && !hasExited) process.kill(-child.pid, 'SIGKILL');
+      killGroup();
       await exited;
     },
   };

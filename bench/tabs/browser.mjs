@@ -17,7 +17,8 @@ const LIMIT_MS = 30_000;
 /** Launches a browser with a fresh on-disk profile and one window. */
 export async function launchBrowser() {
   await provide(chromium);
-  const options = { ...chromiumOptions(), ignoreDefaultArgs: UNWANTED };
+  // Chromium exits when the pipe closes, so it cannot outlive an interrupted run.
+  const options = { ...chromiumOptions(), ignoreDefaultArgs: UNWANTED, pipe: true };
   return new Browser(await puppeteer.launch({ ...options, protocolTimeout: LIMIT_MS }));
 }
 

@@ -7,6 +7,4 @@ await serveForever('edge', await importServer('edge'));
 // The same folder on every run, because a voter that loses its storage loses its vote.
 const folder = fileURLToPath(new URL('node_modules/.workerd', import.meta.url));
 mkdirSync(folder, { recursive: true });
-const { kill } = await startPlatform({ folder, port: 8790 });
-process.once('exit', kill);
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit());
+await startPlatform({ folder, port: 8790 });

@@ -1,6 +1,6 @@
 // `npm run example`: installs, builds, and runs this example through a network partition.
 import { parseArgs } from 'node:util';
-import { command, forwardSignals } from '../../scripts/command.mjs';
+import { command } from '../../scripts/command.mjs';
 import { install, nodeProblem, root, tool } from '../../scripts/workspace.mjs';
 
 const USAGE = `Usage: npm run example [-- OPTIONS]
@@ -16,10 +16,8 @@ async function main() {
   if (typeof options === 'string') return fail(options);
   const problem = nodeProblem();
   if (problem) return fail(problem);
-  const stopForwarding = forwardSignals();
   if (!(await install())) return fail('The dependencies could not be installed.');
   if (!(await build())) return fail('The packages do not compile.');
-  stopForwarding();
   endOnSignals();
   // Imported late because its dependencies may only just have been installed.
   const { runStory } = await import('../../test-support/job-manager/story.mjs');

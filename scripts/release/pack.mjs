@@ -1,13 +1,11 @@
 // `npm run pack` builds the packages and writes their tarballs to release/.
 import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { forwardSignals } from '../command.mjs';
 import { pnpm, root } from '../workspace.mjs';
 import { LIMIT_MS, rebuild, succeed } from './packages.mjs';
 
 const destination = path.join(root, 'release');
 
-forwardSignals();
 await rebuild();
 rmSync(destination, { recursive: true, force: true });
 const args = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destination', 'release'];

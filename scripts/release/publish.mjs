@@ -1,7 +1,6 @@
 // `npm run release -- --registry URL` builds the packages, publishes the versions that the registry
 // lacks, and tags them. pnpm publishes in dependency order and resolves `workspace:` ranges.
 import { parseArgs } from 'node:util';
-import { forwardSignals } from '../command.mjs';
 import { pnpm, tool } from '../workspace.mjs';
 import { LIMIT_MS, pendingChangesets, rebuild, runNode, succeed } from './packages.mjs';
 
@@ -11,7 +10,6 @@ if (pendingChangesets().length > 0) {
   throw new Error('release: changesets are pending. Run `npm run release:version` and commit.');
 }
 
-forwardSignals();
 await rebuild();
 const packages = ['--recursive', '--filter', './packages/*'];
 const options = ['--registry', registry, '--access', 'public', '--publish-branch', 'main'];

@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { chromium } from '../browsers.mjs';
-import { forwardSignals } from '../command.mjs';
+import { exitOnSignal } from '../command.mjs';
 import { findMissing } from '../program.mjs';
 import { install, root } from '../workspace.mjs';
 import { folders } from './packages.mjs';
 import { startRegistry } from './registry.mjs';
 import { Sandbox } from './sandbox.mjs';
 
-forwardSignals();
+exitOnSignal();
 assert.ok(await install(), 'The dependencies could not be installed.');
 assert.ok((await findMissing([chromium])).length === 0, 'Install Chromium, or set DOYEN_CHROMIUM.');
 // Imported lazily, because its dependencies may have just been installed.

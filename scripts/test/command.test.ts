@@ -1,7 +1,6 @@
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import { expect, test } from 'vitest';
 import { command } from '../command.mjs';
+import { connection } from './connection.ts';
 
 const LIMIT_MS = 20_000;
 
@@ -42,16 +41,3 @@ test('returns exit code 127 for a missing program', async () => {
   const ended = await command('/nowhere/doyen', [], { limitMs: LIMIT_MS, quiet: true });
   expect(ended.code).toBe(127);
 });
-
-/** Tries to connect, and returns the outcome. */
-async function connection(port: number): Promise<string> {
-  const socket = connect(port, '127.0.0.1');
-  try {
-    await once(socket, 'connect');
-    return 'connected';
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code ?? 'unknown';
-  } finally {
-    socket.destroy();
-  }
-}

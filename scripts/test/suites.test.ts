@@ -1,7 +1,8 @@
 import path from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { command } from '../command.mjs';
 import { Program } from '../program.mjs';
+import { limitMs, schedule } from '../schedule.mjs';
 import { PROJECTS, plan } from '../suites.mjs';
 import { tool } from '../workspace.mjs';
 import { files, root } from './source.ts';
@@ -25,8 +26,8 @@ test('every project pattern matches a file', () => {
 
 describe('suite selection', () => {
   const absent = new Program({ name: 'doyen-absent', variable: 'DOYEN_ABSENT' });
-  const fast = { name: 'fast', description: 'fast tests', isDefault: true };
-  const slow = { name: 'slow', description: 'slow tests' };
+  const fast = { name: 'fast', description: 'fast tests', seconds: 1, isDefault: true };
+  const slow = { name: 'slow', description: 'slow tests', seconds: 9 };
   const suites = [fast, slow, { ...fast, name: 'external', programs: [absent] }];
   const advice = {
     name: 'external',
@@ -58,5 +59,53 @@ describe('suite selection', () => {
 
   test('rejects an unknown name and lists the valid ones', async () => {
     await expect(plan(suites, { names: ['fats'] })).rejects.toThrow(/"fats".*fast, slow, external/);
+  });
+});
+
+describe('scheduling', () => {
+  /** Returns when each suite starts, in virtual seconds, with room for three workers. */
+  async function startTimes(suites: Record<string, Parameters<typeof schedule>[0][number]>) {
+    vi.useFakeTimers({ now: 0 });
+    onTestFinished(() => void vi.useRealTimers());
+    const starts: Record<string, number> = {};
+    const named = Object.entries(suites).map(([name, suite]) => ({ name, ...suite }));
+    const run = ({ name, seconds }: (typeof named)[number]) => {
+      starts[name] = Date.now() / 1000;
+      return new Promise<void>((resolve) => setTimeout(resolve, seconds * 1000));
+    };
+    await Promise.all([schedule(named, run, 3), vi.runAllTimersAsync()]);
+    return starts;
+  }
+
+  test('no real-time suite starts until every simulation has ended', async () => {
+    expect(
+      await startTimes({
+        browser: { seconds: 50, isRealTime: true },
+        lint: { seconds: 1 },
+        simulations: { seconds: 20 },
+      }),
+    ).toEqual({ simulations: 0, lint: 0, browser: 20 });
+  });
+
+  test('the longest suites start first, within the capacity', async () => {
+    expect(
+      await startTimes({
+        short: { seconds: 5 },
+        alone: { seconds: 7, workers: Infinity },
+        second: { seconds: 10, workers: 2 },
+        first: { seconds: 20, workers: 2 },
+      }),
+    ).toEqual({ first: 0, short: 0, second: 20, alone: 30 });
+  });
+
+  test('extra schedules extend only the limits of randomized suites', () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const limits = (schedules: string) => {
+      vi.stubEnv('DOYEN_SCHEDULES', schedules);
+      return [true, false].map((isRandomized) => limitMs({ seconds: 100, isRandomized }));
+    };
+    const [usual = 0] = limits('1');
+    expect(limits('8')).toEqual([expect.toSatisfy((ms) => ms > 6 * usual), usual]);
+    expect(() => limits('many')).toThrow(/DOYEN_SCHEDULES must be a number/);
   });
 });

@@ -3,22 +3,25 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { superviseGroup } from '../../scripts/command.mjs';
 import type { Killable } from './browser.ts';
 
 /** A process and all of its descendants. */
 export class ProcessGroup implements Killable {
   readonly #file: string;
   readonly #child: ChildProcess;
+  readonly #killGroup: () => void;
   readonly #exited: Promise<unknown>;
 
   /** `env` extends the current environment. */
   constructor(file: string, args: readonly string[], env: Readonly<Record<string, string>> = {}) {
     this.#file = file;
-    this.#child = spawn('sh', ['-c', RUN, 'sh', file, ...args], {
+    this.#child = spawn(file, args, {
       env: { ...process.env, ...env },
       detached: true,
-      stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
     });
+    this.#killGroup = superviseGroup(this.#child);
     this.#exited = once(this.#child, 'exit');
     // Drain the pipes, or the process would eventually block.
     for (const output of this.#child.stdio.slice(2)) (output as Readable).resume();
@@ -37,9 +40,7 @@ export class ProcessGroup implements Killable {
   }
 
   async kill(): Promise<void> {
-    const { pid, exitCode, signalCode } = this.#child;
-    if (pid !== undefined && exitCode === null && signalCode === null)
-      process.kill(-pid, 'SIGKILL');
+    this.#killGroup();
     await this.#exited;
   }
 
@@ -77,12 +78,6 @@ export class ProcessGroup implements Killable {
     }
   }
 }
-
-/**
- * Kills the group when stdin closes, which happens however the test process exits. Otherwise
- * browsers would outlive an interrupted run.
- */
-const RUN = '"$@" & exec 2>&- 3>&-; read -r _; kill -s KILL 0';
 
 /** Runs in the page. */
 function grow(): void {

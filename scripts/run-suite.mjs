@@ -1,0 +1,103 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { command } from './command.mjs';
+import { playwrightTally, Tally, vitestTally } from './tally.mjs';
+import { tool } from './workspace.mjs';
+
+/** How long an interrupted worker has to print its stack. */
+const STACK_MS = 2000;
+
+/**
+ * Runs one suite and returns its results. A crash or a hang is a failure, and leaves no process behind.
+ *
+ * @param {Pick<import('./suites.mjs').Suite, 'name' | 'script'>} suite
+ * @param {{ cwd: string, limitMs: number, print: (line: string) => void }} options
+ */
+export async function runSuite({ name, script }, { cwd, limitMs, print }) {
+  const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-test-'));
+  const removeScratch = () => rmSync(scratch, { recursive: true, force: true });
+  process.once('exit', removeScratch);
+  const report = path.join(scratch, 'report.json');
+  const workers = path.join(scratch, 'workers');
+  mkdirSync(workers);
+
+  const { file, args, env, shell, readTally } = script ? npm(script, report) : vitest(name, report);
+  let timeout = `timed out after ${Math.round(limitMs / 1000)} s`;
+  const { code, timedOut } = await command(file, args, {
+    cwd,
+    limitMs,
+    shell,
+    env: { ...env, DOYEN_WORKERS: workers },
+    quiet: true,
+    onLine: (line) => print(stripVTControlCharacters(line)),
+    onTimeout: async () => {
+      print(`The suite ${timeout}. If this machine is just slow, set DOYEN_PATIENCE=3.`);
+      const files = await interruptWorkers(workers, print);
+      if (files.length > 0) timeout += ` in ${files.join(', ')}`;
+    },
+  });
+
+  const tally = readTally(report);
+  removeScratch();
+  process.off('exit', removeScratch);
+  if (timedOut) tally.fail(`${name}: ${timeout}`);
+  else if (code !== 0 && tally.failed.length === 0) tally.fail(`${name}: exited with code ${code}`);
+  else if (tally.isEmpty) tally.passed += 1;
+  return tally;
+}
+
+function vitest(project, report) {
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
+  return {
+    file: process.execPath,
+    args: [tool('vitest', 'vitest'), 'run', `--project=${project}`, ...reporters],
+    env: { NO_COLOR: '1' },
+    readTally: vitestTally,
+  };
+}
+
+function npm(script, report) {
+  return {
+    file: 'npm',
+    args: ['run', '--silent', ...script],
+    // Playwright forces colors in its workers, and Node warns if NO_COLOR is also set.
+    env: { PLAYWRIGHT_JSON_OUTPUT_NAME: report, NO_COLOR: undefined },
+    shell: process.platform === 'win32',
+    readTally: script[0].startsWith('test:') ? playwrightTally : () => new Tally(),
+  };
+}
+
+/**
+ * Interrupts each live Vitest worker, and returns the test files that they were running.
+ *
+ * Workers run with `--trace-sigint`, which prints the JavaScript stack even from an endless loop.
+ * A worker that survives the signal cannot run JavaScript at all.
+ */
+async function interruptWorkers(folder, print) {
+  const files = [];
+  for (const pid of readdirSync(folder).map(Number).filter(isAlive)) {
+    const file = readFileSync(path.join(folder, String(pid)), 'utf8');
+    files.push(file);
+    print(`Still running: ${file} (process ${pid})`);
+    signal(pid, 'SIGINT');
+    await sleep(STACK_MS);
+    if (isAlive(pid)) print('It has no stack, because it is blocked in native code.');
+  }
+  return files;
+}
+
+function isAlive(pid) {
+  return signal(pid, 0);
+}
+
+function signal(pid, name) {
+  try {
+    return process.kill(pid, name);
+  } catch {
+    // The process has exited.
+    return false;
+  }
+}

@@ -1,0 +1,63 @@
+// Decides when each suite runs, and for how long it may.
+import { availableParallelism } from 'node:os';
+import { inspect } from 'node:util';
+
+/** @typedef {import('./suites.mjs').Suite} Suite */
+
+const CORES = availableParallelism();
+/** Installing, starting and other load on the machine weigh most on short suites. */
+const SLACK_S = 60;
+
+/**
+ * Runs the CPU-bound suites, and only then those with real deadlines, which would otherwise miss
+ * them whenever a simulation took the processor.
+ *
+ * In each phase the longest suites start first, and their `workers` add up to at most `capacity`.
+ * A suite with more workers than that runs alone.
+ *
+ * @template {Pick<Suite, 'seconds' | 'workers' | 'isRealTime'>} Task
+ * @param {Task[]} suites
+ * @param {(suite: Task) => Promise<void>} run
+ * @param {number} capacity Exceeds the cores by one, because suites also wait.
+ */
+export async function schedule(suites, run, capacity = CORES + 1) {
+  const costOf = ({ workers = 1 }) => Math.min(workers, capacity);
+  for (const phase of [false, true]) {
+    const waiting = suites.filter(({ isRealTime = false }) => isRealTime === phase);
+    waiting.sort((a, b) => b.seconds - a.seconds);
+    const running = new Set();
+    let free = capacity;
+    while (waiting.length + running.size > 0) {
+      const index = waiting.findIndex((suite) => costOf(suite) <= free);
+      if (index < 0) {
+        await Promise.race(running);
+        continue;
+      }
+      const [suite] = waiting.splice(index, 1);
+      free -= costOf(suite);
+      const ended = run(suite).finally(() => {
+        free += costOf(suite);
+        running.delete(ended);
+      });
+      running.add(ended);
+    }
+  }
+}
+
+/**
+ * The time after which a suite counts as hung: twice its usual time on two cores, plus a minute.
+ *
+ * @param {Pick<Suite, 'seconds' | 'isRandomized'>} suite
+ */
+export function limitMs({ seconds, isRandomized }) {
+  const schedules = isRandomized ? factor('DOYEN_SCHEDULES') : 1;
+  const slowdown = factor('DOYEN_PATIENCE') * Math.max(1, 2 / CORES);
+  // A longer delay overflows setTimeout(), which then fires immediately.
+  return Math.min((2 * seconds * schedules + SLACK_S) * slowdown * 1000, 2 ** 31 - 1);
+}
+
+function factor(variable) {
+  const text = process.env[variable] || '1';
+  if (Number(text) >= 1) return Number(text);
+  throw new RangeError(`${variable} must be a number of at least 1, got ${inspect(text)}.`);
+}

@@ -1,0 +1,5 @@
+import { test } from '@playwright/test';
+
+test('never ends in Playwright', () => {
+  for (;;);
+});

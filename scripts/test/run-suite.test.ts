@@ -1,0 +1,71 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test, vi } from 'vitest';
+import { runSuite } from '../run-suite.mjs';
+import { connection } from './connection.ts';
+import { root } from './source.ts';
+
+const cwd = fileURLToPath(new URL('broken-suites', import.meta.url));
+/** Several times what these suites need to reach their fault. */
+const LIMIT_MS = 20_000;
+
+async function run(name: string, script?: string[]) {
+  const lines: string[] = [];
+  const print = (line: string) => void lines.push(line);
+  const { failed } = await runSuite(
+    { name, ...(script && { script }) },
+    { cwd, limitMs: LIMIT_MS, print },
+  );
+  const output = lines.join('\n');
+  return { failed, output, port: Number(/listening on (\d+)/.exec(output)?.[1]) };
+}
+
+async function expectClosed(port: number): Promise<void> {
+  expect(port).toBeGreaterThan(0);
+  await vi.waitFor(async () => expect(await connection(port)).toBe('ECONNREFUSED'), 10_000);
+}
+
+describe.runIf(process.platform !== 'win32')('a suite', () => {
+  test.concurrent('in an endless loop is ended with its file and stack', async () => {
+    const { failed, output, port } = await run('endless-loop');
+    expect(failed).toEqual(['endless-loop: timed out after 20 s in endless-loop.ts']);
+    expect(output).toMatch(/Still running: endless-loop\.ts.*at spinForever /s);
+    await expectClosed(port);
+  });
+
+  test.concurrent('that is blocked in native code is ended with its file', async () => {
+    const { failed, output } = await run('native-call');
+    expect(failed).toEqual(['native-call: timed out after 20 s in native-call.ts']);
+    expect(output).toContain('blocked in native code');
+  });
+
+  test.concurrent('that hangs in Playwright is ended, and its test is named', async () => {
+    const { failed, output } = await run('browser', ['test:endless']);
+    expect(failed).toEqual(['browser: timed out after 20 s']);
+    expect(output).toContain('never ends in Playwright');
+  });
+
+  test('that crashes fails, and leaves no process behind', async () => {
+    const { failed, port } = await run('crash');
+    expect(failed).toEqual(['crash: exited with code 128']);
+    await expectClosed(port);
+  });
+
+  test('of simulations refuses servers and native addons', async () => {
+    const { failed, output } = await run('misplaced');
+    expect(failed).toEqual(['listens', 'loads an addon']);
+    expect(output).toMatch(/cannot start a server.*cannot load the native addon/s);
+  });
+
+  test('that is interrupted ends the run with a failure', async () => {
+    const child = spawn(process.execPath, ['scripts/test.mjs', 'lint'], { cwd: root });
+    let output = '';
+    child.stdout.on('data', (chunk) => {
+      output += chunk;
+      if (!child.killed && output.includes('types started')) child.kill('SIGINT');
+    });
+    expect(await once(child, 'close')).toEqual([130, null]);
+    expect(output).toMatch(/failed: the run was interrupted during types\n0 passed, 1 failed\n$/);
+  });
+});
