@@ -5,27 +5,49 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+  # The nightly run searches many more random fault schedules.
+  schedule:
+    - cron: "17 3 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  test:
+  plan:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: node:20.19-bookworm
-      # The NAT tests create network namespaces, and browsers need an init process and shared memory.
-      options: --privileged --init --shm-size=2g
+    timeout-minutes: 5
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: .ci/run
+      - id: list
+        run: echo "suites=$(node scripts/matrix.mjs)" >> "$GITHUB_OUTPUT"
+
+  test:
+    name: ${{ matrix.name }}
+    needs: plan
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ github.event_name == 'schedule' && 120 || 30 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include: ${{ fromJSON(needs.plan.outputs.suites) }}
+    container:
+      image: node:20.19-bookworm
+      # Browsers need an init process and shared memory. Only network namespaces need privileges.
+      options: --init --shm-size=2g ${{ matrix.isPrivileged && '--privileged' || '' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: .ci/run ${{ matrix.name }}
         env:
+          DOYEN_SCHEDULES: ${{ github.event_name == 'schedule' && '32' || '' }}
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root

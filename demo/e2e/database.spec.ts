@@ -2,19 +2,13 @@ import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { type DatabaseTab, expect, splitTabs, test } from './database-tab.ts';
 
-/** How successive leaders fail. CI sets the variable to run all ten; the default is four. */
-const ENDS = 'close crash hang close crash close hang crash close crash'
-  .split(' ')
-  .slice(0, process.env['DOYEN_SCHEDULES'] ? 10 : 4);
-
-/** Ten failovers take about a minute, or longer on a loaded machine. */
-const ENDS_MS = 180_000;
+/** How successive leaders fail. examples/database tests the same faults in more depth. */
+const ENDS = ['close', 'crash', 'hang', 'close'];
 
 test('each of 200 rows is inserted exactly once while leaders close, crash or hang', async ({
   databases,
   tabs: browserTabs,
 }) => {
-  test.setTimeout(ENDS_MS);
   browserTabs.expectedErrors = /the worker blocked for 10 s and was replaced/;
   let tabs = [await databases.open(), await databases.open(), await databases.open()];
   for (const end of ENDS) {
