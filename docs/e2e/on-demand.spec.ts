@@ -74,6 +74,6 @@ test('during the build, every guide is served, but no generated page or other fi
     expect(html, file).toContain('<h1 id=');
     expect(html, file).not.toMatch(/@include|snippet path not found/);
   }
-  for (const page of ['reference/errors.html', 'package.json', '..%2FREADME.html'])
+  for (const page of ['reference/api/index.html', 'package.json', '..%2FREADME.html'])
     expect(await read(page), page).toContain('<h1>Building');
 });

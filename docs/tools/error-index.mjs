@@ -15,6 +15,8 @@ const LABELS = new Map([
 
 const INTRODUCTION = `# Error and fault codes
 
+<!-- Generated from doc comments by \`npm run docs:update\`. -->
+
 Every \`code\` that Doyen reports, in alphabetical order. To start from a symptom instead, see
 [Troubleshooting](../guide/troubleshooting.md).
 

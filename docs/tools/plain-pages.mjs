@@ -6,8 +6,8 @@ import { root } from '../../scripts/workspace.mjs';
 import { BASE } from './preview.mjs';
 
 const docs = path.join(root, 'docs');
-/** The build writes these, so they may be missing or out of date. */
-const GENERATED = /^reference\/(api\/|errors\.md$)/;
+/** The build writes these pages, so they may be missing or out of date. */
+const GENERATED = 'reference/api/';
 const THEME_STYLES = [
   'vars',
   'base',
@@ -40,7 +40,7 @@ export async function loadPlainPages() {
   const nav = navigation(site.themeConfig.sidebar['/guide/']);
   return (pathname) => {
     const relativePath = pathname.slice(BASE.length).replace(/\.html$/, '.md') || 'index.md';
-    if (!pages.includes(relativePath) || GENERATED.test(relativePath)) return undefined;
+    if (!pages.includes(relativePath) || relativePath.startsWith(GENERATED)) return undefined;
     const file = path.join(docs, relativePath);
     const content = md.render(readWithIncludes(file), { path: file, relativePath });
     return `${style}<div class="plain-page"><div class="vp-doc">${content}</div>${nav}</div>${CODE_GROUPS}`;

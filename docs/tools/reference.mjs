@@ -1,10 +1,8 @@
-import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Application } from 'typedoc';
 import { root } from '../../scripts/workspace.mjs';
 import { ENTRY_POINTS } from './entry-points.mjs';
-import { errorIndex } from './error-index.mjs';
 
 const OPTIONS = {
   name: 'API reference',
@@ -42,7 +40,7 @@ const OPTIONS = {
   pageTitleTemplates: { member: '{name}' },
 };
 
-/** Writes docs/reference/api and docs/reference/errors.md from the packages' doc comments. */
+/** Writes docs/reference/api from the packages' doc comments. */
 export async function generateReference() {
   const app = await Application.bootstrapWithPlugins(OPTIONS);
   const entries = app.getDefinedEntryPoints() ?? [];
@@ -51,8 +49,6 @@ export async function generateReference() {
     const { fileName } = entry.sourceFile;
     entry.displayName = ENTRY_POINTS.find(({ file }) => file === fileName)?.name ?? fileName;
   }
-  const errors = errorIndex(entries[0].program, OPTIONS.entryPoints);
-  writeFileSync(path.join(root, 'docs/reference/errors.md'), errors);
   await app.generateOutputs(app.converter.convert(entries));
   if (app.logger.hasErrors()) throw new Error('TypeDoc failed. See the errors above.');
 }

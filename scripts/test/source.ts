@@ -14,10 +14,7 @@ const GENERATED = new Set([
   'playwright-report',
 ]);
 
-const GENERATED_BUNDLE = 'packages/webrtc/simple-peer/index.js';
-
-/** Matches the pages that `npm run docs` generates. */
-export const GENERATED_DOCS = /^docs\/reference\/(api(\/|$)|errors\.md$)/;
+const GENERATED_PATHS = ['packages/webrtc/simple-peer/index.js', 'docs/reference/api'];
 
 /**
  * All source files, relative to the root. Avoids `git ls-files` so that it works in a downloaded
@@ -30,7 +27,7 @@ export const files: readonly string[] = readdirSync(root, { withFileTypes: true 
 function walk(folder: string, entry: { name: string; isDirectory(): boolean }): string[] {
   const file = path.posix.join(folder, entry.name);
   if (GENERATED.has(entry.name) || entry.name.startsWith('.')) return [];
-  if (GENERATED_DOCS.test(file) || file === GENERATED_BUNDLE) return [];
+  if (GENERATED_PATHS.includes(file)) return [];
   if (!entry.isDirectory()) return [file];
   const inside = readdirSync(path.join(root, file), { withFileTypes: true });
   return inside.flatMap((inner) => walk(file, inner));

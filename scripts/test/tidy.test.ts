@@ -1,17 +1,7 @@
 import path from 'node:path';
 import ts from 'typescript-6';
 import { beforeAll, expect, test } from 'vitest';
-import {
-  files,
-  GENERATED_DOCS,
-  isCode,
-  isProduct,
-  lineCount,
-  parse,
-  place,
-  read,
-  visit,
-} from './source.ts';
+import { files, isCode, isProduct, lineCount, parse, place, read, visit } from './source.ts';
 
 // Enforces the conventions in CONTRIBUTING.md. Import rules are in .dependency-cruiser.mjs.
 
@@ -135,8 +125,6 @@ function linksOf(file: string): string[] {
 function resolves(file: string, link: string): boolean {
   const [target = '', anchor] = link.split('#');
   const resolved = target ? path.posix.join(path.posix.dirname(file), target) : file;
-  // The site's build checks these. Outside the site, they would be dead links.
-  if (GENERATED_DOCS.test(resolved)) return file.startsWith('docs/');
   const isFolder = files.some((other) => other.startsWith(`${resolved.replace(/\/$/, '')}/`));
   if (!files.includes(resolved)) return isFolder && !anchor;
   return !anchor || anchorsOf(resolved).includes(anchor);
