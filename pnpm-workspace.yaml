@@ -8,6 +8,7 @@ packages:
 onlyBuiltDependencies:
   - bun
 ignoredBuiltDependencies:
+  - "@parcel/watcher"
   - esbuild
   - deno
   - leveldown

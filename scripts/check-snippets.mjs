@@ -2,19 +2,20 @@
 // with --strict against the published declarations. By default it checks the site and the READMEs.
 //
 // - Each block is a module. If its first line is `// name.ts`, other blocks on the page can import
-//   it as './name.ts'. The same goes for a file that the page includes with `<<<`.
+//   it as './name.ts'. The same goes for the page's embedded samples.
+// - Embedded copies, whose fences have a `[title]`, are skipped: their sources are already checked.
 // - An HTML comment that starts with `declare` holds global declarations for its page.
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript-6';
+import { SAMPLES, samplePaths } from '../docs/tools/embed.mjs';
 import { root, tool } from './workspace.mjs';
 
 /** Snippets exist only in memory, at a path from which the site's dependencies resolve. */
 const FOLDER = path.join(root, 'docs').replaceAll('\\', '/');
-const BLOCK = /^[ \t]*(`{3,})(tsx?|typescript)\b.*\n([\s\S]*?)^[ \t]*\1/gm;
+const BLOCK = /^[ \t]*(`{3,})(tsx?|typescript)\b(?! \[).*\n([\s\S]*?)^[ \t]*\1/gm;
 const DECLARATIONS = /<!-- declare\n([\s\S]*?)-->/g;
-const INCLUDE = /^<<< ([^\s#{]+)(?:#([\w-]+))?/gm;
 
 const { options } = ts.convertCompilerOptionsFromJson(
   {
@@ -41,7 +42,7 @@ function defaultFiles() {
 }
 
 /** Returns a page's modules by path, each with the line that precedes it in the page. */
-function extract(file, report) {
+function extract(file) {
   const text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
   const lineOf = (match) => text.slice(0, match.index).split('\n').length;
   const modules = new Map();
@@ -57,15 +58,11 @@ function extract(file, report) {
     const name = /^\s*\/\/ (\w[\w./-]*\.tsx?)\b/.exec(code)?.[1];
     add(name ?? `snippet.${language === 'tsx' ? 'tsx' : 'ts'}`, match, code);
   }
-  // VitePress would silently include the whole file in place of a missing region.
-  for (const match of text.matchAll(INCLUDE)) {
-    const [, name, region] = match;
-    const target = path.resolve(path.dirname(file), name);
-    if (!existsSync(target)) report(lineOf(match), `${name} does not exist.`);
-    else if (region && !new RegExp(`#region ${region}\\s`).test(readFileSync(target, 'utf8')))
-      report(lineOf(match), `${name} has no region "${region}".`);
-    else if (/\.tsx?$/.test(name))
-      add(path.basename(name), match, `export * from ${JSON.stringify(target)};`);
+  for (const match of text.matchAll(SAMPLES)) {
+    for (const name of samplePaths(match[0]).filter((name) => /\.tsx?$/.test(name))) {
+      const source = JSON.stringify(path.resolve(file, '..', name));
+      add(path.basename(name), match, `export * from ${source};`);
+    }
   }
   return modules;
 }
@@ -92,7 +89,7 @@ function compile(modules) {
 function check(file) {
   const problems = [];
   const report = (line, text) => problems.push(`${path.relative('.', file)}:${line}: ${text}`);
-  const modules = extract(file, report);
+  const modules = extract(file);
   if (modules.size === 0) return problems;
   const program = compile(modules);
   for (const [name, { line }] of modules) {

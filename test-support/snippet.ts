@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 const ROOT = new URL('../', import.meta.url);
 
-/** Returns the first code block in a Markdown file that contains `marker`. */
+/** Returns the first code block in a Markdown file that contains `marker`. Skips embedded copies. */
 export function readSnippet(file: string, marker: string): string {
   const blocks = readFileSync(new URL(file, ROOT), 'utf8').matchAll(/^```tsx?\n(.*?)^```/gms);
   const snippet = [...blocks].map(([, code]) => code).find((code) => code?.includes(marker));

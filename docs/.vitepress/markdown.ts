@@ -1,5 +1,6 @@
 import path from 'node:path';
 import type { MarkdownOptions, MarkdownRenderer } from 'vitepress';
+import { SAMPLES, samplePaths } from '../tools/embed.mjs';
 
 /** Matches GitHub, so that the same anchors work in the repository and on the site. */
 function slugify(heading: string): string {
@@ -28,8 +29,18 @@ function nameRepositoryFiles(md: MarkdownRenderer): void {
   });
 }
 
+/** Shows a list of samples as tabs, including the files that the Markdown only links to. */
+function groupSamples(md: MarkdownRenderer): void {
+  md.core.ruler.before('block', 'samples', (state) => {
+    state.src = state.src.replace(SAMPLES, (samples) => {
+      const tabs = samplePaths(samples).map((file) => `<<< ${file}`);
+      return ['::: code-group', ...tabs, ':::'].join('\n\n');
+    });
+  });
+}
+
 export const markdown: MarkdownOptions = {
   theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
   anchor: { slugify },
-  config: (md) => md.use(nameRepositoryFiles),
+  config: (md) => md.use(nameRepositoryFiles).use(groupSamples),
 };

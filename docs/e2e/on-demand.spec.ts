@@ -56,9 +56,6 @@ test('a reader follows the guides during the build, and continues on the built s
   await group.getByText('server.ts', { exact: true }).click();
   await expect(group.locator('pre:visible')).toContainText('function createBackend');
 
-  await page.getByRole('navigation').getByRole('link', { name: 'Guarantees' }).click();
-  await expect(page.getByText('The node determines the mode')).toBeVisible();
-
   build.emit('done');
   await expect(page.getByRole('status')).toContainText('finished');
   await page.getByRole('navigation').getByRole('link', { name: 'Leader election' }).click();
@@ -72,7 +69,6 @@ test('during the build, every guide is served, but no generated page or other fi
   for (const file of readdirSync(new URL('../guide', import.meta.url))) {
     const html = await read(`guide/${file.replace(/md$/, 'html')}?from=demo`);
     expect(html, file).toContain('<h1 id=');
-    expect(html, file).not.toMatch(/@include|snippet path not found/);
   }
   for (const page of ['reference/api/index.html', 'package.json', '..%2FREADME.html'])
     expect(await read(page), page).toContain('<h1>Building');

@@ -18,7 +18,7 @@ test('the snippet checker reports each mistake at its line, and nothing else', a
     'strict.md': block('// a.ts', '(value) => value;') + block('// a.ts'),
     'import.md': block("import { elect } from '@doyen/core';"),
     'declare.md': '<!-- declare\ndeclare const a: Missing;\n-->',
-    'include.md': '<<< ./gone.ts\n<<< ./valid.md#gone',
+    'copy.md': '```ts [copy.ts]\nunchecked;\n```',
   };
   const cwd = mkdtempSync(path.join(tmpdir(), 'doyen-snippets-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -30,8 +30,6 @@ test('the snippet checker reports each mistake at its line, and nothing else', a
     'strict.md:3',
     'import.md:2',
     'declare.md:2',
-    'include.md:1',
-    'include.md:2',
   ]);
   expect(run.code).toBe(1);
 }, 120_000);

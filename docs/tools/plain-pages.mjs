@@ -42,7 +42,7 @@ export async function loadPlainPages() {
     const relativePath = pathname.slice(BASE.length).replace(/\.html$/, '.md') || 'index.md';
     if (!pages.includes(relativePath) || relativePath.startsWith(GENERATED)) return undefined;
     const file = path.join(docs, relativePath);
-    const content = md.render(readWithIncludes(file), { path: file, relativePath });
+    const content = md.render(readFileSync(file, 'utf8'), { path: file, relativePath });
     return `${style}<div class="plain-page"><div class="vp-doc">${content}</div>${nav}</div>${CODE_GROUPS}`;
   };
 }
@@ -67,16 +67,4 @@ function navigation(groups) {
     return `<strong>${text}</strong>${links.join('')}`;
   });
   return `<nav aria-label="Guides">${sections.join('')}</nav>`;
-}
-
-/**
- * Expands `@include: file#region` comments, which VitePress handles outside its Markdown renderer.
- *
- * @param {string} file
- */
-function readWithIncludes(file) {
-  return readFileSync(file, 'utf8').replace(/<!--@include: (.+?)#(.+?)-->/g, (_, other, region) => {
-    const source = readFileSync(path.resolve(file, '..', other), 'utf8');
-    return source.split(new RegExp(`<!-- #(?:end)?region ${region} -->`))[1] ?? '';
-  });
 }
