@@ -116,9 +116,25 @@ test('links between documents resolve', () => {
   expect(broken).toEqual([]);
 });
 
+test('only the home page uses syntax that GitHub cannot render', () => {
+  const siteOnly =
+    /^\s*(<<<|:::).*|<!--\s*@include|\[\[toc]]|<(script|style|[A-Z]\w*)\b|\{#[\w-]+}|^> \[!\w+] .+/gm;
+  const found = markdown
+    .filter((file) => file !== 'docs/index.md')
+    .flatMap((file) => {
+      const text = proseOf(file).replace(/`[^`]+`|<!-- declare.*?-->/gs, '');
+      return (text.match(siteOnly) ?? []).map((syntax) => `${file}: ${syntax}`);
+    });
+  expect(found).toEqual([]);
+});
+
+function proseOf(file: string): string {
+  return read(file).replace(/```[\s\S]*?```/g, '');
+}
+
 function linksOf(file: string): string[] {
-  const prose = read(file).replace(/```[\s\S]*?```/g, '');
-  const links = [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map((match) => match[1] ?? '');
+  const targets = /(?<=\]\(|^\[.+\]: |<\w[^>]* (?:href|src)=")[^)"\s]+/gm;
+  const links = proseOf(file).match(targets) ?? [];
   return links.filter((link) => !/^(https?|mailto):/.test(link));
 }
 
@@ -132,7 +148,7 @@ function resolves(file: string, link: string): boolean {
 
 /** Returns the anchors that GitHub generates for a file's headings. */
 function anchorsOf(file: string): string[] {
-  const headings = [...read(file).matchAll(/^#+ (.+)$/gm)].map((match) => match[1] ?? '');
+  const headings = [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map((match) => match[1] ?? '');
   return headings.map((heading) =>
     heading
       .toLowerCase()
