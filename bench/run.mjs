@@ -9,11 +9,8 @@ import { install, root, tool } from '../scripts/workspace.mjs';
 
 const PARTS = [
   'sizes',
-  'machine',
   'traffic',
   'membership',
-  'terms',
-  'fences',
   'mesh',
   'crashes',
   'connect',
@@ -26,7 +23,6 @@ const PARTS = [
   'streams',
   'replicated',
   'signaling',
-  'secret',
 ];
 const BUILD_LIMIT_MS = 120_000;
 
