@@ -130,11 +130,11 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'reports a fault when its transport does not close',
   ),
   'links-exhausted': recovers(
-    'webrtc/test/links.test.ts',
+    'webrtc/test/native/links.test.ts',
     'W5: stops connecting at maxLinks, reports it once, and resumes when a link ends',
   ),
   'peer-unauthenticated': recovers(
-    'webrtc/test/secret.test.ts',
+    'webrtc/test/native/secret.test.ts',
     'W6: rejects and reports a peer with a different secret',
   ),
   'websocket-unreachable': recovers(
@@ -146,19 +146,19 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'W8: a dialer that was refused connects once the listener has room',
   ),
   'signaling-unreachable': recovers(
-    'webrtc/test/links.test.ts',
+    'webrtc/test/native/links.test.ts',
     'W5: reports an unreachable server once and keeps retrying until it finds its peers',
   ),
   'signaling-refused': recovers(
-    'webrtc/test/links.test.ts',
+    'webrtc/test/native/links.test.ts',
     'W5: a node that the server has refused joins once its token is accepted',
   ),
   'peer-unreachable': recovers(
-    'webrtc/test/links.test.ts',
+    'webrtc/test/native/links.test.ts',
     'W5: reports an unreachable peer once until it connects',
   ),
   'ice-servers-failed': recovers(
-    'webrtc/test/links.test.ts',
+    'webrtc/test/native/links.test.ts',
     'W5: an iceServers() failure does not prevent local links',
   ),
   'held-overflow': recovers(

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../src/index.ts';
 import { joinRoom } from '../src/join-room.ts';
-import { openRoom } from './room.ts';
+import { openRoom } from './native/room.ts';
 
 function counter(step = 1, network = new MemoryNetwork()) {
   const finished = new AbortController();

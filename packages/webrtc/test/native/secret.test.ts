@@ -3,12 +3,12 @@ import { createSecret } from '@doyen/webrtc';
 import wrtc from '@roamhq/wrtc';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { SharedSecret } from '../../core/src/transport/proof.ts';
-import SimplePeer from '../simple-peer/index.js';
-import { Binding } from '../src/binding.ts';
-import { Link, type LinkSignal } from '../src/link.ts';
-import { PrivateRoom } from '../src/private-room.ts';
-import { encodeSignal } from '../src/signal.ts';
+import { SharedSecret } from '../../../core/src/transport/proof.ts';
+import SimplePeer from '../../simple-peer/index.js';
+import { Binding } from '../../src/binding.ts';
+import { Link, type LinkSignal } from '../../src/link.ts';
+import { PrivateRoom } from '../../src/private-room.ts';
+import { encodeSignal } from '../../src/signal.ts';
 import { exchange, openRoom, type Room, watchedRtc, watchedSockets } from './room.ts';
 import { type PassingSignal, TamperingServer } from './tampering-server.ts';
 

@@ -1,7 +1,7 @@
 import * as datachannel from 'node-datachannel/polyfill';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createSecret } from '../src/index.ts';
-import { withWorkarounds } from '../src/rtc.ts';
+import { createSecret } from '../../src/index.ts';
+import { withWorkarounds } from '../../src/rtc.ts';
 import { exchange, openRoom, type Room } from './room.ts';
 
 describe('node-datachannel as rtc', () => {

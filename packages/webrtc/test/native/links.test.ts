@@ -4,7 +4,7 @@ import { connectSignaling, roomIdOf } from '@doyen/signaling';
 import * as datachannel from 'node-datachannel/polyfill';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { createSecret } from '../src/index.ts';
+import { createSecret } from '../../src/index.ts';
 import { exchange, openRoom, type Room, scriptedRtc, watchedRtc, watchedSockets } from './room.ts';
 
 describe('links', () => {

@@ -1,8 +1,8 @@
 import { connectSignaling, roomIdOf, type SignalingClient } from '@doyen/signaling';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { encodeSignal, type Signal } from '../src/signal.ts';
-import { CANDIDATE, SDP } from './fixtures.ts';
+import { encodeSignal, type Signal } from '../../src/signal.ts';
+import { CANDIDATE, SDP } from '../fixtures.ts';
 import { type End, exchange, openRoom, type Room, watchedRtc, watchedSockets } from './room.ts';
 
 // simple-peer destroys a live connection on junk input, a duplicate answer or a bad candidate.

@@ -8,8 +8,8 @@ import {
 import wrtc from '@roamhq/wrtc';
 import { vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
-import { type WebRtcOptions, webrtc } from '../src/index.ts';
+import { Recorder } from '../../../core/src/testing/contracts/recorder.ts';
+import { type WebRtcOptions, webrtc } from '../../src/index.ts';
 
 type Rtc = NonNullable<WebRtcOptions['rtc']>;
 
