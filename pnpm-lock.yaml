@@ -25,9 +25,6 @@ importers:
       '@playwright/test':
         specifier: 1.65.1
         version: 1.65.1
-      '@roamhq/wrtc':
-        specifier: 0.10.0
-        version: 0.10.0
       '@types/jsdom':
         specifier: ^21.1.7
         version: 21.1.7
@@ -1854,34 +1851,6 @@ packages:
     peerDependencies:
       '@redis/client': ^5.12.1
 
-  '@roamhq/wrtc-darwin-arm64@0.10.0':
-    resolution: {integrity: sha512-vFdi79jWuPHcnUcnuOjTvyKtmY/RI2xRQo9Y6RsIjIlYePN/7LTy00c+Ivrz4prYAPbp0oHscl7PDV64VUqGTQ==}
-    cpu: [arm64]
-    os: [darwin]
-
-  '@roamhq/wrtc-darwin-x64@0.10.0':
-    resolution: {integrity: sha512-H6852g2xYCuaR+/TrthpdMafs4bMfAUEpvRDhsIguzrK7Dz+MKpNI8MkwdqJN8W65J+7w7k+YqXIkTHe7Fz/cg==}
-    cpu: [x64]
-    os: [darwin]
-
-  '@roamhq/wrtc-linux-arm64@0.10.0':
-    resolution: {integrity: sha512-fEuJbNjprxQG6QlFd2iqBW9x028RDSho6izVg7gyt8irdPiXWOxzOxNnYMs/B2fohBTd1wD4Qxfivl07/dCR8A==}
-    cpu: [arm64]
-    os: [linux]
-
-  '@roamhq/wrtc-linux-x64@0.10.0':
-    resolution: {integrity: sha512-H32lK2eFg3sVb/9nkHIX5HIisxFoS82Gpesuea+zqAyRpRzSd5NpFXx28bVy9wQyRrNtj8k0bTUgEzWRzSbYCA==}
-    cpu: [x64]
-    os: [linux]
-
-  '@roamhq/wrtc-win32-x64@0.10.0':
-    resolution: {integrity: sha512-wEVXMvLrBizdLyrd+Zc7zb7zpwUuHUBXwrdIvI69e3i/AA8YsVYI2xo/sxk6GoQ+o8a14ONc4SStDS35TCjg+w==}
-    cpu: [x64]
-    os: [win32]
-
-  '@roamhq/wrtc@0.10.0':
-    resolution: {integrity: sha512-yFqQQ0EV1ZUHaphh3tmjoxPi2wzhW2vjmzoAVNRRLUjXYd2e1nvwi9TKfE2w4WNvNws/hBkouvOt23Xo9FkXkQ==}
-
   '@rolldown/binding-android-arm-eabi@1.3.3':
     resolution: {integrity: sha512-K1itOg1Xl50XyjLDa4qQZqaYsfiQbFbFRWXOEOupOsGr3whhm5ed4lgySd6Inohv2TB0+sdU4AxORKuS/TGang==}
     engines: {node: ^20.19.0 || >=22.12.0}
@@ -3139,10 +3108,6 @@ packages:
 
   dom-accessibility-api@0.5.16:
     resolution: {integrity: sha512-X7BJ2yElsnOJ30pZF4uIIDfBEVgF4XEBxL9Bxhy6dnrm5hkzqmsWHGTiHqRiITNhMyFLyAiWndIJP7Z1NTteDg==}
-
-  domexception@4.0.0:
-    resolution: {integrity: sha512-A2is4PLG+eeSfoTMA95/s4pvAoSo2mKtiM5jlHkAVewmiO8ISFTFKZjH7UAM1Atli/OT/7JHOrJRJiMKUZKYBw==}
-    engines: {node: '>=12'}
 
   dotenv@17.4.2:
     resolution: {integrity: sha512-nI4U3TottKAcAD9LLud4Cb7b2QztQMUEfHbvhTH09bqXTxnSie8WnjPALV/WMCrJZ6UV/qHJ6L03OqO3LcdYZw==}
@@ -6294,30 +6259,6 @@ snapshots:
     dependencies:
       '@redis/client': 5.12.1
 
-  '@roamhq/wrtc-darwin-arm64@0.10.0':
-    optional: true
-
-  '@roamhq/wrtc-darwin-x64@0.10.0':
-    optional: true
-
-  '@roamhq/wrtc-linux-arm64@0.10.0':
-    optional: true
-
-  '@roamhq/wrtc-linux-x64@0.10.0':
-    optional: true
-
-  '@roamhq/wrtc-win32-x64@0.10.0':
-    optional: true
-
-  '@roamhq/wrtc@0.10.0':
-    optionalDependencies:
-      '@roamhq/wrtc-darwin-arm64': 0.10.0
-      '@roamhq/wrtc-darwin-x64': 0.10.0
-      '@roamhq/wrtc-linux-arm64': 0.10.0
-      '@roamhq/wrtc-linux-x64': 0.10.0
-      '@roamhq/wrtc-win32-x64': 0.10.0
-      domexception: 4.0.0
-
   '@rolldown/binding-android-arm-eabi@1.3.3':
     optional: true
 
@@ -7475,11 +7416,6 @@ snapshots:
       path-type: 4.0.0
 
   dom-accessibility-api@0.5.16: {}
-
-  domexception@4.0.0:
-    dependencies:
-      webidl-conversions: 7.0.0
-    optional: true
 
   dotenv@17.4.2: {}
 

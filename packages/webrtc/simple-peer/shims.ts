@@ -34,8 +34,8 @@ abstract class Duplex extends EventEmitter {
   write(chunk: Uint8Array, drained: () => void): void {
     let hasReturned = false;
     this._write(chunk, 'buffer', () => {
-      // A channel that does not report its buffer always accepts a chunk immediately, and a burst
-      // would stall it, so wait one task. A real drain must not wait: hidden tabs throttle timers.
+      // A channel that does not report its buffer accepts every chunk immediately, so wait one task
+      // to let control messages in. A real drain must not wait: hidden tabs throttle timers.
       if (hasReturned) drained();
       else setTimeout(drained);
     });

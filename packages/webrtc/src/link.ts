@@ -153,9 +153,8 @@ export class Link {
   }
 
   /**
-   * Fails the link if ICE stays `disconnected` and nothing arrives. Waiting for `failed` is
-   * unreliable: some implementations fire the event before updating the state, so the final state
-   * is never observed.
+   * Fails the link if ICE stays `disconnected` and nothing arrives. How long ICE takes to report
+   * `failed` is up to the implementation (W4c).
    */
   #awaitLoss(): void {
     const { receivedAtMs } = this.#heartbeat;

@@ -53,9 +53,6 @@ export interface WebRtcOptions {
    * The WebRTC implementation. In Node, pass the module `node-datachannel/polyfill` (0.33), on the
    * main thread. It can keep the process alive after `leave()`, so end with `process.exit()`.
    *
-   * The default export of `@roamhq/wrtc` also connects, but version 0.10 can crash the process when
-   * a peer closes, and can stall on messages of 500 kB or more.
-   *
    * @defaultValue the platform's
    */
   readonly rtc?: RtcImplementation;

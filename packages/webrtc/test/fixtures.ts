@@ -25,3 +25,10 @@ export const CANDIDATE = {
   sdpMid: '0',
   sdpMLineIndex: 0,
 };
+
+/** Stands in for a WebRTC implementation in tests that never reach a peer. */
+export const UNUSED_RTC = {
+  RTCPeerConnection: class {},
+  RTCSessionDescription: class {},
+  RTCIceCandidate: class {},
+};

@@ -1,11 +1,11 @@
 import { MemoryNetwork, memory } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
-import wrtc from '@roamhq/wrtc';
+import { createSignalingServer } from '@doyen/signaling/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../src/index.ts';
 import { joinRoom } from '../src/join-room.ts';
-import { openRoom } from './native/room.ts';
+import { UNUSED_RTC } from './fixtures.ts';
 
 function counter(step = 1, network = new MemoryNetwork()) {
   const finished = new AbortController();
@@ -67,12 +67,13 @@ test.each([
   ['does not warn with a store', { id: 'server', store: memoryStore() }, 0],
   ['does not warn with persist: false', { persist: false }, 0],
 ])('W14: in Node, it %s, and never about Web Locks', async (_, given, count) => {
-  const server = await openRoom();
-  onTestFinished(() => server.close());
+  const server = createSignalingServer();
+  const { url } = await server.listen();
+  onTestFinished(() => server.close({ spreadMs: 0 }));
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const { wrapTransport: _memory, persist: _persist, ...options } = counter();
-  await joinRoom({ ...options, signaling: server.url, rtc: wrtc, WebSocket, ...given });
+  await joinRoom({ ...options, signaling: url, rtc: UNUSED_RTC, WebSocket, ...given });
   expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('not saved')]));
 });
 

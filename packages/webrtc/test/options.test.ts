@@ -1,10 +1,9 @@
 import { DoyenError } from '@doyen/core';
-import wrtc from '@roamhq/wrtc';
-import * as datachannel from 'node-datachannel/polyfill';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { createSecret, type WebRtcOptions, webrtc } from '../src/index.ts';
+import { UNUSED_RTC } from './fixtures.ts';
 
 const signaling = 'ws://127.0.0.1:9/v1';
 
@@ -65,30 +64,13 @@ describe('options', () => {
     ]);
   });
 
-  it('W13: rejects the relay policy with node-datachannel, which would reveal the address', () => {
-    const options = { signaling, iceTransportPolicy: 'relay' } as const;
-    expect(refusalOf(() => webrtc({ ...options, rtc: datachannel }))).toEqual([
-      RangeError,
-      expect.stringContaining('node-datachannel still contacts peers directly'),
-    ]);
-    expect(() => webrtc({ ...options, rtc: wrtc })).not.toThrow();
-  });
-
-  it('W13: also rejects the relay policy if node-datachannel is installed as a global', () => {
-    vi.stubGlobal('RTCPeerConnection', datachannel.RTCPeerConnection);
-    vi.stubGlobal('RTCSessionDescription', datachannel.RTCSessionDescription);
-    vi.stubGlobal('RTCIceCandidate', datachannel.RTCIceCandidate);
-    onTestFinished(() => void vi.unstubAllGlobals());
-    expect(() => webrtc({ signaling, iceTransportPolicy: 'relay' })).toThrow(RangeError);
-  });
-
   it('W6: accepts every secret from createSecret()', () => {
     for (let count = 0; count < 1_000; count += 1) webrtc({ signaling, secret: createSecret() });
   });
 
   it.each<readonly [string, Partial<WebRtcOptions>]>([
     ['rtc option', { WebSocket }],
-    ['WebSocket option', { rtc: wrtc }],
+    ['WebSocket option', { rtc: UNUSED_RTC }],
   ])('W7: suggests the %s when the platform lacks the API', (name, options) => {
     const platform = globalThis as { WebSocket?: unknown };
     const own = platform.WebSocket;

@@ -1,14 +1,14 @@
 import { combine, type Transport } from '@doyen/core';
 import { tabs } from '@doyen/core/tabs';
 import { websocket } from '@doyen/core/websocket';
-import wrtc from '@roamhq/wrtc';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { createSecret, webrtc } from '../src/index.ts';
+import { UNUSED_RTC } from './fixtures.ts';
 
 const rtc = (secret: string) =>
-  webrtc({ signaling: 'ws://127.0.0.1:9/v1', secret, rtc: wrtc, WebSocket });
+  webrtc({ signaling: 'ws://127.0.0.1:9/v1', secret, rtc: UNUSED_RTC, WebSocket });
 
 /** Forwards nothing but the documented interface. */
 const wrap = (inner: Transport): Transport => ({

@@ -25,8 +25,9 @@ export class Lanes {
   #waitingBytes = 0;
   #isDraining = false;
   /**
-   * Bytes that the channel accepted but does not report. @roamhq/wrtc only reports what exceeds its
-   * internal buffer, and a burst into that buffer loses packets and stalls the link for seconds.
+   * Bytes that the channel accepted but does not report. node-datachannel reports only what exceeds
+   * its send buffer, and workerd's WebSocket reports nothing. Without this count, a whole message
+   * would enter such a channel in one task, and no control message could overtake it.
    */
   #unseenBytes = 0;
 

@@ -7,7 +7,7 @@ import { service } from '@doyen/core/service';
 import { tabs } from '@doyen/core/tabs';
 import { simulate } from '@doyen/core/testing';
 import { websocket } from '@doyen/core/websocket';
-import rtc from '@roamhq/wrtc';
+import * as rtc from 'node-datachannel/polyfill';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { createSignalingServer } from '../../../signaling/src/node/server.ts';

@@ -1,13 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  type DoyenNode,
-  join,
-  type LinkDownReason,
-  type Transport,
-  type TransportHandler,
-} from '@doyen/core';
-import wrtc from '@roamhq/wrtc';
+import { type DoyenNode, join } from '@doyen/core';
 import * as datachannel from 'node-datachannel/polyfill';
 import type { Page } from 'playwright-core';
 import { createServer } from 'vite';
@@ -25,20 +18,6 @@ declare const page: TestPage;
 declare const member: TestMember;
 
 const DETECTION = { heartbeatIntervalMs: 500, suspicionMs: 8_000, minLeaderSuspicionMs: 1_000 };
-
-/**
- * Reproduces an intermittent wrtc bug: the change event fires while the old state is still visible.
- */
-const HidingConnection = new Proxy(wrtc.RTCPeerConnection, {
-  construct: (made, options) =>
-    new Proxy(Reflect.construct(made, options) as RTCPeerConnection, {
-      get: (connection, name) => {
-        const value: unknown = Reflect.get(connection, name);
-        if (value === 'failed') return 'disconnected';
-        return typeof value === 'function' ? value.bind(connection) : value;
-      },
-    }),
-});
 
 describe('Chromium', () => {
   let site: Site;
@@ -77,12 +56,8 @@ describe('Chromium', () => {
     return tab;
   }
 
-  async function joinNode(
-    id: string,
-    startedAt: number,
-    cluster: string,
-    transport = webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket }),
-  ): Promise<DoyenNode> {
+  async function joinNode(id: string, startedAt: number, cluster: string): Promise<DoyenNode> {
+    const transport = webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket });
     const node = await join({ id, startedAt, cluster, transport, detection: DETECTION });
     nodes.push(node);
     await node.leadership.waitForLeader();
@@ -102,6 +77,19 @@ describe('Chromium', () => {
     children.push(child);
     await once(child.stdout, 'data');
     return () => child.kill('SIGKILL');
+  }
+
+  /** Starts a transport without a node in `tab`, and records its events. */
+  function record(tab: Page, cluster: string, options: { iceTransportPolicy?: 'relay' } = {}) {
+    return tab.evaluateHandle(
+      ({ cluster, ...given }) => {
+        const recorder = new page.Recorder();
+        const self = { cluster, id: 'witness', instance: 'witness', signal: page.end.signal };
+        page.webrtc(given).start(recorder, self);
+        return recorder;
+      },
+      { ...options, cluster, signaling: site.signaling },
+    );
   }
 
   async function crash(tab: Page): Promise<void> {
@@ -295,6 +283,25 @@ describe('Chromium', () => {
       expect(await received).toEqual([1, 5_000_000, 2, 3]);
     });
 
+    it('W13: the relay policy without a TURN server reports it, and sends no address', async () => {
+      await joinPage('tab', 1, 'relay');
+      const tab = await chromium.openDevice();
+      const frames: string[] = [];
+      tab.on('websocket', (socket) =>
+        socket.on('framesent', ({ payload }) => frames.push(String(payload))),
+      );
+      const recorder = await record(tab, 'relay', { iceTransportPolicy: 'relay' });
+      await expect.poll(() => frames.join(), { timeout: 30_000 }).toContain('a=ice-ufrag');
+      // A direct link on loopback would open well within this time.
+      await new Promise((resolve) => setTimeout(resolve, 500));
+      expect(frames.join()).not.toContain('typ ');
+      expect(await recorder.evaluate((seen) => seen.of('linkUp'))).toEqual([]);
+      expect(await recorder.evaluate((seen) => seen.of('fault')[0])).toMatchObject({
+        code: 'ice-servers-failed',
+        message: expect.stringContaining('no TURN server'),
+      });
+    });
+
     it("W7: Vite's own dev server needs no shims either", async () => {
       const server = await createServer({
         ...APP,
@@ -315,56 +322,65 @@ describe('Chromium', () => {
     });
   });
 
-  // ICE takes 17 s to fail, so these tests run concurrently, each with its own `expect`. They use
-  // wrtc for its browser-like ICE states. It is safe here, because a crashed tab closes nothing.
+  // ICE takes 17 s to fail, so these tests run concurrently, each with its own `expect`.
   describe.concurrent('crashed tabs', () => {
     afterAll(clear);
 
     it('W4: a crashed tab is replaced before its link fails', async ({ expect }) => {
       const tab = await joinPage('tab', 1, 'crash');
-      const downs: string[] = [];
-      const inner = webrtc({ signaling: site.signaling, rtc: wrtc, WebSocket });
-      const transport: Transport = {
-        start: (handler, options) => inner.start({ ...handler, linkDown: note(handler) }, options),
-        send: (...message) => inner.send(...message),
-        close: () => inner.close(),
-      };
-      const note = (handler: TransportHandler) => (peer: string, why: LinkDownReason) => {
-        downs.push(why);
-        handler.linkDown(peer, why);
-      };
-      const node = await joinNode('node', 2, 'crash', transport);
-      await untilNode(node, 'tab', 2);
-      const replaced = new Promise<string>((resolve) => {
-        node.leadership.addEventListener('change', ({ leader }) => {
-          if (leader?.id === 'node') resolve(downs.join());
-        });
-      });
+      const witness = await chromium.openDevice();
+      const events = await witness.evaluateHandle(
+        async ({ signaling, ...options }) => {
+          const seen: string[] = [];
+          const transport = page.webrtc({ signaling });
+          const start = transport.start.bind(transport);
+          transport.start = (handler, self) => {
+            const linkDown: typeof handler.linkDown = (peer, why) => {
+              seen.push(`link ${why}`);
+              handler.linkDown(peer, why);
+            };
+            start({ ...handler, linkDown }, self);
+          };
+          const node = await page.join({ ...options, transport });
+          page.nodes.push(node);
+          node.leadership.addEventListener('change', ({ leader }) => {
+            if (leader?.id === node.id) seen.push('leads');
+          });
+          return seen;
+        },
+        { id: 'witness', cluster: 'crash', detection: DETECTION, signaling: site.signaling },
+      );
+      await untilLeader(witness, 'tab', 2);
+      await events.evaluate((seen) => seen.splice(0));
       await crash(tab);
-      expect(await replaced).toBe('');
-      await expect.poll(() => downs, { timeout: 40_000 }).toEqual(['failed']);
-      await untilNode(node, 'node', 1);
+      await expect.poll(() => events.jsonValue(), { timeout: 40_000 }).toContain('link failed');
+      expect(await events.jsonValue()).toEqual(['leads', 'link failed']);
+      await untilLeader(witness, 'witness', 1);
     });
 
-    it('W4: a crashed tab is away immediately, and its link eventually fails even if ICE hides it', async ({
+    it('W4: a crashed tab is away immediately, and its link fails even if ICE never does', async ({
       expect,
     }) => {
       const tab = await joinPage('tab', 1, 'hints');
-      const rtc = { ...wrtc, RTCPeerConnection: HidingConnection };
-      const transport = webrtc({ signaling: site.signaling, rtc, WebSocket });
-      const recorder = new Recorder();
-      const { signal } = new AbortController();
-      transport.start(recorder, { cluster: 'hints', id: 'witness', instance: 'witness', signal });
-      try {
-        await recorder.until('the link', () => recorder.links.length === 1, 20_000);
-        await crash(tab);
-        await recorder.until('the end', () => recorder.of('linkDown').length === 1, 40_000);
-        const kinds = recorder.of('hint').map(({ kind }) => kind);
-        expect(kinds).toEqual(['away', 'unreachable']);
-        expect(recorder.of('linkDown')[0]?.why).toBe('failed');
-      } finally {
-        await transport.close();
-      }
+      const witness = await chromium.openDevice();
+      await witness.evaluate(() => {
+        const { prototype } = RTCPeerConnection;
+        for (const name of ['connectionState', 'iceConnectionState']) {
+          const read = Object.getOwnPropertyDescriptor(prototype, name)?.get;
+          Object.defineProperty(prototype, name, {
+            get() {
+              return read?.call(this).replace('failed', 'disconnected');
+            },
+          });
+        }
+      });
+      const recorder = await record(witness, 'hints');
+      await recorder.evaluate((seen) => seen.until('a link', () => seen.links.length > 0, 20_000));
+      await crash(tab);
+      await recorder.evaluate((seen) => seen.until('its end', () => !seen.links.length, 40_000));
+      const hints = await recorder.evaluate((seen) => seen.of('hint').map(({ kind }) => kind));
+      expect(hints).toEqual(['away', 'unreachable']);
+      expect(await recorder.evaluate((seen) => seen.of('linkDown')[0]?.why)).toBe('failed');
     });
   });
 });

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { join } from '@doyen/core';
 import { connectSignaling, roomIdOf } from '@doyen/signaling';
-import * as datachannel from 'node-datachannel/polyfill';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../../src/index.ts';
@@ -80,11 +79,8 @@ describe('links', () => {
     expect(ofB.signals.length).toBeLessThanOrEqual(4);
   });
 
-  /** wrtc can stall on this much data until its link is replaced. */
-  const bulkPair = () => room.pair({ rtc: datachannel }, { rtc: datachannel });
-
   it('W3: a message of 5 MB arrives, and heartbeats overtake it', async () => {
-    const [a, b] = await bulkPair();
+    const [a, b] = await room.pair();
     const big = new Uint8Array(5_000_000).map((_, index) => index % 253);
     expect(a.send(big, 'data')).toBe('queued');
     const beat = Uint8Array.of(1, 2, 3);
@@ -95,7 +91,7 @@ describe('links', () => {
   });
 
   it('W3: rejects messages under backpressure and delivers accepted ones in order', async () => {
-    const [a, b] = await bulkPair();
+    const [a, b] = await room.pair();
     let accepted = 0;
     for (let index = 0; index < 40; index += 1) {
       const part = new Uint8Array(1_000_000);
@@ -147,9 +143,9 @@ describe('links', () => {
   it('W4: an ICE disconnect emits one hint and keeps the link', async () => {
     const { rtc, connections, setIceState } = scriptedRtc();
     const [a, b] = await room.pair({ rtc });
-    for (const state of ['disconnected', 'disconnected', 'connected']) {
+    for (const state of ['disconnected', 'disconnected', 'connected'] as const) {
       setIceState(state);
-      connections[0]?.oniceconnectionstatechange?.(new Event('iceconnectionstatechange'));
+      connections[0]?.dispatchEvent(new Event('iceconnectionstatechange'));
     }
     expect(a.recorder.of('hint')).toEqual([{ type: 'hint', peer: a.key, kind: 'unreachable' }]);
     await exchange(a, b);
@@ -331,19 +327,6 @@ describe('links', () => {
     const [a, b] = await room.pair({ iceServers });
     expect(a.faults).toEqual(['ice-servers-failed']);
     await exchange(a, b);
-  });
-
-  it('W13: the relay policy without a TURN server reports it, and sends no address', async () => {
-    const { WebSocket, signals } = watchedSockets();
-    const a = room.start('a');
-    const b = room.start('b', { iceTransportPolicy: 'relay', WebSocket });
-    await b.until('the fault', () => b.faults.includes('ice-servers-failed'));
-    expect(b.recorder.of('fault')[0]?.message).toContain('no TURN server');
-    await expect.poll(() => JSON.stringify(signals), { timeout: 10_000 }).toContain('a=ice-ufrag');
-    // A direct link on loopback would open well within this time.
-    await new Promise((resolve) => setTimeout(resolve, 500));
-    expect(JSON.stringify(signals)).not.toContain('typ ');
-    expect([a.recorder.of('linkUp'), b.recorder.of('linkUp')]).toEqual([[], []]);
   });
 
   it('W12: a failing WebRTC implementation is reported as the cause, without blaming TURN', async () => {

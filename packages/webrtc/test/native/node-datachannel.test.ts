@@ -1,6 +1,6 @@
 import * as datachannel from 'node-datachannel/polyfill';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createSecret } from '../../src/index.ts';
+import { createSecret, webrtc } from '../../src/index.ts';
 import { withWorkarounds } from '../../src/rtc.ts';
 import { exchange, openRoom, type Room } from './room.ts';
 
@@ -15,24 +15,32 @@ describe('node-datachannel as rtc', () => {
 
   afterEach(() => room.close());
 
-  it.each([
-    ['connects to itself in a private room', { rtc, secret }, { rtc, secret }],
-    ['answers an offer from @roamhq/wrtc', { rtc }, {}],
-    ['offers to @roamhq/wrtc', {}, { rtc }],
-  ])('W7: %s', async (_, answerer, offerer) => {
-    const [a, b] = await room.pair(answerer, offerer);
+  it('W7: connects to itself in a private room', async () => {
+    const [a, b] = await room.pair({ rtc, secret }, { rtc, secret });
     await exchange(a, b);
     const large = new Uint8Array(1_000_000).map((_, index) => index % 253);
     a.send(large, 'data');
     await b.untilMessage(large);
   });
 
-  it('W7: connects if it is installed as a global', async () => {
+  function installGlobally(): void {
     for (const name of ['RTCPeerConnection', 'RTCSessionDescription', 'RTCIceCandidate'] as const)
       vi.stubGlobal(name, rtc[name]);
     onTestFinished(() => void vi.unstubAllGlobals());
+  }
+
+  it('W7: connects if it is installed as a global', async () => {
+    installGlobally();
     const platform = { rtc: undefined as never };
     await exchange(...(await room.pair(platform, platform)));
+  });
+
+  it('W13: rejects the relay policy, which would reveal the address, even as a global', () => {
+    const options = { signaling: room.url, iceTransportPolicy: 'relay' } as const;
+    expect(() => webrtc({ ...options, rtc })).toThrow(RangeError);
+    expect(() => webrtc({ ...options, rtc })).toThrow('still contacts peers directly');
+    installGlobally();
+    expect(() => webrtc(options)).toThrow(RangeError);
   });
 
   it('W7: retries a failed DTLS handshake without waiting for the 10 s timeout', async () => {

@@ -5,26 +5,46 @@ import {
   type SignalingServer,
   type SignalingServerOptions,
 } from '@doyen/signaling/node';
-import wrtc from '@roamhq/wrtc';
+import * as datachannel from 'node-datachannel/polyfill';
 import { vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { Recorder } from '../../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../../src/index.ts';
 
-type Rtc = NonNullable<WebRtcOptions['rtc']>;
+/**
+ * node-datachannel starts ICE before it has stored the answer's fingerprint. On loopback, a whole
+ * DTLS handshake fits into that gap when the machine is busy, and fails. Doyen retries (W7), but
+ * tests that count connections or faults would see that. So only the offerer starts ICE here, once
+ * it has applied the answer.
+ */
+class LoopbackConnection extends datachannel.RTCPeerConnection {
+  #isOfferer = false;
+
+  override async setRemoteDescription({ type, sdp = '' }: RTCSessionDescriptionInit) {
+    const candidates = /^a=(candidate:.*|end-of-candidates)\r\n/gm;
+    this.#isOfferer = type === 'answer';
+    await super.setRemoteDescription({ type, sdp: sdp.replace(candidates, '') });
+    for (const [candidate] of sdp.matchAll(/candidate:.*/g))
+      await this.addIceCandidate({ candidate, sdpMid: '0' });
+  }
+
+  override async addIceCandidate(candidate: RTCIceCandidateInit) {
+    if (this.#isOfferer) await super.addIceCandidate(candidate);
+  }
+}
+
+export const loopbackRtc = { ...datachannel, RTCPeerConnection: LoopbackConnection };
 
 /** A signaling server and its transports. */
 export class Room {
   readonly cluster = 'room';
   #server: SignalingServer;
   readonly #port: number;
-  readonly #rtc: Rtc;
   readonly #ends: End[] = [];
 
-  constructor(server: SignalingServer, port: number, rtc: Rtc) {
+  constructor(server: SignalingServer, port: number) {
     this.#server = server;
     this.#port = port;
-    this.#rtc = rtc;
   }
 
   get url(): string {
@@ -32,7 +52,7 @@ export class Room {
   }
 
   transport(_id: string, options: Partial<WebRtcOptions> = {}): Transport {
-    return webrtc({ signaling: this.url, rtc: this.#rtc, WebSocket, ...options });
+    return webrtc({ signaling: this.url, rtc: loopbackRtc, WebSocket, ...options });
   }
 
   /** Starts a transport. By default all start at the same time, so the greater instance offers. */
@@ -82,11 +102,10 @@ type StartOptions = Partial<WebRtcOptions> & {
   readonly startedAt?: number;
 };
 
-/** The default is Chromium's WebRTC implementation, which behaves most like a browser. */
-export async function openRoom(rtc: Rtc = wrtc): Promise<Room> {
+export async function openRoom(): Promise<Room> {
   const server = createSignalingServer();
   const { port } = await server.listen();
-  return new Room(server, port, rtc);
+  return new Room(server, port);
 }
 
 /** A transport and its recorded events. */
@@ -152,34 +171,33 @@ export async function exchange(one: End, two: End): Promise<void> {
   }
 }
 
+interface WatchedRtc {
+  readonly connections: readonly LoopbackConnection[];
+  readonly rtc: typeof loopbackRtc;
+}
+
 /** A WebRTC implementation that records its connections. */
-export function watchedRtc() {
-  const connections: RTCPeerConnection[] = [];
-  class Watched extends wrtc.RTCPeerConnection {
+export function watchedRtc(): WatchedRtc {
+  const connections: LoopbackConnection[] = [];
+  class Watched extends LoopbackConnection {
     constructor(configuration?: RTCConfiguration) {
       super(configuration);
       connections.push(this);
     }
   }
-  return { connections, rtc: { ...wrtc, RTCPeerConnection: Watched } };
+  return { connections, rtc: { ...datachannel, RTCPeerConnection: Watched } };
 }
 
 /** Also lets tests set the ICE state, because real networks take seconds to fail. */
-export function scriptedRtc() {
+export function scriptedRtc(): WatchedRtc & { setIceState(state: RTCIceConnectionState): void } {
   const { connections, rtc } = watchedRtc();
-  let iceState: string | undefined;
-  const RTCPeerConnection = new Proxy(rtc.RTCPeerConnection, {
-    construct: (target, parameters) =>
-      new Proxy(Reflect.construct(target, parameters), {
-        get: (connection, name) => {
-          const value = Reflect.get(connection, name, connection);
-          if (name === 'iceConnectionState') return iceState ?? value;
-          return typeof value === 'function' ? value.bind(connection) : value;
-        },
-        set: (connection, name, value) => Reflect.set(connection, name, value, connection),
-      }),
-  });
-  const setIceState = (state: string) => {
+  let iceState: RTCIceConnectionState | undefined;
+  class RTCPeerConnection extends rtc.RTCPeerConnection {
+    override get iceConnectionState() {
+      return iceState ?? super.iceConnectionState;
+    }
+  }
+  const setIceState = (state: RTCIceConnectionState) => {
     iceState = state;
   };
   return { connections, rtc: { ...rtc, RTCPeerConnection }, setIceState };

@@ -1,6 +1,5 @@
 import { connectSignaling, type SignalingClient } from '@doyen/signaling';
 import { createSecret } from '@doyen/webrtc';
-import wrtc from '@roamhq/wrtc';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { SharedSecret } from '../../../core/src/transport/proof.ts';
@@ -8,8 +7,9 @@ import SimplePeer from '../../simple-peer/index.js';
 import { Binding } from '../../src/binding.ts';
 import { Link, type LinkSignal } from '../../src/link.ts';
 import { PrivateRoom } from '../../src/private-room.ts';
+import { withWorkarounds } from '../../src/rtc.ts';
 import { encodeSignal } from '../../src/signal.ts';
-import { exchange, openRoom, type Room, watchedRtc, watchedSockets } from './room.ts';
+import { exchange, loopbackRtc, openRoom, type Room, watchedRtc, watchedSockets } from './room.ts';
 import { type PassingSignal, TamperingServer } from './tampering-server.ts';
 
 const secret = createSecret();
@@ -88,7 +88,7 @@ describe('a room with a secret', () => {
     await Promise.all(ends.map((end) => end.untilLinks(2)));
     // A fourth node's signals trigger a replay of all earlier ones to nodes with open links.
     const last = room.start('d', { secret, signaling });
-    await last.untilLinks(3);
+    await Promise.all([...ends, last].map((end) => end.untilLinks(3)));
     for (const { recorder } of ends) {
       expect(recorder.of('linkDown')).toEqual([]);
       expect(recorder.of('linkUp').length).toBe(3);
@@ -209,7 +209,7 @@ describe('channel binding', () => {
         resolve();
       };
       const link = new Link(
-        { initiator, rtc: wrtc, iceServers: async () => [], binding },
+        { initiator, rtc: loopbackRtc, iceServers: async () => [], binding },
         {
           signal: (signal) => signals.receive?.(signal),
           open: () => note('open'),
@@ -227,21 +227,28 @@ describe('channel binding', () => {
   }
 
   function meet(initiator: boolean): SimplePeer {
+    const wrtc = withWorkarounds(loopbackRtc);
     const peer = new SimplePeer({ initiator, config: { iceServers: [] }, wrtc });
     peer.on('error', () => undefined);
     ends.push({ close: () => peer.destroy() });
     return peer;
   }
 
-  /** A man in the middle that substitutes its own fingerprints and relays every byte. */
+  /** A man in the middle that substitutes its own fingerprints and relays the proofs. */
   async function throughTheMiddle(knows: string | null) {
     const [a, b] = [open('a', knows), open('b', knows)];
     const [toA, toB] = [meet(true), meet(false)];
     connect(a.link, toA, a.signals);
     connect(b.link, toB, b.signals);
-    // `write` waits until the other channel is open.
-    toA.on('data', (bytes) => toB.write(bytes as Uint8Array, () => undefined));
-    toB.on('data', (bytes) => toA.write(bytes as Uint8Array, () => undefined));
+    if (knows !== null) {
+      // Takes both proofs first, because an end that refuses one closes and may lose its own.
+      const [ofA, ofB] = await Promise.all(
+        [toA, toB].map((peer) => new Promise((resolve) => peer.on('data', resolve))),
+      );
+      // `write` waits until the channel is open.
+      toA.write(ofB as Uint8Array, () => undefined);
+      toB.write(ofA as Uint8Array, () => undefined);
+    }
     await Promise.all([a.settled, b.settled]);
     return [a.events, b.events];
   }
