@@ -66,7 +66,6 @@ export class Link {
   #state: 'connecting' | 'open' | 'closed' = 'connecting';
   #ice = 'new';
   #hasRemoteDescription = false;
-  #busyUntilMs = 0;
 
   constructor(options: LinkOptions, events: LinkEvents) {
     this.#events = events;
@@ -90,28 +89,41 @@ export class Link {
   }
 
   send(bytes: Uint8Array, lane: Lane): SendResult {
-    if (this.#state !== 'open') return 'dropped';
-    this.#busyUntilMs = Math.max(this.#busyUntilMs, performance.now() + SETTLE_MS[lane]);
-    return this.#lanes.send(bytes, lane);
+    return this.#state === 'open' ? this.#lanes.send(bytes, lane) : 'dropped';
   }
 
   /**
-   * Closes the link without emitting events, allowing up to `lingerMs` for buffered data to flush.
+   * Closes the link without emitting events, allowing up to `lingerMs` for sent frames to arrive.
    * With 0 it closes in the current task, as an unloading page requires.
    */
   async close(lingerMs: number): Promise<void> {
     const peer = this.#peer;
+    const wasOpen = this.#state === 'open';
     this.#state = 'closed';
     this.#timeout.cancel();
     this.#heartbeat.stop();
-    if (!peer) return;
-    // An empty buffer is not enough: implementations have a second, internal buffer.
-    const endMs = performance.now() + lingerMs;
-    for (let nowMs = performance.now(); nowMs < endMs; nowMs = performance.now()) {
-      if (nowMs > this.#busyUntilMs && peer.bufferSize === 0) break;
-      await new Promise((resolve) => setTimeout(resolve, LINGER_STEP_MS));
-    }
-    peer.destroy();
+    if (peer && wasOpen && lingerMs > 0) await this.#flush(peer, lingerMs);
+    peer?.destroy();
+  }
+
+  /**
+   * Waits for the reply to a ping, which proves that the peer has handled every earlier frame. An
+   * empty buffer would not: packets may still be lost, and node-datachannel discards messages that
+   * are waiting for the peer's main thread when the channel closes.
+   */
+  async #flush(peer: SimplePeer, lingerMs: number): Promise<void> {
+    let timeout: Alarm | undefined;
+    await new Promise<void>((resolve) => {
+      timeout = new Alarm(resolve, lingerMs);
+      peer.on('close', resolve);
+      peer.on('data', (chunk) => {
+        // The peer may be closing too.
+        if (isByte(chunk, PING)) this.#sendByte(PONG);
+        if (isByte(chunk, PONG)) resolve();
+      });
+      this.#sendByte(PING);
+    });
+    timeout?.cancel();
   }
 
   #connect(options: LinkOptions, iceServers: readonly object[]): void {
@@ -206,16 +218,17 @@ export class Link {
     if (this.#state === 'connecting') return this.#verifyProof(chunk);
     if (this.#state !== 'open') return;
     this.#heartbeat.received();
-    if (chunk.length === 1 && chunk[0] === PING) return this.#sendByte(PONG);
-    if (chunk.length === 1 && chunk[0] === PONG) return;
+    if (isByte(chunk, PING)) return this.#sendByte(PONG);
+    if (isByte(chunk, PONG)) return;
     const message = this.#reassembler.push(chunk);
     if (message === 'malformed') this.#fail();
     else if (message !== 'partial') this.#events.message(message);
   }
 
-  /** Skips the byte if frames are already waiting: they show just as well that this end is alive. */
   #sendByte(byte: number): void {
-    if (this.#peer?.bufferSize === 0) attempt(() => this.#peer?.send(Uint8Array.of(byte)));
+    const peer = this.#peer;
+    if (peer && peer.bufferSize <= MAX_PING_BACKLOG_BYTES)
+      attempt(() => peer.send(Uint8Array.of(byte)));
   }
 
   /** The peer's first message must be its proof. */
@@ -258,6 +271,10 @@ export class Link {
   }
 }
 
+function isByte(chunk: Uint8Array | string, byte: number): boolean {
+  return chunk.length === 1 && chunk[0] === byte;
+}
+
 /** simple-peer throws once it is destroyed. The `close` event that follows reports the failure. */
 function attempt(act: () => void): boolean {
   try {
@@ -277,12 +294,8 @@ const CONNECT_TIMEOUT_MS = 10_000;
  */
 const LOST_MS = 10_000;
 
-const LINGER_STEP_MS = 10;
-/**
- * A few messages are sent immediately, but the tail of a stream may wait 200 ms for an
- * acknowledgment.
- */
-const SETTLE_MS = { control: 20, data: 300 };
+/** More than the data lane ever buffers. Bounds the replies to a peer that pings and never reads. */
+const MAX_PING_BACKLOG_BYTES = 256 * 1024;
 
 const NETWORK_ERRORS = ['ERR_ICE_CONNECTION_FAILURE', 'ERR_CONNECTION_FAILURE'];
 const CLEAN_ERRORS = ['ERR_DATA_CHANNEL', 'ERR_ICE_CONNECTION_CLOSED'];

@@ -102,5 +102,5 @@ function checkPlatform(options: CheckedOptions): void {
   }
 }
 
-/** How long close() lets final messages flush: half of the time that a leaving node waits. */
+/** How long close() waits for final messages to arrive: half of the time that a leaving node waits. */
 const LINGER_MS = 500;

@@ -13,7 +13,10 @@ describe('links', () => {
     room = await openRoom();
   });
 
-  afterEach(() => room.close());
+  afterEach(() => {
+    vi.useRealTimers();
+    return room.close();
+  });
 
   it('W2: two simultaneous joins create exactly one link, with one connection per end', async () => {
     for (let round = 0; round < 10; round += 1) {
@@ -138,6 +141,20 @@ describe('links', () => {
     await b.untilMessage(goodbye);
     await b.until('the link down', () => b.recorder.of('linkDown').length === 1);
     expect(b.recorder.of('linkDown')[0]?.why).toBe('closed');
+  });
+
+  it('W4d: close() returns once the peer has the last message, without any timer', async () => {
+    const [a, b] = await room.pair();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
+    a.send(Uint8Array.of(9));
+    await a.transport.close();
+    expect(b.recorder.of('message')).toHaveLength(1);
+  });
+
+  it('W4d: two ends that close together do not wait for each other', async () => {
+    const ends = await room.pair();
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
+    await Promise.all(ends.map(({ transport }) => transport.close()));
   });
 
   it('W4: an ICE disconnect emits one hint and keeps the link', async () => {

@@ -60,6 +60,14 @@ describe.concurrent('link repair', () => {
     },
   );
 
+  it('W4d: close() stops waiting for a peer that does not answer', async ({ room }) => {
+    const { rtc, breakPath } = breakableRtc();
+    const [a, b] = await room.pair({}, { rtc });
+    breakPath();
+    await a.transport.close();
+    await b.untilLinks(0);
+  });
+
   it('W10: keeps an idle link, and does not deliver its pings', async ({ room, expect }) => {
     const { rtc, connections } = watchedRtc();
     const [a, b] = await room.pair({}, { rtc });
