@@ -19,11 +19,15 @@ const LIMIT_MS = 20_000;
 /** Long enough that a Doyen caller probes the leader before it sends. */
 const QUIET_MS = 100;
 
+/** Only a smoke run reuses its browser. */
+let sharedBrowser;
+
 /** Measures calls between tabs: latency, throughput, failover, idle traffic and memory. */
 export async function run({ isSmoke }) {
   const count = isSmoke ? 200 : 5000;
   const runs = isSmoke ? 1 : 5;
   const site = await openSite();
+  if (isSmoke) sharedBrowser = await launchBrowser();
   try {
     const results = new Map(Object.keys(WAYS).map((way) => [way, []]));
     for (let turn = 0; turn < runs; turn += 1) {
@@ -43,8 +47,9 @@ export async function run({ isSmoke }) {
       [...crashes].map(([way, times]) => [WAYS[way], figure(times, LIMIT_MS)]),
     );
     await printIdleTraffic({ site, isSmoke });
-    await printMemory({ site, count: isSmoke ? 1000 : 100_000 });
+    await printMemory({ site, count: isSmoke ? 128 : 100_000 });
   } finally {
+    await sharedBrowser?.close();
     await site.close();
   }
 }
@@ -96,7 +101,7 @@ function measureRate(caller, count) {
 }
 
 async function printIdleTraffic({ site, isSmoke }) {
-  const [tabs, windowMs] = isSmoke ? [2, 500] : [10, 10_000];
+  const [tabs, windowMs] = isSmoke ? [2, 100] : [10, 10_000];
   const rows = await withTabs({ site, way: 'doyen', tabs }, async (...opened) => {
     const inEachTab = (...args) => Promise.all(opened.map((tab) => tab.evaluate(...args)));
     const measured = [];
@@ -145,7 +150,7 @@ async function crash({ site, way }) {
 
 /** Runs `work` with tabs opened sequentially in a fresh browser. */
 async function withTabs({ site, way, tabs }, work) {
-  const browser = await launchBrowser();
+  const browser = sharedBrowser ?? (await launchBrowser());
   try {
     const opened = [];
     let entered = 0;
@@ -159,6 +164,6 @@ async function withTabs({ site, way, tabs }, work) {
     }
     return await work(...opened);
   } finally {
-    await browser.close();
+    await (sharedBrowser ? browser.closeTabs() : browser.close());
   }
 }

@@ -20,6 +20,7 @@ const CASES = [
   // One retransmission takes about as long as a whole join, so the median needs many rounds.
   { rttMs: 50, lossRate: 0.05, rounds: 61, targets: { 'service()': 1.3 } },
 ];
+const SMOKE_CASES = [{ ...CASES[0], rttMs: 10, rounds: 1 }];
 
 /** Time from a guest's first line of code to the host's first answer, beside PeerJS. */
 export async function run({ isSmoke, isSmall }) {
@@ -38,10 +39,10 @@ export async function run({ isSmoke, isSmall }) {
     await Promise.all(pages.map((page) => page.goto(url)));
     const setup = { network, pages, peerPort };
     // Warms up both browsers.
-    await compare(setup, { ...CASES[0], rttMs: 0, rounds: 1 });
+    if (!isSmoke) await compare(setup, { ...CASES[0], rttMs: 0, rounds: 1 });
     table(['network', 'guest', 'median (min–max), ms', 'p90', 'vs. PeerJS', 'target'], []);
-    for (const each of CASES) {
-      const rounds = isSmoke ? 1 : Math.ceil(each.rounds / (isSmall ? 3 : 1));
+    for (const each of isSmoke ? SMOKE_CASES : CASES) {
+      const rounds = Math.ceil(each.rounds / (isSmall ? 3 : 1));
       report(each, await compare(setup, { ...each, rounds }));
     }
   } finally {

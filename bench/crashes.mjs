@@ -8,6 +8,11 @@ import { quantile, row, spread, table } from './statistics.mjs';
 
 /** Long enough to miss pings, but too short to lose leadership. */
 const STALL_MS = 1200;
+const CASES = [
+  { when: 'right after joining', stalls: 0, runs: 24 },
+  { when: 'after it has stalled twice', stalls: 2, runs: 10 },
+];
+const SMOKE_CASE = { when: 'after it has stalled', stalls: 1, runs: 1 };
 
 /** Measures crash failover between real tabs over WebRTC, with enough samples for a p99. */
 export async function run({ isSmoke }) {
@@ -23,16 +28,17 @@ export async function run({ isSmoke }) {
   try {
     table(['what crashes', 'tabs', 'crashes', 'median (min–max), ms', 'p99'], []);
     const all = [];
-    for (const size of isSmoke ? [3] : [3, 5, 8]) {
-      const young = await repeat(isSmoke ? 1 : 24, async () => crash(await open(size), 0));
-      print('the leader’s renderer, right after joining', size, young);
-      const stalled = await repeat(isSmoke ? 1 : 10, async () => crash(await open(size), 2));
-      print('the leader’s renderer, after it has stalled twice', size, stalled);
-      all.push(...young, ...stalled);
+    for (const size of isSmoke ? [2] : [3, 5, 8]) {
+      for (const { when, stalls, runs } of isSmoke ? [SMOKE_CASE] : CASES) {
+        const times = await repeat(runs, async () => crash(await open(size), stalls));
+        print(`the leader’s renderer, ${when}`, size, times);
+        all.push(...times);
+      }
     }
     print('all of these (target: 1,500, p99 2,500)', '', all);
-    const killed = await repeat(isSmoke ? 1 : 5, () => killBrowser(open, browser));
-    print('the leader’s browser with 3 of the tabs (target: 5,000)', 5, killed);
+    const [lost, left] = isSmoke ? [1, 1] : [3, 2];
+    const killed = await repeat(isSmoke ? 1 : 5, () => killBrowser(open, browser, { lost, left }));
+    print(`the leader’s browser with ${lost} of the tabs (target: 5,000)`, lost + left, killed);
     console.log(`\nChromium ${browser.version()}`);
   } finally {
     await browser.close();
@@ -47,11 +53,11 @@ async function crash(tabs, stalls) {
   return tookMs;
 }
 
-async function killBrowser(open, survivor) {
+async function killBrowser(open, survivor, { lost, left }) {
   const server = await chromium.launchServer(headlessOptions());
   try {
-    const tabs = await open(3, await chromium.connect(server.wsEndpoint()));
-    const tookMs = await tabs.failoverTo(survivor, 2, () => server.kill());
+    const tabs = await open(lost, await chromium.connect(server.wsEndpoint()));
+    const tookMs = await tabs.failoverTo(survivor, left, () => server.kill());
     await tabs.close();
     return tookMs;
   } finally {

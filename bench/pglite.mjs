@@ -10,7 +10,6 @@ const CONTENDERS = {
   doyen: 'Doyen, `inWorker()`',
   pglite: `\`PGliteWorker\` ${versionOf('@electric-sql/pglite')}`,
 };
-const TABS = 3;
 /** An answer that takes longer is reported as "never". */
 const LIMIT_MS = 10_000;
 /** How long a page gets to start hanging before the follower's query. */
@@ -26,8 +25,10 @@ const FAULTS = {
     return () => undefined;
   },
 };
-const FULL = { runs: 3, memoryQueries: 100, storedQueries: 3, faults: Object.keys(FAULTS) };
-const SMOKE = { runs: 1, storedQueries: 1, faults: ['closes'] };
+/** `queries` has the number of queries per run for each storage. The last one also fails over. */
+const FULL = { runs: 3, tabs: 3, queries: { memory: 100, idb: 3 }, faults: Object.keys(FAULTS) };
+const SMOKE = { runs: 1, tabs: 2, queries: { memory: 1 }, faults: ['closes'] };
+const STORAGES = { memory: 'in memory', idb: 'on IndexedDB' };
 
 /** Compares PGlite in `inWorker()` with PGlite's own multi-tab worker. */
 export async function run({ isSmoke }) {
@@ -35,15 +36,17 @@ export async function run({ isSmoke }) {
   const browser = await launchBrowser();
   const site = await openSite();
   const databasesIn = (storage) =>
-    Object.keys(CONTENDERS).map((contender) => new Database({ browser, site, contender, storage }));
+    Object.keys(CONTENDERS).map(
+      (contender) => new Database({ browser, site, contender, storage, size: plan.tabs }),
+    );
   try {
     const rates = {};
-    if (!isSmoke) {
-      rates['in memory'] = await measureRates(databasesIn('memory'), plan.runs, plan.memoryQueries);
+    let databases;
+    for (const [storage, count] of Object.entries(plan.queries)) {
       await browser.closeTabs();
+      databases = databasesIn(storage);
+      rates[STORAGES[storage]] = await measureRates(databases, plan.runs, count);
     }
-    const databases = databasesIn('idb');
-    rates['on IndexedDB'] = await measureRates(databases, plan.runs, plan.storedQueries);
     console.log('Sequential queries per second from a follower.\n');
     printTable(Object.keys(rates), Object.values(rates), (values) => spread(values, 1));
     await printFailover(databases, plan);
@@ -101,17 +104,19 @@ function ask(tab, ...args) {
 class Database {
   #browser;
   #url;
+  #size;
   #tabs = [];
   #worker;
 
-  constructor({ browser, site, contender, storage }) {
+  constructor({ browser, site, contender, storage, size }) {
+    this.#size = size;
     this.#browser = browser;
     this.#url = site.url('pglite', { contender, storage });
   }
 
   /** Replaces closed tabs, waits until they get answers, and brings a follower to the foreground. */
   async fill() {
-    while (this.#tabs.length < TABS) {
+    while (this.#tabs.length < this.#size) {
       const tab = await this.#browser.open(this.#url, () => undefined);
       this.#tabs.push(tab);
       await until(async () => {

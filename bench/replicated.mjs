@@ -12,6 +12,7 @@ const FULL = {
   changes: 5,
   roomSizes: [8, 32, 64],
   shapes: Object.keys(SHAPES),
+  processes: 5,
   durationMs: 1500,
   actions: 100_000,
 };
@@ -20,6 +21,7 @@ const SMOKE = {
   changes: 1,
   roomSizes: [2],
   shapes: ['1 kB'],
+  processes: 2,
   durationMs: 50,
   actions: 160,
 };
@@ -106,9 +108,9 @@ async function printUpload({ roomSizes }) {
   }
 }
 
-async function printThroughput({ shapes, durationMs }) {
+async function printThroughput({ shapes, processes, durationMs }) {
   console.log(
-    `\nFive Node processes on loopback, ${PARALLEL} actions in flight. Targets: 1,000 per second, and at most twice the CPU of 1 kB for the record.\n`,
+    `\n${processes} Node processes on loopback, ${PARALLEL} actions in flight. Targets: 1,000 per second, and at most twice the CPU of 1 kB for the record.\n`,
   );
   table(
     [
@@ -124,11 +126,14 @@ async function printThroughput({ shapes, durationMs }) {
   );
   for (const shape of shapes) {
     for (const contender of Object.keys(CONTENDERS)) {
-      const { rate, times, cpu } = await withCluster({ contender, shape }, async (members) => {
-        // The first round is the warm-up.
-        await measureLoad(members, { durationMs });
-        return measureLoad(members, { durationMs });
-      });
+      const { rate, times, cpu } = await withCluster(
+        { contender, shape, processes },
+        async (members) => {
+          // The first round is the warm-up.
+          await measureLoad(members, { durationMs });
+          return measureLoad(members, { durationMs });
+        },
+      );
       const cells = [rate, median(times), quantile(times, 0.99), cpu[0], median(cpu.slice(1))];
       row([shape, contender, ...cells.map(format)]);
     }
@@ -152,9 +157,9 @@ async function measureLoad(members, { durationMs, actions }) {
   return { rate, times, cpu: after.map((used, at) => (used - before[at]) / times.length) };
 }
 
-async function printGrowth({ actions }) {
+async function printGrowth({ actions, processes }) {
   console.log(
-    '\nFive `quorum()` voters with `memoryStore()` and a state of 1 kB. Target: no growth.\n',
+    `\n${processes} \`quorum()\` voters with \`memoryStore()\` and a state of 1 kB. Target: no growth.\n`,
   );
   table(
     ['actions', 'actions/s', 'leader heap, kB', 'largest follower heap, kB', 'largest journal, kB'],
@@ -162,7 +167,7 @@ async function printGrowth({ actions }) {
   );
   const step = actions / 5;
   await withCluster(
-    { contender: '`replicated()`', shape: '1 kB', hasQuorum: true },
+    { contender: '`replicated()`', shape: '1 kB', hasQuorum: true, processes },
     async (members) => {
       for (let done = step; done <= actions; done += step) {
         const { rate } = await measureLoad(members, { actions: step });

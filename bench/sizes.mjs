@@ -10,7 +10,7 @@ const LARGEST_COUNT = 20;
 /** Prints the download size of Vite production builds, and the modules that contribute most. */
 export async function run({ isSmoke }) {
   const rows = [];
-  for (const [name, imports] of Object.entries(APPS)) {
+  for (const [name, imports] of Object.entries(APPS).slice(0, isSmoke ? 1 : undefined)) {
     rows.push([name, `${((await bundleSize(imports)) / 1000).toFixed(1)} kB`]);
   }
   table(['application', 'gzip'], rows);

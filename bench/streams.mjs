@@ -8,7 +8,7 @@ import { openSite } from './tabs/site.mjs';
 const FRAME_MS = 30;
 const READERS = 3;
 const FULL = { runs: 5, items: 5000, burst: 30_000, tabCounts: [1, 10], outageMs: 60_000 };
-const SMOKE = { runs: 1, items: 50, burst: 50, tabCounts: [1, 2], outageMs: 1000 };
+const SMOKE = { runs: 1, items: 50, burst: 50, tabCounts: [1], outageMs: 100 };
 
 /** Measures streams to a busy tab and in a burst, and connection attempts during an outage. */
 export async function run({ isSmoke }) {

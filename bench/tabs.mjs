@@ -16,7 +16,7 @@ export async function run({ isSmoke }) {
   const runs = isSmoke ? 1 : 5;
   const site = await openSite();
   try {
-    console.log(`${await chromiumVersion()}. Medians of ${runs} (min–max).`);
+    if (!isSmoke) console.log(`${await chromiumVersion()}. Medians of ${runs} (min–max).`);
     const failover = await printFailover({ site, runs, isSmoke });
     if (!isSmoke) await printSharedWorker({ site });
     const opening = isSmoke ? null : await printOpening({ site, runs: OPENING_RUNS, count: 12 });

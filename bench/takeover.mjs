@@ -1,7 +1,7 @@
 import { median, spread, table } from './statistics.mjs';
 import { judge } from './tabs/aims.mjs';
 import { CONTENDERS } from './tabs/contenders.mjs';
-import { replaceLeader } from './tabs/failover.mjs';
+import { replaceLeader, tabCount } from './tabs/failover.mjs';
 import { openSite } from './tabs/site.mjs';
 import { takeTurns } from './tabs/turns.mjs';
 
@@ -18,8 +18,8 @@ export async function run({ isSmoke }) {
   const site = await openSite();
   const rows = [];
   try {
-    for (const scenario of SCENARIOS) {
-      const play = (surroundings) => replaceLeader({ ...surroundings, site, scenario });
+    for (const scenario of SCENARIOS.slice(isSmoke ? -1 : 0)) {
+      const play = (surroundings) => replaceLeader({ ...surroundings, site, scenario, isSmoke });
       const results = await takeTurns(runs, play, NAMES);
       const times = NAMES.map((name) => results.get(name).map(({ tookMs }) => tookMs));
       const [bareMs, ownMs] = times.map(median);
@@ -28,7 +28,9 @@ export async function run({ isSmoke }) {
   } finally {
     await site.close();
   }
-  console.log(`Milliseconds until another of four tabs leads: medians of ${runs} (min–max).\n`);
+  console.log(
+    `Milliseconds until another of ${tabCount(isSmoke)} tabs leads: medians of ${runs} (min–max).\n`,
+  );
   const labels = NAMES.map((name) => CONTENDERS[name].label);
   table(['', ...labels, 'target (max)', 'measured', 'met'], rows);
 }

@@ -33,10 +33,10 @@ const DEFAULT = {
 const FULL = { ...DEFAULT, evictions: { ...DEFAULT.evictions, runs: 2000 } };
 
 const SMOKE = {
-  failover: { 10: runs(3), 2: runs(3) },
-  evictions: { nodes: 5, hours: 0.2, runs: 2 },
+  failover: { 10: runs(1), 2: runs(1) },
+  evictions: { nodes: 5, hours: 0.1, runs: 1 },
   traffic: { sizes: [10], forMs: 10 * SECONDS },
-  heal: [{ partitionMs: 5 * SECONDS, runs: { 5: 2 } }],
+  heal: [{ partitionMs: 5 * SECONDS, runs: { 5: 1 } }],
 };
 
 /** A few minutes' run with small clusters, for comparing commits. */

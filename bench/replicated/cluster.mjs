@@ -1,9 +1,9 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 
-/** Runs `work` with five Node processes that are connected by loopback WebSockets. */
-export async function withCluster({ contender, shape, hasQuorum }, work) {
-  const ids = ['a', 'b', 'c', 'd', 'e'];
+/** Runs `work` with `processes` Node processes that are connected by loopback WebSockets. */
+export async function withCluster({ contender, shape, hasQuorum, processes }, work) {
+  const ids = [...'abcde'].slice(0, processes);
   const members = ids.map(startMember);
   try {
     const url = await members[0].ask('listen');

@@ -39,12 +39,12 @@ export class Cluster {
   }
 
   /** Waits for all tabs to join and for a single stable leader, and returns that leader. */
-  async settled() {
+  async settled(forMs = SETTLED_MS) {
     const isSettled = () => {
       const { soleSince } = this.log;
       const isAll = this.#entered.size === this.#tabs.length;
       if (!isAll || soleSince === null) return false;
-      return this.clock() - Math.max(soleSince, this.#enteredAt) >= SETTLED_MS;
+      return this.clock() - Math.max(soleSince, this.#enteredAt) >= forMs;
     };
     await until(isSettled, 'one leader');
     const [leader] = this.log.leaders;

@@ -5,7 +5,7 @@ import { CONTENDERS } from './contenders.mjs';
 import { figure } from './figure.mjs';
 import { takeTurns } from './turns.mjs';
 
-const TABS = 4;
+export const tabCount = (isSmoke) => (isSmoke ? 2 : 4);
 /** A failover that takes longer is reported as "never". */
 const LIMIT_MS = 20_000;
 /** How long to watch for two leaders after the old one returns. */
@@ -43,14 +43,14 @@ export async function printFailover({ site, runs, isSmoke }) {
     const play = async ({ browser, contender }) => {
       // Repeating a failover that never happens would take most of the benchmark's time.
       if (firstRuns.get(contender)?.tookMs === Infinity) return firstRuns.get(contender);
-      const run = await replaceLeader({ browser, contender, site, scenario });
+      const run = await replaceLeader({ browser, contender, site, scenario, isSmoke });
       if (!firstRuns.has(contender)) firstRuns.set(contender, run);
       return run;
     };
     const turns = await takeTurns(runs, play);
     results.set(scenario, new Map([...turns].map(([name, list]) => [name, [...new Set(list)]])));
   }
-  console.log(`\n### Failover: ${TABS} tabs, by leader fault\n`);
+  console.log(`\n### Failover: ${tabCount(isSmoke)} tabs, by leader fault\n`);
   console.log('Milliseconds from the fault until another tab becomes the leader.\n');
   const rows = Object.entries(CONTENDERS).map(([contender, { label }]) => {
     const times = scenarios.map((scenario) => {
@@ -81,10 +81,10 @@ function printAftermath(results) {
 }
 
 /** Opens tabs, injects a fault into the leader, and measures the failover. */
-export async function replaceLeader({ browser, site, scenario, contender }) {
+export async function replaceLeader({ browser, site, scenario, contender, isSmoke }) {
   const cluster = new Cluster({ browser, site, contender });
-  await cluster.open(TABS);
-  const leader = await cluster.settled();
+  await cluster.open(tabCount(isSmoke));
+  const leader = await cluster.settled(isSmoke ? 0 : undefined);
   await leader.show();
   const surroundings = { others: cluster.others(leader), site };
   const { act, undo, isEnd } = await SCENARIOS[scenario](leader, surroundings);
