@@ -35,11 +35,11 @@ const STORIES = {
 };
 
 /** Measures whether a job keeps running, rather than who leads. `--full` adds a story of eight minutes. */
-export async function run({ isSmoke, isFull }) {
+export async function run({ isSmoke, isSmall, isFull }) {
   const site = await openSite();
   const browser = await launchBrowser();
   try {
-    const runs = isSmoke ? 1 : 5;
+    const runs = isSmoke ? 1 : Math.ceil(5 / (isSmall ? 2 : 1));
     console.log(
       `${await browser.version()}. Milliseconds until the job runs, medians of ${runs} (min–max).\n`,
     );

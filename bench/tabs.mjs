@@ -12,14 +12,15 @@ import { printSockets } from './tabs/sockets.mjs';
 const OPENING_RUNS = 15;
 
 /** Compares Doyen with other libraries for tabs in one browser. */
-export async function run({ isSmoke }) {
+export async function run({ isSmoke, isSmall }) {
   const runs = isSmoke ? 1 : 5;
   const site = await openSite();
   try {
     if (!isSmoke) console.log(`${await chromiumVersion()}. Medians of ${runs} (min–max).`);
     const failover = await printFailover({ site, runs, isSmoke });
     if (!isSmoke) await printSharedWorker({ site });
-    const opening = isSmoke ? null : await printOpening({ site, runs: OPENING_RUNS, count: 12 });
+    const opening =
+      isSmoke || isSmall ? null : await printOpening({ site, runs: OPENING_RUNS, count: 12 });
     if (!isSmoke) await printSockets({ site, count: 10 });
     await printEdits({ site, count: isSmoke ? 2 : 3, edits: isSmoke ? 3 : 60 });
     await printBundles();

@@ -13,8 +13,8 @@ const NAMES = ['locks', 'doyen'];
 const AIM = { maxRatio: 1.2 };
 
 /** Compares failover time with bare Web Locks when the leader's tab ends. */
-export async function run({ isSmoke }) {
-  const runs = isSmoke ? 1 : RUNS;
+export async function run({ isSmoke, isSmall }) {
+  const runs = isSmoke ? 1 : Math.ceil(RUNS / (isSmall ? 3 : 1));
   const site = await openSite();
   const rows = [];
   try {
