@@ -1,3 +1,6 @@
+// A call after a silence takes Doyen two round trips, because the caller probes the leader first.
+// After a crash, both libraries get the lock at about the same time, but Doyen's new leader
+// announces its term, services and state before it answers.
 import { setTimeout } from 'node:timers/promises';
 import { median, quantile, spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';

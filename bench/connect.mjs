@@ -1,3 +1,8 @@
+// A guest joins a running host. With PeerJS it registers, connects and gets one reply. With Doyen
+// it makes one `service()` call, or awaits `joinRoom()` and then one action. The rooms have no
+// secret, which would add one one-way trip. Each side is a Chromium in its own network namespace,
+// and a router delays every packet. Loss applies to all of the guest's packets in both directions,
+// including signaling.
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { fileURLToPath } from 'node:url';

@@ -1,3 +1,5 @@
+// Each library runs the same polling loop, with no retry code of its own. Times count from the end
+// of the outage, or of the previous run. A job that never runs again is tried only once.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';

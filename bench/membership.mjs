@@ -1,3 +1,5 @@
+// There are no signaling hints. `--full` simulates 10,000 node-hours of stalls, and `--seeds=1-250`
+// runs one shard of those.
 import { printAims } from './membership/aims.mjs';
 import { planOf } from './membership/plan.mjs';
 import { Pool } from './membership/pool.mjs';

@@ -1,3 +1,5 @@
+// Crashes are detected faster over WebRTC because the signaling server reports the lost connection.
+// Members that use only `websocket()` get no such hint.
 import { chromium } from 'playwright-core';
 import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
 import { chromiumOptions } from '../scripts/chromium-options.mjs';

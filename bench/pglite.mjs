@@ -1,3 +1,8 @@
+// Both contenders use their default options, so `relaxedDurability` is off, and a visible follower
+// queries. Doyen sends a query as one call, whereas `PGliteWorker` sends each lock and protocol
+// message separately, and saves to IndexedDB several times per query. After a close or a crash,
+// both spend most of the time starting Postgres. The follower retries a rejected query, and with
+// `PGliteWorker` also when the leader changes.
 import { setTimeout } from 'node:timers/promises';
 import { spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';

@@ -1,3 +1,8 @@
+// The contenders do different work: `replicated()` waits for a quorum, `state()` publishes the
+// whole value after a `service()` call, and the Y.Map broadcasts each update without ordering or
+// acknowledging it. The Y.Map's throughput measures messaging rather than Yjs, because the leader
+// relays each update separately. Bytes exclude transport framing, and SCTP, DTLS, UDP and IP
+// headers. Throughput comes from single short runs, so it is noisy.
 import { simulate } from '@doyen/core/testing';
 import { askAll, withCluster } from './replicated/cluster.mjs';
 import { CONTENDERS, SHAPES } from './replicated/contenders.mjs';

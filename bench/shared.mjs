@@ -1,3 +1,5 @@
+// Calls to Doyen's worker travel in batches, but take two hops in each direction where a
+// SharedWorker takes one. Sequential calls pay that in full.
 import { setTimeout } from 'node:timers/promises';
 import { spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';

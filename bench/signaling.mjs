@@ -1,3 +1,8 @@
+// The servers do different work: Doyen tracks presence, validates messages and applies limits,
+// PeerJS has no rooms, and y-webrtc broadcasts every signal to the whole room. There is no TLS, and
+// rate limits are raised. Clients and servers share the machine, so only large differences are
+// meaningful, and several instances show the broker's overhead rather than the gain from more
+// machines. Memory and CPU time exclude the broker.
 import { fileURLToPath } from 'node:url';
 import { Process } from './signaling/process.mjs';
 import { FAULTS, recover } from './signaling/recovery.mjs';

@@ -6,7 +6,7 @@ import { root } from '../scripts/workspace.mjs';
 import { table } from './statistics.mjs';
 
 const LARGEST_COUNT = 20;
-/** The core imports for a multi-device page. */
+
 /** Prints the download size of Vite production builds, and the modules that contribute most. */
 export async function run({ isSmoke }) {
   const rows = [];

@@ -1,3 +1,6 @@
+// Every library uses its defaults, and hidden tabs are throttled as they are for real users. A
+// failover that never happens is tried only once. Opening many tabs at once mostly measures page
+// startup.
 import { printAims } from './tabs/aims.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { printBundles } from './tabs/bundles.mjs';

@@ -1,3 +1,5 @@
+// The contenders alternate in one browser. Even so, the ratios are noisy: runs of the same scenario
+// have differed by a third.
 import { median, spread, table } from './statistics.mjs';
 import { judge } from './tabs/aims.mjs';
 import { CONTENDERS } from './tabs/contenders.mjs';
