@@ -1,3 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { DoyenError } from '../../src/base/error.ts';
 import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
@@ -13,6 +16,23 @@ function codeOf(promise: Promise<unknown>): Promise<unknown> {
 }
 
 describe('a node', () => {
+  it('Y8a: removes each listener whose signal aborts, even after garbage collection', async () => {
+    const { node } = new MemoryCluster().add('a');
+    const controller = new AbortController();
+    const calls: string[] = [];
+    for (const name of ['first', 'second'])
+      node.addEventListener('memberleave', () => calls.push(name), { signal: controller.signal });
+    node.dispatchEvent(new Event('memberleave'));
+    // A WeakRef keeps its target until the current task ends.
+    await setImmediate();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+    controller.abort();
+    node.addEventListener('memberleave', () => calls.push('late'), { signal: controller.signal });
+    node.dispatchEvent(new Event('memberleave'));
+    expect(calls).toEqual(['first', 'second']);
+  });
+
   it('E9: is ready, and leads, as soon as it knows that it is alone', async () => {
     const cluster = new MemoryCluster();
     const { node } = cluster.add('a');
