@@ -312,3 +312,21 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     }
   });
 });
+
+it('L3, M14c: calls behind a backlog on a stalled link take a relay well within their timeout', async () => {
+  const started: number[] = [];
+  const { sim, db } = simulateService('mesh', () => ({
+    upload: ({ id }: { id: number; bytes?: Uint8Array }) => void started.push(id),
+  }));
+  await settle(sim, db('n2').upload({ id: 0 }));
+  sim.net.stall('n2', 'n1');
+  const stalledAt = sim.now;
+  const filler = sim.node('n2').channel('filler');
+  for (let sent = 0; sent < 32; sent += 1) filler.send('n1', new Uint8Array(250_000));
+  const bytes = new Uint8Array(1_000_000);
+  await settle(sim, Promise.all([1, 2, 3, 4].map((id) => db('n2').upload({ id, bytes }))));
+  expect(sim.now - stalledAt).toBeLessThan(12_000);
+  sim.net.unstall('n2', 'n1');
+  await sim.run(5000);
+  expect(started).toEqual([0, 1, 2, 3, 4]);
+});

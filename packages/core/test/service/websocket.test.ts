@@ -61,17 +61,19 @@ describe('services and state over real WebSockets', () => {
     for (let sent = 0; sent < 256 && drops === 0; sent += 1)
       filler.send('leader', new Uint8Array(250_000));
     expect(drops).toBeGreaterThan(0);
+    // The backlog stays on its link for 10 s (M14c). calls.test.ts times that wait on a virtual clock.
+    await new Promise((resolve) => leader.channel('filler').addEventListener('message', resolve));
+    drops = 0;
     const ids = [1, 2, 3, 4, 5, 6, 7, 8];
     const bytes = new Uint8Array(1_000_000);
-    // The backlog stays on its link for 10 s (M14c), and then has to cross the relay ahead of these.
-    const options = { timeoutMs: 120_000 };
-    const results = await Promise.allSettled(ids.map((id) => files.upload({ id, bytes }, options)));
+    const results = await Promise.allSettled(ids.map((id) => files.upload({ id, bytes })));
+    expect(drops).toBeGreaterThan(0);
     lastSocket(hub).resume();
     await files.upload({ id: 9 });
 
     expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
     expect(started).toEqual([0, ...ids, 9]);
-  }, 180_000);
+  });
 
   it('L2: a retried call that was lost in a reconnect starts before later calls', async () => {
     const hub = await listen();
