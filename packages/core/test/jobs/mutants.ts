@@ -12,6 +12,8 @@ import type { Mode } from './schedule.ts';
 interface Mutant {
   readonly when: string;
   readonly mode: Mode;
+  /** A seed that catches it. */
+  readonly seed: number;
   readonly problem: RegExp;
   apply(): void;
 }
@@ -23,6 +25,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'failed work does not run again',
     mode: 'tabs',
+    seed: 7,
     problem: /\(work\): 0 members/,
     apply() {
       const { begin } = Lead.prototype;
@@ -36,6 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'a silent fence has no timeout',
     mode: 'tabs',
+    seed: 13,
     problem: STOPPED,
     apply() {
       const { alarm } = SimHost.prototype;
@@ -47,24 +51,28 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'work that keeps failing stays',
     mode: 'devices',
+    seed: 7,
     problem: STOPPED,
     apply: () => neverPropose('work-failed'),
   },
   {
     when: 'a leader without the job stays',
     mode: 'quorum',
+    seed: 8,
     problem: STOPPED,
     apply: () => neverPropose('work-missing'),
   },
   {
     when: 'a handover may take the job to a member without it',
     mode: 'tabs',
+    seed: 50,
     problem: STOPPED,
     apply: () => void vi.spyOn(JobPlacement.prototype, 'veto').mockReturnValue(undefined),
   },
   {
     when: 'leave() does not wait for the work',
     mode: 'devices',
+    seed: 2,
     problem: OVERLAP,
     apply() {
       const { retire } = Leadership.prototype;
@@ -74,6 +82,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'setCandidacy(false) does not wait for the work',
     mode: 'tabs',
+    seed: 9,
     problem: OVERLAP,
     apply() {
       const engines = new Set<TabsEngine>();
@@ -94,6 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'a successor does not wait for canceled work',
     mode: 'quorum',
+    seed: 1,
     problem: OVERLAP,
     apply() {
       const drained = Object.getOwnPropertyDescriptor(Lead.prototype, 'drained')?.get;
@@ -105,6 +115,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'a late answer from minEpoch is not used',
     mode: 'tabs',
+    seed: 20,
     problem: STOPPED,
     apply() {
       const { leadAbove } = TabsEngine.prototype;
@@ -117,6 +128,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'a voter stays an observer after its store has failed',
     mode: 'quorum',
+    seed: 11,
     problem: /\(stores\): 0 members/,
     apply() {
       const { stored } = DurableVoter.prototype;

@@ -1,13 +1,17 @@
 // To replay one schedule and print its trace:
 //   DOYEN_REPLAY=quorum:17 npx vitest run jobs/random
+// To replace each seed in mutants.ts that no longer catches its mutant:
+//   DOYEN_RECORD_SEEDS=1 npx vitest run jobs/random
+import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { recordSeed, searchOrder } from '../../../../test-support/fault-schedules/mutant-seeds.ts';
 import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../sim/failures.ts';
 import { MUTANTS } from './mutants.ts';
 import { MODES, PROFILE_COUNT, runSchedule } from './schedule.ts';
 
 const REPLAY = process.env['DOYEN_REPLAY'];
-const MAX_MUTANT_SEEDS = 20 * PROFILE_COUNT;
+const SEARCHED_SEEDS = process.env['DOYEN_RECORD_SEEDS'] ? 20 * PROFILE_COUNT : 0;
 
 describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, () => {
   it.each(MODES)('J1, J2, J3, J4: one member runs it after the last fault (%s)', async (mode) => {
@@ -17,14 +21,21 @@ describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, ()
     expect(problems).toEqual([]);
   });
 
-  it.each(MUTANTS)('J4: a schedule fails if $when', async ({ mode, problem, apply }) => {
+  it.each(MUTANTS)('J4: a schedule fails if $when', async (mutant) => {
     onTestFinished(() => void vi.restoreAllMocks());
-    apply();
-    for (let seed = 1; seed <= MAX_MUTANT_SEEDS; seed += 1) {
-      const { problems } = await runSchedule(mode, seed);
-      if (problems.some((each) => problem.test(each))) return;
+    mutant.apply();
+    for (const seed of searchOrder(mutant.seed, SEARCHED_SEEDS)) {
+      const { problems } = await runSchedule(mutant.mode, seed);
+      if (!problems.some((each) => mutant.problem.test(each))) continue;
+      if (seed !== mutant.seed)
+        recordSeed(path.join(import.meta.dirname, 'mutants.ts'), mutant.when, seed);
+      return;
     }
-    expect.fail('No schedule noticed the missing rule.');
+    expect.fail(
+      SEARCHED_SEEDS > 0
+        ? 'No schedule noticed the missing rule.'
+        : `Seed ${mutant.seed} no longer catches this mutant. To find and record one that does, run: DOYEN_RECORD_SEEDS=1 npx vitest run jobs/random`,
+    );
   });
 });
 

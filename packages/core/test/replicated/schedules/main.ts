@@ -1,4 +1,9 @@
+import path from 'node:path';
 import { parseArgs } from 'node:util';
+import {
+  recordSeed,
+  searchOrder,
+} from '../../../../../test-support/fault-schedules/mutant-seeds.ts';
 import { buildReplicated } from './build.ts';
 import { findCounterexample, MUTANTS } from './mutants.ts';
 import { PROFILE_NAMES, type ProfileName } from './profiles.ts';
@@ -10,7 +15,8 @@ const USAGE = `Checks replicated() under random faults in virtual time:
   npm run sim:replicated -- --replay quorum-lying:17
   npm run sim:replicated -- --mutants REGEX [--count 500]
 
---replay prints one schedule's events and messages. --mutants prints a seed that catches each mutant.
+--replay prints one schedule's events and messages. --mutants replaces each seed in mutants.ts that
+no longer catches its mutant.
 Profiles: ${PROFILE_NAMES.join(', ')}`;
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
@@ -75,9 +81,14 @@ async function replay(schedule: string): Promise<void> {
 async function catchMutants(pattern: string): Promise<void> {
   const original = await buildReplicated();
   for (const mutant of MUTANTS.filter(({ name }) => name.match(pattern))) {
-    const found = await findCounterexample(mutant, original, positive(values.count));
-    if (found) print(`${mutant.name}: seed ${found.seed}, ${found.violation}`);
-    else fail(`${mutant.name}: survived`);
+    const seeds = searchOrder(mutant.seed, positive(values.count));
+    const found = await findCounterexample(mutant, original, seeds);
+    if (!found) fail(`${mutant.name}: survived`);
+    else if (found.seed === mutant.seed) print(`${mutant.name}: seed ${found.seed} is current`);
+    else {
+      recordSeed(path.join(import.meta.dirname, 'mutants.ts'), mutant.name, found.seed);
+      print(`${mutant.name}: recorded seed ${found.seed}, ${found.violation}`);
+    }
   }
 }
 

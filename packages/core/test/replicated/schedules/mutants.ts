@@ -6,23 +6,19 @@ import { runSchedule } from './run-schedule.ts';
 export interface Mutant {
   readonly name: string;
   readonly profile: ProfileName;
-  /** A seed that has caught it. `npm run sim:replicated -- --mutants .` finds current ones. */
+  /** A seed that catches it. `npm run sim:replicated -- --mutants .` keeps these current. */
   readonly seed: number;
   readonly edits: readonly Edit[];
 }
 
-/**
- * Finds a schedule that the mutant fails and the original passes. Any change in timing can
- * invalidate the recorded seed, so a search follows it.
- */
+/** Finds the first of `seeds` whose schedule the mutant fails and the original passes. */
 export async function findCounterexample(
-  { profile, seed: recorded, edits }: Mutant,
+  { profile, edits }: Mutant,
   original: Build,
-  searchedSeeds = 400,
+  seeds: Iterable<number>,
 ): Promise<{ seed: number; violation: string } | null> {
   const mutated = await buildReplicated(edits);
-  const others = Array.from({ length: searchedSeeds }, (_, index) => index + 1);
-  for (const seed of new Set([recorded, ...others])) {
+  for (const seed of seeds) {
     const [violation] = (await runSchedule(mutated, profile, seed)).history.violations;
     if (!violation) continue;
     // An edit that merely crashes says nothing about the checker.
@@ -113,7 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R3: a recovered snapshot counts as committed',
     profile: 'quorum-lying',
-    seed: 6,
+    seed: 3,
     edits: [
       [
         PROPOSER,
@@ -164,7 +160,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R6: recovery counts the voters of the election',
     profile: 'quorum-lying',
-    seed: 1,
+    seed: 5,
     edits: [
       [
         DURABLE,
@@ -197,7 +193,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
-    seed: 6,
+    seed: 22,
     edits: [[CALLERS, 'horizon = oldest.index;', '']],
   },
   {
@@ -398,7 +394,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 8,
+    seed: 3,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
