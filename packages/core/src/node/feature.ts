@@ -45,6 +45,8 @@ export interface Advisor {
    * says why not, as in "it has not called lead()".
    */
   veto?(member: Member, reason: HandoverReason): string | undefined;
+  /** The earliest time at which another feature's turn may end, on the engine's clock (A6b). */
+  busyUntil?(): number;
 }
 
 /** A request for a handover. */
@@ -56,6 +58,11 @@ export interface Proposal {
   readonly reviewAt?: number;
   /** Lowers the limit on the delay between repeated handovers, which is otherwise 10 minutes. */
   readonly maxBackoffMs?: number;
+  /**
+   * The leader's turn at something that keeps failing has ended (A6). The target that led longest ago is
+   * next, and only failed transfers cause a backoff, because the turns set the pace.
+   */
+  readonly endsTurn?: boolean;
   /** Called every few seconds for each target, for as long as all of them are vetoed. */
   onVeto?(member: Member, why: string): void;
 }

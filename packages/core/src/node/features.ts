@@ -89,6 +89,10 @@ export class Features {
     return answers.length < this.#all.length ? 'a part of Doyen failed' : answers.find(Boolean);
   }
 
+  busyUntil(): number {
+    return Math.max(0, ...this.#collect((feature) => feature.busyUntil?.()));
+  }
+
   inspect(): Partial<Inspection> {
     return Object.assign({}, ...this.#collect((feature) => feature.inspect?.()));
   }

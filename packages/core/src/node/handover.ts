@@ -15,6 +15,7 @@ export type HandoverListener = (handover: Omit<InspectedHandover, 'at'>) => void
  * Features propose targets, and any feature can veto one. A handover therefore repairs something
  * without breaking anything else, and leadership comes to rest. That argument fails where a leader
  * cannot see a problem of the target, such as its stuck work, so repeated handovers also back off.
+ * The exception is a factory that fails everywhere, at which members take turns (A6).
  */
 export class HandoverPolicy {
   readonly #engine: Engine;
@@ -30,6 +31,8 @@ export class HandoverPolicy {
   readonly #vetoed = new Set<HandoverReason>();
   /** When `onVeto` is next due, for each reason whose targets are all vetoed. */
   readonly #vetoReports = new Map<HandoverReason, number>();
+  /** The instances of the members that have led since this node joined, the latest last. */
+  readonly #formerLeaders = new Set<string>();
   /** When the term or the latest attempt began, whichever is later. */
   #backoffFrom = 0;
   #isScheduled = false;
@@ -56,6 +59,11 @@ export class HandoverPolicy {
       this.#backoffFrom = this.#engine.host.now();
       this.#vetoed.clear();
       this.#vetoReports.clear();
+    }
+    if (event.type === 'memberleave') this.#formerLeaders.delete(event.member.instance);
+    if (event.type === 'change' && event.leader) {
+      this.#formerLeaders.delete(event.leader.instance);
+      this.#formerLeaders.add(event.leader.instance);
     }
     // If leadership returns because the target closed or went to sleep, it has not bounced.
     for (const attempts of this.#attempts.values()) {
@@ -96,19 +104,40 @@ export class HandoverPolicy {
     // No event announces that a blocked tab has started to respond again.
     let wakeAt = now + RECHECK_MS;
     for (const proposal of proposals) {
-      const { reason, reviewAt = Infinity, maxBackoffMs = MAX_BACKOFF_MS } = proposal;
-      const attempts = this.#attemptsFor(reason);
-      const targets = attempts.rank(this.#allowedTargets(proposal));
+      const { targets, dueAt } = this.#plan(proposal);
       const [target] = targets;
-      const backoffMs = target ? Math.min(attempts.backoffMs(target), maxBackoffMs) : Infinity;
-      const dueAt = this.#backoffFrom + backoffMs;
       if (target && now >= dueAt) {
-        attempts.add(target, targets);
-        return void this.#transfer(target, reason);
+        this.#attemptsFor(proposal.reason).add(target, targets);
+        return void this.#transfer(target, proposal);
       }
-      wakeAt = Math.min(wakeAt, dueAt, reviewAt);
+      wakeAt = Math.min(wakeAt, dueAt, proposal.reviewAt ?? Infinity);
     }
     this.#cancelTimer = host.alarm(() => this.#decide(), Math.max(0, wakeAt - now));
+  }
+
+  /** A proposal's targets, best first, and when the handover to the first is due. */
+  #plan(proposal: Proposal): { targets: Member[]; dueAt: number } {
+    const { reason, endsTurn, maxBackoffMs = MAX_BACKOFF_MS } = proposal;
+    const attempts = this.#attemptsFor(reason);
+    const allowed = this.#allowedTargets(proposal);
+    const targets = endsTurn ? this.#rankForTurn(allowed, attempts) : attempts.rank(allowed);
+    const [target] = targets;
+    if (!target) return { targets, dueAt: Infinity };
+    const isBackingOff = !endsTurn || attempts.hasFailed(target);
+    const backoffMs = isBackingOff ? Math.min(attempts.backoffMs(target), maxBackoffMs) : 0;
+    const busyUntil = endsTurn ? this.#features.busyUntil() : 0;
+    return { targets, dueAt: Math.max(this.#backoffFrom + backoffMs, busyUntil) };
+  }
+
+  /**
+   * Every member sees the same sequence of leaders, so this order sends leadership around a ring. If each
+   * went by its own attempts, two members could have several turns before the third had one.
+   */
+  #rankForTurn(members: Member[], attempts: Attempts): Member[] {
+    const order = [...this.#formerLeaders];
+    members.sort((a, b) => order.indexOf(a.instance) - order.indexOf(b.instance));
+    const responsive = members.filter((member) => !attempts.hasFailed(member));
+    return responsive.length > 0 ? responsive : attempts.rank(members);
   }
 
   #allowedTargets(proposal: Proposal): Member[] {
@@ -136,12 +165,14 @@ export class HandoverPolicy {
     if (dueAt !== undefined) for (const { member, why } of vetoes) onVeto?.(member, why);
   }
 
-  async #transfer(target: Member, reason: HandoverReason): Promise<void> {
+  async #transfer(target: Member, { reason, endsTurn }: Proposal): Promise<void> {
     const { id } = target;
     this.#backoffFrom = this.#engine.host.now();
     this.#isTransferring = true;
     try {
       await this.#leadership.transferAndWait(id);
+      // Otherwise one failed transfer would cost that member all of its later turns.
+      if (endsTurn) this.#attempts.delete(reason);
       this.#record({ reason, target: id, outcome: 'succeeded', error: null });
     } catch (error) {
       this.#attemptsFor(reason).fail(target);
@@ -175,7 +206,7 @@ class Attempts {
 
   /**
    * Earlier attempts say nothing about a member that was not available for them. A tab that opens
-   * with the fix for a broken service would otherwise wait up to ten minutes for its turn.
+   * with the fix for a broken service would otherwise wait for up to ten minutes.
    */
   backoffMs({ instance }: Member): number {
     if (!this.#targets.has(instance)) return 0;

@@ -1,4 +1,5 @@
 import type { JobStatus, Member } from '../base/member.ts';
+import type { HandoverReason } from '../base/reasons.ts';
 import { JOB_CHANNEL } from './channel.ts';
 import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
 import type { Feature, Proposal, ReportFault } from './feature.ts';
@@ -82,12 +83,14 @@ export class JobPlacement implements Feature {
     };
   }
 
-  veto(member: Member): string | undefined {
+  veto(member: Member, reason: HandoverReason): string | undefined {
     // Otherwise another feature could move leadership in the instant between a cleanup and a remount.
     const isRemounting = this.#hasHadJob && this.#now < this.#graceUntil;
     if (!this.#status.hasJob && !isRemounting) return undefined;
     const { hasJob, failedTurns } = this.#statusOf(member);
     if (!hasJob) return 'it has not called lead()';
+    // The job has failed here too, so that was an outage, and says nothing about the member (A2a).
+    if (reason === 'service-failed' && this.#status.failedTurns > 0) return undefined;
     const isWorkingHere = !this.#job.some((lead) => lead.isBackingOff || lead.isStuck);
     return failedTurns > 0 && isWorkingHere ? 'its lead() work has been failing' : undefined;
   }

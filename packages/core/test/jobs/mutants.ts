@@ -51,7 +51,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     when: 'work that keeps failing stays',
     mode: 'devices',
-    seed: 7,
+    seed: 9,
     problem: STOPPED,
     apply: () => neverPropose('work-failed'),
   },

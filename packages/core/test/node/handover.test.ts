@@ -108,12 +108,30 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
     const broken = () => Promise.reject(new Error('broken release'));
     for (const id of sim.ids) service(sim.node(id), 'db', broken);
     await sim.run(30 * MINUTE);
-    await sim.runUntil(() => leaderOf(sim) === 'n1', { withinMs: 11 * MINUTE });
-    await sim.runUntil(() => leaderOf(sim) === 'n2', { withinMs: 11 * MINUTE });
+    await sim.runUntil(() => leaderOf(sim) === 'n1', { withinMs: MINUTE });
+    await sim.runUntil(() => leaderOf(sim) === 'n2', { withinMs: MINUTE });
     const db = service(sim.add('n3'), 'db', () => ({ who: () => 'n3' }));
     await sim.run(5000);
     expect(leaderOf(sim)).toBe('n3');
     expect(await settle(sim, db.who())).toBe('n3');
+  });
+
+  it('A6a: a member that once failed to take over still gets its turns', async () => {
+    const sim = await start({ nodes: 3 });
+    const attempts: string[] = [];
+    for (const id of sim.ids)
+      service(sim.node(id), 'db', () => Promise.reject(new Error(`${attempts.push(id)}`)));
+    await sim.run(5 * MINUTE);
+    await sim.runUntil(() => leaderOf(sim) === 'n2');
+    await sim.runUntil(() => leaderOf(sim) === 'n3');
+    await sim.run(19_900);
+    sim.pause('n1');
+    await sim.run(8000);
+    sim.resume('n1');
+    expect(handoversOf(sim, 'n3')).toContain('service-failed n1 failed');
+    attempts.length = 0;
+    await sim.run(MINUTE);
+    expect(new Set(attempts)).toEqual(new Set(sim.ids));
   });
 
   it('A3a: a problem that no handover can solve does not slow down the others', async () => {

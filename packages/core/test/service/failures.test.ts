@@ -38,16 +38,16 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     },
   );
 
-  it('L6: openTimeoutMs doubles until a slow factory fits', async () => {
+  it('L6: openTimeoutMs doubles once, so a slow factory fits', async () => {
     const sim = simulate({ engine, seed: 1, nodes: 1 });
     let runs = 0;
     const factory = () => {
       runs += 1;
-      return sim.sleep(3000).then(() => ({ runs: () => runs }));
+      return sim.sleep(1900).then(() => ({ runs: () => runs }));
     };
     expect(
       await settle(sim, service(sim.node('n1'), 's', factory, { openTimeoutMs: 1000 }).runs()),
-    ).toBe(3);
+    ).toBe(2);
   });
 
   it('L6: the deadline returns to openTimeoutMs once the factory has been quick', async () => {
@@ -67,6 +67,18 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     expect(next.inspect().faults.at(-1)?.message).toContain('within 1 s');
   });
 
+  it('L6: the deadline grows no further, and the fault says to raise it', async () => {
+    const sim = simulate({ engine, seed: 1, nodes: 1 });
+    const node = sim.node('n1');
+    service(node, 's', never, { openTimeoutMs: 1000 });
+    await sim.run(60_000);
+    const messages = new Set(node.inspect().faults.map(({ message }) => message));
+    expect([...messages]).toEqual([
+      expect.stringMatching(/within 1 s\. The next attempt gets twice/),
+      expect.stringMatching(/within 2 s\. Raise openTimeoutMs/),
+    ]);
+  });
+
   it.each([1, 2, 5])(
     'L6: a factory that fails on all %i members spares other services',
     async (nodes) => {
@@ -83,8 +95,9 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
         expect(await settle(sim, db('n1').f())).toBeInstanceOf(URIError);
         await sim.run(1000);
       }
-      expect(opens).toBeLessThanOrEqual(nodes + 1);
-      expect(attempts).toBeLessThanOrEqual(nodes + 10);
+      // Each member is tried once, and then come turns of 20 s with at most six attempts.
+      expect(opens).toBeLessThanOrEqual(nodes + 3);
+      expect(attempts).toBeLessThanOrEqual(nodes + 18);
     },
   );
 

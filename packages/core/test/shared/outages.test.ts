@@ -130,15 +130,20 @@ describe('an outage', () => {
     expect(await finish(last.api.ping())).toBe('pong');
   });
 
-  it('H6: includes a factory that throws, until that has lasted for five minutes', async () => {
-    const { server, pass } = await setUp(2);
-    const leaders = () => new Set(server.attempts.map(({ epoch }) => epoch)).size;
+  it('H6b: includes a factory that throws, but then tabs take turns without more attempts', async () => {
+    const { server, statuses, pass } = await setUp(10);
+    const terms = () => new Set(server.attempts.map(({ epoch }) => epoch)).size;
     server.goDown();
     server.refusal = 'throw';
-    await pass(295_000);
-    expect(leaders()).toBe(1);
-    await pass(20_000);
-    expect(leaders()).toBe(2);
+    await pass(34_000);
+    expect(terms()).toBe(1);
+    await pass(2000);
+    expect(terms()).toBe(2);
+    const before = server.attempts.length;
+    await pass(300_000);
+    expect(new Set(statuses())).toEqual(new Set(['connecting']));
+    // One tab would make an attempt about every 10 s. Each turn adds at most one.
+    expect(server.attempts.length - before).toBeLessThanOrEqual(45);
   });
 
   it.each(['online', 'reopen()'])('H6: %s cuts the backoff short', async (how) => {

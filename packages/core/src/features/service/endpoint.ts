@@ -144,6 +144,10 @@ export class Endpoint implements Feature {
     return this.server.placement.veto(member, reason);
   }
 
+  busyUntil(): number {
+    return this.server.placement.busyUntil();
+  }
+
   drain(reason: DoyenError): Promise<void> | undefined {
     this.#drainReason = reason;
     return this.server.drain(reason);

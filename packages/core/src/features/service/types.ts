@@ -30,7 +30,8 @@ export interface ServiceOptions<M extends Methods> {
    */
   readonly signal?: AbortSignal;
   /**
-   * How long the factory may take before it counts as failed, in milliseconds. Doubles after each timeout.
+   * How long the factory may take before it counts as failed, in milliseconds. After a timeout, it gets
+   * twice as long. Raise it for a migration that can take longer than that, or it will never finish.
    * @defaultValue 25000
    */
   readonly openTimeoutMs?: number;

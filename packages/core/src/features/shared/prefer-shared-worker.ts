@@ -56,7 +56,7 @@ export class SharedWorkerPreference implements Advisor {
       ({ candidate, meta }) => candidate && Object(meta).isPreferred === true,
     );
     if (workers.length === 0) return undefined;
-    // A worker that inherited an outage would keep leading for minutes although its factory throws (H6b).
+    // A worker that inherited an outage would keep leading for a turn although its factory throws (H6b).
     if (this.#isFailing()) return { reason: 'shared-worker', targets: [] };
     // A failed handover is not retried: it closes a working resource for 5 s, and nothing needs repair.
     const targets = workers.filter((worker) => handover.isViable(worker, 'shared-worker'));

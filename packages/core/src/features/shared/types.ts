@@ -87,7 +87,8 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
    */
   readonly keepAliveMs?: number;
   /**
-   * How long the factory may take before it counts as failed, in milliseconds. Doubles after each timeout.
+   * How long the factory may take before it counts as failed, in milliseconds. After a timeout, it gets
+   * twice as long. Raise it for a migration that can take longer than that, or it will never finish.
    * With `inWorker()` it starts once the script has loaded, which may take four times as long.
    * @defaultValue 25000
    */

@@ -9,10 +9,9 @@ import { hasOnlyOutages, injects, type Plan } from './plan.ts';
 
 const FAULTS_MS = 25_000;
 /** Longer than both the default call timeout and the eviction of a crashed member. */
-const RECOVERY_MS = 40_000;
-/** The longest that a member whose factory has failed waits for another turn. */
-const MAX_BACKOFF_MS = 600_000;
-const OUTAGE_ALLOWANCE_MS = 300_000;
+const RECOVERY_MS = 55_000;
+/** For one call after that, so everything works within a minute of the last fault (A6). */
+const PROBE_MS = 5000;
 
 /**
  * Runs a random workload under random faults, lets the cluster recover and checks the result.
@@ -59,14 +58,7 @@ export async function runSchedule(
     for (const id of plan.ids) start(id);
     await new Nemesis(world, start).run(FAULTS_MS);
     await sim.run(RECOVERY_MS);
-    // A factory that is broken on one member passes for part of an outage until the allowance ends (H6b).
-    const isPending = () => members.some(({ isAlive, node }) => isAlive && isReopening(node));
-    const allowanceEnd = sim.now + (plan.profile === 'mixed' ? OUTAGE_ALLOWANCE_MS : 0);
-    while (sim.now < allowanceEnd && isPending()) await sim.run(RECOVERY_MS);
     const survivors = members.filter((member) => member.isAlive);
-    // A resumable stream waits through failing factories, until a healthy member gets its turn (L6).
-    const backoffEnd = sim.now + (injects(plan, 'factories') ? MAX_BACKOFF_MS : 0);
-    while (sim.now < backoffEnd && survivors.some(awaitsFlakyStream)) await sim.run(RECOVERY_MS);
     for (const member of survivors) checkSettled(member);
     checkState(world, survivors);
     if (hasOnlyOutages(plan) && survivors.some(({ node }) => node.inspect().handovers.length > 0))
@@ -83,14 +75,6 @@ export async function runSchedule(
     history.fail('call-id', 'two calls had the same id');
   }
   return history;
-}
-
-function isReopening(node: Member['node']): boolean {
-  return node.inspect().services.some(({ status }) => status !== 'opened');
-}
-
-function awaitsFlakyStream({ pending }: Member): boolean {
-  return [...pending].some((label) => /\/flaky.* \(resumable\)$/.test(label));
 }
 
 function checkSettled({
@@ -131,18 +115,9 @@ function checkState({ plan, history }: World, members: readonly Member[]): void 
 
 async function checkProgress({ sim, history }: World, callers: readonly Caller[]): Promise<void> {
   const outcomes = new Map<Caller, string>();
-  const backoffEnd = sim.now + MAX_BACKOFF_MS;
-  const probe = async (caller: Caller) => {
-    let outcome = await caller.call('once');
-    // Once every member has failed, calls fail fast until a recovered member gets its next turn.
-    while (outcome === 'factory-error' && sim.now < backoffEnd) {
-      await caller.member.sleep(5000);
-      outcome = await caller.call('once');
-    }
-    outcomes.set(caller, outcome);
-  };
-  for (const caller of callers) void probe(caller);
-  while (outcomes.size < callers.length && sim.now < backoffEnd + RECOVERY_MS) await sim.run(500);
+  for (const caller of callers)
+    void caller.call('once').then((outcome) => outcomes.set(caller, outcome));
+  await sim.run(PROBE_MS);
   for (const caller of callers) {
     const outcome = outcomes.get(caller) ?? 'no answer';
     if (outcome !== 'ok') history.fail('progress', `${caller.name} got ${outcome} after recovery`);

@@ -62,8 +62,8 @@ export type ReplyBody =
 export type StatusMessage = StatusBody & {
   service: string;
   epoch: number;
-  /** How often the factory has timed out on any leader. Each timeout doubles the deadline. */
-  timeouts: number;
+  /** Whether the factory has timed out on any leader, which doubles its deadline. */
+  isSlow: boolean;
 };
 
 export type StatusBody =
@@ -141,7 +141,7 @@ const isNamedList =
     [...list].every((entry) => Array.isArray(entry) && isName(entry[0]) && check(entry[1]));
 
 const ATTEMPT = { callId: isCount, epoch: isCount, activation: isCount };
-const STATUS = { service: isName, epoch: isCount, timeouts: isCount };
+const STATUS = { service: isName, epoch: isCount, isSlow: isBoolean };
 /** A payload is checked when it is unpacked. */
 const PAYLOAD = { payload: isAnything };
 

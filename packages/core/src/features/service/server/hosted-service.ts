@@ -61,13 +61,16 @@ export class HostedService {
   /** Why the latest attempt ended, until the next one begins. A stop also outlives the term. */
   #failure: Failure | null = null;
   #failures = 0;
-  /** When the factory first failed in this term, unless it has succeeded since. */
-  #failingSince: number | null = null;
-  /** How often the factory has timed out, here or on another leader. */
-  #timeouts = 0;
-  /** When the current outage began, here or on another leader. */
-  #outageSince: number | null = null;
+  /** Whether the service has failed on this node just before it last opened. */
+  #hasRecovered = false;
+  /** This node's turn at a service that is failing (A6). `attemptMs` is how long the latest attempt took. */
+  #turn: { readonly failedAt: number; readonly endsAt: number; attemptMs: number } | null = null;
+  /** Whether `fail()` has been called since the service last opened, here or on another leader. */
+  #isInOutage = false;
+  /** Whether the factory has timed out, here or on another leader, which doubles its deadline. */
+  #isSlow = false;
   readonly #backoff = new RestartBackoff();
+  #attemptedAt = 0;
   #openedAt = 0;
   /** `reopen()` was called after the current attempt had begun. */
   #isReopenPending = false;
@@ -89,22 +92,39 @@ export class HostedService {
     return this.#failures;
   }
 
-  /** Whether the factory has failed and is waiting for its next attempt. */
-  get isBackingOff(): boolean {
-    return this.#failingSince !== null && this.#failure !== null;
+  /** Whether the service is closed because of a failure or an outage. */
+  get isFailing(): boolean {
+    return !this.activation && (this.#failures > 0 || this.#turn !== null);
   }
 
-  get hasTimedOut(): boolean {
-    return this.#failure?.kind === 'timeout';
+  /** Whether the service has failed and is waiting for its next attempt. */
+  get isBackingOff(): boolean {
+    return this.#turn !== null && this.#failure !== null;
+  }
+
+  /** Whether the service is open, and was failing on this node until then. */
+  get hasRecovered(): boolean {
+    return this.activation !== null && this.#hasRecovered;
+  }
+
+  /** When another member should try. `Infinity` during an attempt, which may still succeed. */
+  get handoverAt(): number {
+    return this.#turn && this.#failure ? this.#turn.endsAt - this.#turn.attemptMs : Infinity;
+  }
+
+  /** Turns at something else would otherwise keep a slow service from ever opening (A6b). */
+  get busyUntil(): number {
+    if (!this.#term || this.#turn || this.isStopped) return 0;
+    return this.activation ? this.#openedAt + (this.#openedAt - this.#attemptedAt) : Infinity;
   }
 
   get isStopped(): boolean {
     return this.#failure?.kind === 'stopped';
   }
 
-  /** How long the factory has been failing in this term. */
+  /** How long the service has been failing in this term. */
   get failingMs(): number {
-    return this.#failingSince === null ? 0 : this.#now - this.#failingSince;
+    return this.#turn ? this.#now - this.#turn.failedAt : 0;
   }
 
   /** How long the service has been open, or 0 if it is not. */
@@ -127,7 +147,8 @@ export class HostedService {
     this.#cancelRetry?.();
     this.#term = null;
     this.status = null;
-    this.#failingSince = null;
+    this.#turn = null;
+    this.#backoff.onRunEnded(this.openMs);
     this.#deactivate(term, reason, null);
     term.end(reason);
   }
@@ -136,9 +157,11 @@ export class HostedService {
   fail(error: DoyenError, { retry }: { readonly retry: boolean }): void {
     const term = this.#term;
     if (!term || term.signal.aborted || this.#isFailing) return;
-    if (this.activation && this.#backoff.onRunEnded(this.#now - this.#openedAt))
-      this.#isReopenPending = false;
-    this.#outageSince = this.#now;
+    if (this.#backoff.onRunEnded(this.openMs)) this.#isReopenPending = false;
+    // Each call renews the turn, so leadership stays for as long as the factory blames its server.
+    this.#attemptedAt = this.#now;
+    this.#turn = { failedAt: this.#now, endsAt: this.#now + OUTAGE_TURN_MS, attemptMs: 0 };
+    this.#isInOutage = true;
     this.#forgetFailures();
     this.#isFailing = true;
     this.#deactivate(term, error, this.#pack(error));
@@ -184,7 +207,8 @@ export class HostedService {
   /** The factory has been replaced, so nothing that happened to the old one counts any more. */
   reload(): void {
     this.#forgetFailures();
-    this.#outageSince = null;
+    this.#turn = null;
+    this.#isInOutage = false;
     if (this.#failure) this.reopen();
   }
 
@@ -192,12 +216,17 @@ export class HostedService {
   onStatus(status: StatusMessage): void {
     // If each member started from `openTimeoutMs`, a slow migration would have to time out once on
     // every one of them before any got more time.
-    const known = status.type === 'opened' ? 0 : this.#timeouts;
-    this.#timeouts = Math.min(Math.max(known, status.timeouts), MAX_DOUBLINGS);
+    this.#isSlow = status.isSlow || (this.#isSlow && status.type !== 'opened');
     if (this.#term || status.type === 'closed' || status.epoch < this.#context.engine.epoch) return;
     this.#failure = status.type === 'failed' && status.kind === 'stopped' ? status : null;
-    if (status.type === 'opened') this.#outageSince = null;
-    if (status.type === 'failed' && status.kind === 'outage') this.#outageSince ??= this.#now;
+    if (status.type === 'opened') {
+      this.#isInOutage = false;
+      this.#backoff.reset();
+    } else if (status.type === 'failed' && status.kind === 'outage') {
+      this.#isInOutage = true;
+      // If each turn began with short delays, more tabs would mean more attempts for the server.
+      this.#backoff.nextDelayMs(0);
+    }
   }
 
   /** No other member can help, so callers get the factory's error instead of waiting. */
@@ -216,6 +245,7 @@ export class HostedService {
     this.#term = term;
     this.#failure = null;
     this.#isReopenPending = false;
+    this.#attemptedAt = this.#now;
     this.#setStatus(term, { type: 'opening' });
     try {
       // Always asynchronous, so that the factory can refer to the result of `service()`.
@@ -227,8 +257,7 @@ export class HostedService {
       const methods = await runFactory(this.#context, { name, factory, term });
       term.signal.throwIfAborted();
       this.#deadline?.cancel();
-      // A factory that hung and was not slow must not leave the next hang undetected for hours.
-      if (this.#now - (this.#deadline?.startedAt ?? 0) < openTimeoutMs() / 2) this.#timeouts = 0;
+      if (this.#now - (this.#deadline?.startedAt ?? 0) < openTimeoutMs() / 2) this.#isSlow = false;
       this.#onOpened(term, methods);
     } catch (error) {
       const fencedEpoch = fencedEpochOf(error);
@@ -238,12 +267,17 @@ export class HostedService {
     }
   }
 
+  /**
+   * The deadline doubles only once. A factory that hangs looks the same as a slow one, so after a long
+   * outage it would otherwise wait for minutes on a request that will never be answered.
+   */
   #startDeadline(term: LeadTerm): void {
-    const timeoutMs = this.#definition.openTimeoutMs() * 2 ** this.#timeouts;
+    const timeoutMs = this.#definition.openTimeoutMs() * (this.#isSlow ? 2 : 1);
     this.#deadline?.cancel();
-    const cancel = this.#context.engine.host.timer(() => {
-      const message = `The factory of service ${formatValue(this.name)} did not resolve within ${formatDuration(timeoutMs)}. The next attempt gets twice as long. Raise openTimeoutMs if it is always this slow.`;
-      this.#timeouts = Math.min(this.#timeouts + 1, MAX_DOUBLINGS);
+    const cancel = this.#context.engine.host.alarm(() => {
+      const outlook = this.#isSlow ? '' : ' The next attempt gets twice as long.';
+      const message = `The factory of service ${formatValue(this.name)} did not resolve within ${formatDuration(timeoutMs)}.${outlook} Raise openTimeoutMs if it needs longer, as a migration may.`;
+      this.#isSlow = true;
       this.#onFactoryFailed(term, new DoyenError('timeout', message), 'timeout');
     }, timeoutMs);
     this.#deadline = { startedAt: this.#now, cancel };
@@ -252,51 +286,53 @@ export class HostedService {
   #onOpened(term: LeadTerm, methods: Methods): void {
     this.activation = new Activation(this.#owner.nextActivationId(), term.epoch, methods);
     this.#openedAt = this.#now;
-    this.#outageSince = null;
+    this.#turn = null;
+    this.#hasRecovered = this.#failures > 0;
+    this.#isInOutage = false;
     this.#setStatus(term, { type: 'opened', activation: this.activation.id });
     this.#forgetFailures();
   }
 
   #onFactoryFailed(term: LeadTerm, error: unknown, kind: 'threw' | 'timeout'): void {
-    // During an outage, a factory that fetches a token or awaits a handshake throws in every tab. The
-    // allowance is limited, or a tab that is really broken would keep the resource from the others.
-    if (this.#now - (this.#outageSince ?? -Infinity) < MAX_OUTAGE_ALLOWANCE_MS)
-      return this.#endAttempt(term, error, 'outage');
+    // During an outage, a factory that fetches a token or awaits a handshake throws in every tab.
+    if (this.#isInOutage) return this.#endAttempt(term, error, 'outage');
     this.#failures += 1;
-    this.#failingSince ??= this.#now;
     // Members are told only once `Placement` has ruled out a handover, which this prompts.
     this.#owner.onCatalogChange();
     this.#endAttempt(term, error, kind);
   }
 
   #endAttempt(term: LeadTerm, error: unknown, kind: FailureKind): void {
-    const { engine, fault } = this.#context;
+    const { engine, fault, handover } = this.#context;
     const isRetried = kind !== 'stopped' || this.#isReopenPending;
     this.#failure = {
       kind: isRetried && kind === 'stopped' ? 'outage' : kind,
       payload: this.#pack(error),
     };
+    const attemptMs = this.#now - this.#attemptedAt;
+    const turn = this.#turn ?? { failedAt: this.#now, endsAt: this.#attemptedAt + TURN_MS };
+    this.#turn = isRetried ? { ...turn, attemptMs } : null;
     if (kind === 'outage' || kind === 'stopped') this.#announceFailure();
     // The timer is set first, so that an abort listener that closes the service also cancels it.
     if (isRetried)
-      this.#cancelRetry = engine.host.timer(() => void this.#open(), this.#nextDelayMs());
+      this.#cancelRetry = engine.host.alarm(() => void this.#open(), this.#nextDelayMs(attemptMs));
     term.end(error);
+    handover.review();
     const outlook = isRetried ? 'will be retried' : 'stays closed until reopen() is called';
     const message = `Service ${formatValue(this.name)} failed and ${outlook}: ${describeThrown(error)}`;
     fault('service-failed', message, error);
   }
 
-  #nextDelayMs(): number {
+  #nextDelayMs(attemptMs: number): number {
     if (this.#isReopenPending) return 0;
-    if (this.#failure?.kind !== 'outage')
-      return Math.min(RETRY_MS * 2 ** (this.#failures - 1), MAX_RETRY_MS);
-    return this.#backoff.nextDelayMs(this.#context.engine.host.random());
+    const delayMs = this.#backoff.nextDelayMs(this.#context.engine.host.random());
+    // A slow attempt paces itself. The full delay after a doubled deadline would exceed a minute.
+    return delayMs - Math.min(attemptMs, delayMs / 2);
   }
 
   #forgetFailures(): void {
     if (this.#failures === 0) return;
     this.#failures = 0;
-    this.#failingSince = null;
     this.#owner.onCatalogChange();
   }
 
@@ -320,7 +356,7 @@ export class HostedService {
   }
 
   #describe({ epoch }: LeadTerm, body: StatusBody): StatusMessage {
-    return { ...body, service: this.name, epoch, timeouts: this.#timeouts };
+    return { ...body, service: this.name, epoch, isSlow: this.#isSlow };
   }
 
   #pack(error: unknown): Payload {
@@ -328,8 +364,10 @@ export class HostedService {
   }
 }
 
-/** Keeps the deadline finite: about seven hours by default. */
-const MAX_DOUBLINGS = 10;
-const RETRY_MS = 1000;
-const MAX_RETRY_MS = 30_000;
-const MAX_OUTAGE_ALLOWANCE_MS = 300_000;
+/**
+ * How long a leader retries a failing factory before a member that has also failed tries again. One of
+ * three that could succeed waits for two turns, which is less than a minute.
+ */
+const TURN_MS = 20_000;
+/** After `fail()`, a leader gets time to sit out a restart of the server even if its factory throws. */
+const OUTAGE_TURN_MS = 35_000;

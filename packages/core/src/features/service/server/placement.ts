@@ -45,26 +45,30 @@ export class Placement {
   }
 
   propose(): Proposal[] {
-    const failing = [...this.#services.values()].filter(({ failures }) => failures > 0);
-    const targets = failing.flatMap((service) => this.#targetsFor(service));
+    const failing = [...this.#services.values()].filter(({ isFailing }) => isFailing);
     const missing = [...this.#missing].filter((name) => !this.#services.has(name));
     const providers = this.#context.engine.members.filter((member) =>
       missing.some((name) => this.#failuresOn(member, name) === 0),
     );
-    const proposals: Proposal[] = [];
-    if (failing.length > 0) proposals.push({ reason: 'service-failed', targets });
+    const proposals = failing.flatMap((service) => this.#proposalsFor(service));
     if (missing.length > 0) proposals.push({ reason: 'service-missing', targets: providers });
     return proposals;
+  }
+
+  busyUntil(): number {
+    return Math.max(0, ...[...this.#services.values()].map(({ busyUntil }) => busyUntil));
   }
 
   /** A handover reopens every service, so the target must be able to run all that work here. */
   veto(member: Member, reason: HandoverReason): string | undefined {
     const isForJob = reason === 'work-missing' || reason === 'work-failed';
-    const needed = [...this.#services.values()].find(({ name, failures, openMs }) => {
-      const there = this.#failuresOn(member, name);
-      // A follower cannot try its factory again, so one past outage would keep the job from it forever (J2d).
-      const isStale = there !== undefined && isForJob && openMs >= STALE_FAILURE_MS;
-      return failures === 0 && there !== 0 && !isStale;
+    const isRepair = isForJob || reason === 'service-failed';
+    const needed = [...this.#services.values()].find((service) => {
+      const there = this.#failuresOn(member, service.name);
+      // A follower cannot try its factory again, so one past outage would rule it out forever (A2a, J2d).
+      const isStale =
+        (isRepair && service.hasRecovered) || (isForJob && service.openMs >= STALE_FAILURE_MS);
+      return !service.isFailing && there !== 0 && (there === undefined || !isStale);
     });
     if (!needed) return undefined;
     const problem = this.#failuresOn(member, needed.name) ? 'failed to open' : 'does not provide';
@@ -76,14 +80,18 @@ export class Placement {
    * has kept failing here, or a factory that fails everywhere would interrupt the other services
    * on every attempt.
    */
-  #targetsFor(service: HostedService): Member[] {
-    // An attempt that is under way may still succeed.
-    if (!service.isBackingOff) return [];
-    const failuresOn = (member: Member) => this.#failuresOn(member, service.name) ?? Infinity;
-    const isTurnOver = service.hasTimedOut || service.failingMs >= TURN_MS;
-    return this.#context.engine.members
-      .filter((member) => failuresOn(member) < (isTurnOver ? Infinity : 1))
-      .sort((a, b) => failuresOn(a) - failuresOn(b));
+  #proposalsFor({ name, failures, isBackingOff, handoverAt }: HostedService): Proposal[] {
+    const { members, host } = this.#context.engine;
+    const reason = 'service-failed';
+    const providers = members.filter((member) => this.#failuresOn(member, name) !== undefined);
+    const untried = providers.filter((member) => this.#failuresOn(member, name) === 0);
+    return [
+      // An attempt that is under way may still succeed, and an outage is not this node's failure.
+      { reason, targets: isBackingOff && failures > 0 ? untried : [] },
+      host.now() >= handoverAt
+        ? { reason, targets: providers, endsTurn: true }
+        : { reason, targets: [], reviewAt: handoverAt },
+    ];
   }
 
   /** `undefined` if the member does not define the service, or has not said so yet. */
@@ -119,5 +127,3 @@ export class Placement {
 
 const CATALOG_WAIT_MS = 1000;
 const STALE_FAILURE_MS = 30_000;
-/** How long a leader retries by itself before a member that has also failed gets another turn. */
-const TURN_MS = 30_000;

@@ -24,12 +24,14 @@ export function inWorker<Exposed extends (context: never) => unknown>(
   create: () => Worker,
 ): Exposed {
   checkValue('create', create, CREATE, 'inWorker()');
-  let failedStarts = 0;
+  let hasFailed = false;
   const factory = async (context: HostContext): Promise<WorkerHost> => {
     const host = new WorkerHost(start(create, context), context);
-    // A slow download looks the same as a missing `expose()`, so each attempt allows more time.
-    await host.open(context.openTimeoutMs * LOAD_FACTOR * 2 ** failedStarts++);
-    failedStarts = 0;
+    // A slow download looks the same as a missing `expose()`, so later attempts allow more time.
+    const timeoutMs = context.openTimeoutMs * LOAD_FACTOR * (hasFailed ? 2 : 1);
+    hasFailed = true;
+    await host.open(timeoutMs);
+    hasFailed = false;
     return host;
   };
   return factory as unknown as Exposed;
