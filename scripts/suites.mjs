@@ -9,7 +9,7 @@ import { findMissing } from './program.mjs';
  * @typedef {object} Suite
  * @property {string} name
  * @property {string} description
- * @property {number} seconds How long it usually takes in a full run on two cores. Its time limit follows from this.
+ * @property {number} seconds How long it usually takes in `.ci/run` on two cores. Its time limit follows from this.
  * @property {boolean} [isRealTime] Its tests wait for real timers, sockets or browsers, so it must not compete with simulations.
  * @property {boolean} [isRandomized] `DOYEN_SCHEDULES` multiplies its work.
  * @property {number} [workers] How many processes it keeps busy. Defaults to one.
@@ -40,7 +40,7 @@ export const PROJECTS = [
     // files, and the bundler is a native addon.
     name: 'isolated',
     description: 'unit tests that need a process of their own',
-    seconds: 30,
+    seconds: 50,
     isRandomized: true,
     isDefault: true,
     include: [
@@ -52,7 +52,7 @@ export const PROJECTS = [
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
-    seconds: 130,
+    seconds: 320,
     workers: 2,
     isRandomized: true,
     include: [
@@ -73,7 +73,7 @@ export const PROJECTS = [
   {
     name: 'io',
     description: 'quick tests with real timers, sockets and processes',
-    seconds: 50,
+    seconds: 60,
     workers: 2,
     isRealTime: true,
     isDefault: true,
@@ -98,7 +98,7 @@ export const PROJECTS = [
   {
     name: 'real-time',
     description: 'slow tests with real timers, sockets and processes',
-    seconds: 80,
+    seconds: 100,
     workers: 2,
     isRealTime: true,
     include: [
@@ -114,7 +114,7 @@ export const PROJECTS = [
   {
     name: 'browser',
     description: 'the remaining Chromium tests: storage, WebRTC, Yjs and React',
-    seconds: 380,
+    seconds: 410,
     workers: 2,
     isRealTime: true,
     programs: [chromium],
@@ -123,7 +123,7 @@ export const PROJECTS = [
   {
     name: 'browser-core',
     description: 'election, failover and services in Chromium tabs',
-    seconds: 50,
+    seconds: 55,
     isRealTime: true,
     isDefault: true,
     programs: [chromium],
@@ -135,7 +135,7 @@ export const PROJECTS = [
   {
     name: 'cross-browser',
     description: 'Chromium, Firefox and WebKit, on Linux',
-    seconds: 400,
+    seconds: 480,
     workers: 2,
     isRealTime: true,
     programs: [chromium, firefox, webkit, xvfb],
@@ -224,7 +224,7 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 500,
+    seconds: 680,
     isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
@@ -232,13 +232,13 @@ export const PROJECTS = [
   {
     name: 'docs-tools',
     description: 'the checks for snippets, links and error codes',
-    seconds: 20,
+    seconds: 35,
     include: ['docs/test/*.test.ts'],
   },
   {
     name: 'pack',
     description: 'the tarballs, installed into a blank project',
-    seconds: 60,
+    seconds: 80,
     programs: [chromium],
     include: ['scripts/pack/*.test.ts'],
   },
@@ -252,7 +252,7 @@ export const PROJECTS = [
 export const BUILD = {
   name: 'types',
   description: 'the build',
-  seconds: 20,
+  seconds: 15,
   script: ['typecheck'],
 };
 
@@ -275,22 +275,22 @@ export const SUITES = [
   {
     name: 'unused',
     description: 'dead code',
-    seconds: 8,
+    seconds: 12,
     isDefault: true,
     script: ['lint:unused'],
   },
-  { name: 'api', description: 'API reports', seconds: 10, isDefault: true, script: ['api:check'] },
+  { name: 'api', description: 'API reports', seconds: 15, isDefault: true, script: ['api:check'] },
   ...PROJECTS,
   {
     name: 'snippets',
     description: 'types of the code in guides and READMEs',
-    seconds: 15,
+    seconds: 20,
     script: ['docs:snippets'],
   },
   {
     name: 'demo',
     description: 'the demo, end to end',
-    seconds: 360,
+    seconds: 440,
     isRealTime: true,
     programs: [chromium],
     script: ['test:demo'],
@@ -308,7 +308,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect only as root)',
-    seconds: 180,
+    seconds: 140,
     isRealTime: true,
     programs: [chromium, redis, nats, ...(canCreateNamespaces ? [iproute2, python] : [])],
     // It mixes simulations with deadlines, so it runs alone.
