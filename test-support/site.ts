@@ -104,8 +104,13 @@ export async function bundleApp(entry: URL, options: AppOptions = {}): Promise<R
 
   return async (request, response) => {
     const { method, url = '/' } = request;
-    // A page may be closed in the middle of a request.
-    if (method === 'POST') await json(request).then(options.onPost, () => undefined);
+    if (method === 'POST') {
+      // A page may be closed in the middle of a request. If it is still open, it must not take a
+      // body that was lost for one that was recorded.
+      const body = await json(request).catch(() => undefined);
+      if (body === undefined) return void response.writeHead(400).end();
+      options.onPost?.(body);
+    }
     response.writeHead(200, {
       'content-type': scripts.has(url) ? 'text/javascript' : 'text/html',
       // Sandboxed frames have an opaque origin.

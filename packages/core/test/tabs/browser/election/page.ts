@@ -21,6 +21,9 @@ export interface Report {
   readonly epoch: number;
 }
 
+const RESEND_MS = 3000;
+const MAX_ATTEMPTS = 8;
+
 const address = new URLSearchParams(location.search);
 const cluster = address.get('cluster');
 const id = address.get('id');
@@ -109,13 +112,27 @@ function tell(event: string, atMs = wallMs()): void {
     leader: current?.id ?? null,
     epoch,
   };
-  // `keepalive` lets the request outlive the page. Browsers limit such requests in flight, so fall
-  // back to a regular one. Do the same if it hangs: one missing report hides all later ones.
-  const request = { method: 'POST', body: JSON.stringify(report) };
-  fetch('/report', { ...request, keepalive: true, signal: AbortSignal.timeout(5_000) })
-    .catch(() => fetch('/report', request))
-    // The server has already shut down.
-    .catch(() => undefined);
+  void deliver(JSON.stringify(report));
+}
+
+/**
+ * Posts a report until the server confirms it, because one that is missing hides all later ones. In
+ * WebKit under load, a request sometimes never reaches the test. Duplicates are harmless.
+ */
+async function deliver(body: string): Promise<void> {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
+    // `keepalive` lets the request outlive the page, but browsers limit how many may be in flight.
+    const request = fetch('/report', { method: 'POST', body, keepalive: attempt === 0 });
+    const isConfirmed = await new Promise((resolve) => {
+      setTimeout(resolve, RESEND_MS, false);
+      request.then(
+        ({ ok }) => resolve(ok),
+        // Later attempts wait for the timer, or an outage would use them all up at once.
+        () => attempt === 0 && resolve(false),
+      );
+    });
+    if (isConfirmed) return;
+  }
 }
 
 function wallMs(): number {
