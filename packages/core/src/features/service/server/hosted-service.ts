@@ -75,7 +75,7 @@ export class HostedService {
   /** `reopen()` was called after the current attempt had begun. */
   #isReopenPending = false;
   /** Unsubscribing a stream can close the socket synchronously, which calls `fail()` again. */
-  #isFailing = false;
+  #isHandlingFail = false;
   #cancelRetry: (() => void) | undefined;
   /** The deadline of the running factory. */
   #deadline: { readonly startedAt: number; cancel(): void } | undefined;
@@ -156,16 +156,16 @@ export class HostedService {
   /** Closes a service that has lost its server, and reopens it on this node unless `retry` is false. */
   fail(error: DoyenError, { retry }: { readonly retry: boolean }): void {
     const term = this.#term;
-    if (!term || term.signal.aborted || this.#isFailing) return;
+    if (!term || term.signal.aborted || this.#isHandlingFail) return;
     if (this.#backoff.onRunEnded(this.openMs)) this.#isReopenPending = false;
     // Each call renews the turn, so leadership stays for as long as the factory blames its server.
     this.#attemptedAt = this.#now;
     this.#turn = { failedAt: this.#now, endsAt: this.#now + OUTAGE_TURN_MS, attemptMs: 0 };
     this.#isInOutage = true;
     this.#forgetFailures();
-    this.#isFailing = true;
+    this.#isHandlingFail = true;
     this.#deactivate(term, error, this.#pack(error));
-    this.#isFailing = false;
+    this.#isHandlingFail = false;
     // Interrupting the calls runs application code, which may have closed the service.
     if (term.signal.aborted) return;
     this.#endAttempt(term, error, retry ? 'outage' : 'stopped');
@@ -257,6 +257,7 @@ export class HostedService {
       const methods = await runFactory(this.#context, { name, factory, term });
       term.signal.throwIfAborted();
       this.#deadline?.cancel();
+      // A factory that hung and was not slow must not make the next hang take twice as long to detect.
       if (this.#now - (this.#deadline?.startedAt ?? 0) < openTimeoutMs() / 2) this.#isSlow = false;
       this.#onOpened(term, methods);
     } catch (error) {
