@@ -130,7 +130,7 @@ describe('an outage', () => {
     expect(await finish(last.api.ping())).toBe('pong');
   });
 
-  it('H6b: includes a factory that throws, but then tabs take turns without more attempts', async () => {
+  it('H6b: includes a factory that throws, but then tabs take turns and keep its backoff', async () => {
     const { server, statuses, pass } = await setUp(10);
     const terms = () => new Set(server.attempts.map(({ epoch }) => epoch)).size;
     server.goDown();
