@@ -129,8 +129,12 @@ class Database {
         return this.#worker;
       }, 'the database opens');
     }
-    const leads = await Promise.all(this.#tabs.map((tab) => ask(tab, 'isLeader')));
-    const leader = this.#tabs[leads.indexOf(true)];
+    let leader;
+    await until(async () => {
+      const leads = await Promise.all(this.#tabs.map((tab) => ask(tab, 'isLeader')));
+      leader = this.#tabs[leads.indexOf(true)];
+      return leader;
+    }, 'a tab leads');
     const follower = this.#tabs.findLast((tab) => tab !== leader);
     await follower.show();
     return { leader, follower, worker: this.#worker };

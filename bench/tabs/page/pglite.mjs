@@ -15,10 +15,16 @@ const contenders = {
     return { query: api.query, isLeader: () => getSnapshot().isLeader };
   },
   pglite(dataDir) {
-    const db = new PGliteWorker(startWorker('pglite'), { dataDir });
+    const worker = startWorker('pglite');
+    // `db.isLeader` stays false if this message arrives while the page waits for its own lock.
+    let isLeader = false;
+    worker.addEventListener('message', ({ data }) => {
+      isLeader ||= data.type === 'leader-now';
+    });
+    const db = new PGliteWorker(worker, { dataDir });
     // A query that is in flight when the leader changes may never settle, so stop waiting for it.
     const abandon = () => new Promise((_, reject) => db.onLeaderChange(reject));
-    return { query: (sql) => db.query(sql), isLeader: () => db.isLeader, abandon };
+    return { query: (sql) => db.query(sql), isLeader: () => isLeader, abandon };
   },
 };
 
