@@ -1,4 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
+
+const EXCERPT_LINES = 20;
 
 /** The results of one or more test suites. */
 export class Tally {
@@ -7,19 +10,24 @@ export class Tally {
   failed = [];
   /** @type {string[]} */
   skipped = [];
+  /** @type {string[]} The start of each failed test's error, under the test's name. */
+  errors = [];
 
   get isEmpty() {
     return this.passed + this.failed.length + this.skipped.length === 0;
   }
 
-  fail(name) {
+  fail(name, error = '') {
     this.failed.push(name);
+    const lines = stripVTControlCharacters(error).split('\n').slice(0, EXCERPT_LINES);
+    if (error) this.errors.push([name, ...lines].join('\n  '));
   }
 
   add(other) {
     this.passed += other.passed;
     this.failed.push(...other.failed);
     this.skipped.push(...other.skipped);
+    this.errors.push(...other.errors);
   }
 }
 
@@ -32,9 +40,9 @@ export function summaryLine({ passed, failed, skipped }) {
 export function vitestTally(file) {
   const tally = new Tally();
   for (const { name, status, message, assertionResults } of read(file)?.testResults ?? []) {
-    for (const { fullName, status: verdict } of assertionResults) {
+    for (const { fullName, status: verdict, failureMessages } of assertionResults) {
       if (verdict === 'passed') tally.passed += 1;
-      else if (verdict === 'failed') tally.fail(fullName);
+      else if (verdict === 'failed') tally.fail(fullName, failureMessages?.[0]);
       else tally.skipped.push(fullName);
     }
     // A file that fails to load reports no failed tests.
@@ -52,11 +60,11 @@ export function playwrightTally(file) {
   const visit = (suite, above) => {
     for (const { title, tests } of suite.specs ?? []) {
       const name = [...above, title].join(' › ');
-      for (const { status } of tests) {
+      for (const { status, results } of tests) {
         // A flaky test, which passed only on retry, counts as a failure.
         if (status === 'expected') tally.passed += 1;
         else if (status === 'skipped') tally.skipped.push(name);
-        else tally.fail(`${name} (${status})`);
+        else tally.fail(`${name} (${status})`, results?.[0]?.error?.message);
       }
     }
     for (const inner of suite.suites ?? []) visit(inner, [...above, inner.title]);

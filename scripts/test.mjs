@@ -64,6 +64,8 @@ function printOmitted(omitted) {
 }
 
 function printResult() {
+  // The errors were printed when they happened, but that can be thousands of lines ago.
+  if (total.errors.length > 0) console.log(`\n━━━ errors ━━━\n${total.errors.join('\n\n')}`);
   console.log('\n━━━ result ━━━');
   for (const name of total.failed) console.log(`failed: ${name}`);
   for (const name of total.skipped) console.log(`skipped: ${name}`);

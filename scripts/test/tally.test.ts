@@ -17,14 +17,19 @@ describe('test totals', () => {
   test('lists failed and skipped Vitest tests', () => {
     const assertionResults = [
       { fullName: 'a', status: 'passed' },
-      { fullName: 'b', status: 'failed' },
+      { fullName: 'b', status: 'failed', failureMessages: ['Wrong\nat b.ts'] },
       { fullName: 'c', status: 'pending' },
       { fullName: 'd', status: 'todo' },
     ];
     const file = report({
       testResults: [{ name: 'x', status: 'failed', message: '', assertionResults }],
     });
-    expect(vitestTally(file)).toEqual({ passed: 1, failed: ['b'], skipped: ['c', 'd'] });
+    expect(vitestTally(file)).toEqual({
+      passed: 1,
+      failed: ['b'],
+      skipped: ['c', 'd'],
+      errors: ['b\n  Wrong\n  at b.ts'],
+    });
   });
 
   test('counts a file that vitest could not load as a failure', () => {
@@ -34,7 +39,8 @@ describe('test totals', () => {
   });
 
   test('counts Playwright results, treating flaky tests as failures', () => {
-    const spec = (title: string, status: string) => ({ title, tests: [{ status }] });
+    const results = [{ error: { message: '\u001b[31mLate' } }];
+    const spec = (title: string, status: string) => ({ title, tests: [{ status, results }] });
     const inner = { title: 'group', specs: [spec('b', 'flaky'), spec('c', 'skipped')] };
     const file = report({
       errors: [{ message: 'no server' }],
@@ -44,6 +50,7 @@ describe('test totals', () => {
       passed: 1,
       failed: ['no server', 'f.ts › group › b (flaky)'],
       skipped: ['f.ts › group › c'],
+      errors: ['f.ts › group › b (flaky)\n  Late'],
     });
   });
 
