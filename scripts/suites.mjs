@@ -293,6 +293,8 @@ export const SUITES = [
     seconds: 440,
     isRealTime: true,
     programs: [chromium],
+    // Eight tabs need most of a core just to stay connected. With less, they evict each other.
+    workers: Infinity,
     script: ['test:demo'],
   },
   {
