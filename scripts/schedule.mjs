@@ -7,8 +7,6 @@ import { inspect } from 'node:util';
 const CORES = availableParallelism();
 /** Installing, starting and other load on the machine weigh most on short suites. */
 const SLACK_S = 60;
-/** The value of `DOYEN_SCHEDULES` at which the usual times were measured. */
-const CI_SCHEDULES = 2;
 
 /**
  * Runs the CPU-bound suites, and only then those with real deadlines, which would otherwise miss
@@ -52,7 +50,7 @@ export async function schedule(suites, run, capacity = CORES + 1) {
  * @param {Pick<Suite, 'seconds' | 'isRandomized'>} suite
  */
 export function limitMs({ seconds, isRandomized }) {
-  const schedules = isRandomized ? Math.max(1, factor('DOYEN_SCHEDULES') / CI_SCHEDULES) : 1;
+  const schedules = isRandomized ? factor('DOYEN_SCHEDULES') : 1;
   const slowdown = factor('DOYEN_PATIENCE') * Math.max(1, 2 / CORES);
   // A longer delay overflows setTimeout(), which then fires immediately.
   return Math.min((2 * seconds * schedules + SLACK_S) * slowdown * 1000, 2 ** 31 - 1);

@@ -48,6 +48,6 @@ jobs:
           persist-credentials: false
       - run: .ci/run ${{ matrix.name }}
         env:
-          DOYEN_SCHEDULES: ${{ github.event_name == 'schedule' && '32' || '' }}
+          DOYEN_SCHEDULES: ${{ github.event_name == 'schedule' && '32' || '1' }}
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root

@@ -104,8 +104,8 @@ describe('scheduling', () => {
       vi.stubEnv('DOYEN_SCHEDULES', schedules);
       return [true, false].map((isRandomized) => limitMs({ seconds: 100, isRandomized }));
     };
-    const [usual = 0] = limits('2');
-    expect(limits('16')).toEqual([expect.toSatisfy((ms) => ms > 6 * usual), usual]);
+    const [usual = 0] = limits('1');
+    expect(limits('8')).toEqual([expect.toSatisfy((ms) => ms > 6 * usual), usual]);
     expect(() => limits('many')).toThrow(/DOYEN_SCHEDULES must be a number/);
   });
 });

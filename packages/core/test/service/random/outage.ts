@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { SCHEDULES } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 
 /** Three members that take turns at a service or a shared resource. */
 export interface Cluster {
@@ -34,13 +35,13 @@ const ENDINGS: Record<string, (leader: string, followers: string[]) => string[]>
   'on the second follower': (_leader, followers) => followers.slice(1),
 };
 
+/** Ten minutes, or up to an hour in a longer search. */
+const LONG_MS = 600_000 * Math.min(SCHEDULES, 6);
+
 /** Each outage ends at another point of the turns, which repeat every minute. */
-export const OUTAGES = [
-  ...Object.keys(ENDINGS).flatMap((ending, index) =>
-    [60_000, 71_000, 600_000].map((ms) => ({ ending, ms: ms + 3000 * index })),
-  ),
-  ...['everywhere', 'on the second follower'].map((ending) => ({ ending, ms: 3_600_000 })),
-];
+export const OUTAGES = Object.keys(ENDINGS).flatMap((ending, index) =>
+  [60_000, 71_000, LONG_MS].map((ms) => ({ ending, ms: ms + 3000 * index })),
+);
 
 export type Outage = (typeof OUTAGES)[number];
 
