@@ -14,7 +14,7 @@ export const generators = {
         const info = `${path.extname(file).slice(1)} [${path.basename(file)}]`;
         return `${link(file)}\n\n\`\`\`${info}\n${code}\`\`\``;
       });
-      const links = server?.split(',').map((file) => `${link(file)} runs on the server.`) ?? [];
+      const links = server ? [`The server's code: ${server.split(',').map(link).join(', ')}.`] : [];
       return { contents: [...copies, ...links].join('\n\n') };
     },
   },
@@ -39,5 +39,5 @@ export const SAMPLES = /^<!-- automd:samples .*?^<!-- \/automd -->/gms;
  * @param {string} samples
  */
 export function samplePaths(samples) {
-  return [...samples.matchAll(/^\[`.+?`\]\((.+?)\)/gm)].map(([, file]) => file);
+  return [...samples.matchAll(/\[`[^`\s]+`\]\((.+?)\)/g)].map(([, file]) => file);
 }

@@ -35,6 +35,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `worker-failed`: the worker did not load or has not called `expose()`. Check its URL and the CSP.
  *   While `status` is `connecting`, the script may still be downloading.
  * - `storage-locked`: the previous leader's worker is blocked and could still write. Wait, or close its tab.
+ * - `storage-cleared`: site data was cleared during the call. The resource reopens, so call again.
  * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
  *
  * Replicated states:
@@ -42,6 +43,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `invalid-value`: a state, input or result is not JSON, or a thrown value cannot be sent. Convert
  *   the part that the message names.
  * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
+ * - `storage-failed`: an action exceeded the storage quota, and changed nothing. Free some space.
  * - `migration-failed`: `migrate()` threw or returned an invalid state. Fix the `cause`.
  * - `outdated-version`: the state is newer than the code of every candidate. Reload or upgrade.
  *

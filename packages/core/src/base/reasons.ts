@@ -38,8 +38,7 @@ export type ChangeReason =
  * - `transferred`: this node is handing leadership over. Finish running work within `drainMs`.
  * - `fenced`: a fence rejected the term's token. If this follows restarts, pass `minEpoch` to `join()`.
  * - `outnumbered`: most linked nodes refuse this one. Give it the same `election` and a unique `id`.
- * - `storage-failed`: the store threw or timed out. The node can lead again once it works. From an action,
- *   the storage quota is exceeded and nothing has changed.
+ * - `storage-failed`: the store threw or timed out. The node can lead again once it works.
  * - `left`: the node left the cluster. Join again to take part in elections.
  */
 export type TermEndReason =

@@ -277,7 +277,7 @@ export class HostedService {
     this.#deadline?.cancel();
     const cancel = this.#context.engine.host.alarm(() => {
       const outlook = this.#isSlow ? '' : ' The next attempt gets twice as long.';
-      const message = `The factory of service ${formatValue(this.name)} did not resolve within ${formatDuration(timeoutMs)}.${outlook} Raise openTimeoutMs if it needs longer, as a migration may.`;
+      const message = `The factory of service ${formatValue(this.name)} did not resolve within ${formatDuration(timeoutMs)}.${outlook} Raise openTimeoutMs if it needs longer, as a migration may. If it runs a loop, do not await the loop.`;
       this.#isSlow = true;
       this.#onFactoryFailed(term, new DoyenError('timeout', message), 'timeout');
     }, timeoutMs);
