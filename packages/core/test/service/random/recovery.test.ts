@@ -3,7 +3,7 @@ import { leaderOf } from '../../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../../src/engines/mesh/quorum.ts';
 import { service } from '../../../src/features/service/index.ts';
 import { type Context, shared } from '../../../src/features/shared/index.ts';
-import { type Simulation, simulate } from '../../../src/testing/index.ts';
+import { type SimulateOptions, type Simulation, simulate } from '../../../src/testing/index.ts';
 import { fakeTabsAndTime } from '../../shared/fake-time.ts';
 import { TIMEOUT_MS } from '../../sim/failures.ts';
 import { Cause, endingOn, expectRecovery, OUTAGES, type Outage, RECOVERY_MS } from './outage.ts';
@@ -13,8 +13,13 @@ const IDS = ['n1', 'n2', 'n3'];
 const never = () => new Promise<never>(() => undefined);
 const refuse = () => Promise.reject(new Error('ECONNREFUSED'));
 
-function start(engine: Engine, seed = 1): Simulation {
+function start(
+  engine: Engine,
+  seed = 1,
+  options: Pick<SimulateOptions, 'preferVisible'> = {},
+): Simulation {
   return simulate({
+    ...options,
     seed,
     nodes: IDS,
     engine: engine === 'tabs' ? 'tabs' : 'mesh',
@@ -79,6 +84,22 @@ describe.each(ENGINES)('a service after an outage (%s)', { timeout: TIMEOUT_MS }
       expect(isServed()).toBe(true);
     },
   );
+
+  it('A6: preferVisible does not cut short the turn of a hidden member', async () => {
+    const sim = start(engine, 1, { preferVisible: { afterMs: 1000 } });
+    let isDown = true;
+    const [db] = IDS.map((id) => {
+      const open = () => sim.sleep(8000).then(() => ({ ping: () => 1 }));
+      return service(sim.node(id), 'db', () => (isDown || id === 'n1' ? refuse() : open()));
+    });
+    await sim.run(120_000);
+    await sim.runUntil(() => sim.node('n1').leadership.isSelf, { withinMs: RECOVERY_MS });
+    for (const id of IDS.slice(1)) sim.hide(id);
+    isDown = false;
+    const isServed = probe(async () => db?.ping());
+    for (const end = sim.now + RECOVERY_MS; !isServed() && sim.now < end; ) await sim.run(250);
+    expect(isServed()).toBe(true);
+  });
 
   it('A2a: services that work on different members do not keep leadership moving', async () => {
     const sim = start(engine);

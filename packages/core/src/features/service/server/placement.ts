@@ -68,7 +68,9 @@ export class Placement {
       // A follower cannot try its factory again, so one past outage would rule it out forever (A2a, J2d).
       const isStale =
         (isRepair && service.hasRecovered) || (isForJob && service.openMs >= STALE_FAILURE_MS);
-      return !service.isFailing && there !== 0 && (there === undefined || !isStale);
+      // Without this, a hidden member would return its turn before its factory had run (A6).
+      const isNeeded = !service.isFailing || reason === 'hidden';
+      return isNeeded && there !== 0 && (there === undefined || !isStale);
     });
     if (!needed) return undefined;
     const problem = this.#failuresOn(member, needed.name) ? 'failed to open' : 'does not provide';
