@@ -18,6 +18,8 @@ test.each(readdirSync(GUIDES))('the copies in %s match their sources', async (na
   const markdown = readFileSync(page, 'utf8');
   const { contents, updates } = await transform(markdown, { generators }, pathToFileURL(page).href);
   expect(updates.flatMap(({ result }) => result.issues ?? [])).toEqual([]);
+  // A block without its closing comment is ignored.
+  expect(updates).toHaveLength(markdown.split('<!-- automd:').length - 1);
   await expect(contents, STALE).toMatchFileSnapshot(page);
 });
 
