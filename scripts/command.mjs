@@ -90,8 +90,13 @@ export function superviseGroup(child) {
   return kill;
 }
 
-/** Turns a termination signal into a normal exit, so that `exit` handlers can clean up. */
+/** Turns a termination signal or a closed pipe into a normal exit, so that `exit` handlers can clean up. */
 export function exitOnSignal() {
   for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 }))
     process.once(signal, () => process.exit(code));
+  process.stdout.on('error', () => process.exit(141));
+  if (!process.env['npm_lifecycle_event']) return;
+  // npm passes a signal only to the shell that runs its script, which exits and leaves this process behind.
+  const shell = process.ppid;
+  setInterval(() => process.ppid !== shell && process.exit(143), 500).unref();
 }

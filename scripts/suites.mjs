@@ -52,7 +52,7 @@ export const PROJECTS = [
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
-    seconds: 320,
+    seconds: 210,
     workers: 2,
     isRandomized: true,
     include: [
@@ -199,7 +199,7 @@ export const PROJECTS = [
   {
     name: 'replication',
     description: 'random schedules, mutants, slow links and lost devices of replicated()',
-    seconds: 130,
+    seconds: 110,
     workers: 2,
     isRandomized: true,
     include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls}.test.ts'],
@@ -290,7 +290,7 @@ export const SUITES = [
   {
     name: 'demo',
     description: 'the demo, end to end',
-    seconds: 440,
+    seconds: 300,
     isRealTime: true,
     programs: [chromium],
     // Eight tabs need most of a core just to stay connected. With less, they evict each other.

@@ -43,11 +43,12 @@ export function vitestTally(file) {
     for (const { fullName, status: verdict, failureMessages } of assertionResults) {
       if (verdict === 'passed') tally.passed += 1;
       else if (verdict === 'failed') tally.fail(fullName, failureMessages?.[0]);
+      else if (verdict === 'pending') tally.fail(`${fullName}: did not finish, in ${name}`);
       else tally.skipped.push(fullName);
     }
     // A file that fails to load reports no failed tests.
     if (status === 'failed' && !assertionResults.some((test) => test.status === 'failed')) {
-      tally.fail(`${name}: ${message.split('\n')[0]}`);
+      tally.fail(`${name}: ${message.split('\n')[0] || 'a hook failed'}`);
     }
   }
   return tally;

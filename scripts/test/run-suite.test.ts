@@ -26,10 +26,22 @@ async function expectClosed(port: number): Promise<void> {
   await vi.waitFor(async () => expect(await connection(port)).toBe('ECONNREFUSED'), 10_000);
 }
 
+/** Starts a run, signals it once its first suite has started, and waits for the end of its output. */
+async function interrupt([file = '', ...args]: string[], signal: NodeJS.Signals) {
+  const child = spawn(file, [...args, 'lint'], { cwd: root });
+  let output = '';
+  child.stdout.on('data', (chunk) => {
+    output += chunk;
+    if (!child.killed && output.includes('types started')) child.kill(signal);
+  });
+  const exit = await once(child, 'close');
+  return { exit, output };
+}
+
 describe.runIf(process.platform !== 'win32')('a suite', () => {
   test.concurrent('in an endless loop is ended with its file and stack', async () => {
     const { failed, output, port } = await run('endless-loop');
-    expect(failed).toEqual(['endless-loop: timed out after 20 s in endless-loop.ts']);
+    expect(failed).toContain('endless-loop: timed out after 20 s in endless-loop.ts');
     expect(output).toMatch(/Still running: endless-loop\.ts.*at spinForever /s);
     await expectClosed(port);
   });
@@ -59,13 +71,13 @@ describe.runIf(process.platform !== 'win32')('a suite', () => {
   });
 
   test('that is interrupted ends the run with a failure', async () => {
-    const child = spawn(process.execPath, ['scripts/test.mjs', 'lint'], { cwd: root });
-    let output = '';
-    child.stdout.on('data', (chunk) => {
-      output += chunk;
-      if (!child.killed && output.includes('types started')) child.kill('SIGINT');
-    });
-    expect(await once(child, 'close')).toEqual([130, null]);
+    const { exit, output } = await interrupt([process.execPath, 'scripts/test.mjs'], 'SIGINT');
+    expect(exit).toEqual([130, null]);
     expect(output).toMatch(/failed: the run was interrupted during types\n0 passed, 1 failed\n$/);
+  });
+
+  test('ends when only npm is terminated', async () => {
+    const { output } = await interrupt(['npm', 'test', '--'], 'SIGTERM');
+    expect(output).toContain('failed: the run was interrupted');
   });
 });

@@ -18,15 +18,16 @@ describe('test totals', () => {
     const assertionResults = [
       { fullName: 'a', status: 'passed' },
       { fullName: 'b', status: 'failed', failureMessages: ['Wrong\nat b.ts'] },
-      { fullName: 'c', status: 'pending' },
+      { fullName: 'c', status: 'skipped' },
       { fullName: 'd', status: 'todo' },
+      { fullName: 'e', status: 'pending' },
     ];
     const file = report({
       testResults: [{ name: 'x', status: 'failed', message: '', assertionResults }],
     });
     expect(vitestTally(file)).toEqual({
       passed: 1,
-      failed: ['b'],
+      failed: ['b', 'e: did not finish, in x'],
       skipped: ['c', 'd'],
       errors: ['b\n  Wrong\n  at b.ts'],
     });
