@@ -51,7 +51,7 @@ export interface RoomOptions<State, A extends Actions<State>>
   readonly onProgress?: (progress: number) => void;
   /**
    * For hot reloading: the room that the old code opened. If it is still open and has the same
-   * `cluster`, `secret` and `user`, it is returned with the new `actions`, `version` and `migrate`.
+   * `cluster`, `secret` and `user`, it is returned with the new `actions`, `overwrite`, `version` and `migrate`.
    * Otherwise it leaves. `useRoom()` passes this for you.
    */
   readonly previous?: { readonly node: DoyenNode };
@@ -70,8 +70,8 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * `replicated()` with the name `room`.
  *
  * Each device saves the state, so the room outlives its host and its pages. It stays available in a
- * network partition, and replays one side's calls afterward. An action can reject its replay, so only
- * `quorum()` makes a result final.
+ * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
+ * rejected, so listen for `rollback`. Only `quorum()` makes a result final.
  *
  * Outside browsers there is no `tabs()`, and the state is saved only in a `store`. Without one, it logs
  * a warning unless `persist` is `false`.
@@ -185,6 +185,7 @@ const WEBRTC_RULES: Rules<WebRtcOptions> = {
 };
 const STATE_RULES: Rules<ReplicatedOptions<unknown, Actions<unknown>>> = {
   actions: OBJECT,
+  overwrite: ANYTHING,
   version: ANYTHING,
   migrate: ANYTHING,
   user: ANYTHING,

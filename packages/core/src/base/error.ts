@@ -43,6 +43,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `invalid-value`: a state, input or result is not JSON, or a thrown value cannot be sent. Convert
  *   the part that the message names.
  * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
+ * - `conflict`: a replay would have overwritten or deleted other values than its first run, so it changed
+ *   nothing. Let the user redo it, or list the action in `overwrite`.
  * - `storage-failed`: an action exceeded the storage quota, and changed nothing. Free some space.
  * - `migration-failed`: `migrate()` threw or returned an invalid state. Fix the `cause`.
  * - `outdated-version`: the state is newer than the code of every candidate. Reload or upgrade.
@@ -74,6 +76,7 @@ export type DoyenErrorCode =
   | 'async-action'
   | 'invalid-value'
   | 'too-large'
+  | 'conflict'
   | 'migration-failed'
   | 'outdated-version'
   | 'reentrant'

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { edit, maxSizeOf, seal } from '../../src/features/replicated/value/draft.ts';
+import { type Editable, edit, maxSizeOf, seal } from '../../src/features/replicated/value/draft.ts';
 import { type Json, sizeOf, toJson } from '../../src/features/replicated/value/json.ts';
 
 type Container = Record<string, unknown>;
@@ -81,7 +81,8 @@ function failureOf(act: () => void): string | null {
 test('R9: edits that are sealed together behave as if each were copied and validated alone', () => {
   const property = fc.property(fc.array(recipe, { maxLength: 6, size: 'max' }), (recipes) => {
     const base = toJson(INITIAL, limits);
-    let [actual, expected] = [base, base];
+    let actual: Editable = base;
+    let expected = base;
     for (const operations of recipes) {
       const apply = (draft: unknown) => {
         for (const [type, keys, ...rest] of operations)
@@ -93,7 +94,7 @@ test('R9: edits that are sealed together behave as if each were copied and valid
         expected = toJson(copy, limits);
       });
       const actualFailure = failureOf(() => {
-        actual = edit(actual, apply, limits);
+        actual = edit(actual, apply, limits).value;
       });
       expect(actualFailure === null).toBe(failure === null);
       expect(maxSizeOf(actual)).toBeGreaterThanOrEqual(sizeOf(expected));
@@ -108,7 +109,7 @@ test('R9: edits that are sealed together behave as if each were copied and valid
 
 test('R9: an assigned object cannot be changed afterward, by its owner or by a later edit', () => {
   const assigned = { x: 1 };
-  const first = edit(
+  const { value: first } = edit(
     toJson({}, limits),
     (draft) => void Object.assign(draft as object, { a: assigned }),
     limits,
@@ -116,7 +117,7 @@ test('R9: an assigned object cannot be changed afterward, by its owner or by a l
   const second = edit(first, (draft) => void Object.assign(follow(draft, ['a']), { y: 2 }), limits);
   expect(assigned).toEqual({ x: 1 });
   assigned.x = NaN;
-  expect(seal(second)).toEqual({ a: { x: 1, y: 2 } });
+  expect(seal(second.value)).toEqual({ a: { x: 1, y: 2 } });
 });
 
 test('R9: an object without a prototype, as from Object.groupBy(), can hold parts of the draft', () => {
@@ -125,5 +126,5 @@ test('R9: an object without a prototype, as from Object.groupBy(), can hold part
     root['groups'] = Object.assign(Object.create(null), { all: [root['a']] });
   };
   const edited = edit(toJson({ a: { x: 1 } }, limits), recipe, limits);
-  expect(seal(edited)).toStrictEqual({ a: { x: 1 }, groups: { all: [{ x: 1 }] } });
+  expect(seal(edited.value)).toStrictEqual({ a: { x: 1 }, groups: { all: [{ x: 1 }] } });
 });

@@ -7,6 +7,7 @@ import {
   checkValue,
   DURATION,
   FUNCTION,
+  formatValue,
   hasMethods,
   integer,
   NAME,
@@ -40,7 +41,8 @@ import type { Json } from './value/json.ts';
  *
  * - Among **tabs**, actions are linearizable and stored in IndexedDB.
  * - Among **devices**, every device saves a copy, and every side of a partition continues. When sides
- *   meet, the calls of one are replayed on the other's state, where their actions can reject them.
+ *   meet, the calls of one are replayed on the other's state. A replay that conflicts or throws changes
+ *   nothing, and its author gets a `rollback` event.
  * - With **`quorum()`**, actions are linearizable and kept in the voters' stores.
  *
  * The protocol is Paxos on a single value (Lamport, "Paxos Made Simple", section 2), sent as deltas.
@@ -76,14 +78,20 @@ export function replicated<State extends object, A extends Actions<State>>(
   checkValue('node', node, NODE, 'replicated()');
   checkValue('name', name, NAME, 'replicated()');
   checkRequired(RULES, options, ['actions'], 'replicated()');
-  const { version = 0, migrate, user, persist = true } = options;
+  const { overwrite = [], version = 0, migrate, user, persist = true } = options;
   const actions = { ...options.actions } as Actions<unknown>;
   for (const [key, action] of Object.entries(actions)) {
     checkValue('an action name', key, NAME, 'replicated()');
     checkValue(`actions.${key}`, action, FUNCTION, 'replicated()');
   }
+  for (const action of overwrite) {
+    if (typeof action === 'string' && Object.hasOwn(actions, action)) continue;
+    throw new RangeError(
+      `replicated(): overwrite names ${formatValue(action)}, which is not an action. The actions are: ${Object.keys(actions).join(', ')}.`,
+    );
+  }
   const value = toStateValue(initialValue, 'replicated()');
-  const definition = { name, initialValue: value, actions, version, migrate, user, persist };
+  const definition = { name, initialValue: value, actions, overwrite: [...overwrite], version, migrate, user, persist };
   const driver = openState(node, definition);
   const handle = (HANDLES.get(driver) ?? new Replicated(driver)) as Replicated<State, A>;
   HANDLES.set(driver, handle);
@@ -344,6 +352,7 @@ const NODE: Rule = {
 };
 const RULES: Rules<ReplicatedOptions<object, Actions<object>>> = {
   actions: OBJECT,
+  overwrite: { expected: 'an array of action names', isMet: Array.isArray },
   version: integer(0),
   migrate: FUNCTION,
   user: NAME,

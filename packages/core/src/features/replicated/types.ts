@@ -44,7 +44,7 @@ export interface ActionContext {
   readonly isTimer: boolean;
   /**
    * Whether the call has already run on the other side of a merge, and its caller has had that result.
-   * Throw to reject a call that must not be repeated on a state that its caller has not seen.
+   * Throw to reject a call that must not be repeated, even without a conflict.
    */
   readonly isReplay: boolean;
   /** Whether this is a trial run in the caller's page, for `preview`. Its result is discarded. */
@@ -90,6 +90,13 @@ export interface Actions<State> {
 /** Options for `replicated()`. */
 export interface ReplicatedOptions<State, A extends Actions<State>> {
   readonly actions: A;
+  /**
+   * The actions that may be replayed on whatever they find, such as counters and fields whose last
+   * writer wins. A replay of any other action is rejected with `conflict` if it would overwrite or delete
+   * other values than its first run did. Tabs and `quorum()` never replay.
+   * @defaultValue none
+   */
+  readonly overwrite?: readonly NoInfer<keyof A & string>[];
   /**
    * The version of the state's shape and actions. The candidate with the highest version runs the
    * actions, and older code never modifies a newer state.
@@ -151,9 +158,9 @@ export interface RolledBackCall<Name = string, Input = unknown> {
   /** The action's name. */
   readonly name: Name;
   readonly input: Input;
-  /** `rejected`: it had succeeded, and its action has now thrown. `restored`: the reverse. */
+  /** `rejected`: it had succeeded, but its replay had a conflict or threw. `restored`: the reverse. */
   readonly fate: 'rejected' | 'restored';
-  /** What the action threw, if the fate is `rejected`. */
+  /** If the fate is `rejected`, a {@link DoyenError} with the code `conflict`, or what the action threw. */
   readonly error: unknown;
 }
 

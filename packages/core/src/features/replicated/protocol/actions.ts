@@ -4,7 +4,7 @@ import { DoyenError } from '../../../base/error.ts';
 import { serializeThrown } from '../../../base/thrown.ts';
 import { checkValue, formatValue, hasMethods, type Rule } from '../../../base/validation.ts';
 import type { ActionContext } from '../types.ts';
-import { edit, maxSizeOf, seal } from '../value/draft.ts';
+import { type Edit, edit, maxSizeOf, seal } from '../value/draft.ts';
 import { shortHash } from '../value/hash.ts';
 import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
 import type { Definition } from './definition.ts';
@@ -12,17 +12,21 @@ import { createInvocation, stateLimits, toStateValue } from './definition.ts';
 import {
   type Caller,
   type Invocation,
+  type LoggedCall,
   MAX_ACTION_BYTES,
   MAX_STATE_BYTES,
+  type OpenSnapshot,
   type Snapshot,
   type Timer,
 } from './snapshot.ts';
 
 export interface Execution {
-  readonly snapshot: Snapshot;
+  readonly snapshot: OpenSnapshot;
   readonly outcome: { readonly result?: Json } | { readonly error: Json };
   /** What the action threw, before it was serialized. */
   readonly thrown?: unknown;
+  /** Absent if the action failed, or may overwrite anything in a replay. */
+  readonly fingerprint?: Edit['fingerprint'];
 }
 
 /** The part of an action's context that depends on why it runs. */
@@ -34,7 +38,7 @@ export type Origin = { readonly from: Caller } & Pick<ActionContext, 'id' | 'onl
  * to {@link sealActions} after the last action.
  */
 export function runAction(
-  before: Snapshot,
+  before: OpenSnapshot,
   definition: Definition,
   invocation: Invocation,
   origin: Origin,
@@ -64,33 +68,54 @@ export function runAction(
         rejectPromise(result, operation);
         const limits = { operation, label: 'result', maxBytes: MAX_ACTION_BYTES };
         if (result !== undefined) outcome = { result: toJson(result, limits) };
-      } catch (thrown) {
+      } catch (cause) {
+        const thrown = isProxyError(cause) ? draftError(operation, cause) : cause;
         error = serializeError(thrown, operation);
         throw thrown;
       }
     };
-    let value = edit(snapshot.value, recipe, stateLimits(operation));
+    let { value, fingerprint } = edit(snapshot.value, recipe, stateLimits(operation));
     const { timers } = schedule;
     if (maxSizeOf(value) + sizeOf(timers) > MAX_STATE_BYTES) {
       value = seal(value);
       checkTotalSize(value, timers, operation);
     }
-    return { snapshot: { ...snapshot, value, timers }, outcome };
-  } catch (thrown) {
+    const isChecked = !definition.overwrite.includes(invocation.name);
+    return { snapshot: { ...snapshot, value, timers }, outcome, ...(isChecked && { fingerprint }) };
+  } catch (cause) {
+    // After the action has returned, Mutative fails if it cannot replace a draft in a frozen object.
+    const isFrozen = error === undefined && cause instanceof TypeError;
+    const thrown = isFrozen ? draftError(operation, cause) : cause;
     return { snapshot, thrown, outcome: { error: error ?? serializeError(thrown, operation) } };
   } finally {
     schedule.isOpen = false;
   }
 }
 
+/** Runs a call from another fork, unless it has failed there or would now destroy other values (R34). */
+export function replayAction(
+  before: OpenSnapshot,
+  definition: Definition,
+  call: LoggedCall,
+  origin: Origin,
+): Execution {
+  // A call that has failed must not succeed behind its caller's back.
+  if (call.error !== undefined) return skipAction(before, call.error);
+  const replay = { ...origin, isReplay: true, firstRunAt: call.time };
+  const execution = runAction(before, definition, call, replay);
+  if (!execution.fingerprint || execution.fingerprint() === call.fingerprint) return execution;
+  const operation = `${definition.name}.${call.name}()`;
+  const message = `${operation} was undone in a merge, because someone else has changed the values that it affects.`;
+  return skipAction(before, serializeError(new DoyenError('conflict', message), operation));
+}
+
 /** Freezes the value that actions have left, starting from `start`. Only then may it be measured or shared. */
-export function sealActions(start: Snapshot, end: Snapshot): Snapshot {
-  const value = seal(end.value, start.value);
-  return value === end.value ? end : { ...end, value };
+export function sealActions(start: Snapshot, end: OpenSnapshot): Snapshot {
+  return { ...end, value: seal(end.value, start.value) };
 }
 
 /** Records a failure without running anything. */
-export function skipAction(before: Snapshot, error: Json): Execution {
+function skipAction(before: OpenSnapshot, error: Json): Execution {
   return { snapshot: advanceIndex(before), outcome: { error } };
 }
 
@@ -105,7 +130,7 @@ class Schedule {
   readonly #operation: string;
   #addedCount = 0;
 
-  constructor(snapshot: Snapshot, definition: Definition, origin: Origin, operation: string) {
+  constructor(snapshot: OpenSnapshot, definition: Definition, origin: Origin, operation: string) {
     this.timers = snapshot.timers;
     this.#time = snapshot.time;
     this.#definition = definition;
@@ -137,7 +162,7 @@ class Schedule {
   }
 }
 
-function advanceIndex(snapshot: Snapshot): Snapshot {
+function advanceIndex<S extends OpenSnapshot>(snapshot: S): S {
   return { ...snapshot, index: snapshot.index + 1 };
 }
 
@@ -221,6 +246,20 @@ function rejectPromise(result: unknown, operation: string): void {
   // It is likely to fail on the revoked draft, which would be an unhandled rejection.
   Promise.resolve(result).catch(() => undefined);
   throw asyncError(operation);
+}
+
+/** A draft is a proxy, which the platform can neither clone nor freeze. Its errors do not say what to do. */
+function isProxyError(thrown: unknown): boolean {
+  if (thrown instanceof TypeError) return /\bproxy\b|on drafts/i.test(thrown.message);
+  return thrown instanceof DOMException && thrown.name === 'DataCloneError';
+}
+
+function draftError(operation: string, cause: unknown): DoyenError {
+  return new DoyenError(
+    'invalid-value',
+    `${operation} cannot clone or freeze a part of its draft. Copy it with JSON.parse(JSON.stringify(part)) instead. The state is frozen for you.`,
+    { cause },
+  );
 }
 
 function asyncError(operation: string): DoyenError {

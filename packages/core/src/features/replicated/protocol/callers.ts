@@ -1,13 +1,13 @@
 // The caller table: which calls a history contains, and the outcomes that their callers have yet to see.
 import { sizeOf } from '../value/json.ts';
-import type { CallerRecord, LoggedCall, Snapshot } from './snapshot.ts';
+import type { CallerRecord, LoggedCall, OpenSnapshot, Snapshot } from './snapshot.ts';
 
 /**
  * The id of a caller's last call in this history, or `null` if the table may have forgotten it. A call
  * of a forgotten caller is never replayed, because losing it is better than running it twice (R8).
  */
 export function lastIdOf(
-  { horizonTime }: Snapshot,
+  { horizonTime }: OpenSnapshot,
   record: CallerRecord | undefined,
   time: number,
 ): number | null {
@@ -33,7 +33,7 @@ export function missingFrom(snapshot: Snapshot, calls: readonly LoggedCall[]): L
   });
 }
 
-export function withRecord(snapshot: Snapshot, record: CallerRecord): Snapshot {
+export function withRecord<S extends OpenSnapshot>(snapshot: S, record: CallerRecord): S {
   const callers = [...snapshot.callers];
   const at = callers.findLastIndex(({ instance }) => instance === record.instance);
   callers[at < 0 ? callers.length : at] = record;
@@ -47,9 +47,9 @@ export function roundRecordTime(time: number): number {
 
 /** Drops the outcomes up to each caller's settled id. Returns the same object if there are none. */
 export function releaseOutcomes(
-  snapshot: Snapshot,
+  snapshot: OpenSnapshot,
   settledIdOf: (record: CallerRecord) => number,
-): Snapshot {
+): OpenSnapshot {
   let result = snapshot;
   for (const record of snapshot.callers) {
     const [oldest] = record.outcomes;
@@ -62,7 +62,7 @@ export function releaseOutcomes(
 }
 
 /** Evicts the least recent callers, and records how far back the table can be trusted (R8). */
-export function evictCallers(snapshot: Snapshot): Snapshot {
+export function evictCallers(snapshot: OpenSnapshot): OpenSnapshot {
   let { callers, horizon, horizonTime } = snapshot;
   while (callers.length > MAX_CALLER_RECORDS || sizeOf(callers) > MAX_CALLER_TABLE_BYTES) {
     const oldest: CallerRecord = callers.reduce((a, b) => (a.index < b.index ? a : b));

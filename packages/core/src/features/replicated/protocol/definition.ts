@@ -18,6 +18,8 @@ export interface Definition {
   readonly name: string;
   readonly initialValue: Json;
   readonly actions: Actions<unknown>;
+  /** The actions whose replays are not checked for conflicts. */
+  readonly overwrite: readonly string[];
   readonly version: number;
   /** Replaces the user that is derived from the device. */
   readonly user: string | undefined;

@@ -18,9 +18,10 @@ export function createDelta(base: Snapshot, next: Snapshot): Delta {
   const released = findReleased(base, next).slice(0, MAX_BATCH_ENTRIES);
   const calls: BatchedCall[] = [];
   let implied = applyBatch(base, { time, released, calls });
-  for (const { from, name, input } of logged) {
+  for (const { from, name, input, fingerprint = '' } of logged) {
     const caller = positionOf(implied.log.callers, from) ?? from;
-    const call: BatchedCall = input === undefined ? [caller, name] : [caller, name, input];
+    const head = [caller, name, fingerprint] as const;
+    const call: BatchedCall = input === undefined ? head : [...head, input];
     calls.push(call);
     implied = recordCall(implied, call);
   }
@@ -59,7 +60,7 @@ function applyBatch(base: Snapshot, { time, released, calls }: Batch): Snapshot 
 }
 
 /** What the executor records for a caller's next call, if it runs for the first time and returns nothing. */
-function recordCall(snapshot: Snapshot, [caller, name, input]: BatchedCall): Snapshot {
+function recordCall(snapshot: Snapshot, [caller, name, fingerprint, input]: BatchedCall): Snapshot {
   const { time, log } = snapshot;
   const from = typeof caller === 'number' ? log.callers[caller] : caller;
   if (!from) throw new TypeError(`the log has no caller ${caller}`);
@@ -67,10 +68,11 @@ function recordCall(snapshot: Snapshot, [caller, name, input]: BatchedCall): Sna
   const old = findCaller(snapshot, instance);
   const [id, index] = [(old?.id ?? 0) + 1, snapshot.index + 1];
   const outcomes = [...(old?.outcomes ?? []), { id }];
+  const optional = { ...(input !== undefined && { input }), ...(fingerprint && { fingerprint }) };
   return {
     ...withRecord(snapshot, { ...old, instance, id, index, time: roundRecordTime(time), outcomes }),
     index,
     callCount: snapshot.callCount + 1,
-    log: appendToChunk(log, { id, name, from, time, ...(input !== undefined && { input }) }),
+    log: appendToChunk(log, { id, name, from, time, ...optional }),
   };
 }

@@ -14,10 +14,13 @@ export type Batch = {
   readonly calls: readonly BatchedCall[];
 };
 
-/** A number is a position in the log's `callers`, as the preceding calls have left them. */
+/**
+ * A number is a position in the log's `callers`, as the preceding calls have left them. The fingerprint
+ * is empty if the call has none.
+ */
 export type BatchedCall =
-  | readonly [from: Caller | number, name: string]
-  | readonly [from: Caller | number, name: string, input: Json];
+  | readonly [from: Caller | number, name: string, fingerprint: string]
+  | readonly [from: Caller | number, name: string, fingerprint: string, input: Json];
 
 /** Brings a replica up to date. It includes a snapshot only if deltas cannot do that (R5). */
 export type Update = { readonly snapshot?: Snapshot; readonly deltas: readonly Delta[] };

@@ -1,5 +1,6 @@
 // Validates everything that comes from another member or from a journal (R18).
 import * as v from 'valibot';
+import { FINGERPRINT_LENGTH } from '../value/fingerprint.ts';
 import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
 import { MAX_LOG_CHUNKS, MAX_RECENT_CALLERS } from './log.ts';
 import { MAX_BATCH_ENTRIES, MAX_REPLAYED_ID, MAX_WINDOW_CALLS, type Message } from './messages.ts';
@@ -39,8 +40,10 @@ const payload = (maxBytes: number) =>
 const callId = v.pipe(count, v.maxValue(MAX_REPLAYED_ID));
 const call = { id: count, name: text, input: payload(MAX_ACTION_BYTES), sentAt: v.optional(count) };
 const caller = v.strictObject({ id: text, instance: text, user: text, meta: payload(4096) });
+const fingerprint = v.pipe(v.string(), v.regex(new RegExp(`^[\\w-]{${FINGERPRINT_LENGTH}}$`)));
 const logged = {
   ...call,
+  fingerprint: v.optional(fingerprint),
   time: count,
   previousId: v.optional(count),
   error: payload(MAX_ACTION_BYTES),
@@ -103,7 +106,7 @@ const batchOf = (entry: v.GenericSchema) => v.pipe(v.array(entry), v.maxLength(M
 const batch = v.object({
   time: count,
   released: batchOf(count),
-  calls: batchOf(v.strictTuple([v.union([count, caller]), call.name, call.input])),
+  calls: batchOf(v.strictTuple([v.union([count, caller]), call.name, v.union([v.literal(''), fingerprint]), call.input])),
 });
 const update = v.object({
   snapshot: v.optional(snapshotSchema),

@@ -1,3 +1,4 @@
+import type { Editable } from '../value/draft.ts';
 import type { Json } from '../value/json.ts';
 import type { Ballot, Stamp } from './ballot.ts';
 import type { VoterSet } from './voters.ts';
@@ -37,6 +38,9 @@ export type Snapshot = Header & {
   /** Empty unless the state can fork. */
   readonly log: Log;
 };
+
+/** A snapshot between the actions of one step. */
+export type OpenSnapshot = Omit<Snapshot, 'value'> & { readonly value: Editable };
 
 /**
  * An entry in the client table of Viewstamped Replication (Liskov and Cowling 2012, section 4). The
@@ -90,6 +94,8 @@ export type LoggedCall<From = Caller> = Call & {
   readonly time: number;
   /** The caller's call that ran before this one, or 0. Left out if that is `id - 1`. */
   readonly previousId?: number;
+  /** Summarizes the values that its first run overwrote or deleted, if there were any (R34). */
+  readonly fingerprint?: string;
   /** The serialized error, if the action threw. */
   readonly error?: Json;
 };
@@ -124,7 +130,7 @@ export function headerOf(header: Header): Header {
   return { ballot, step, fork, voters, version, index, callCount, provisional };
 }
 
-export function findCaller({ callers }: Snapshot, instance: string): CallerRecord | undefined {
+export function findCaller({ callers }: OpenSnapshot, instance: string): CallerRecord | undefined {
   return callers.findLast((caller) => caller.instance === instance);
 }
 

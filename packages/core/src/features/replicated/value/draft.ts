@@ -2,6 +2,7 @@
 // wide one. So an edit checks only what it has assigned, and leaves the rest to one `toJson()` after
 // a series of edits. Each edit has its own draft, which is what makes it atomic.
 import { create, type Patches } from 'mutative';
+import { fingerprintOf, type Path } from './fingerprint.ts';
 import {
   isObject,
   type Json,
@@ -12,53 +13,77 @@ import {
   toJson,
 } from './json.ts';
 
+/** A valid value that has yet to be frozen. It is not `Json`, whose sizes are cached forever. */
+export class Unsealed {
+  readonly root: object;
+  /** An upper bound on its size. */
+  readonly maxBytes: number;
+
+  constructor(root: object, maxBytes: number) {
+    this.root = root;
+    this.maxBytes = maxBytes;
+  }
+}
+
+export type Editable = Json | Unsealed;
+
+export interface Edit {
+  readonly value: Editable;
+  /** See {@link fingerprintOf}. It costs nothing unless it is called. */
+  fingerprint(): string | undefined;
+}
+
 /**
- * Applies a recipe to a draft of `value`, which stays as it is. The result is valid, but it may be
- * *unsealed*: pass it only to this function or {@link seal}. `sizeOf()` would take it for frozen.
+ * Applies a recipe to a draft of `value`, which stays as it is.
  *
  * @param limits - Applies to the result.
  * @throws what the recipe throws, or as {@link toJson} does.
  */
-export function edit(value: Json, recipe: (draft: unknown) => void, limits: JsonLimits): Json {
+export function edit(value: Editable, recipe: (draft: unknown) => void, limits: JsonLimits): Edit {
+  const before = rootOf(value);
   const oldBytes = maxSizeOf(value);
-  const [edited, patches] = create(value as object, recipe, { enablePatches: true, mark });
-  if (edited === value) return value;
-  const bytes = isObject(edited)
-    ? oldBytes + convertAssigned(findAssigned(value, edited, patches), limits)
-    : Infinity;
+  const [edited, patches] = create(before as object, recipe, { enablePatches: true, mark });
+  if (edited === before) return { value, fingerprint: () => undefined };
+  const changes = isObject(edited) ? findChanges(before, edited, patches) : null;
+  const bytes = changes ? oldBytes + convertAssigned(changes, limits) : Infinity;
   // In doubt, convert everything, which finds the exact size and words any error.
-  if (bytes > limits.maxBytes) return toJson(edited, limits, baseOf(value));
-  UNSEALED.set(edited, bytes);
-  return edited as Json;
+  const next =
+    bytes > limits.maxBytes ? toJson(edited, limits, baseOf(before)) : new Unsealed(edited, bytes);
+  const paths = () => changes?.map(({ path }) => path) ?? [[]];
+  return { value: next, fingerprint: () => fingerprintOf(before, rootOf(next), paths()) };
 }
 
 /** Freezes the result of a series of edits that started from `base`, which only makes it faster. */
-export function seal(value: Json, base?: Json): Json {
-  if (!UNSEALED.has(value as object)) return value;
-  return toJson(value, { operation: 'seal()', label: 'value', maxBytes: Infinity }, base);
+export function seal(value: Editable, base?: Json): Json {
+  if (!(value instanceof Unsealed)) return value;
+  return toJson(value.root, { operation: 'seal()', label: 'value', maxBytes: Infinity }, base);
 }
 
 /** An upper bound on the size of a value, which is exact unless the value is unsealed. */
-export function maxSizeOf(value: Json): number {
-  return UNSEALED.get(value as object) ?? sizeOf(value);
+export function maxSizeOf(value: Editable): number {
+  return value instanceof Unsealed ? value.maxBytes : sizeOf(value);
 }
+
+const rootOf = (value: Editable) => (value instanceof Unsealed ? (value.root as Json) : value);
 
 /** Mutative would not look for drafts in an object without a prototype, as from `Object.groupBy()`. */
 function mark(value: unknown): 'immutable' | undefined {
   return isObject(value) && !Object.getPrototypeOf(value) ? 'immutable' : undefined;
 }
 
-/** A property that a recipe has assigned. `parent` is the draft's own copy, so it can be modified. */
-interface Assignment {
+/** A property that a recipe has assigned or deleted. */
+interface Change {
+  readonly path: Path;
+  /** The draft's own copy, so it can be modified. */
   readonly parent: Record<string, unknown>;
   readonly key: string;
-  readonly depth: number;
   readonly oldValue: Json | undefined;
 }
 
 /** A change inside an array counts as assigning the array, which is cheap to convert whole. */
-function findAssigned(before: Json, after: object, patches: Patches<true>): Assignment[] {
-  const assignments: Assignment[] = [];
+function findChanges(before: Json, after: object, patches: Patches<true>): Change[] {
+  const changes: Change[] = [];
+  const seen = new Map<object, Set<string>>();
   for (const { path } of patches) {
     let parent = after as Record<string, unknown>;
     let key = path[0] as string;
@@ -70,23 +95,24 @@ function findAssigned(before: Json, after: object, patches: Patches<true>): Assi
       oldValue = (oldValue as JsonObject | undefined)?.[key];
     }
     // Shifting an array produces a patch for every item.
-    const last = assignments.at(-1);
-    const isRepeated = last?.parent === parent && last.key === key;
-    if (!isRepeated && Object.hasOwn(parent, key))
-      assignments.push({ parent, key, depth, oldValue });
+    const keys = seen.get(parent) ?? new Set();
+    if (keys.has(key)) continue;
+    seen.set(parent, keys.add(key));
+    changes.push({ path: path.slice(0, depth).map(String), parent, key, oldValue });
   }
-  return assignments;
+  return changes;
 }
 
 /**
  * Replaces assigned values with frozen copies, so that they can neither be modified later nor hide an
  * invalid value behind a later edit. Returns at least the bytes added, or `Infinity` in doubt.
  */
-function convertAssigned(assignments: readonly Assignment[], limits: JsonLimits): number {
+function convertAssigned(changes: readonly Change[], limits: JsonLimits): number {
   let bytes = 0;
-  for (const { parent, key, depth, oldValue } of assignments) {
+  for (const { path, parent, key, oldValue } of changes) {
+    if (!Object.hasOwn(parent, key)) continue;
     try {
-      const maxDepth = MAX_VALUE_DEPTH - depth;
+      const maxDepth = MAX_VALUE_DEPTH - path.length;
       parent[key] = toJson(parent[key], { ...limits, maxDepth }, baseOf(oldValue));
       bytes += sizeOf(key) + sizeOf(parent[key]) + ':,'.length;
     } catch {
@@ -101,6 +127,3 @@ function convertAssigned(assignments: readonly Assignment[], limits: JsonLimits)
 function baseOf(value: Json | undefined): Json | undefined {
   return Object.isFrozen(value) ? value : undefined;
 }
-
-/** Maps each unsealed value to an upper bound on its size. */
-const UNSEALED = new WeakMap<object, number>();

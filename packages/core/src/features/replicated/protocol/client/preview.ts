@@ -1,7 +1,7 @@
 import type { Json } from '../../value/json.ts';
-import { runAction, sealActions } from '../actions.ts';
+import { replayAction, runAction, sealActions } from '../actions.ts';
 import type { Definition } from '../definition.ts';
-import type { Call, Caller, LoggedCall, Snapshot } from '../snapshot.ts';
+import type { Call, Caller, LoggedCall, OpenSnapshot, Snapshot } from '../snapshot.ts';
 
 /** A pending call of this member, and the user who made it. */
 export interface OwnCall {
@@ -41,20 +41,16 @@ export class Preview {
       last.user === self.user &&
       last.calls.every((call, at) => call === calls[at]);
     const start = canExtend ? last.result : base;
-    let result = start;
+    let open: OpenSnapshot = { ...start, time };
     for (const call of calls.slice(canExtend ? last.calls.length : 0)) {
-      const replay = 'from' in call ? call : undefined;
-      const from = replay?.from ?? { ...self, user: users.get(call) ?? self.user };
-      ({ snapshot: result } = runAction({ ...result, time }, definition, call, {
-        id: `${from.instance}/${call.id}`,
-        from,
-        online,
-        isPreview: true,
-        isReplay: replay !== undefined,
-        firstRunAt: replay?.time ?? time,
-      }));
+      const from = 'from' in call ? call.from : { ...self, user: users.get(call) ?? self.user };
+      const origin = { id: `${from.instance}/${call.id}`, from, online, isPreview: true };
+      ({ snapshot: open } =
+        'from' in call
+          ? replayAction(open, definition, call, origin)
+          : runAction(open, definition, call, origin));
     }
-    result = sealActions(start, result);
+    const result = sealActions(start, open);
     this.#last = { base, user: self.user, calls, result };
     return result.value;
   }

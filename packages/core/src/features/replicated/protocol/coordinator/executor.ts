@@ -1,6 +1,6 @@
 import type { Member } from '../../../../base/member.ts';
 import { sizeOf } from '../../value/json.ts';
-import { type Execution, messageOf, runAction, sealActions, skipAction } from '../actions.ts';
+import { messageOf, replayAction, runAction, sealActions } from '../actions.ts';
 import {
   earliestTimeOf,
   evictCallers,
@@ -20,6 +20,7 @@ import {
   findCaller,
   type LoggedCall,
   MAX_ACTION_BYTES,
+  type OpenSnapshot,
   type Snapshot,
   type Timer,
 } from '../snapshot.ts';
@@ -138,7 +139,7 @@ export class Executor {
     return sealActions(start, this.#runStep(start));
   }
 
-  #runStep(start: Snapshot): Snapshot {
+  #runStep(start: OpenSnapshot): OpenSnapshot {
     const hasCalls = this.#queues.size + this.#replays.size > 0;
     const { isPaused } = this;
     if (isPaused && !hasCalls) return start;
@@ -155,7 +156,7 @@ export class Executor {
   }
 
   /** A timer is removed in the step that runs it, so it takes effect once (R10). */
-  #runTimers(start: Snapshot): Snapshot {
+  #runTimers(start: OpenSnapshot): OpenSnapshot {
     const { env, directory } = this.#context;
     const definition = this.#context.definition();
     const budget = new StepBudget(this.#context);
@@ -178,7 +179,7 @@ export class Executor {
   }
 
   /** Several members usually send the same calls, and the caller table lets each run once (R13). */
-  #runReplays(start: Snapshot, budget: StepBudget): Snapshot {
+  #runReplays(start: OpenSnapshot, budget: StepBudget): OpenSnapshot {
     let snapshot = start;
     for (const call of [...this.#replays.values()].flat()) {
       if (budget.isSpent) break;
@@ -192,7 +193,7 @@ export class Executor {
     return snapshot;
   }
 
-  #runQueues(start: Snapshot, budget: StepBudget): Snapshot {
+  #runQueues(start: OpenSnapshot, budget: StepBudget): OpenSnapshot {
     let snapshot = start;
     // A queue that is set again goes to the back, where this loop visits it again.
     for (const [instance, queue] of this.#queues) {
@@ -225,19 +226,13 @@ export class Executor {
   }
 
   /** The outcome enters the snapshot together with the change, so it survives a failover too. */
-  #runCall(before: Snapshot, call: LoggedCall, { isReplay }: { isReplay: boolean }): Snapshot {
+  #runCall(before: OpenSnapshot, call: LoggedCall, { isReplay }: { isReplay: boolean }): OpenSnapshot {
     const { directory, mode } = this.#context;
     const { id, name, input, from, time } = call;
     const origin = { id: `${from.instance}/${id}`, from, online: directory.online };
-    // A call that has failed must not succeed behind its caller's back.
-    const { snapshot, outcome }: Execution =
-      call.error !== undefined
-        ? skipAction(before, call.error)
-        : runAction(before, this.#context.definition(), call, {
-            ...origin,
-            isReplay,
-            firstRunAt: time,
-          });
+    const run = isReplay ? replayAction : runAction;
+    const execution = run(before, this.#context.definition(), call, origin);
+    const { snapshot, outcome } = execution;
     const failure = 'error' in outcome ? outcome : null;
     const old = findCaller(snapshot, from.instance);
     const previousId = old?.id ?? 0;
@@ -256,8 +251,10 @@ export class Executor {
     };
     const counted = { ...withRecord(snapshot, record), callCount: snapshot.callCount + 1 };
     if (!mode.canFork) return counted;
+    const fingerprint = isReplay ? call.fingerprint : execution.fingerprint?.();
     const optional = {
       ...(input !== undefined && { input }),
+      ...(fingerprint !== undefined && { fingerprint }),
       ...(call.sentAt !== undefined && { sentAt: call.sentAt }),
       ...(previousId !== id - 1 && { previousId }),
     };
@@ -275,7 +272,7 @@ export class Executor {
   }
 
   /** A caller that was only evicted may return and ask for its outcome, so it gets some time. */
-  #settledIdOf({ instance, time }: CallerRecord, snapshot: Snapshot): number {
+  #settledIdOf({ instance, time }: CallerRecord, snapshot: OpenSnapshot): number {
     const isAbandoned =
       this.#context.directory.hasDeparted(instance) ||
       (!this.#isPresent(instance) && snapshot.time - time > ABSENT_OUTCOME_MS);
@@ -309,7 +306,7 @@ class StepBudget {
  * The limit keeps a replay from a wild clock from becoming the horizon, which would shut out every
  * later replay.
  */
-function recordTimeOf(snapshot: Snapshot, call: LoggedCall): number {
+function recordTimeOf(snapshot: OpenSnapshot, call: LoggedCall): number {
   const time = Math.max(snapshot.time, Math.min(call.time, snapshot.time + MAX_FORK_SKEW_MS));
   return roundRecordTime(time);
 }
