@@ -126,8 +126,8 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
 /**
  * - `connecting`: the state is not ready, or no coordinator has a quorum, so calls wait.
  * - `connected`: calls commit. Only with `quorum()` or among tabs is their result final.
- * - `provisional`: calls commit, but most of the devices that last shared the state are missing. If
- *   those have continued elsewhere, the calls made here are replayed after theirs.
+ * - `provisional`: calls commit, but at least as many devices are missing as are present, and they may be
+ *   continuing elsewhere. This ends after a day, because they may also never return.
  */
 export type ReplicatedStatus = 'connecting' | 'connected' | 'provisional';
 

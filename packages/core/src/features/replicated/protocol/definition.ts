@@ -39,7 +39,7 @@ export function initialSnapshot(definition: Definition, ballot: Ballot, time: nu
   const { initialValue: value, version } = definition;
   const header = { ballot, step: 0, fork: ballot, voters: [], version, provisional: null };
   const table = { callers: [], horizon: 0, horizonTime: 0 };
-  return { ...header, ...table, index: 0, callCount: 0, value, time, timers: [], log: EMPTY_LOG };
+  return { ...header, ...table, index: 0, stake: 0, value, time, timers: [], log: EMPTY_LOG };
 }
 
 export function toStateValue(value: unknown, operation: string): Json {

@@ -24,14 +24,13 @@ const ballot = ballotSchema;
 const stamp = v.object({ ballot, step: count });
 const voterSet = v.custom((set) => isObject(set) && v.is(v.array(text), Object.values(set)));
 
-const progress = { index: count, callCount: count };
 const header = v.object({
   ...stamp.entries,
-  ...progress,
+  index: count,
+  stake: count,
   fork: ballot,
   voters: cached(v.pipe(v.array(voterSet), v.minLength(1), v.maxLength(2))),
   version: count,
-  provisional: v.nullable(cached(v.object({ ...progress, devices: v.array(text) }))),
 });
 
 /** What a call carries ends up in the log, where an oversized value would make every snapshot invalid. */
@@ -86,6 +85,7 @@ export const snapshotSchema = v.object({
   ...header.entries,
   value: v.custom((value) => typeof value === 'object' && value !== null),
   time: count,
+  provisional: v.nullable(cached(v.object({ devices: v.array(text), until: count }))),
   timers: cached(v.array(cached(timer))),
   callers: v.array(cached(record)),
   horizon: count,

@@ -3,31 +3,26 @@ import type { Json } from '../value/json.ts';
 import type { Ballot, Stamp } from './ballot.ts';
 import type { VoterSet } from './voters.ts';
 
-/** How much a history has done. */
-export type Progress = {
-  /** The index of its last action. Calls, timers and migrations are numbered from 1. */
-  readonly index: number;
-  /** How many of those actions were calls. */
-  readonly callCount: number;
-};
-
 /** The part of a snapshot that a new coordinator needs in order to choose one. */
-export type Header = Stamp &
-  Progress & {
-    /** The ballot that last proceeded without a quorum, or that created the state (R11). */
-    readonly fork: Ballot;
-    /** One set, or the old and the new set during a reconfiguration (R6). */
-    readonly voters: readonly VoterSet[];
-    readonly version: number;
-    /** Set while a majority of `devices` may be continuing elsewhere. It has the progress until then. */
-    readonly provisional: (Progress & { readonly devices: readonly string[] }) | null;
-  };
+export type Header = Stamp & {
+  /** The index of the last action. Calls, timers and migrations are numbered from 1. */
+  readonly index: number;
+  /** Among devices, the number of calls, each counted once for every device that voted on it (R12). */
+  readonly stake: number;
+  /** The ballot that last proceeded without a quorum, or that created the state (R11). */
+  readonly fork: Ballot;
+  /** One set, or the old and the new set during a reconfiguration (R6). */
+  readonly voters: readonly VoterSet[];
+  readonly version: number;
+};
 
 /** The single value that Paxos agrees on: the application's data and all that moves with it. */
 export type Snapshot = Header & {
   readonly value: Json;
   /** The state's clock when this snapshot was proposed (R10). */
   readonly time: number;
+  /** Set while the `devices` of earlier voters may be continuing elsewhere, at most `until` then (R24). */
+  readonly provisional: { readonly devices: readonly string[]; readonly until: number } | null;
   /** Sorted by `dueAt`. */
   readonly timers: readonly Timer[];
   readonly callers: readonly CallerRecord[];
@@ -126,8 +121,8 @@ export type Saved = {
 };
 
 export function headerOf(header: Header): Header {
-  const { ballot, step, fork, voters, version, index, callCount, provisional } = header;
-  return { ballot, step, fork, voters, version, index, callCount, provisional };
+  const { ballot, step, fork, voters, version, index, stake } = header;
+  return { ballot, step, fork, voters, version, index, stake };
 }
 
 export function findCaller({ callers }: OpenSnapshot, instance: string): CallerRecord | undefined {

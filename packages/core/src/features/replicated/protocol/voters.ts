@@ -23,5 +23,16 @@ export function isSameVoterSet(a: VoterSet, b: VoterSet): boolean {
   return voters.length === Object.keys(b).length && voters.every((id) => a[id] === b[id]);
 }
 
+/** The distinct failure domains that vote or, during a reconfiguration, that have voted so far. */
+export function domainsOf([current = NO_VOTERS]: readonly VoterSet[]): ReadonlySet<string> {
+  const domains = DOMAINS.get(current) ?? new Set(Object.values(current));
+  DOMAINS.set(current, domains);
+  return domains;
+}
+
 export const hasVoter = (sets: readonly VoterSet[], voter: string): boolean =>
   sets.some((set) => Object.hasOwn(set, voter));
+
+const NO_VOTERS: VoterSet = {};
+/** Every replica needs these for every call. */
+const DOMAINS = new WeakMap<VoterSet, ReadonlySet<string>>();

@@ -24,6 +24,7 @@ import {
   type Snapshot,
   type Timer,
 } from '../snapshot.ts';
+import { domainsOf } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 import type { Staging } from './staging.ts';
 
@@ -249,8 +250,8 @@ export class Executor {
       ...(undoneId !== undefined && { undoneId }),
       ...(skippedId !== undefined && { skippedId }),
     };
-    const counted = { ...withRecord(snapshot, record), callCount: snapshot.callCount + 1 };
-    if (!mode.canFork) return counted;
+    const recorded = withRecord(snapshot, record);
+    if (!mode.canFork) return recorded;
     const fingerprint = isReplay ? call.fingerprint : execution.fingerprint?.();
     const optional = {
       ...(input !== undefined && { input }),
@@ -259,7 +260,8 @@ export class Executor {
       ...(previousId !== id - 1 && { previousId }),
     };
     const entry = { id, name, from, time, ...optional, ...failure };
-    return { ...counted, log: appendToLog(snapshot.log, entry) };
+    const stake = snapshot.stake + domainsOf(snapshot.voters).size;
+    return { ...recorded, stake, log: appendToLog(snapshot.log, entry) };
   }
 
   /**

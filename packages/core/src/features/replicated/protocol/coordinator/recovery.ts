@@ -10,7 +10,7 @@ import {
   updateForFollower,
 } from '../history.ts';
 import type { Update } from '../messages.ts';
-import { reviewProvisional } from '../modes/forks.ts';
+import { startProvisional, unconfirmedStake } from '../modes/forks.ts';
 import type { Choice, Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
@@ -104,11 +104,10 @@ export class Recovery {
    */
   #adopt(found: Snapshot, { forkVoters, awaited = [] }: Choice): Snapshot {
     const { ballot, definition } = this.#context;
-    const fork = forkVoters && { fork: ballot, voters: [forkVoters] };
+    const fork = forkVoters && { fork: ballot, voters: [forkVoters], stake: this.#stakeOf(found) };
     const time = this.#timeSince(found);
-    const provisional = found.provisional ?? this.#provisionalFrom(found, awaited);
-    const next = { ...found, ...fork, ballot, step: found.step + 1, time, provisional };
-    return migrate(reviewProvisional(next), definition());
+    const next = { ...found, ...fork, ballot, step: found.step + 1, time };
+    return migrate(startProvisional(next, awaited), definition());
   }
 
   /**
@@ -125,17 +124,13 @@ export class Recovery {
     return Object.fromEntries(Object.entries(voters).filter(([voter]) => !isLagging(voter)));
   }
 
-  /**
-   * A leader that is cut off still runs one more step, which never commits. Counted as work that a
-   * majority agreed on, that step would make this fork beat the majority's.
-   */
-  #provisionalFrom(found: Snapshot, devices: readonly string[]): Header['provisional'] {
-    if (devices.length === 0) return null;
+  /** A fork may start from a step that its voters never saw. */
+  #stakeOf(found: Snapshot): number {
     const isCommitted = [...this.reports.values()].some(
       (report) => report.isCommitted && this.#has(report.header),
     );
-    const { index, callCount } = isCommitted ? found : (this.#history?.previous ?? found);
-    return { devices, index, callCount };
+    const previous = this.#history?.previous;
+    return isCommitted || !previous ? found.stake : unconfirmedStake(previous, found);
   }
 
   /**

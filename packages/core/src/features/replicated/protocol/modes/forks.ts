@@ -1,8 +1,7 @@
 // Decides which history continues when forks meet. The calls of the others are replayed on it (R12).
 import { compareStamps } from '../ballot.ts';
-import { missingChunkOf } from '../log.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
-import { isQuorum } from '../voters.ts';
+import { domainsOf, isQuorum } from '../voters.ts';
 import { newestHeader, type Report, votesOf } from './mode.ts';
 
 export interface Fork {
@@ -12,19 +11,22 @@ export interface Fork {
 }
 
 /**
- * Orders histories by strength. Work that a majority agreed on counts first, or one offline phone could
- * overturn a room. Calls count before timers, or an idle member's repeating timer would beat real work.
- * No history beats its own descendant.
+ * Orders histories by what a replay would put at risk. Counting only calls would let one offline phone
+ * overturn a busy room, and counting only devices would let two newcomers overturn a week of work.
+ * Timers only break ties, or an idle member's repeating timer would beat real work.
  */
 export function compareHistories(a: Header, b: Header): number {
-  const [agreedA, agreedB] = [a.provisional ?? a, b.provisional ?? b];
-  return (
-    agreedA.callCount - agreedB.callCount ||
-    agreedA.index - agreedB.index ||
-    a.callCount - b.callCount ||
-    a.index - b.index ||
-    compareStamps(a, b)
-  );
+  return a.stake - b.stake || a.index - b.index || compareStamps(a, b);
+}
+
+/**
+ * The stake of `head` if only its proposer has voted on the step from `previous`. A leader that is cut
+ * off still proposes one more step. A burst of its own calls would otherwise count as the work of the
+ * whole room, and beat the majority that has carried on.
+ */
+export function unconfirmedStake(previous: Header, head: Header): number {
+  const callCount = (head.stake - previous.stake) / Math.max(1, domainsOf(head.voters).size);
+  return previous.stake + Math.max(0, Math.ceil(callCount));
 }
 
 /** Groups reports by fork, strongest first. */
@@ -43,19 +45,23 @@ export function isContender({ header }: Report, head: Header): boolean {
   return header !== null && header.fork !== head.fork && compareHistories(header, head) > 0;
 }
 
-/**
- * Ends a provisional period once most of the awaited devices vote again. It also ends before the log
- * stops covering it, because a history that can no longer be replayed had better win the merge.
- */
+/** Starts a provisional period for a new fork, unless it continues one. */
+export function startProvisional(snapshot: Snapshot, devices: readonly string[]): Snapshot {
+  const reviewed = reviewProvisional(snapshot);
+  if (reviewed.provisional || devices.length === 0) return reviewed;
+  const until = snapshot.time + PROVISIONAL_MS;
+  return reviewProvisional({ ...snapshot, provisional: { devices, until } });
+}
+
+/** Ends a provisional period once the voting devices outnumber the missing ones, or its time is up (R24). */
 export function reviewProvisional(snapshot: Snapshot): Snapshot {
-  const { provisional, voters, callCount, log } = snapshot;
+  const { provisional, voters, time } = snapshot;
   if (!provisional) return snapshot;
-  const voting = Object.values(voters[0] ?? {});
-  const returned = provisional.devices.filter((device) => voting.includes(device));
-  const loggedCount = Object.values(log.chunks).reduce((sum, { calls }) => sum + calls.length, 0);
-  const isOver =
-    2 * returned.length > provisional.devices.length ||
-    // A newcomer's log is short only because it has yet to fetch the rest.
-    (callCount - provisional.callCount > loggedCount && missingChunkOf(log) === undefined);
+  const voting = domainsOf(voters);
+  const missing = provisional.devices.filter((device) => !voting.has(device));
+  const isOver = voting.size > missing.length || time >= provisional.until;
   return isOver ? { ...snapshot, provisional: null } : snapshot;
 }
+
+/** Some visitors never come back. */
+const PROVISIONAL_MS = 24 * 60 * 60 * 1000;
