@@ -9,13 +9,24 @@ import type { Caller, Chunk, Log, LoggedCall, Snapshot } from './snapshot.ts';
 export const EMPTY_LOG: Log = { first: 0, last: 0, chunks: {}, callers: [] };
 
 export function appendToLog(log: Log, call: LoggedCall): Log {
-  const appended = appendToChunk(log, call);
-  const { last } = appended;
-  const first = Math.max(log.first, 1, last - MAX_LOG_CHUNKS + 1);
-  let next = dropOldChunks({ ...appended, first });
+  let next = appendToChunk(log, call);
+  const { last } = next;
+  // Counting the calls takes a while, and a chunk can become dispensable only when another one starts.
+  if (last > log.last) next = dropOldChunks({ ...next, first: firstNeededChunk(next) });
   while (next.first < last && sizeOf(next) > MAX_LOG_BYTES)
     next = dropOldChunks({ ...next, first: next.first + 1 });
   return next;
+}
+
+/** A coordinator that has yet to fetch a chunk counts it as empty, and so keeps too many rather than too few. */
+function firstNeededChunk({ first, last, chunks }: Log): number {
+  const oldest = Math.max(first, 1, last - MAX_LOG_CHUNKS + 1);
+  let callCount = 0;
+  for (let number = last; number > oldest; number -= 1) {
+    callCount += chunks[number]?.calls.length ?? 0;
+    if (callCount >= MAX_LOGGED_CALLS) return number;
+  }
+  return oldest;
 }
 
 /** Appends without dropping old chunks, so it has the same effect on a replica that lacks some. */
@@ -113,6 +124,8 @@ function openChunkOf({ chunks, last }: Log): Chunk | undefined {
 
 const CHUNK_CALLS = 64;
 export const CHUNK_BYTES = 16 * 1024;
-export const MAX_LOG_CHUNKS = 33;
+const MAX_LOGGED_CALLS = 2048;
 export const MAX_RECENT_CALLERS = 128;
 const MAX_LOG_BYTES = 4 * 1024 * 1024;
+/** Never binds first: chunks that are full of calls or of bytes reach one of the other limits. */
+export const MAX_LOG_CHUNKS = MAX_LOGGED_CALLS / CHUNK_CALLS + MAX_LOG_BYTES / CHUNK_BYTES + 1;
