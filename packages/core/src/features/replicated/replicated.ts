@@ -91,7 +91,16 @@ export function replicated<State extends object, A extends Actions<State>>(
     );
   }
   const value = toStateValue(initialValue, 'replicated()');
-  const definition = { name, initialValue: value, actions, overwrite: [...overwrite], version, migrate, user, persist };
+  const definition = {
+    name,
+    initialValue: value,
+    actions,
+    overwrite: [...overwrite],
+    version,
+    migrate,
+    user,
+    persist,
+  };
   const driver = openState(node, definition);
   const handle = (HANDLES.get(driver) ?? new Replicated(driver)) as Replicated<State, A>;
   HANDLES.set(driver, handle);

@@ -181,8 +181,8 @@ export interface RollbackEvent<State, A = unknown> extends Event {
   /** The affected calls, oldest first. A call can be reported again, as in another tab. */
   readonly calls: readonly RolledBackCallOf<A>[];
   /**
-   * Whether calls, by any user, may have been lost or changed without being listed. That takes about
-   * 2,000 calls (fewer with large inputs) that this device has missed, or calls from 1,024 other pages.
+   * Whether calls, by any user, may have been lost or changed without being listed. That takes more than
+   * 2,000 calls or 4 MB of inputs on one side of a merge, or calls from 8,000 page loads.
    */
   readonly isTruncated: boolean;
 }

@@ -1,43 +1,67 @@
 // The caller table: which calls a history contains, and the outcomes that their callers have yet to see.
+//
+// Every page load is a new caller, and a device that returns after weeks needs to know about all of
+// them. So the table has two parts. Recent callers have records, which a step updates. The others are
+// *retired* in groups that never change again, and that take about 24 bytes per caller.
 import { sizeOf } from '../value/json.ts';
-import type { CallerRecord, LoggedCall, OpenSnapshot, Snapshot } from './snapshot.ts';
+import type {
+  CallerRecord,
+  CallerTable,
+  LoggedCall,
+  RetiredCaller,
+  RetiredGroup,
+} from './snapshot.ts';
+
+export const EMPTY_CALLER_TABLE: CallerTable = {
+  callers: [],
+  retired: [],
+  horizon: 0,
+  horizonTime: 0,
+};
+
+export function findCaller(table: CallerTable, instance: string): CallerRecord | undefined {
+  const record = table.callers.findLast((caller) => caller.instance === instance);
+  if (record) return record;
+  // A caller that has returned can be retired again, so the newest group counts.
+  const group = table.retired.findLast((each) => indexOf(each).has(instance));
+  return group && restore(group, indexOf(group).get(instance) as RetiredCaller);
+}
+
+/** The records of all callers, except those that were retired with an index up to `skippedIndex`. */
+export function listCallers(table: CallerTable, skippedIndex: number): CallerRecord[] {
+  const groups = table.retired.filter(({ index }) => index > skippedIndex);
+  const retired = groups.flatMap((group) => group.callers.map((each) => restore(group, each)));
+  const all = [...retired, ...table.callers];
+  return [...new Map(all.map((record) => [record.instance, record])).values()];
+}
 
 /**
  * The id of a caller's last call in this history, or `null` if the table may have forgotten it. A call
  * of a forgotten caller is never replayed, because losing it is better than running it twice (R8).
+ *
+ * @param time - The earliest time at which the call in question can have run.
  */
-export function lastIdOf(
-  { horizonTime }: OpenSnapshot,
-  record: CallerRecord | undefined,
-  time: number,
-): number | null {
-  return record?.id ?? (horizonTime === 0 || time > horizonTime ? 0 : null);
+export function lastIdOf(table: CallerTable, instance: string, time: number): number | null {
+  return findCaller(table, instance)?.id ?? (remembersSince(table, time) ? 0 : null);
 }
 
-/** The earliest time at which any fork can have run a call. */
-export function earliestTimeOf({ sentAt = Infinity, time }: LoggedCall): number {
-  return Math.min(sentAt, time);
+/** Whether the table has every caller that has acted at `time` or later. */
+export function remembersSince({ horizonTime }: CallerTable, time: number): boolean {
+  return horizonTime === 0 || time > horizonTime;
 }
 
-/** Looks records up by instance. */
-export function indexCallers({ callers }: Snapshot): Map<string, CallerRecord> {
-  return new Map(callers.map((record) => [record.instance, record]));
+/** Whether a history contains a call. `null` if the table may have forgotten its caller. */
+export function containsCall(table: CallerTable, call: LoggedCall): boolean | null {
+  const earliestTime = Math.min(call.sentAt ?? Infinity, call.time);
+  const lastId = lastIdOf(table, call.from.instance, earliestTime);
+  return lastId === null ? null : call.id <= lastId;
 }
 
-/** The calls that a snapshot certainly lacks. */
-export function missingFrom(snapshot: Snapshot, calls: readonly LoggedCall[]): LoggedCall[] {
-  const records = indexCallers(snapshot);
-  return calls.filter((call) => {
-    const lastId = lastIdOf(snapshot, records.get(call.from.instance), earliestTimeOf(call));
-    return call.id > (lastId ?? Infinity);
-  });
-}
-
-export function withRecord<S extends OpenSnapshot>(snapshot: S, record: CallerRecord): S {
-  const callers = [...snapshot.callers];
+export function withRecord<Table extends CallerTable>(table: Table, record: CallerRecord): Table {
+  const callers = [...table.callers];
   const at = callers.findLastIndex(({ instance }) => instance === record.instance);
   callers[at < 0 ? callers.length : at] = record;
-  return { ...snapshot, callers };
+  return { ...table, callers };
 }
 
 /** Rounds up, so that most changes to a record need not mention its time. */
@@ -46,12 +70,12 @@ export function roundRecordTime(time: number): number {
 }
 
 /** Drops the outcomes up to each caller's settled id. Returns the same object if there are none. */
-export function releaseOutcomes(
-  snapshot: OpenSnapshot,
+export function releaseOutcomes<Table extends CallerTable>(
+  table: Table,
   settledIdOf: (record: CallerRecord) => number,
-): OpenSnapshot {
-  let result = snapshot;
-  for (const record of snapshot.callers) {
+): Table {
+  let result = table;
+  for (const record of table.callers) {
     const [oldest] = record.outcomes;
     const settledId = oldest ? settledIdOf(record) : 0;
     if (!oldest || oldest.id > settledId) continue;
@@ -61,18 +85,58 @@ export function releaseOutcomes(
   return result;
 }
 
-/** Evicts the least recent callers, and records how far back the table can be trusted (R8). */
-export function evictCallers(snapshot: OpenSnapshot): OpenSnapshot {
-  let { callers, horizon, horizonTime } = snapshot;
-  while (callers.length > MAX_CALLER_RECORDS || sizeOf(callers) > MAX_CALLER_TABLE_BYTES) {
-    const oldest: CallerRecord = callers.reduce((a, b) => (a.index < b.index ? a : b));
-    callers = callers.filter((caller) => caller !== oldest);
-    horizon = oldest.index;
-    horizonTime = Math.max(horizonTime, oldest.time);
+/** Keeps the table within its bounds (R8). */
+export function trimCallers<Table extends CallerTable>(table: Table): Table {
+  let result = table;
+  while (sizeOf(result.callers) > MAX_CALLER_TABLE_BYTES && result.callers.some(hasOutcomes)) {
+    const oldest = result.callers.filter(hasOutcomes).reduce((a, b) => (a.index < b.index ? a : b));
+    result = withRecord(result, { ...oldest, outcomes: [] });
   }
-  return { ...snapshot, callers, horizon, horizonTime };
+  while (result.callers.length > MAX_CALLER_RECORDS) result = retireGroup(result);
+  while (result.retired.length > MAX_RETIRED_GROUPS) result = forgetGroup(result);
+  return result;
 }
 
+/** A retired caller loses its outcomes, so those that wait for none go first. */
+function retireGroup<Table extends CallerTable>(table: Table): Table {
+  const records = [...table.callers]
+    .sort((a, b) => Number(hasOutcomes(a)) - Number(hasOutcomes(b)) || a.index - b.index)
+    .slice(0, GROUP_SIZE);
+  const group: RetiredGroup = {
+    index: Math.max(...records.map(({ index }) => index)),
+    time: Math.max(...records.map(({ time }) => time)),
+    callers: records.map(({ instance, id, undoneId, skippedId = 0 }) =>
+      undoneId === undefined ? [instance, id] : [instance, id, undoneId, skippedId],
+    ),
+  };
+  const callers = table.callers.filter((record) => !records.includes(record));
+  return { ...table, callers, retired: [...table.retired, group] };
+}
+
+/** Moves the horizon, which says how far back the table can be trusted. */
+function forgetGroup<Table extends CallerTable>(table: Table): Table {
+  const [oldest, ...retired] = table.retired as [RetiredGroup, ...RetiredGroup[]];
+  const horizon = Math.max(table.horizon, oldest.index);
+  return { ...table, retired, horizon, horizonTime: Math.max(table.horizonTime, oldest.time) };
+}
+
+function restore({ index, time }: RetiredGroup, caller: RetiredCaller): CallerRecord {
+  const [instance, id, undoneId, skippedId] = caller;
+  const marks = { ...(undoneId && { undoneId }), ...(skippedId && { skippedId }) };
+  return { instance, id, index, time, outcomes: [], ...marks };
+}
+
+function indexOf(group: RetiredGroup): ReadonlyMap<string, RetiredCaller> {
+  const index = INDEXES.get(group) ?? new Map(group.callers.map((each) => [each[0], each]));
+  INDEXES.set(group, index);
+  return index;
+}
+
+const hasOutcomes = ({ outcomes }: CallerRecord): boolean => outcomes.length > 0;
+
+const INDEXES = new WeakMap<RetiredGroup, ReadonlyMap<string, RetiredCaller>>();
 const RECORD_TIME_MS = 1000;
-export const MAX_CALLER_RECORDS = 1024;
+const GROUP_SIZE = 128;
+export const MAX_CALLER_RECORDS = 384;
+const MAX_RETIRED_GROUPS = 64;
 const MAX_CALLER_TABLE_BYTES = 4 * 1024 * 1024;

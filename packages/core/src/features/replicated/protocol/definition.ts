@@ -4,6 +4,7 @@ import { formatValue } from '../../../base/validation.ts';
 import type { Actions } from '../types.ts';
 import { type Json, type JsonLimits, toJson } from '../value/json.ts';
 import type { Ballot } from './ballot.ts';
+import { EMPTY_CALLER_TABLE } from './callers.ts';
 import { EMPTY_LOG } from './log.ts';
 import {
   type Caller,
@@ -38,8 +39,16 @@ export function createInvocation(state: string, name: string, input: unknown): I
 export function initialSnapshot(definition: Definition, ballot: Ballot, time: number): Snapshot {
   const { initialValue: value, version } = definition;
   const header = { ballot, step: 0, fork: ballot, voters: [], version, provisional: null };
-  const table = { callers: [], horizon: 0, horizonTime: 0 };
-  return { ...header, ...table, index: 0, stake: 0, value, time, timers: [], log: EMPTY_LOG };
+  return {
+    ...header,
+    ...EMPTY_CALLER_TABLE,
+    index: 0,
+    stake: 0,
+    value,
+    time,
+    timers: [],
+    log: EMPTY_LOG,
+  };
 }
 
 export function toStateValue(value: unknown, operation: string): Json {

@@ -5,11 +5,11 @@
 import { diff } from '../value/diff.ts';
 import { applyPatch } from '../value/patch.ts';
 import { stampOf } from './ballot.ts';
-import { roundRecordTime, withRecord } from './callers.ts';
+import { findCaller, roundRecordTime, withRecord } from './callers.ts';
 import { appendToChunk, callsSince, dropOldChunks, positionOf } from './log.ts';
 import { type Batch, type BatchedCall, type Delta, MAX_BATCH_ENTRIES } from './messages.ts';
 import { checkSnapshot } from './schema.ts';
-import { findCaller, type Snapshot } from './snapshot.ts';
+import type { Snapshot } from './snapshot.ts';
 import { domainsOf } from './voters.ts';
 
 export function createDelta(base: Snapshot, next: Snapshot): Delta {

@@ -81,6 +81,11 @@ const record = v.object({
   skippedId: v.optional(count),
   outcomes: v.array(v.object({ id: count })),
 });
+const retiredCaller = v.union([
+  v.strictTuple([text, count]),
+  v.strictTuple([text, count, count, count]),
+]);
+const retiredGroup = v.object({ index: count, time: count, callers: v.array(retiredCaller) });
 export const snapshotSchema = v.object({
   ...header.entries,
   value: v.custom((value) => typeof value === 'object' && value !== null),
@@ -88,6 +93,7 @@ export const snapshotSchema = v.object({
   provisional: v.nullable(cached(v.object({ devices: v.array(text), until: count }))),
   timers: cached(v.array(cached(timer))),
   callers: v.array(cached(record)),
+  retired: cached(v.array(cached(retiredGroup))),
   horizon: count,
   horizonTime: count,
   log: cached(log),
@@ -106,7 +112,14 @@ const batchOf = (entry: v.GenericSchema) => v.pipe(v.array(entry), v.maxLength(M
 const batch = v.object({
   time: count,
   released: batchOf(count),
-  calls: batchOf(v.strictTuple([v.union([count, caller]), call.name, v.union([v.literal(''), fingerprint]), call.input])),
+  calls: batchOf(
+    v.strictTuple([
+      v.union([count, caller]),
+      call.name,
+      v.union([v.literal(''), fingerprint]),
+      call.input,
+    ]),
+  ),
 });
 const update = v.object({
   snapshot: v.optional(snapshotSchema),

@@ -17,30 +17,45 @@ export type Header = Stamp & {
 };
 
 /** The single value that Paxos agrees on: the application's data and all that moves with it. */
-export type Snapshot = Header & {
-  readonly value: Json;
-  /** The state's clock when this snapshot was proposed (R10). */
-  readonly time: number;
-  /** Set while the `devices` of earlier voters may be continuing elsewhere, at most `until` then (R24). */
-  readonly provisional: { readonly devices: readonly string[]; readonly until: number } | null;
-  /** Sorted by `dueAt`. */
-  readonly timers: readonly Timer[];
-  readonly callers: readonly CallerRecord[];
-  /** Callers whose last action has an index up to this one may have been evicted (R8). */
-  readonly horizon: number;
-  /** The same limit on the state's clock, which unlike an index can be compared between forks. */
-  readonly horizonTime: number;
-  /** Empty unless the state can fork. */
-  readonly log: Log;
-};
+export type Snapshot = Header &
+  CallerTable & {
+    readonly value: Json;
+    /** The state's clock when this snapshot was proposed (R10). */
+    readonly time: number;
+    /** Set while the `devices` of earlier voters may be continuing elsewhere, at most `until` then (R24). */
+    readonly provisional: { readonly devices: readonly string[]; readonly until: number } | null;
+    /** Sorted by `dueAt`. */
+    readonly timers: readonly Timer[];
+    /** Empty unless the state can fork. */
+    readonly log: Log;
+  };
 
 /** A snapshot between the actions of one step. */
 export type OpenSnapshot = Omit<Snapshot, 'value'> & { readonly value: Editable };
 
 /**
- * An entry in the client table of Viewstamped Replication (Liskov and Cowling 2012, section 4). The
- * table is also the history's version vector.
+ * The client table of Viewstamped Replication (Liskov and Cowling 2012, section 4), which is also the
+ * history's version vector. See `callers.ts`.
  */
+export type CallerTable = {
+  readonly callers: readonly CallerRecord[];
+  /** Oldest first. A record in `callers` replaces an entry here. */
+  readonly retired: readonly RetiredGroup[];
+  /** Callers whose last action has an index up to this one may have been forgotten (R8). */
+  readonly horizon: number;
+  /** The same limit on the state's clock, which unlike an index can be compared between forks. */
+  readonly horizonTime: number;
+};
+
+/** `index` and `time` are the highest among the records that the group has replaced. */
+export type RetiredGroup = Pick<CallerRecord, 'index' | 'time'> & {
+  readonly callers: readonly RetiredCaller[];
+};
+
+export type RetiredCaller =
+  | readonly [instance: string, id: number]
+  | readonly [instance: string, id: number, undoneId: number, skippedId: number];
+
 export type CallerRecord = {
   readonly instance: string;
   /** The id and index of the caller's last executed call. */
@@ -123,10 +138,6 @@ export type Saved = {
 export function headerOf(header: Header): Header {
   const { ballot, step, fork, voters, version, index, stake } = header;
   return { ballot, step, fork, voters, version, index, stake };
-}
-
-export function findCaller({ callers }: OpenSnapshot, instance: string): CallerRecord | undefined {
-  return callers.findLast((caller) => caller.instance === instance);
 }
 
 /** The value and its timers, as JSON. With the caller table and the log, a snapshot fits into one message. */

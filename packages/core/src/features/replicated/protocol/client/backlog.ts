@@ -1,6 +1,6 @@
 import { sizeOf } from '../../value/json.ts';
 import { type Ballot, ownerOf } from '../ballot.ts';
-import { missingFrom } from '../callers.ts';
+import { containsCall } from '../callers.ts';
 import type { Environment } from '../environment.ts';
 import { callsOf } from '../log.ts';
 import { MAX_REPLAYED_ID, windowOf } from '../messages.ts';
@@ -8,9 +8,8 @@ import { Retry } from '../retry.ts';
 import type { LoggedCall, Saved, Snapshot } from '../snapshot.ts';
 import {
   hasForgottenCalls,
-  hasSkippedCalls,
-  hasUndoneUnloggedCalls,
   hasUnloggedCalls,
+  hasUnloggedReplays,
   hasUnloggedRevisions,
   revisableCalls,
 } from './losses.ts';
@@ -60,7 +59,7 @@ export class Backlog {
       ...formers.reverse().flatMap(({ log }) => callsOf(log)),
       ...awaited,
     ]);
-    const missing = missingFrom(next, all);
+    const missing = all.filter((call) => containsCall(next, call) === false);
     if (missing.length === all.length && formers.length === 0) return null;
     const { user } = this.#env;
     const own = all.filter(({ from }) => from.user === user);
@@ -76,8 +75,7 @@ export class Backlog {
       hasGap ||
       kept.length < missing.length ||
       hasForgottenCalls(next, awaited) ||
-      formers.some((former) => hasSkippedCalls(former, next)) ||
-      formers.some((former) => hasUndoneUnloggedCalls(former, next)) ||
+      formers.some((former) => hasUnloggedReplays(former, next)) ||
       hasUnloggedRevisions(next, suspects, user, logged);
     this.calls = kept.length > 0 ? kept : NO_CALLS;
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;

@@ -3,10 +3,11 @@ import { deserializeThrown, type Thrown } from '../../../../base/thrown.ts';
 import type { RolledBackCall } from '../../types.ts';
 import { type Json, mutableCopy, sizeOf } from '../../value/json.ts';
 import { ownerOf } from '../ballot.ts';
+import { findCaller, remembersSince } from '../callers.ts';
 import type { Environment } from '../environment.ts';
 import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
-import { type Call, findCaller, type Invocation, type Snapshot } from '../snapshot.ts';
+import type { Call, Invocation, Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
 import type { OwnCall } from './preview.ts';
 
@@ -29,7 +30,7 @@ interface PendingCall extends Waiter {
    * only have run after that index. Sent calls always precede unsent ones.
    */
   sentAfterIndex: number | null;
-  /** Where the history stood when the call was first sent. */
+  /** The first ballot that the call was sent to, and the earliest time at which any can have run it. */
   firstSend?: Pick<Snapshot, 'ballot' | 'time'>;
 }
 
@@ -120,10 +121,7 @@ export class ActionClient {
     if (isNewBallot) this.#sentId = this.#probedId = 0;
     // Within a fork this finds nothing to replay, unless a voter has forgotten the state and voted again.
     if (previous && isNewBallot && this.#canFork) this.backlog.inherit(previous);
-    // An index on the discarded fork can be above the winner's horizon by coincidence. A call that ran
-    // there and was evicted would then look as if it had never run, and run twice.
-    if (previous && previous.fork !== snapshot.fork)
-      for (const pending of this.#pending) pending.sentAfterIndex &&= 0;
+    if (previous && previous.fork !== snapshot.fork) this.#translateIndexes(snapshot);
     const revision = this.backlog.reconcile(snapshot);
     const settlements = this.#collectOutcomes(snapshot);
     this.#unsavedCount += settlements.length;
@@ -155,9 +153,10 @@ export class ActionClient {
     for (const pending of window.slice(start)) {
       if (this.#userOf(pending) !== user) break;
       pending.sentAfterIndex ??= seenIndex;
-      pending.firstSend ??= { ballot, time };
+      const { firstSend = { ballot, time } } = pending;
+      pending.firstSend = { ...firstSend, time: Math.min(firstSend.time, time) };
       // The log would otherwise date the call by its second run. A fork that ran it first and has since
-      // evicted this caller would then take it for a new call, and replay it (R8).
+      // forgotten this caller would then take it for a new call, and replay it (R8).
       const mayHaveRun = this.#canFork && pending.firstSend.ballot !== ballot;
       calls.push(mayHaveRun ? { ...pending.call, sentAt: pending.firstSend.time } : pending.call);
       this.#sentId = pending.call.id;
@@ -215,6 +214,18 @@ export class ActionClient {
     for (const pending of this.#pending) this.#remove(pending).reject(error);
   }
 
+  /**
+   * An index from another fork can be above this one's horizon by coincidence. A call that ran here, and
+   * whose caller was then forgotten, would look as if it had never run. Times do compare across forks.
+   */
+  #translateIndexes(snapshot: Snapshot): void {
+    for (const pending of this.#pending) {
+      if (!pending.firstSend) continue;
+      const isRemembered = remembersSince(snapshot, pending.firstSend.time);
+      pending.sentAfterIndex = isRemembered ? snapshot.horizon : 0;
+    }
+  }
+
   /** Small calls are simply sent again. Large ones are more likely slow than lost, so it asks first. */
   #retransmit(window: readonly PendingCall[], { ballot, index: seenIndex }: Snapshot): void {
     const env = this.#env;
@@ -244,7 +255,7 @@ export class ActionClient {
       const { call } = pending;
       const outcome = outcomes.get(call.id);
       // The call may have run without leaving an outcome: either the record is past it, or the
-      // record could have been evicted since it was sent. Resending would risk a second run (R8).
+      // record could have been forgotten since it was sent. Resending would risk a second run (R8).
       const isDecided = record ? call.id <= record.id : pending.sentAfterIndex < snapshot.horizon;
       if (!isDecided) continue;
       this.#remove(pending);

@@ -2,12 +2,12 @@ import type { Member } from '../../../../base/member.ts';
 import { sizeOf } from '../../value/json.ts';
 import { messageOf, replayAction, runAction, sealActions } from '../actions.ts';
 import {
-  earliestTimeOf,
-  evictCallers,
-  lastIdOf,
+  containsCall,
+  findCaller,
   MAX_CALLER_RECORDS,
   releaseOutcomes,
   roundRecordTime,
+  trimCallers,
   withRecord,
 } from '../callers.ts';
 import { callerOf } from '../definition.ts';
@@ -17,7 +17,6 @@ import {
   type Call,
   type Caller,
   type CallerRecord,
-  findCaller,
   type LoggedCall,
   MAX_ACTION_BYTES,
   type OpenSnapshot,
@@ -153,7 +152,7 @@ export class Executor {
     );
     if (!hasCalls) return snapshot;
     const budget = new StepBudget(this.#context);
-    return evictCallers(this.#runQueues(this.#runReplays(snapshot, budget), budget));
+    return trimCallers(this.#runQueues(this.#runReplays(snapshot, budget), budget));
   }
 
   /** A timer is removed in the step that runs it, so it takes effect once (R10). */
@@ -184,9 +183,7 @@ export class Executor {
     let snapshot = start;
     for (const call of [...this.#replays.values()].flat()) {
       if (budget.isSpent) break;
-      const record = findCaller(snapshot, call.from.instance);
-      const lastId = lastIdOf(snapshot, record, earliestTimeOf(call));
-      if (lastId === null || call.id <= lastId) continue;
+      if (containsCall(snapshot, call) !== false) continue;
       snapshot = this.#runCall(snapshot, call, { isReplay: true });
       budget.spend(sizeOf(call));
     }
@@ -201,14 +198,14 @@ export class Executor {
       if (budget.isSpent) break;
       const record = findCaller(snapshot, instance);
       // Outcomes stay in the snapshot until their caller has seen them. One that has stopped
-      // acknowledging has to wait, or its results would push other callers out of the table.
+      // acknowledging has to wait, or its results would push those of other callers out of the table.
       const isBacklogged = record && sizeOf(record.outcomes) > MAX_ACTION_BYTES;
       if (isBacklogged && this.#isPresent(instance)) continue;
       if (queue.calls[0] && !this.#staging.admit(instance, queue.calls[0].call)) continue;
       this.#queues.delete(instance);
       const next = queue.calls.shift();
-      // A caller without a record is either new or was evicted. If it has not seen the state up to
-      // the last eviction, this may be a retransmission of a call that ran, so drop it (R8). The
+      // A caller without a record is either new or forgotten. If it has not seen the state up to
+      // the horizon, this may be a retransmission of a call that ran, so drop it (R8). The
       // caller rejects such calls itself once it catches up.
       if (!next || isBacklogged || (!record && next.seenIndex < snapshot.horizon)) continue;
       queue.bytes -= sizeOf(next.call);
@@ -227,7 +224,11 @@ export class Executor {
   }
 
   /** The outcome enters the snapshot together with the change, so it survives a failover too. */
-  #runCall(before: OpenSnapshot, call: LoggedCall, { isReplay }: { isReplay: boolean }): OpenSnapshot {
+  #runCall(
+    before: OpenSnapshot,
+    call: LoggedCall,
+    { isReplay }: { isReplay: boolean },
+  ): OpenSnapshot {
     const { directory, mode } = this.#context;
     const { id, name, input, from, time } = call;
     const origin = { id: `${from.instance}/${id}`, from, online: directory.online };
@@ -266,7 +267,7 @@ export class Executor {
 
   /**
    * Whether the caller of a replayed call may not have had its result. Keeping every result would fill
-   * the caller table, and evict the very caller whose calls are being replayed.
+   * the caller table, and push out the outcomes that other callers are waiting for.
    */
   #mayAwait({ id, from: { instance } }: LoggedCall, record: CallerRecord | undefined): boolean {
     const hasRoom = !record || sizeOf(record.outcomes) <= MAX_ACTION_BYTES;
