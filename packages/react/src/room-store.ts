@@ -16,16 +16,14 @@ export class RoomStore<Room extends Source> {
   #error: Error | undefined;
   /** The call whose rejection in a merge is `#error`. A later merge may restore it. */
   #rejectedCall: string | undefined;
-  #snapshot: Record<string, unknown> = {};
+  #fields: Record<string, unknown> = {};
+  #snapshot = {};
 
   constructor(room: Room) {
     this.room = room;
     this.bindActions();
     room.subscribe(() => this.#notify());
     room.node.addEventListener('statechange', () => this.#notify());
-    (room as unknown as Replicated<unknown>).addEventListener('rollback', (event) =>
-      this.#onRollback(event),
-    );
   }
 
   readonly subscribe = (listener: () => void): (() => void) => {
@@ -56,12 +54,18 @@ export class RoomStore<Room extends Source> {
       error: this.#error,
       room: this.room,
     };
-    if (Object.keys(next).some((name) => next[name] !== this.#snapshot[name]))
-      this.#snapshot = next;
+    if (Object.keys(next).every((name) => next[name] === this.#fields[name])) return this.#snapshot;
+    this.#fields = next;
+    // Listening from the start would silence the room's warning in an app that never shows `error`.
+    const get = () => {
+      (this.room as unknown as Replicated<unknown>).addEventListener('rollback', this.#onRollback);
+      return next['error'];
+    };
+    this.#snapshot = Object.defineProperty({ ...next }, 'error', { get });
     return this.#snapshot;
   }
 
-  #onRollback({ calls, isTruncated }: RollbackEvent<unknown>): void {
+  readonly #onRollback = ({ calls, isTruncated }: RollbackEvent<unknown>): void => {
     if (isTruncated)
       this.#setError(new Error('Some earlier changes were lost while reconnecting.'));
     for (const { name, input, fate, error } of calls) {
@@ -69,7 +73,7 @@ export class RoomStore<Room extends Source> {
       if (fate === 'rejected') this.#setError(error, call);
       else if (call === this.#rejectedCall) this.#setError(undefined);
     }
-  }
+  };
 
   #setError(error: unknown, rejectedCall?: string): void {
     const isError = error === undefined || error instanceof Error;

@@ -44,7 +44,7 @@ export interface RoomSnapshot<Room extends AnyRoom> {
   readonly actions: Room['actions'];
   /**
    * Why the latest call failed, or why a merge later rejected or lost one. The next call through
-   * `actions` clears it.
+   * `actions` clears it. If no component reads it, a merge's changes are logged with `console.warn`.
    */
   readonly error: Error | undefined;
   /** The room itself, for `useNow()`, `forget()` and `node`. */

@@ -234,7 +234,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     listener: Listener<NodeEventMap[Type] & Event> | null,
     options?: AddEventListenerOptions | boolean,
   ): void {
-    const tracked = type === 'fault' && listener ? this.#warnings.wrap(listener) : listener;
+    const tracked = type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
     super.addEventListener(type, tracked, options);
   }
 
@@ -243,7 +243,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     listener: Listener<NodeEventMap[Type] & Event> | null,
     options?: EventListenerOptions | boolean,
   ): void {
-    const tracked = type === 'fault' && listener ? this.#warnings.wrap(listener) : listener;
+    const tracked = type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
     super.removeEventListener(type, tracked, options);
   }
 

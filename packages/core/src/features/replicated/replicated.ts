@@ -16,10 +16,10 @@ import {
   type Rules,
   SIGNAL,
 } from '../../base/validation.ts';
-import { type Listener, ReportEvent, TypedEventTarget } from '../../node/event.ts';
+import { type Listener, TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
-import type { Rollback } from './protocol/environment.ts';
+import { RollbackQueue } from './rollbacks.ts';
 import type { ReplicaDriver } from './runtime/driver.ts';
 import { openState } from './runtime/registry.ts';
 import type {
@@ -120,21 +120,21 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    */
   readonly actions = Object.create(null) as BoundActions<A>;
   readonly #driver: ReplicaDriver;
+  readonly #rollbacks: RollbackQueue;
   /** The initial value and the version of the current code. */
   #initial: VersionedValue = NO_VALUE;
   /** What subscribers were last told. */
   #announced: readonly unknown[] = [];
-  /** `null` once there has been a listener. The first event can precede `ready()`. */
-  #heldRollbacks: Rollback[] | null = [];
   #readiness: Deferred<void> | null = null;
 
   /** @internal Use `replicated()`. */
   constructor(driver: ReplicaDriver) {
     super();
     this.#driver = driver;
+    this.#rollbacks = new RollbackQueue(this, driver.name, driver.clock);
     driver.listener = {
       onUpdate: () => this.#onUpdate(),
-      onRollback: (rollback) => this.#onRollback(rollback),
+      onRollback: (rollback) => this.#rollbacks.push(rollback),
       onFailure: (error) => {
         this.#readiness?.reject(error);
         this.#readiness = null;
@@ -254,14 +254,19 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     listener: Listener<ReplicatedEventMap<State, A>[Type] & Event> | null,
     options?: AddEventListenerOptions | boolean,
   ): void {
-    super.addEventListener(type, listener, options);
-    if (type !== 'rollback') return;
+    if (type !== 'rollback' || !listener) return super.addEventListener(type, listener, options);
+    super.addEventListener(type, this.#rollbacks.listeners.wrap(listener), options);
     // In a microtask, the listener's own setup has finished, and React's StrictMode has added it again.
-    queueMicrotask(() => {
-      const held = this.#heldRollbacks ?? [];
-      this.#heldRollbacks = null;
-      for (const rollback of held) this.#onRollback(rollback);
-    });
+    queueMicrotask(() => this.#rollbacks.flush());
+  }
+
+  override removeEventListener<Type extends keyof ReplicatedEventMap<State, A>>(
+    type: Type,
+    listener: Listener<ReplicatedEventMap<State, A>[Type] & Event> | null,
+    options?: EventListenerOptions | boolean,
+  ): void {
+    const isTracked = type === 'rollback' && listener;
+    super.removeEventListener(type, isTracked ? this.#rollbacks.listeners.wrap(listener) : listener, options);
   }
 
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */
@@ -334,13 +339,6 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     if (!isFirst && !equalFlat(previous, current)) this.dispatchEvent(new Event('change'));
   }
 
-  #onRollback(rollback: Rollback): void {
-    const held = this.#heldRollbacks;
-    if (!held) return void this.dispatchEvent(new ReportEvent({ type: 'rollback', ...rollback }));
-    if (held.length < MAX_HELD_ROLLBACKS) held.push(rollback);
-    else held.push({ ...(held.pop() as Rollback), isTruncated: true });
-  }
-
   #resolveIfReady(): void {
     if (!this.isReady) return;
     this.#readiness?.resolve();
@@ -352,7 +350,6 @@ type VersionedValue = { readonly value: unknown; readonly version: number };
 
 const NO_VALUE: VersionedValue = { value: null, version: -1 };
 const NOBODY: readonly string[] = Object.freeze([]);
-const MAX_HELD_ROLLBACKS = 16;
 const HANDLES = new WeakMap<ReplicaDriver, object>();
 const DEFAULT_TIMEOUT_MS = 30_000;
 const NODE: Rule = {

@@ -191,6 +191,9 @@ export interface RollbackEvent<State, A = unknown> extends Event {
 export interface ReplicatedEventMap<State, A = unknown> {
   /** `value`, `preview`, `pending`, `status`, `progress`, `user` or `online` has changed, or the state has become ready. */
   change: Event;
-  /** Never fires among tabs or with `quorum()`. Events wait for the first listener. */
+  /**
+   * Never fires among tabs or with `quorum()`. Events wait for a listener, and are logged with
+   * `console.warn` if there is none within a second.
+   */
   rollback: RollbackEvent<State, A>;
 }

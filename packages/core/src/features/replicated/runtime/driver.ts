@@ -1,3 +1,4 @@
+import type { Clock } from '../../../base/clock.ts';
 import { DoyenError } from '../../../base/error.ts';
 import type { FaultCode } from '../../../base/fault.ts';
 import type { Journal } from '../../../base/journal.ts';
@@ -48,6 +49,7 @@ export interface DriverContext {
 export class ReplicaDriver implements Environment {
   readonly name: string;
   readonly self: string;
+  readonly clock: Clock;
   readonly loop: Loop;
   readonly directory: ReplicaDirectory;
   readonly replica: Replica;
@@ -76,6 +78,7 @@ export class ReplicaDriver implements Environment {
     this.#node = node;
     this.name = definition.name;
     this.self = node.instance;
+    this.clock = host;
     this.counters = counters;
     this.#departed = departed;
     this.#definition = definition;
