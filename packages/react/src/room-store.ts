@@ -46,6 +46,20 @@ export class RoomStore<Room extends Source> {
     this.#notify();
   }
 
+  /** Waits until no call is pending, or for as long as a failover takes. */
+  drain(): Promise<void> {
+    return new Promise((resolve) => {
+      const end = () => {
+        clearTimeout(timer);
+        unsubscribe();
+        resolve();
+      };
+      const timer = setTimeout(end, MAX_DRAIN_MS);
+      const unsubscribe = this.subscribe(() => this.room.pending === 0 && end());
+      if (this.room.pending === 0) end();
+    });
+  }
+
   /** The same object until one of its properties changes. */
   get snapshot(): object {
     const next: Record<string, unknown> = {
@@ -87,4 +101,5 @@ export class RoomStore<Room extends Source> {
   }
 }
 
+const MAX_DRAIN_MS = 8000;
 const OBSERVED = ['value', 'preview', 'pending', 'status', 'progress', 'user', 'online'] as const;

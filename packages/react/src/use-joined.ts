@@ -10,6 +10,8 @@ export interface Pool<Joined> {
   readonly nodeOf: (joined: Joined) => DoyenNode;
   /** Whether a new join function is called with the previous result, to update its code. */
   readonly canReload?: boolean;
+  /** Waits for work that leaving would cut short. Never rejects. */
+  readonly drain?: (joined: Joined) => Promise<void>;
 }
 
 type JoinFunction<Joined> = (options: {
@@ -59,6 +61,7 @@ class Entry<Joined> {
   readonly #end = new AbortController();
   #latestJoin: JoinFunction<Joined> | null = null;
   #isJoining = false;
+  #unmountCount = 0;
 
   constructor(pool: Pool<Joined>, cluster: string) {
     this.#pool = pool;
@@ -84,8 +87,9 @@ class Entry<Joined> {
     this.#users.add(user);
     return () => {
       this.#users.delete(user);
+      const unmount = ++this.#unmountCount;
       // React may unmount and remount within one task, and always does in StrictMode.
-      setTimeout(() => this.#leaveIfUnused());
+      setTimeout(() => void this.#leaveIfUnused(unmount));
     };
   }
 
@@ -126,8 +130,12 @@ class Entry<Joined> {
     for (const changed of this.#users) changed();
   }
 
-  #leaveIfUnused(): void {
-    if (this.#users.size > 0 || this.#end.signal.aborted) return;
+  async #leaveIfUnused(unmount: number): Promise<void> {
+    // A component that has come and gone meanwhile may have made calls, which get a wait of their own.
+    const isUnused = () => this.#users.size === 0 && unmount === this.#unmountCount;
+    const { outcome } = this;
+    if (isUnused() && outcome && !(outcome instanceof Error)) await this.#pool.drain?.(outcome);
+    if (!isUnused() || this.#end.signal.aborted) return;
     const { entries } = this.#pool;
     if (entries.get(this.#cluster) === this) entries.delete(this.#cluster);
     this.#end.abort();

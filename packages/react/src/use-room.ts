@@ -53,7 +53,7 @@ export interface RoomSnapshot<Room extends AnyRoom> {
 
 /**
  * Joins a room and subscribes to it. Components that use the same cluster name share one room, which
- * leaves when the last of them unmounts. A hot reload replaces the actions without leaving.
+ * leaves when the last of them unmounts, after waiting up to 8 s for pending calls. A hot reload replaces the actions without leaving.
  *
  * @param cluster - The cluster name. It alone identifies the room, so give rooms with different
  * secrets or users different names.
@@ -155,5 +155,6 @@ const rooms: Pool<RoomStore<AnyRoom>> = {
   entries: new Map(),
   nodeOf: ({ room }) => room.node,
   canReload: true,
+  drain: (store) => store.drain(),
 };
 const ignore = () => () => undefined;
