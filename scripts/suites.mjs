@@ -202,7 +202,7 @@ export const PROJECTS = [
     seconds: 110,
     workers: 2,
     isRandomized: true,
-    include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls}.test.ts'],
+    include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls,weeks}.test.ts'],
   },
   {
     name: 'fuzz',

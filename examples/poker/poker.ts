@@ -36,13 +36,15 @@ const initial: Poker = {
 };
 
 export type PokerRoom = Awaited<ReturnType<typeof joinPoker>>;
-export type PokerOptions = Omit<RoomOptions<Poker, never>, 'initial' | 'actions'>;
+export type PokerOptions = Omit<RoomOptions<Poker, never>, 'initial' | 'actions' | 'overwrite'>;
 
 // Every input names its story or round, so a call that is replayed after a merge cannot hit another.
 export const joinPoker = (options: PokerOptions) =>
   joinRoom({
     ...options,
     initial,
+    // These replace a round that timers and other votes keep changing, so they check for conflicts themselves.
+    overwrite: ['start', 'reveal', 'accept'],
     actions: {
       sit(poker, name: string, call) {
         poker.players[call.from.user] = name;
@@ -76,8 +78,11 @@ export const joinPoker = (options: PokerOptions) =>
       reveal(poker, round: string) {
         if (poker.round?.id === round) poker.round.isRevealed = true;
       },
-      accept(poker, { story, points }: { story: string; points: number }) {
-        storyOf(poker, story).estimate = points;
+      accept(poker, { story, points }: { story: string; points: number }, call) {
+        const accepted = storyOf(poker, story);
+        if (call.isReplay && (accepted.estimate ?? points) !== points)
+          throw new Error(`The others have estimated "${accepted.title}" differently.`);
+        accepted.estimate = points;
         if (poker.round?.story === story && poker.round.isRevealed) poker.round = null;
       },
     },

@@ -17,6 +17,8 @@ export function joinSeats(
     ...options,
     cluster: 'seats',
     initial: {} as Seats,
+    // A replayed hold has a later deadline, which buy() then overwrites. It checks the owner itself.
+    overwrite: ['buy'],
     actions: {
       hold(seats, seat: string, call) {
         if (seats[seat]) throw new Error(`Seat ${seat} is taken.`);

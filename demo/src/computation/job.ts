@@ -39,6 +39,8 @@ export function openJob(node: DoyenNode, firstPicture: Picture) {
   return replicated(node, 'job', initial, {
     // A visitor comes to watch a picture being rendered, not to find yesterday's finished one.
     persist: false,
+    // These merge by their own rules: the highest epoch and the first result of each tile win.
+    overwrite: ['beginTerm', 'submit', 'restart'],
     actions: {
       beginTerm(job: JobState, epoch: number) {
         job.epoch = Math.max(job.epoch, epoch);

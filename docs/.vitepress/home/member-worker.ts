@@ -14,6 +14,7 @@ async function run({ cluster, id, initialCount }: Command & { type: 'join' }): P
   const initial = { count: initialCount };
   const counter = replicated(node, 'counter', initial, {
     actions: { add: (draft) => ++draft.count },
+    overwrite: ['add'],
   });
   await counter.ready();
 

@@ -88,6 +88,7 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  *   signaling: 'wss://signal.example/v1',
  *   initial: { count: 0 },
  *   actions: { add: (draft) => ++draft.count },
+ *   overwrite: ['add'], // a counter is right whatever others have added
  * });
  * room.subscribe(() => render(room.preview.count));
  * await room.actions.add();

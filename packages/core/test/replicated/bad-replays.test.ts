@@ -19,6 +19,7 @@ test('R18: malformed replays, chunks and farewells are reported and ignored', as
     { id: 2 ** 52 },
     { time: -1 },
     { extra: 1 },
+    ...[7, '', 'too long', 'a b c ', null].map((fingerprint) => ({ fingerprint })),
     { from: { ...from, user: 1 } },
     { from: { ...from, meta: 'x'.repeat(5000) } },
     { input: 'x'.repeat(MiB) },
@@ -72,15 +73,16 @@ test('R18: a batch that names an unknown caller is reported and changes nothing'
   const base = { ballot: accept?.ballot, step: Number(accept?.committed) };
   const committed = base.step + 1;
   const inject = async (fields: object) => {
-    const batch = { time: accept?.time, released: [], calls: [[0, 'add', 'b']], ...fields };
+    const batch = { time: accept?.time, released: [], calls: [[0, 'add', '', 'b']], ...fields };
     const deltas = [{ base, batch, patch: { step: committed, value: { 0: 'forged' } } }];
     wire.inject('n1', 'n2', { ...accept, committed, update: { deltas } });
     await sim.run(200);
   };
   const invalid = [
-    ...[1, -1, 0.5, 'length', null, { id: 'a' }].map((caller) => ({ calls: [[caller, 'add']] })),
+    ...[1, -1, 0.5, 'length', null, { id: 'a' }].map((caller) => ({ calls: [[caller, 'add', '']] })),
     { calls: [[0]] },
-    { calls: Array(1025).fill([0, 'add']) },
+    { calls: [[0, 'add', 'not a hash']] },
+    { calls: Array(1025).fill([0, 'add', '']) },
     { released: [1] },
     { released: [0, 0] },
     { time: -1 },

@@ -9,7 +9,7 @@ import { Wiretap } from './wiretap.ts';
 const { replicated, limits } = await buildReplicated();
 
 beforeEach(() => {
-  Object.assign(limits, { callers: 3, chunkCalls: 64 });
+  Object.assign(limits, { records: 2, retiredGroups: 1, chunkCalls: 64 });
 });
 
 async function openRoom(nodes: number) {
@@ -83,19 +83,17 @@ describe('a full caller table', () => {
   });
 });
 
-test('R11: a fork stays provisional under a coordinator that lacks the log', async () => {
-  Object.assign(limits, { callers: Infinity, chunkCalls: 4 });
-  const { sim, list, open, add } = await openRoom(3);
-  sim.net.partition([['n1']]);
-  await sim.run(35_000);
-  for (const at of range(10)) await add('n1', `offline ${at}`);
-  const ready = open('n4');
-  sim.net.partition([['n1', 'n4']]);
-  new Wiretap(sim).drop = ({ message }) => message.type === 'chunk';
-  await drive(sim, ready);
-  sim.leave('n1');
-  await add('n4', 'alone');
-  expect(list('n4').status).toBe('provisional');
+test('R8: a new caller in a room that has forgotten others survives a fork', async () => {
+  const { sim, list, open, visit } = await openRoom(1);
+  await visit('n1', 5);
+  await sim.run(2000);
+  await visit('n1', 1);
+  await drive(sim, open('n2'));
+  await sim.run(3000);
+  const call = list('n2').actions.add('first');
+  await sim.run(1);
+  sim.crash('n1');
+  expect(await drive(sim, call)).toBe(7);
 });
 
 test.each([0, 50, 100, 150, 200])(

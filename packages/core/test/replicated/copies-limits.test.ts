@@ -8,11 +8,11 @@ import { drive, simulateMode } from './room.ts';
 const MIB = 1024 * 1024;
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-function savedOf(value: Json, callCount = 0): Saved {
+function savedOf(value: Json, stake = 0): Saved {
   const ballot = '1/a';
-  const header = { ballot, step: callCount, fork: ballot, voters: [{ a: 'a' }], version: 0 };
-  const progress = { index: callCount, callCount, provisional: null };
-  const tables = { timers: [], callers: [], log: { first: 0, last: 0, chunks: {}, callers: [] } };
+  const header = { ballot, step: stake, fork: ballot, voters: [{ a: 'a' }], version: 0 };
+  const progress = { index: stake, stake, provisional: null };
+  const tables = { timers: [], callers: [], retired: [], log: { first: 0, last: 0, chunks: {}, callers: [] } };
   const times = { time: 0, horizon: 0, horizonTime: 0 };
   return {
     snapshot: { ...header, ...progress, ...tables, ...times, value: [value] },

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { withRecord } from '../../src/features/replicated/protocol/callers.ts';
+import { findCaller, withRecord } from '../../src/features/replicated/protocol/callers.ts';
 import {
   type Definition,
   initialSnapshot,
@@ -9,7 +9,7 @@ import { applyDelta, createDelta } from '../../src/features/replicated/protocol/
 import { appendToLog, withoutFullChunks } from '../../src/features/replicated/protocol/log.ts';
 import type { Message } from '../../src/features/replicated/protocol/messages.ts';
 import { parsePacket } from '../../src/features/replicated/protocol/schema.ts';
-import { findCaller, type Snapshot } from '../../src/features/replicated/protocol/snapshot.ts';
+import type { Snapshot } from '../../src/features/replicated/protocol/snapshot.ts';
 import { range } from './story.ts';
 
 const ballot = '1/a';
@@ -23,11 +23,12 @@ const anyCall = fc.record({
   keptOutcomes: fc.nat(2),
   // Large inputs and errors end a chunk early, and only the inputs are in the batch.
   input: fc.constantFrom(undefined, null, { a: 1 }, 'x'.repeat(9000)),
+  fingerprint: fc.constantFrom(undefined, 'abc123'),
   error: fc.constantFrom(undefined, undefined, 'x'.repeat(9000)),
 });
 type AnyCall = typeof anyCall extends fc.Arbitrary<infer T> ? T : never;
 
-function record(snapshot: Snapshot, { caller, user, input, error, ...rest }: AnyCall): Snapshot {
+function record(snapshot: Snapshot, { caller, user, input, fingerprint, error, ...rest }: AnyCall): Snapshot {
   const instance = `instance-${caller}`;
   const old = findCaller(snapshot, instance);
   const id = (old?.id ?? 0) + 1 + rest.skippedIds;
@@ -35,7 +36,7 @@ function record(snapshot: Snapshot, { caller, user, input, error, ...rest }: Any
   const failure = error && { error };
   const outcomes = [...(old?.outcomes.slice(-1 - rest.keptOutcomes, -1) ?? []), { id, ...failure }];
   const from = { id: instance, instance, user };
-  const call = { id, name: 'act', from, time, ...(input !== undefined && { input }), ...failure };
+  const call = { id, name: 'act', from, time, ...(input !== undefined && { input }), ...(fingerprint && { fingerprint }), ...failure };
   const next = withRecord(snapshot, { instance, id, index, time, outcomes });
   return { ...next, log: appendToLog(next.log, call) };
 }
@@ -63,7 +64,7 @@ test('R5: a delta reproduces a step exactly, however wrong its batch is about th
 });
 
 test('R5: a delta reproduces a step with more calls than a batch, or than the log', () => {
-  const call = { user: 'ann', skippedIds: 0, keptOutcomes: 0, input: undefined, error: undefined };
+  const call = { user: 'ann', skippedIds: 0, keptOutcomes: 0, input: undefined, fingerprint: undefined, error: undefined };
   const stepOf = (count: number) => range(count).map((at) => ({ ...call, caller: at % 150 }));
   expectExact([1, 1100, 2200, 100].map(stepOf));
 });

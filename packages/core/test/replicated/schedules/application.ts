@@ -15,6 +15,10 @@ export class Application {
   version = 0;
   /** The longest pause between bursts of calls. */
   gapMs: number;
+  /** Whether it has stopped making calls by itself. */
+  isIdle = false;
+  /** How many of its calls have run, whatever their outcome. */
+  ranCount = 0;
   readonly #world: World;
   #isForgetting = false;
 
@@ -94,8 +98,10 @@ export class Application {
       const result = state.actions[action](input, this.#callOptions());
       if (action === 'add' && world.chance(0.1)) this.#checkPreview(id);
       observer.onResult(id, await result);
+      this.ranCount += 1;
       return true;
     } catch (error) {
+      if (!('code' in (error as Error))) this.ranCount += 1;
       if ((error as Error).message === `taken ${id}`) observer.onRefusal(id);
       else this.#onError(id, error as Error);
       return false;
@@ -123,7 +129,7 @@ export class Application {
   #work(): void {
     const world = this.#world;
     if (world.phase === 'quiet' || this.node.hasEnded) return;
-    for (let burst = world.pick([1, 1, 3]); burst > 0; burst--)
+    for (let burst = this.isIdle ? 0 : world.pick([1, 1, 3]); burst > 0; burst--)
       void this.call(world.pick(['add', 'add', 'add', 'buy', 'buy', 'read', 'fail']));
     world.later(this.node, world.between(10, this.gapMs), () => this.#work());
   }
@@ -147,7 +153,7 @@ export class Application {
     const isOutdated = code === 'outdated-version' && world.has('versions');
     // A call that another member has replayed while its caller was away leaves no outcome.
     const isEvicted =
-      code === 'leader-lost' && (world.hasTinyCallerTable || !this.observer.isStrict);
+      code === 'leader-lost' && (world.hasFewRecords || !this.observer.isStrict);
     const isExpected = isEvicted || ['timeout', 'left', ABORTED.code].includes(code);
     history.check(isExpected || isOutdated, 'unexpected-error', `${id} ${message}`);
     if (isOutdated || message.includes('did not run')) history.withoutEffect.add(id);

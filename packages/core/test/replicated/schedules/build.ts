@@ -14,7 +14,9 @@ export interface Build {
 
 /** Replaces bounds that a short schedule of a few members would never reach. */
 export interface Limits {
-  callers: number;
+  /** The records in the caller table. If this is finite, callers are retired one at a time. */
+  records: number;
+  retiredGroups: number;
   /** The calls in one chunk of the log. */
   chunkCalls: number;
   logChunks: number;
@@ -36,7 +38,7 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     plugins: [applyEdits([...ADJUSTABLE_LIMITS, ...edits])],
   });
   const module = { exports: {} as Pick<Build, 'replicated'> };
-  const limits = { callers: Infinity, chunkCalls: 64, logChunks: Infinity, wholeBytes: Infinity };
+  const limits = { records: Infinity, retiredGroups: Infinity, chunkCalls: 64, logChunks: Infinity, wholeBytes: Infinity };
   const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
   load(module, createRequire(SOURCE), limits);
   return { replicated: module.exports.replicated, limits };
@@ -71,8 +73,10 @@ const ADJUSTABLE_LIMITS: readonly Edit[] = [
   [
     'protocol/callers.ts',
     '> MAX_CALLER_RECORDS',
-    '> Math.min(MAX_CALLER_RECORDS, testLimits.callers)',
+    '> Math.min(MAX_CALLER_RECORDS, testLimits.records)',
   ],
+  ['protocol/callers.ts', '(0, GROUP_SIZE)', '(0, testLimits.records < Infinity ? 1 : GROUP_SIZE)'],
+  ['protocol/callers.ts', '> MAX_RETIRED_GROUPS', '> testLimits.retiredGroups'],
   ['protocol/log.ts', '>= CHUNK_CALLS || sizeOf(chunk) >= CHUNK_BYTES', '>= testLimits.chunkCalls'],
   [
     'protocol/log.ts',

@@ -1,4 +1,5 @@
 // The sequences of faults that profiles are made of.
+import type { Application } from './application.ts';
 import { FAULTS, type Fault, pickVictim } from './faults.ts';
 import type { Script, World } from './world.ts';
 
@@ -30,7 +31,7 @@ export const oneAtATime = (faults: readonly Fault[]) => async (world: World) => 
   }
 };
 
-/** A minority is cut off, does more than the rest, and returns with a higher epoch or tiebreaker. */
+/** A minority is cut off, makes more calls than the rest, and returns with a higher epoch or tiebreaker. */
 export const busyMinority =
   ({ flaps = 0, isMajorityLeaderless = false }) =>
   async (world: World) => {
@@ -40,7 +41,6 @@ export const busyMinority =
     if (sim.ids.length >= 5 && world.chance(0.5))
       minority.push(world.pick(allBut(world, minority)));
     const majority = allBut(world, minority);
-    expectToLose(world, minority);
     if (world.chance(0.3))
       for (const id of sim.ids)
         sim.node(id).leadership.setTiebreaker(() => ({
@@ -48,8 +48,7 @@ export const busyMinority =
           createdAt: 1,
         }));
     await world.run(0, 80);
-    sim.net.partition([minority]);
-    await world.run(28_000, 36_000);
+    await outnumber(world, minority);
     for (let count = 2 * world.between(0, 4); count > 0; count--) {
       for (const id of minority) sim.node(id).leadership.setCandidacy(count % 2 === 1);
       await world.run(600);
@@ -72,17 +71,14 @@ export const busyMinority =
     }
   };
 
-/** A leader is cut off with a step in flight, which is as much as the majority goes on to commit. */
+/** A leader is cut off with a step in flight, which has as many calls as the majority goes on to commit. */
 export async function uncommittedStep(world: World): Promise<void> {
   const { sim, leader = 'n1' } = world;
-  const loner = world.on(leader);
   sim.net.partition([[leader]]);
   expectToLose(world, [leader]);
   await world.run(10_000);
   void world.on(world.pick(allBut(world, [leader]))).call('add');
   await world.run(25_000);
-  void loner.call('add');
-  await world.run(1000);
 }
 
 /** Every side forks, and then the sides meet in turns that are cut short by further faults. */
@@ -179,11 +175,7 @@ export async function briefSplit(world: World): Promise<void> {
 export async function loseLaptop(world: World): Promise<void> {
   const { sim } = world;
   const tabs = sim.ids.filter((id) => world.on(id).observer.device === 'laptop');
-  if (world.chance(0.5)) {
-    expectToLose(world, tabs);
-    sim.net.partition([tabs]);
-    return world.run(28_000, 36_000);
-  }
+  if (world.chance(0.5)) return outnumber(world, tabs);
   await startStep(world);
   sim.net.partition([tabs]);
   await world.run(0, 3000);
@@ -249,11 +241,28 @@ async function finishCalls(world: World, ids: readonly string[]): Promise<void> 
   await world.runUntil(() => isOver, 10_000, 0);
 }
 
-/** The losers are also the busiest, so that counting actions would pick the wrong side. */
+/** Cuts off a minority, which then makes more calls than the others and still has less at stake. */
+async function outnumber(world: World, minority: readonly string[]): Promise<void> {
+  const [losers, winners] = [minority, allBut(world, minority)].map((ids) =>
+    ids.map((id) => world.on(id)),
+  ) as [Application[], Application[]];
+  const ranCount = () => winners.reduce((sum, each) => sum + each.ranCount, 0);
+  const devices = (side: Application[]) => new Set(side.map(({ observer }) => observer.device)).size;
+  expectToLose(world, minority);
+  world.sim.net.partition([[...minority]]);
+  const before = ranCount();
+  await world.run(28_000, 36_000);
+  const ratio = (1 + devices(winners) / devices(losers)) / 2;
+  for (let count = Math.floor(ratio * (ranCount() - before)); count > 0; count--)
+    void world.pick(losers).call('add');
+  await world.run(1000);
+}
+
+/** Each loser makes one last call, which is likely to be in flight when it is cut off. */
 function expectToLose(world: World, ids: readonly string[]): void {
   for (const application of ids.map((id) => world.on(id))) {
     application.observer.isStrict = false;
-    application.gapMs = 800;
+    application.isIdle = true;
     void application.call('add');
   }
 }

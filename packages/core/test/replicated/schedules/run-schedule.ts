@@ -15,7 +15,8 @@ export async function runSchedule(
   const world = new World(build, PROFILES[name], seed, isTraced);
   const { violations } = world.history;
   Object.assign(build.limits, {
-    callers: world.hasTinyCallerTable ? 3 : Infinity,
+    records: world.hasFewRecords ? 2 : Infinity,
+    retiredGroups: world.forgetsCallers ? 1 : Infinity,
     // With a single chunk, every member has the whole log, so nothing excuses a loss.
     chunkCalls: world.has('chunked') ? 8 : world.has('forking') ? Infinity : 64,
     logChunks: world.has('short-log') ? 3 : Infinity,
@@ -31,7 +32,7 @@ export async function runSchedule(
     await world.profile.play(world);
     await heal(world);
     // With a tiny caller table, R8 could rightly reject the final calls.
-    build.limits.callers = Infinity;
+    build.limits.records = Infinity;
     await checkOutcome(world);
   } catch (error) {
     if (violations.length === 0) violations.push(`exception: ${(error as Error).stack}`);

@@ -54,7 +54,9 @@ export class World {
   readonly build: Build;
   readonly profile: Profile;
   readonly sim: Simulation;
-  readonly hasTinyCallerTable: boolean;
+  /** Whether callers are retired early, which can cost them an outcome, and then forgotten too. */
+  readonly hasFewRecords: boolean;
+  readonly forgetsCallers: boolean;
   readonly history = new History();
   /** One for every node instance that has ever started. */
   readonly applications: Application[] = [];
@@ -77,10 +79,11 @@ export class World {
   constructor(build: Build, profile: Profile, seed: number, isTraced: boolean) {
     this.build = build;
     this.profile = profile;
-    this.hasTinyCallerTable = seed % 4 === 2;
+    this.hasFewRecords = seed % 2 === 0;
+    this.forgetsCallers = seed % 4 === 2;
     this.trace = isTraced ? [] : null;
     this.#random = seededRandom(seed, 2 ** 30);
-    this.history.mayTruncate = this.has('lossy') || this.hasTinyCallerTable;
+    this.history.mayTruncate = this.has('lossy') || this.forgetsCallers;
     const size = this.between(...profile.size);
     const voters = ['n1', 'n2', 'n3', ...(size === 5 && this.chance(0.5) ? ['n4', 'n5'] : [])];
     // Under `highestId()`, every newcomer leads immediately, without any state.
