@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, simulateMode } from './room.ts';
-import { heal, openApp, outcomeOf, split } from './story.ts';
+import { heal, openApp, outcomeOf, range, split } from './story.ts';
 import { Wiretap } from './wiretap.ts';
 
 interface Board {
@@ -62,6 +62,18 @@ describe('a conflict', () => {
     new Wiretap(sim).drop = ({ message }) => message.type === 'replay';
     await heal(sim);
     expect([guest.pending, guest.preview.items]).toEqual([1, ['old', 'new']]);
+  });
+
+  test('R34: does not arise from replaying a call twice', async () => {
+    const sim = simulateMode('devices');
+    const app = await openApp(sim, INITIAL, actions);
+    await split(sim, ['n2'], ['n3']);
+    const like = (id: string, count: number) => range(count).map(() => app(id).actions.like());
+    await drive(sim, Promise.all([app('n3').actions.removeLast(), ...like('n2', 2)]));
+    await split(sim, ['n1']);
+    await drive(sim, Promise.all(like('n1', 20)));
+    await heal(sim);
+    expect(app('n1').value).toEqual({ likes: 20, items: [] });
   });
 
   test.each([

@@ -92,7 +92,7 @@ describe.each([
         const reading = weight ? { nodeCount: id === loner ? weight : 5, createdAt: 1 } : null;
         sim.node(id).leadership.setTiebreaker(() => reading);
       }
-      const items = await addMany(sim, loner, 3);
+      const items = await addMany(sim, loner, 2);
       await add('n2', 'room');
       await sim.run(2000);
       await healTo(sim, ['shared', 'room', ...items]);

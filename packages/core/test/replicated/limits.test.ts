@@ -96,7 +96,7 @@ test.each([
   expect(await add('n2', item)).toBe(1);
 });
 
-test('R8: a caller that 4 MiB of outcomes evicts is rejected, and never runs twice', async () => {
+test('R8: a caller whose outcome 4 MiB of others push out is rejected, and never runs twice', async () => {
   const sim = simulateMode('tabs', { nodes: 1 });
   const app = await openApp(sim, [] as string[], {
     run(log, bytes: number, call: ActionContext) {
@@ -127,9 +127,9 @@ test('R8: a caller that 4 MiB of outcomes evicts is rejected, and never runs twi
 });
 
 test.each([
-  [1023, 1],
-  [1024, 'leader-lost'],
-])('R8: the caller table holds 1,024 callers (%i others)', async (others, outcome) => {
+  [383, 1],
+  [384, 'leader-lost'],
+])('R8: the caller table holds the unseen outcomes of 384 callers (%i others)', async (others, outcome) => {
   const { sim, list } = await room('devices');
   const wire = new Wiretap(sim);
   wire.drop = ({ to }) => to === 'n3';

@@ -1,17 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, MODES, room } from './room.ts';
-import { addMany, heal, healTo, MiB, range, split, watchRollbacks } from './story.ts';
+import { addMany, heal, healTo, MiB, range, readMany, split, watchRollbacks } from './story.ts';
 import { Wiretap } from './wiretap.ts';
 
 const TRUNCATED = expect.arrayContaining([expect.objectContaining({ isTruncated: true })]);
 
-async function readMany(sim: Simulation, id: string, count: number, input = {}): Promise<void> {
-  const { read } = listOn(sim, id).actions;
-  await drive(sim, Promise.all(range(count).map(() => read(input))));
-}
-
-/** Starting this many nodes would be slow, so n2 hands the leader one call of each. */
+/** Starting this many nodes would be slow, so n4 hands the leader one call of each. */
 async function visit(sim: Simulation, wire: Wiretap, count: number): Promise<void> {
   await readMany(sim, 'n1', 1);
   for (let left = count; left > 0; left -= 256) {
@@ -21,7 +16,7 @@ async function visit(sim: Simulation, wire: Wiretap, count: number): Promise<voi
       const id = `${time}/${at}`;
       return { id: 1, name: 'read', time, from: { id, instance: id, user: id } };
     });
-    wire.inject('n2', 'n1', { type: 'replay', ballot: wire.ballotOf('n2'), calls });
+    wire.inject('n4', 'n1', { type: 'replay', ballot: wire.ballotOf('n4'), calls });
   }
   await sim.run(1500);
 }
@@ -31,6 +26,7 @@ describe('a long partition', () => {
     const { sim, list, add } = await room('devices', { latencyMs: [10, 60] });
     await split(sim, ['n3']);
     await add('n1', 'room');
+    await readMany(sim, 'n1', 450);
     const items = await addMany(sim, 'n3', 900);
     const guest = list('n3');
     sim.net.heal();
@@ -39,16 +35,19 @@ describe('a long partition', () => {
     expect(guest.value).toEqual(['room', ...items]);
   });
 
-  test('R12, R24: a side that outgrows the log stops being provisional, and wins', async () => {
-    const { sim, list } = await room('devices');
+  test.each([
+    [2000, 20],
+    [2000, 1000],
+    [200, 20_000],
+  ])('R13: %i offline calls of %i bytes are all replayed', async (count, bytes) => {
+    const { sim, add } = await room('devices', { nodes: 5 });
     const rollbacks = watchRollbacks(sim);
-    await split(sim, ['n3']);
-    const few = await addMany(sim, 'n1', 5);
-    const many = await addMany(sim, 'n3', 2000);
-    expect(list('n3').status).toBe('provisional');
-    const more = await addMany(sim, 'n3', 200, 'more');
-    expect(list('n3').status).toBe('connected');
-    await healTo(sim, [...many, ...more, ...few]);
+    await split(sim, ['n5']);
+    await add('n1', 'room');
+    await readMany(sim, 'n1', count / 4);
+    await add('n5', 'first');
+    await readMany(sim, 'n5', count - 1, { padding: 'x'.repeat(bytes - 14) });
+    await healTo(sim, ['room', 'first']);
     expect(rollbacks).toEqual({});
   });
 
@@ -106,34 +105,30 @@ describe('a long partition', () => {
 });
 
 describe('a full caller table', () => {
-  test('R8, R23: calls from before 1,024 other callers are dropped, and reported', async () => {
-    const { sim, add } = await room('devices');
+  test.each([
+    [8000, ['offline'], {}],
+    [8700, [], { n2: TRUNCATED, n3: TRUNCATED }],
+  ])('R8, R23: after %i other callers, an offline call leaves %j', async (count, value, events) => {
+    const { sim, add, list } = await room('devices', { nodes: 4 });
     const [rollbacks, wire] = [watchRollbacks(sim), new Wiretap(sim)];
-    await split(sim, ['n3']);
-    await add('n3', 'dropped');
-    await visit(sim, wire, 1030);
-    await healTo(sim, []);
-    expect(rollbacks).toEqual({ n3: TRUNCATED });
+    await readMany(sim, 'n2', 1);
+    await split(sim, ['n2'], ['n3']);
+    await add('n3', 'offline');
+    await visit(sim, wire, count);
+    await healTo(sim, value);
+    expect(rollbacks).toEqual(events);
+    const newcomer = new Wiretap(sim);
+    await drive(sim, list(sim.add('n5').id).ready());
+    expect(newcomer.packets.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(400_000);
   });
 
-  test('R8, R23: calls that are shut out by the replay itself are reported', async () => {
-    const { sim, add } = await room('devices', { nodes: 5 });
+  test('R23: a merge in a room that has forgotten callers is not a truncation', async () => {
+    const { sim, add } = await room('devices', { nodes: 4 });
     const [rollbacks, wire] = [watchRollbacks(sim), new Wiretap(sim)];
-    await split(sim, ['n4', 'n5']);
-    const items = await addMany(sim, 'n4', 256);
-    await add('n5', 'dropped');
-    await visit(sim, wire, 1023);
-    await healTo(sim, items);
-    expect(rollbacks).toEqual({ n4: TRUNCATED, n5: TRUNCATED });
-  });
-
-  test('R23: an ordinary merge in an old room is not a truncation', async () => {
-    const { sim, add } = await room('devices');
-    const [rollbacks, wire] = [watchRollbacks(sim), new Wiretap(sim)];
-    await visit(sim, wire, 1030);
+    await visit(sim, wire, 8700);
     await split(sim, ['n3']);
     await add('n3', 'kept');
-    await visit(sim, wire, 5);
+    await visit(sim, wire, 1100);
     await healTo(sim, ['kept']);
     expect(rollbacks).toEqual({});
   });
@@ -146,6 +141,7 @@ describe('large calls', () => {
     const { sim, list, add } = await room('devices');
     await split(sim, ['n3']);
     await add('n1', 'room');
+    await readMany(sim, 'n1', 2);
     await add('n3', 'before');
     await readMany(sim, 'n3', 3, { padding });
     await add('n3', 'after');
@@ -174,6 +170,7 @@ describe('large calls', () => {
     const rollbacks = watchRollbacks(sim);
     await split(sim, ['n3']);
     await add('n1', 'room');
+    await readMany(sim, 'n1', 130);
     await readMany(sim, 'n3', 256, { bytes: 20_000 });
     await add('n3', 'guest');
     await healTo(sim, ['room', 'guest']);

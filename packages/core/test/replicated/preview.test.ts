@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
 import { drive, listOn, MODES, room, simulateMode } from './room.ts';
-import { addMany, heal, openApp, outcomeOf, split } from './story.ts';
+import { addMany, heal, openApp, outcomeOf, readMany, split } from './story.ts';
 import { Wiretap } from './wiretap.ts';
 
 describe.each(MODES)('%s', (mode) => {
@@ -198,6 +198,7 @@ test('R22: preview hides the gap between a merge and its replays', async () => {
   const { sim, list, add } = await room('devices');
   await split(sim, ['n3']);
   await add('n1', 'room');
+  await readMany(sim, 'n1', 1);
   const items = await addMany(sim, 'n3', 2);
   const guest = list('n3');
   const previews = new Set<string>();

@@ -9,6 +9,7 @@ import {
   openApp,
   outcomeOf,
   range,
+  readMany,
   split,
   watchRollbacks,
 } from './story.ts';
@@ -86,6 +87,7 @@ describe('an ordinary day', () => {
     for (const [at, id] of ['n5', 'n4', 'n5'].entries()) await add(id, `${at}`);
     sim.crash('n5');
     await add('n1', 'room');
+    await readMany(sim, 'n1', 2);
     await healTo(sim, ['room', '0', '1', '2']);
   });
 
@@ -93,6 +95,7 @@ describe('an ordinary day', () => {
     const { sim, list, add } = await room('devices');
     await split(sim, ['n3']);
     await add('n1', 'room');
+    await readMany(sim, 'n1', 100);
     const items = await addMany(sim, 'n3', 200);
     sim.add('n4');
     sim.net.partition([['n3', 'n4']]);
@@ -167,7 +170,8 @@ describe('a replay', () => {
     const notices: unknown[] = [];
     app('n3').addEventListener('rollback', ({ calls }) => notices.push(...calls));
     await split(sim, ['n3']);
-    await drive(sim, Promise.all([app('n1').actions.read(), app('n3').actions.hold('a')]));
+    const { read } = app('n1').actions;
+    await drive(sim, Promise.all([read(), read(), app('n3').actions.hold('a')]));
     await sim.run(2000);
     await drive(sim, Promise.all([app('n3').actions.hold('b'), app('n3').actions.roll()]));
     await heal(sim);
@@ -195,11 +199,12 @@ describe('a replay', () => {
     const { actions } = list('n1');
     const calls = ['a', 'b', 'c'].map((item) => actions.add(item, { timeoutMs: 60_000 }));
     await add('n2', 'majority');
+    await readMany(sim, 'n2', 1);
     await drive(sim, Promise.all(calls));
     await healTo(sim, ['majority', 'a', 'b', 'c']);
   });
 
-  test("R12: puts a provisional morning after yesterday's last call", async () => {
+  test("R12: replays yesterday's last call after a busier morning", async () => {
     const { sim, list, add } = await room('devices', { nodes: 2 });
     sim.leave('n2');
     await add('n1', 'evening');
@@ -208,7 +213,7 @@ describe('a replay', () => {
     const items = await addMany(sim, sim.restart('n2').id, 3);
     expect(list('n2').status).toBe('provisional');
     list(sim.restart('n1').id);
-    await healTo(sim, ['evening', ...items]);
+    await healTo(sim, [...items, 'evening']);
     expect(list('n2').status).toBe('connected');
   });
 

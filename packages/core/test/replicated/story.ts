@@ -72,3 +72,9 @@ export async function addMany(sim: Simulation, id: string, count: number, prefix
   await drive(sim, Promise.all(items.map((item) => add(item))));
   return items;
 }
+
+/** Makes `count` calls that change nothing. They still fill the log, and add to a side's stake. */
+export async function readMany(sim: Simulation, id: string, count: number, input = {}) {
+  const { read } = listOn(sim, id).actions;
+  await drive(sim, Promise.all(range(count).map(() => read(input))));
+}

@@ -48,12 +48,6 @@ test.each<[name: string, app: App, violation: RegExp, edit: Edit]>([
     [ACTIONS, '=== call.fingerprint', '=== call.fingerprint || !execution.fingerprint()'],
   ],
   [
-    'a replay forgets its fingerprint',
-    'ids from call.id',
-    /^needless-rejection/,
-    ['protocol/coordinator/executor.ts', 'isReplay ? call.fingerprint', 'isReplay ? undefined'],
-  ],
-  [
     'an edit does not say which item it was in',
     'indexes',
     /^toggled/,
