@@ -66,9 +66,9 @@ function applyEdits(edits: readonly Edit[]): Plugin {
 const SOURCE = path.join(import.meta.dirname, '../../../src/features/replicated');
 const ADJUSTABLE_LIMITS: readonly Edit[] = [
   [
-    'transfer/transfers.ts',
-    '> this.#wholeBytes',
-    '> Math.min(this.#wholeBytes, testLimits.wholeBytes)',
+    'protocol/modes/mode.ts',
+    '> MAX_WHOLE_MESSAGE_BYTES',
+    '> Math.min(MAX_WHOLE_MESSAGE_BYTES, testLimits.wholeBytes)',
   ],
   [
     'protocol/callers.ts',

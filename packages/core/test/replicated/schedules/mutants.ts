@@ -272,7 +272,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R12: a fork that answers late is overwritten',
     profile: 'devices-leaderless',
     seed: 1,
-    edits: [['protocol/coordinator/coordinator.ts', 'isContender(report, phase.head)', 'false']],
+    edits: [['protocol/coordinator/coordinator.ts', 'this.#context.mode.isContender(report, phase.head)', 'false']],
   },
   {
     name: 'R12: a merge does not wait for known members',

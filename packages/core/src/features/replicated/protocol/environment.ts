@@ -47,8 +47,6 @@ export interface Environment {
 
 /** Large messages travel in parts, and are repaired along the way (R33). */
 export interface TransferStatus {
-  /** Whether a message of this size travels in parts. */
-  isLarge(bytes: number): boolean;
   /** Whether such a message is under way. Another one of its kind would be lost. */
   isSending(to: string, kind: TransferKind): boolean;
   /** Stops sending such a message. It may have arrived already. */

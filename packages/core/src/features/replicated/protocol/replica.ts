@@ -20,13 +20,12 @@ import { callerOf, type Definition, initialSnapshot, outdatedError } from './def
 import type { ReplicaDirectory } from './directory.ts';
 import type { Environment } from './environment.ts';
 import { isFull } from './log.ts';
-import type { Message, Request, Write } from './messages.ts';
+import type { Message, Write } from './messages.ts';
 import { compareHistories } from './modes/forks.ts';
 import type { Mode } from './modes/mode.ts';
 import { Retry } from './retry.ts';
 import type { Saved, Snapshot } from './snapshot.ts';
 import { StateClock } from './state-clock.ts';
-import { hasVoter } from './voters.ts';
 
 /**
  * One member's part in one replicated state: Paxos on a single, evolving value.
@@ -67,16 +66,15 @@ export class Replica {
     this.#nackRetry = new Retry(env);
     this.#clock = new StateClock(env);
     this.#logFetcher = new LogFetcher(env);
-    this.client = new ActionClient(env, mode.canFork);
+    this.client = new ActionClient(env, mode);
     directory.advertise(definition.version);
   }
 
   /** This member's estimate of the state's clock. */
   get time(): number {
     const { published } = this.client;
-    const isLocal = !published || this.#mode.isSingleMachine;
-    const wallTime = isLocal ? this.#env.wallNow() : 0;
-    return Math.floor(published ? Math.max(wallTime, this.#clock.time, published.time) : wallTime);
+    if (!published) return Math.floor(this.#env.wallNow());
+    return Math.floor(Math.max(this.#mode.minTime(), this.#clock.time, published.time));
   }
 
   /** The committed snapshot, unless this member's code would have to migrate it first (R14). */
@@ -175,7 +173,8 @@ export class Replica {
     const { published, backlog } = this.client;
     for (const copy of ranked) backlog.inherit(copy.snapshot, copy.backlog);
     const head = this.#acceptor.history?.head;
-    // A sibling that was merely a step ahead has nothing that its backlog does not restore.
+    // A copy of this page's own fork is at most a few steps ahead, and the backlog now has their calls.
+    // Resuming it would start a new fork for nothing.
     if (!head || (head.fork !== best.snapshot.fork && compareHistories(best.snapshot, head) > 0))
       this.#resume(best);
     // This saves the new backlog together with the removal of the copies that it came from.
@@ -194,17 +193,11 @@ export class Replica {
     const number = numberOf(message.ballot);
     if (number > 0 && !isPlausibleEpoch(number, this.#env.wallNow()))
       throw new RangeError(`ballot ${number} is implausibly high`);
-    if (message.type === 'prepare' || message.type === 'accept' || message.type === 'fetch') {
-      if (ownerOf(message.ballot) !== from) throw new Error('the ballot belongs to another member');
-      if (this.#shouldAnswer(from, message)) this.#env.store(message);
-    } else if (message.type === 'fetch-chunk') return this.#sendChunk(from, message);
-    else if (message.type === 'chunk') return void (this.#mode.canFork && this.#env.store(message));
-    // An input has done its job by arriving.
-    else if (message.type === 'input') return;
-    else if (message.type === 'receipt') return this.client.onReceipt(from, message);
-    else if (message.type !== 'refused') this.#coordinator?.receive(from, message);
-    else if (this.#mode.isSingleMachine && ownerOf(message.ballot) === from)
-      this.client.onRefused(message);
+    const { type } = message;
+    const isRequest = type === 'prepare' || type === 'accept' || type === 'fetch';
+    if (isRequest && ownerOf(message.ballot) !== from)
+      throw new Error('the ballot belongs to another member');
+    if (this.#mode.admits(from, message, this.#leader)) this.#dispatch(from, message);
     const { counters } = this.#env;
     counters.ballot = Math.max(counters.ballot, number);
   }
@@ -245,6 +238,27 @@ export class Replica {
     if (!current) return;
     this.client.send(chosen);
     this.#logFetcher.poll(current, this.#directory.replicas);
+  }
+
+  #dispatch(from: string, message: Extract<Message, { ballot: unknown }>): void {
+    switch (message.type) {
+      case 'prepare':
+      case 'accept':
+      case 'fetch':
+      case 'chunk':
+        return this.#env.store(message);
+      case 'fetch-chunk':
+        return this.#sendChunk(from, message);
+      case 'receipt':
+        return this.client.onReceipt(from, message);
+      case 'refused':
+        return this.client.onRefused(message);
+      // An input has done its job by arriving.
+      case 'input':
+        return;
+      default:
+        this.#coordinator?.receive(from, message);
+    }
   }
 
   /** Puts a saved copy into this member's acceptor, from where the next recovery can choose it. */
@@ -295,17 +309,6 @@ export class Replica {
     if (this.#chosenCoordinator !== env.self) return false;
     // The replica is polled again when a term is confirmed.
     return this.#leader !== env.self || env.hasValidTerm;
-  }
-
-  /**
-   * Among devices, a member answers only the coordinator that it follows (R12). When a partition
-   * heals, the other side's ballot can arrive before the election has decided the merge. Answering
-   * would let two coordinators take the members from each other before either has compared all forks.
-   */
-  #shouldAnswer(from: string, request: Request): boolean {
-    if (!this.#mode.canFork || from === this.#env.self) return true;
-    const isSameSide = request.type !== 'prepare' || request.leader === this.#leader;
-    return isSameSide && from === this.#chosenCoordinator;
   }
 
   #coordinate(leader: string): void {
@@ -371,10 +374,7 @@ export class Replica {
     if (compareStamps(snapshot, stampOf(published)) <= 0) return false;
     // New code never sees a value that has not been migrated (R14).
     if (snapshot.version < this.#definition.version) return false;
-    if (published || !this.#mode.canFork) return true;
-    // Among devices, being ready means that the state would survive on this member. The step that
-    // adds it as a voter need not be committed yet, because no later step can overtake that one (R30).
-    return hasVoter(this.#acceptor.history?.head.voters ?? [], this.#env.self);
+    return published !== null || this.#mode.canBeReady(this.#acceptor.history?.head.voters ?? []);
   }
 
   #reportVersionError(error: DoyenError): void {

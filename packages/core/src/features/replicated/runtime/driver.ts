@@ -94,12 +94,13 @@ export class ReplicaDriver implements Environment {
       topology.kind === 'tabs'
         ? this.#createSharedStorage(topology.journal ?? indexedDbJournal)
         : null;
-    this.transfers = new Transfers(this, topology.kind === 'tabs', (to, data) => {
+    this.directory = new ReplicaDirectory(this);
+    const mode = this.#createMode(topology);
+    this.transfers = new Transfers(this, mode.isLarge, (to, data) => {
       const member = this.#findMember(to);
       if (member) sendBytes(node, member, data);
     });
-    this.directory = new ReplicaDirectory(this);
-    this.replica = new Replica(this, this.directory, this.#createMode(topology), definition);
+    this.replica = new Replica(this, this.directory, mode, definition);
     this.replica.onLeaderChange(leader?.instance ?? null);
     this.loop = new Loop(host, () => {
       const isEmpty = !this.replica.client.published;
@@ -332,7 +333,7 @@ export class ReplicaDriver implements Environment {
   // Setup
 
   #createMode(topology: Topology): Mode {
-    if (topology.kind === 'tabs') return tabsMode();
+    if (topology.kind === 'tabs') return tabsMode(this);
     if (topology.kind === 'quorum') return quorumMode(this, topology.voterIds);
     return new DevicesMode(this, this.directory, topology);
   }

@@ -12,7 +12,7 @@ import { type Download, TransferPeer } from './peer.ts';
  */
 export class Transfers implements TransferStatus {
   readonly #env: Environment;
-  readonly #wholeBytes: number;
+  readonly #isLarge: (bytes: number) => boolean;
   readonly #sendPacket: (to: string, data: Uint8Array) => void;
   readonly #peers = new Map<string, TransferPeer>();
   /** The ballot of the last message that had one. */
@@ -20,16 +20,12 @@ export class Transfers implements TransferStatus {
 
   constructor(
     env: Environment,
-    isSingleMachine: boolean,
+    isLarge: (bytes: number) => boolean,
     sendPacket: (to: string, data: Uint8Array) => void,
   ) {
     this.#env = env;
-    this.#wholeBytes = isSingleMachine ? Infinity : MAX_WHOLE_MESSAGE_BYTES;
+    this.#isLarge = isLarge;
     this.#sendPacket = sendPacket;
-  }
-
-  isLarge(bytes: number): boolean {
-    return bytes > this.#wholeBytes;
   }
 
   isSending(to: string, kind: TransferKind): boolean {
@@ -64,7 +60,7 @@ export class Transfers implements TransferStatus {
     if ('ballot' in message) this.#cancelBefore(message.ballot);
     const kind = TRANSFER_KINDS.find((each) => each === message.type);
     if (kind && this.isSending(to, kind)) return;
-    if (!kind || !('ballot' in message) || !this.isLarge(data.length))
+    if (!kind || !('ballot' in message) || !this.#isLarge(data.length))
       return this.#sendPacket(to, data);
     this.#peerOf(to).send(kind, message.ballot, data);
   }
@@ -103,5 +99,4 @@ export class Transfers implements TransferStatus {
   }
 }
 
-const MAX_WHOLE_MESSAGE_BYTES = 32 * 1024;
 const QUIET_MS = 5000;

@@ -6,6 +6,7 @@ import { ownerOf } from '../ballot.ts';
 import { findCaller, remembersSince } from '../callers.ts';
 import type { Environment } from '../environment.ts';
 import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
+import type { Mode } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
 import type { Call, Invocation, Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
@@ -43,7 +44,7 @@ export class ActionClient {
   published: Snapshot | null = null;
   readonly backlog: Backlog;
   readonly #env: Environment;
-  readonly #canFork: boolean;
+  readonly #mode: Mode;
   readonly #retry: Retry;
   /** Ordered by id. */
   readonly #pending = new Set<PendingCall>();
@@ -59,9 +60,9 @@ export class ActionClient {
   #nextDeadline = Infinity;
   #activeAt = Infinity;
 
-  constructor(env: Environment, canFork: boolean) {
+  constructor(env: Environment, mode: Mode) {
     this.#env = env;
-    this.#canFork = canFork;
+    this.#mode = mode;
     this.backlog = new Backlog(env);
     this.#retry = new Retry(env);
   }
@@ -120,7 +121,7 @@ export class ActionClient {
     const isNewBallot = snapshot.ballot !== previous?.ballot;
     if (isNewBallot) this.#sentId = this.#probedId = 0;
     // Within a fork this finds nothing to replay, unless a voter has forgotten the state and voted again.
-    if (previous && isNewBallot && this.#canFork) this.backlog.inherit(previous);
+    if (previous && isNewBallot && this.#mode.keepsLog) this.backlog.inherit(previous);
     if (previous && previous.fork !== snapshot.fork) this.#translateIndexes(snapshot);
     const revision = this.backlog.reconcile(snapshot);
     const settlements = this.#collectOutcomes(snapshot);
@@ -157,7 +158,7 @@ export class ActionClient {
       pending.firstSend = { ...firstSend, time: Math.min(firstSend.time, time) };
       // The log would otherwise date the call by its second run. A fork that ran it first and has since
       // forgotten this caller would then take it for a new call, and replay it (R8).
-      const mayHaveRun = this.#canFork && pending.firstSend.ballot !== ballot;
+      const mayHaveRun = this.#mode.keepsLog && pending.firstSend.ballot !== ballot;
       calls.push(mayHaveRun ? { ...pending.call, sentAt: pending.firstSend.time } : pending.call);
       this.#sentId = pending.call.id;
     }
@@ -230,7 +231,7 @@ export class ActionClient {
   #retransmit(window: readonly PendingCall[], { ballot, index: seenIndex }: Snapshot): void {
     const env = this.#env;
     const bytes = window.reduce((sum, { call }) => sum + sizeOf(call), 0);
-    const isLarge = env.transfers.isLarge(bytes);
+    const isLarge = this.#mode.isLarge(bytes);
     if (this.#sentId <= this.settledId) return this.#retry.restart(isLarge ? 0 : bytes);
     if (!this.#retry.attempt(isLarge ? 0 : bytes)) return;
     if (!isLarge) {

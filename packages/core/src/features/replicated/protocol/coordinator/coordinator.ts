@@ -1,11 +1,9 @@
 import { compareBallots, compareStamps } from '../ballot.ts';
-import { SHARED_STORAGE } from '../environment.ts';
 import type { History } from '../history.ts';
 import type { Message } from '../messages.ts';
-import { isContender } from '../modes/forks.ts';
 import type { Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
-import { hasVoter, isQuorum } from '../voters.ts';
+import { hasVoter } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 import { Proposer } from './proposer.ts';
 import { Recovery } from './recovery.ts';
@@ -51,8 +49,7 @@ export class Coordinator {
     else if (message.type === 'calls') {
       const caller = this.#context.env.members.find(({ instance }) => instance === from);
       if (caller) phase.onCalls(caller, message);
-    } else if (message.type === 'replay' && this.#context.mode.canFork)
-      phase.onReplay(from, message);
+    } else if (message.type === 'replay') phase.onReplay(from, message);
   }
 
   /**
@@ -61,7 +58,7 @@ export class Coordinator {
    */
   poll(replicas: readonly string[], leader: string): void {
     const { env, mode } = this.#context;
-    this.#prepare(new Set(this.#acceptorsOf(replicas)), leader);
+    this.#prepare(new Set(mode.acceptors(replicas, this.#phase instanceof Recovery)), leader);
     if (this.#phase instanceof Recovery) {
       const history = this.#phase.poll();
       if (!history) return;
@@ -72,22 +69,7 @@ export class Coordinator {
     this.#phase.poll();
     const { head, proposedAt } = this.#phase;
     const movedAt = env.transfers.movedAt((instance) => hasVoter(head.voters, instance));
-    const stalledAt = Math.max(proposedAt, movedAt) + STALLED_MS;
-    // Only recovery can fork (R11). Without a new ballot, a room that has lost most of its voters
-    // would wait for their acknowledgments forever.
-    if (mode.canFork && (!isQuorum(head.voters, replicas) || env.isDue(stalledAt)))
-      this.end = 'quorum-lost';
-  }
-
-  #acceptorsOf(replicas: readonly string[]): readonly string[] {
-    const { mode, directory } = this.#context;
-    if (mode.isSingleMachine) return [SHARED_STORAGE, ...replicas];
-    // Recovery counts votes by device, so it needs an acceptor's profile along with its promise.
-    if (!mode.canFork || this.#phase instanceof Recovery) return replicas;
-    // A newcomer most likely has the state, and waiting for it to say so costs a round trip (R30).
-    return directory.possibleReplicas
-      .filter(({ status }) => status === 'alive')
-      .map(({ instance }) => instance);
+    if (mode.shouldRecover(head.voters, replicas, Math.max(proposedAt, movedAt))) this.end = 'quorum-lost';
   }
 
   /** Asks new acceptors for their promise, and forgets those that are no longer reachable. */
@@ -115,10 +97,7 @@ export class Coordinator {
     if (phase.followers.has(report.instance)) return;
     // A member of another fork can answer after recovery has ended. Making it a follower would
     // overwrite its history, even if that should have won. A new ballot compares the two (R12).
-    if (this.#context.mode.canFork && isContender(report, phase.head)) this.end = 'merging';
+    if (this.#context.mode.isContender(report, phase.head)) this.end = 'merging';
     else phase.addFollower(report);
   }
 }
-
-/** Voters can pass health checks and still not answer, for example over a one-way link. */
-const STALLED_MS = 10_000;

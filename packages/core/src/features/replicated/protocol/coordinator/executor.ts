@@ -252,7 +252,7 @@ export class Executor {
       ...(skippedId !== undefined && { skippedId }),
     };
     const recorded = withRecord(snapshot, record);
-    if (!mode.canFork) return recorded;
+    if (!mode.keepsLog) return recorded;
     const fingerprint = isReplay ? call.fingerprint : execution.fingerprint?.();
     const optional = {
       ...(input !== undefined && { input }),

@@ -91,10 +91,7 @@ export class Proposer {
     }
     const { committed } = this;
     for (const follower of followers) {
-      // Tabs have no vote, but a recovery can adopt what they hold. A step that reached one of them
-      // could therefore not be taken back.
-      const isLearner = mode.isSingleMachine && follower.instance !== SHARED_STORAGE;
-      const history = isLearner ? this.#committedHistory : this.#history;
+      const history = mode.isLearner(follower.instance) ? this.#committedHistory : this.#history;
       const next = history && follower.next(history, committed);
       if (next)
         env.send(follower.instance, {
@@ -109,9 +106,7 @@ export class Proposer {
 
   get #time(): number {
     const { env, mode } = this.#context;
-    // A tab's monotonic clock pauses while the computer sleeps, so only the wall clock shows that time.
-    if (mode.isSingleMachine)
-      this.#clockOffset = Math.max(this.#clockOffset, env.wallNow() - env.now());
+    this.#clockOffset = Math.max(this.#clockOffset, mode.minTime() - env.now());
     return Math.max(this.head.time, Math.floor(env.now() + this.#clockOffset));
   }
 
@@ -135,7 +130,7 @@ export class Proposer {
   get #isAwaitingCalls(): boolean {
     const { env, mode } = this.#context;
     const isJoint = this.head.voters.length > 1;
-    return mode.canFork && isJoint && !env.isDue(this.#committedAt + FIRST_CALLS_MS);
+    return isJoint && !env.isDue(this.#committedAt + mode.firstCallsMs);
   }
 
   /**
@@ -164,11 +159,6 @@ export class Proposer {
     const { stamp } = follower;
     const { mode, ballot } = this.#context;
     if (stamp.ballot === ballot) return follower.hasCaughtUp(this.#history);
-    if (!mode.canFork) return false;
-    return sizeOf(updateForFollower(this.#history, stamp, this.committed)) <= SMALL_UPDATE_BYTES;
+    return sizeOf(updateForFollower(this.#history, stamp, this.committed)) <= mode.smallUpdateBytes;
   }
 }
-
-const FIRST_CALLS_MS = 50;
-/** About what a new connection sends before it waits for an acknowledgment (RFC 6928). */
-const SMALL_UPDATE_BYTES = 14 * 1024;

@@ -119,7 +119,7 @@ export class Recovery {
       const header = this.reports.get(voter)?.header ?? null;
       if (this.#has(header)) return false;
       const update = updateForFollower(history, stampOf(header), history.head.step);
-      return this.#context.env.transfers.isLarge(sizeOf(update));
+      return this.#context.mode.isLarge(sizeOf(update));
     };
     return Object.fromEntries(Object.entries(voters).filter(([voter]) => !isLagging(voter)));
   }
@@ -143,6 +143,6 @@ export class Recovery {
       .filter(({ header, time }) => header?.ballot === found.ballot && time > 0)
       .map(({ time, receivedAt }) => time + env.now() - receivedAt);
     const lowest = readings.length > 0 ? Math.min(...readings) : 0;
-    return Math.floor(Math.max(found.time, lowest, mode.isSingleMachine ? env.wallNow() : 0));
+    return Math.floor(Math.max(found.time, lowest, mode.minTime()));
   }
 }

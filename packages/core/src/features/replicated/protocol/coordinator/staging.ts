@@ -27,8 +27,8 @@ export class Staging {
 
   /** Whether a call can run now. If not, its input is sent as soon as it is that call's turn. */
   admit(caller: string, call: Call): boolean {
-    const { env, ballot } = this.#context;
-    if (!env.transfers.isLarge(sizeOf(call)) || this.#delivered.has(call)) return true;
+    const { env, mode, ballot } = this.#context;
+    if (!mode.isLarge(sizeOf(call)) || this.#delivered.has(call)) return true;
     if (this.#current) return false;
     const message = { type: 'input', ballot, input: call.input ?? null } as const;
     this.#current = { call, caller, message, recipients: new Set([env.self, caller]) };

@@ -1,10 +1,11 @@
 import type { Member } from '../../../../base/member.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
+import type { Message } from '../messages.ts';
 import type { Header } from '../snapshot.ts';
-import { isQuorum, type VoterSet } from '../voters.ts';
-import { type Fork, rankForks } from './forks.ts';
-import type { Choice, Mode, Participant, Survey } from './mode.ts';
+import { hasVoter, isQuorum, type VoterSet } from '../voters.ts';
+import { type Fork, isContender, rankForks } from './forks.ts';
+import { type Choice, isLargeForNetwork, type Mode, type Participant, type Survey } from './mode.ts';
 
 /** What the membership layer knows beyond the roster. */
 export interface Presence {
@@ -18,9 +19,13 @@ export interface Presence {
  * coordinator without a quorum eventually forks: it proceeds with the members that it has (R11).
  */
 export class DevicesMode implements Mode {
-  readonly canFork = true;
-  readonly isSingleMachine = false;
+  readonly keepsLog = true;
   readonly stallHint = 'Check whether this device can reach the other members';
+  readonly isLarge = isLargeForNetwork;
+  readonly isContender = isContender;
+  /** About what a new connection sends before it waits for an acknowledgment (RFC 6928). */
+  readonly smallUpdateBytes = 14 * 1024;
+  readonly firstCallsMs = 50;
   readonly #env: Environment;
   readonly #directory: ReplicaDirectory;
   readonly #presence: Presence;
@@ -29,6 +34,49 @@ export class DevicesMode implements Mode {
     this.#env = env;
     this.#directory = directory;
     this.#presence = presence;
+  }
+
+  /**
+   * A member answers only the coordinator that it follows (R12). When a partition heals, the other
+   * side's ballot can arrive before the election has decided the merge. Answering would let two
+   * coordinators take the members from each other before either has compared all forks.
+   */
+  admits(from: string, message: Message, leader: string | null): boolean {
+    const { type } = message;
+    if (type !== 'prepare' && type !== 'accept' && type !== 'fetch') return type !== 'refused';
+    if (from === this.#env.self) return true;
+    const isSameSide = type !== 'prepare' || message.leader === leader;
+    return isSameSide && leader !== null && from === this.#directory.chooseCoordinator(leader);
+  }
+
+  minTime(): number {
+    return -Infinity;
+  }
+
+  acceptors(replicas: readonly string[], isRecovering: boolean): readonly string[] {
+    // Recovery counts votes by device, so it needs an acceptor's profile along with its promise.
+    if (isRecovering) return replicas;
+    // A newcomer most likely has the state, and waiting for it to say so costs a round trip (R30).
+    return this.#directory.possibleReplicas
+      .filter(({ status }) => status === 'alive')
+      .map(({ instance }) => instance);
+  }
+
+  /** Only recovery can fork (R11). A room that had lost most of its voters would otherwise wait forever. */
+  shouldRecover(voters: readonly VoterSet[], replicas: readonly string[], waitingSince: number): boolean {
+    return !isQuorum(voters, replicas) || this.#env.isDue(waitingSince + STALLED_MS);
+  }
+
+  isLearner(): boolean {
+    return false;
+  }
+
+  /**
+   * Being ready means that the state would survive on this member. The step that adds it as a voter
+   * need not be committed yet, because no later step can overtake that one (R30).
+   */
+  canBeReady(voters: readonly VoterSet[]): boolean {
+    return hasVoter(voters, this.#env.self);
   }
 
   /** A promise can arrive before its sender's profile, which names the device that it votes with. */
@@ -122,5 +170,7 @@ function votersOf(header: Header | undefined): [voter: string, device: string][]
 const PATIENCE_MS = 3000;
 /** How long to wait for a member that passes health checks but does not answer. */
 const UNRESPONSIVE_MS = 20_000;
+/** Voters can pass health checks and still not answer, for example over a one-way link. */
+const STALLED_MS = 10_000;
 const DISCOVERY_MS = 10_000;
 const PRESENCE_POLL_MS = 250;

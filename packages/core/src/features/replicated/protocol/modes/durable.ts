@@ -1,8 +1,11 @@
 // The two linearizable modes. They never proceed without a quorum.
+import { ownerOf } from '../ballot.ts';
 import { type Environment, SHARED_STORAGE } from '../environment.ts';
+import type { Message } from '../messages.ts';
 import { isQuorum, type VoterSet } from '../voters.ts';
 import {
   type Choice,
+  isLargeForNetwork,
   type Mode,
   newestHeader,
   type Participant,
@@ -10,16 +13,35 @@ import {
   votesOf,
 } from './mode.ts';
 
+const NEVER_FORKS = {
+  keepsLog: false,
+  isContender: () => false,
+  shouldRecover: () => false,
+  smallUpdateBytes: 0,
+  firstCallsMs: 0,
+  canBeReady: () => true,
+} satisfies Partial<Mode>;
+
+const isAboutLog = ({ type }: Message): boolean => type === 'replay' || type === 'chunk';
+
 /** The browser's journal is the only voter, so any one tab can carry on (R15). */
-export function tabsMode(): Mode {
+export function tabsMode(env: Environment): Mode {
   const voters = { [SHARED_STORAGE]: 'browser' };
   return {
-    canFork: false,
-    isSingleMachine: true,
+    ...NEVER_FORKS,
     stallHint: 'Check whether IndexedDB is full or blocked',
+    isLarge: () => false,
+    admits: (from, message) =>
+      message.type === 'refused' ? from === ownerOf(message.ballot) : !isAboutLog(message),
+    // A tab's monotonic clock pauses while the computer sleeps, so only the wall clock shows that time.
+    minTime: () => env.wallNow(),
+    acceptors: (replicas) => [SHARED_STORAGE, ...replicas],
     choose: ({ reports }) => chooseWithQuorum(reports, voters),
     hasQuorum: () => true,
     desiredVoters: () => voters,
+    // Tabs have no vote, but a recovery can adopt what they hold. A step that had reached one of them
+    // could therefore not be taken back when it exceeds the quota (R20a).
+    isLearner: (instance) => instance !== SHARED_STORAGE,
   };
 }
 
@@ -42,10 +64,14 @@ export function quorumMode(env: Environment, voterIds: () => readonly string[]):
     return entries.length > 0 ? Object.fromEntries(entries) : null;
   };
   return {
-    canFork: false,
-    isSingleMachine: false,
+    ...NEVER_FORKS,
     stallHint:
       'A majority of voters, or all of them for a new state, must be online with a working store and have called replicated()',
+    isLarge: isLargeForNetwork,
+    admits: (_from, message) => message.type !== 'refused' && !isAboutLog(message),
+    minTime: () => -Infinity,
+    acceptors: (replicas) => replicas,
+    isLearner: () => false,
     choose: ({ reports }) => chooseWithQuorum(reports, identify(reports, {})),
     hasQuorum(voters, instances) {
       const ids = env.members
