@@ -178,8 +178,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    * state is ready, and is 1 from then on, except while a large change is arriving.
    */
   get progress(): number {
-    const { closed, replica } = this.#driver;
-    return closed ? Number(this.isReady) : replica.progress;
+    return this.#driver.closed ? Number(this.isReady) : this.#driver.progress;
   }
 
   /** This member's user. Without the `user` option, it is `''` for a moment, until the device is known. */

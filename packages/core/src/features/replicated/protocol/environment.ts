@@ -1,7 +1,7 @@
 import type { FaultCode } from '../../../base/fault.ts';
 import type { Member } from '../../../base/member.ts';
 import type { RollbackEvent } from '../types.ts';
-import type { Message, TransferKind, Write } from './messages.ts';
+import type { Message, Write } from './messages.ts';
 import type { Saved } from './snapshot.ts';
 
 /**
@@ -21,7 +21,6 @@ export interface Environment {
   readonly counters: Counters;
   /** Whether this node leads and has no reason to doubt it. */
   readonly hasValidTerm: boolean;
-  readonly transfers: TransferStatus;
   /** Monotonic milliseconds. */
   now(): number;
   wallNow(): number;
@@ -29,8 +28,13 @@ export interface Environment {
   wakeAt(time: number): void;
   /** Whether `time` has come. If not, this calls `wakeAt()`. */
   isDue(time: number): boolean;
-  /** Messages may be lost. The recipient can be this member or `SHARED_STORAGE`. */
-  send(to: string, message: Message): void;
+  /**
+   * Messages may be lost. The recipient can be this member or `SHARED_STORAGE`.
+   *
+   * @param onEnd - Called later, once the returned transfer has succeeded, failed or been canceled.
+   * @returns `null` if the message has left in one piece.
+   */
+  send(to: string, message: Message, onEnd?: () => void): Transfer | null;
   /** Applies a request to this member's acceptor. `Replica.onStored()` receives the result. */
   store(request: Write): void;
   /**
@@ -45,16 +49,12 @@ export interface Environment {
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
-/** Large messages travel in parts, and are repaired along the way (R33). */
-export interface TransferStatus {
-  /** Whether such a message is under way. Another one of its kind would be lost. */
-  isSending(to: string, kind: TransferKind): boolean;
-  /** Stops sending such a message. It may have arrived already. */
-  cancel(to: string, kind: TransferKind): void;
-  /** If such a message is arriving, how much of it has, from 0 to 1. */
-  progressOf(kind: TransferKind): number | undefined;
-  /** When a transfer to or from any of these members last made progress. */
-  movedAt(isIncluded?: (instance: string) => boolean): number;
+/**
+ * A large message on its way, in parts that are repaired as needed (R33). Until it ends, another
+ * message of its type to the same member is lost. Only the recipient's reply proves that it has arrived.
+ */
+export interface Transfer {
+  cancel(): void;
 }
 
 /** The highest numbers that this member has used or seen. */

@@ -20,7 +20,7 @@ import { callerOf, type Definition, initialSnapshot, outdatedError } from './def
 import type { ReplicaDirectory } from './directory.ts';
 import type { Environment } from './environment.ts';
 import { isFull } from './log.ts';
-import type { Message, Write } from './messages.ts';
+import type { Message, TransferKind, Write } from './messages.ts';
 import { compareHistories } from './modes/forks.ts';
 import type { Mode } from './modes/mode.ts';
 import { Retry } from './retry.ts';
@@ -53,8 +53,6 @@ export class Replica {
   #failedBallots = 0;
   #nextBallotAt = -Infinity;
   #nackRetry: Retry;
-  /** Until the state is ready, `progress` does not fall back for the changes that follow the snapshot. */
-  #bestProgress = 0;
   /** Why this member cannot coordinate. */
   #disqualification: DoyenError | null = null;
 
@@ -96,12 +94,6 @@ export class Replica {
       this.#mode.hasQuorum(current.voters, replicas);
     if (!isServed) return 'connecting';
     return current.provisional ? 'provisional' : 'connected';
-  }
-
-  /** How much of the state, or of a large change, has arrived. In hundredths, so that it rarely changes. */
-  get progress(): number {
-    const fraction = this.current ? (this.#downloadProgress ?? 1) : this.#bestProgress;
-    return Math.floor(100 * fraction) / 100;
   }
 
   /** The value, or until it is ready `initialValue`, with the backlog and the pending calls applied (R22). */
@@ -202,6 +194,17 @@ export class Replica {
     counters.ballot = Math.max(counters.ballot, number);
   }
 
+  /**
+   * A transfer has moved, so whoever waits for it should keep waiting (R32).
+   *
+   * @param incoming - The type of the message, if it is on its way here.
+   */
+  onProgress(peer: string, incoming: TransferKind | null): void {
+    this.client.onProgress();
+    this.#coordinator?.onProgress(peer, incoming);
+    if (incoming === 'chunk') this.#logFetcher.onProgress();
+  }
+
   /** Answers a request now that its effect is stored (R2). */
   onStored(request: Write, acceptor: AcceptorState): void {
     this.#acceptor = acceptor;
@@ -222,8 +225,6 @@ export class Replica {
   poll(): void {
     // The user is known only once the device is, and the application can change it.
     this.#directory.advertise(this.#disqualification ? null : this.#definition.version);
-    if (!this.current)
-      this.#bestProgress = Math.max(this.#bestProgress, this.#downloadProgress ?? 0);
     const leader = this.#leader;
     if (leader && this.#shouldCoordinate) this.#coordinate(leader);
     else this.#coordinator = null;
@@ -293,11 +294,6 @@ export class Replica {
       (each) => each && published && isSameStamp(each, published),
     );
     if (completed && completed !== published) this.client.publish(completed);
-  }
-
-  get #downloadProgress(): number | undefined {
-    const { transfers } = this.#env;
-    return transfers.progressOf('accept') ?? transfers.progressOf('fetched');
   }
 
   get #chosenCoordinator(): string | null {

@@ -29,6 +29,12 @@ export class Retry {
     this.#schedule(bytes);
   }
 
+  /** Holds back the next attempt, because a part of the answer has just arrived. */
+  postpone(): void {
+    this.restart();
+    this.#dueAt += QUIET_MS;
+  }
+
   #schedule(bytes: number): void {
     this.#dueAt = this.#env.now() + this.#delayMs + bytes / this.#bytesPerMs;
     // On a slower link than assumed, copies would otherwise pile up faster than they drain.
@@ -38,6 +44,8 @@ export class Retry {
   }
 }
 
+/** A transfer that has not been canceled is heard from more often than this. */
+export const QUIET_MS = 5000;
 const FIRST_DELAY_MS = 300;
 const LAST_DELAY_MS = 2000;
 /** 2 Mbit/s. Repeating a large message sooner would only congest the link further. */

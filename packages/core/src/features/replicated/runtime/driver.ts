@@ -17,6 +17,7 @@ import {
   type Environment,
   type Rollback,
   SHARED_STORAGE,
+  type Transfer,
 } from '../protocol/environment.ts';
 import type { Message, Request, Write } from '../protocol/messages.ts';
 import { DevicesMode } from '../protocol/modes/devices.ts';
@@ -54,7 +55,6 @@ export class ReplicaDriver implements Environment {
   readonly directory: ReplicaDirectory;
   readonly replica: Replica;
   readonly counters: Counters;
-  readonly transfers: Transfers;
   device = '';
   listener: DriverListener | undefined;
   /** Set once the node has left or failed, or the state has been forgotten. */
@@ -62,12 +62,15 @@ export class ReplicaDriver implements Environment {
   /** Set once `forget()` has been called. */
   deletion: Promise<unknown> | undefined;
   readonly #node: DoyenNode;
+  readonly #transfers: Transfers;
   readonly #ownStorage: Storage;
   readonly #sharedStorage: Storage | null;
   readonly #departed: ReadonlySet<string>;
   readonly #copies: Copies | null;
   #definition: Definition;
   #isStarted = false;
+  /** Until the state is ready, `progress` does not fall back for the changes that follow the snapshot. */
+  #bestProgress = 0;
   /** The newest version among the copies that were skipped because this code is older. */
   #skippedVersion = 0;
   /** The directory's `changeCount` when the handover policy was last prompted. */
@@ -96,16 +99,21 @@ export class ReplicaDriver implements Environment {
         : null;
     this.directory = new ReplicaDirectory(this);
     const mode = this.#createMode(topology);
-    this.transfers = new Transfers(this, mode.isLarge, (to, data) => {
-      const member = this.#findMember(to);
-      if (member) sendBytes(node, member, data);
+    this.#transfers = new Transfers(this, {
+      isLarge: mode.isLarge,
+      sendPacket: (to, data) => {
+        const member = this.#findMember(to);
+        if (member) sendBytes(node, member, data);
+      },
+      onProgress: (peer, incoming) => this.replica.onProgress(peer, incoming),
     });
     this.replica = new Replica(this, this.directory, mode, definition);
     this.replica.onLeaderChange(leader?.instance ?? null);
     this.loop = new Loop(host, () => {
       const isEmpty = !this.replica.client.published;
       this.#inheritCopies((page) => isEmpty || this.#findMember(page)?.status !== 'alive');
-      this.transfers.poll();
+      this.#transfers.poll();
+      if (!this.replica.current) this.#bestProgress = Math.max(this.#bestProgress, this.#downloadProgress ?? 0);
       this.replica.poll();
       this.#savedCopies?.correctSkew(this.#skewMs);
       this.listener?.onUpdate();
@@ -171,7 +179,7 @@ export class ReplicaDriver implements Environment {
   close(error: DoyenError): void {
     this.closed = error;
     this.loop.stop();
-    this.transfers.close();
+    this.#transfers.close();
     this.#ownStorage.close();
     this.#sharedStorage?.close();
     this.#copies?.close();
@@ -185,12 +193,22 @@ export class ReplicaDriver implements Environment {
       try {
         if (content.type !== 'part' && content.type !== 'part-ack')
           return this.replica.receive(from, content);
-        const data = this.transfers.receive(from, content);
+        const data = this.#transfers.receive(from, content);
         if (data) this.replica.receive(from, decodeMessage(this.name, data));
       } catch (error) {
         reportViolation(this.#node, from, error);
       }
     });
+  }
+
+  /** How much of the state, or of a large change, has arrived. In hundredths, so that it rarely changes. */
+  get progress(): number {
+    const fraction = this.replica.current ? (this.#downloadProgress ?? 1) : this.#bestProgress;
+    return Math.floor(100 * fraction) / 100;
+  }
+
+  get #downloadProgress(): number | undefined {
+    return this.#transfers.progressOf('accept') ?? this.#transfers.progressOf('fetched');
   }
 
   /** The members whose code is newer than this one's, newest first. */
@@ -254,10 +272,14 @@ export class ReplicaDriver implements Environment {
     return false;
   }
 
-  send(to: string, message: Message): void {
-    if (to === this.self) return this.receive(to, message);
-    if (to === SHARED_STORAGE) return this.#sharedStorage?.submit(message as Request);
-    this.transfers.send(to, message, encodePacket(this.name, message));
+  send(to: string, message: Message, onEnd?: () => void): Transfer | null {
+    if (to === this.self) this.receive(to, message);
+    else if (to === SHARED_STORAGE) this.#sharedStorage?.submit(message as Request);
+    else {
+      const data = encodePacket(this.name, message);
+      return this.#transfers.send(to, message, data, onEnd && (() => this.loop.push(onEnd)));
+    }
+    return null;
   }
 
   store(request: Write): void {

@@ -1,6 +1,6 @@
 import { concat } from '../../../base/bytes.ts';
 import { type Ballot, compareBallots } from '../protocol/ballot.ts';
-import type { Environment } from '../protocol/environment.ts';
+import type { Environment, Transfer } from '../protocol/environment.ts';
 import type { TransferKind } from '../protocol/messages.ts';
 import {
   type Acknowledgment,
@@ -22,6 +22,13 @@ interface Outgoing {
   readonly awaited: Outgoing | undefined;
   /** `null` until it starts. */
   upload: Upload | null;
+  readonly onEnd: (() => void)[];
+}
+
+export interface PeerListener {
+  sendFrame(header: Header, bytes?: Uint8Array): void;
+  /** @param incoming - `null` for an upload. */
+  onProgress(incoming: TransferKind | null): void;
 }
 
 export interface Download {
@@ -35,33 +42,39 @@ export interface Download {
 
 /** The transfers to and from one member. */
 export class TransferPeer {
-  readonly outgoing = new Map<TransferKind, Outgoing>();
   readonly downloads = new Map<TransferKind, Download>();
-  /** When a transfer in either direction last made progress. */
-  movedAt = -Infinity;
   readonly #env: Environment;
-  readonly #sendFrame: (header: Header, bytes?: Uint8Array) => void;
+  readonly #listener: PeerListener;
+  readonly #outgoing = new Map<TransferKind, Outgoing>();
+  /** When a transfer in either direction last made progress. */
+  #movedAt = -Infinity;
   /** The latest large inputs that were sent or received, oldest first. */
   #sources: Source[] = [];
   /** How the last upload ended. */
   #last = { movedAt: -Infinity, window: 0 };
 
-  constructor(env: Environment, send: (header: Header, bytes?: Uint8Array) => void) {
+  constructor(env: Environment, listener: PeerListener) {
     this.#env = env;
-    this.#sendFrame = send;
+    this.#listener = listener;
   }
 
-  send(kind: TransferKind, ballot: Ballot, message: Uint8Array): void {
-    const input = kind === 'accept' ? this.outgoing.get('input') : undefined;
-    const awaited = input && repeats(message, input.message) ? input : undefined;
-    this.outgoing.set(kind, { ballot, message, awaited, upload: null });
+  isSending(kind: TransferKind): boolean {
+    return this.#outgoing.has(kind);
+  }
+
+  /** If a message of this kind is under way, the new one is lost, and its sender waits for the old one. */
+  send(kind: TransferKind, ballot: Ballot, message: Uint8Array, onEnd?: () => void): Transfer {
+    const outgoing = this.#outgoing.get(kind) ?? this.#prepare(kind, ballot, message);
+    this.#outgoing.set(kind, outgoing);
+    if (onEnd) outgoing.onEnd.push(onEnd);
     this.poll();
+    return { cancel: () => void (this.#outgoing.get(kind) === outgoing && this.#end(kind)) };
   }
 
-  /** Abandons the messages of earlier ballots, which their recipient would ignore. */
-  cancelBefore(ballot: Ballot): void {
-    for (const [kind, each] of this.outgoing)
-      if (compareBallots(each.ballot, ballot) < 0) this.outgoing.delete(kind);
+  /** Abandons all messages, or those of ballots before `ballot`, which their recipient would ignore. */
+  cancel(ballot?: Ballot): void {
+    for (const [kind, each] of this.#outgoing)
+      if (ballot === undefined || compareBallots(each.ballot, ballot) < 0) this.#end(kind);
   }
 
   /** Returns the message that a frame completes. @throws if the frame breaks the protocol. */
@@ -72,16 +85,33 @@ export class TransferPeer {
 
   poll(): void {
     const env = this.#env;
-    for (const [kind, { upload }] of this.outgoing)
-      if (upload && env.isDue(upload.movedAt + ABANDON_MS)) this.outgoing.delete(kind);
+    for (const [kind, { upload }] of this.#outgoing)
+      if (upload && env.isDue(upload.movedAt + ABANDON_MS)) this.#end(kind);
     for (const [kind, { movedAt }] of this.downloads)
       if (env.now() >= movedAt + ABANDON_MS) this.downloads.delete(kind);
-    if (env.now() >= this.movedAt + SOURCE_MS) this.#sources = [];
-    for (const [kind, each] of this.outgoing) {
-      if (!each.upload && each.awaited && each.awaited === this.outgoing.get('input')) continue;
+    if (env.now() >= this.#movedAt + SOURCE_MS) this.#sources = [];
+    for (const [kind, each] of this.#outgoing) {
+      if (!each.upload && each.awaited && each.awaited === this.#outgoing.get('input')) continue;
       each.upload ??= this.#start(kind, each.message);
-      each.upload.poll(this.#sendFrame);
+      each.upload.poll(this.#listener.sendFrame);
     }
+  }
+
+  #prepare(kind: TransferKind, ballot: Ballot, message: Uint8Array): Outgoing {
+    const input = kind === 'accept' ? this.#outgoing.get('input') : undefined;
+    const awaited = input && repeats(message, input.message) ? input : undefined;
+    return { ballot, message, awaited, upload: null, onEnd: [] };
+  }
+
+  #end(kind: TransferKind): void {
+    const { onEnd = [] } = this.#outgoing.get(kind) ?? {};
+    this.#outgoing.delete(kind);
+    for (const notify of onEnd) notify();
+  }
+
+  #onProgress(incoming: TransferKind | null): void {
+    this.#movedAt = this.#env.now();
+    this.#listener.onProgress(incoming);
   }
 
   #start(kind: TransferKind, message: Uint8Array): Upload {
@@ -96,7 +126,7 @@ export class TransferPeer {
 
   #onAcknowledged(acknowledgment: Acknowledgment): void {
     const { kind, id, problem } = acknowledgment;
-    const outgoing = this.outgoing.get(kind);
+    const outgoing = this.#outgoing.get(kind);
     const upload = outgoing?.upload;
     if (!outgoing || upload?.id !== id) return;
     if (problem === 'source') {
@@ -104,10 +134,11 @@ export class TransferPeer {
       outgoing.upload = null;
       return;
     }
+    const { movedAt } = upload;
     upload.onAcknowledged(acknowledgment);
-    this.movedAt = Math.max(this.movedAt, upload.movedAt);
+    if (upload.movedAt > movedAt) this.#onProgress(null);
     if (!upload.isDone) return;
-    this.outgoing.delete(kind);
+    this.#end(kind);
     this.#last = { movedAt: upload.movedAt, window: upload.window };
     this.#remember(kind, { key: id, bytes: outgoing.message });
   }
@@ -121,7 +152,7 @@ export class TransferPeer {
     if (!download) return;
     const acknowledge = (problem?: Acknowledgment['problem']) => {
       const { received } = download;
-      this.#sendFrame({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
+      this.#listener.sendFrame({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
     };
     if (offset > download.received) return void acknowledge('gap');
     // A part that adds little counts as lost, which bounds the number of pieces.
@@ -131,7 +162,8 @@ export class TransferPeer {
     if (sources && !sources.every((each) => each !== undefined)) return void acknowledge('source');
     download.parts.push(bytes.slice(-newBytes));
     download.received = end;
-    download.movedAt = this.movedAt = this.#env.now();
+    download.movedAt = this.#env.now();
+    this.#onProgress(kind);
     acknowledge();
     if (end < total) return;
     const whole = concat(download.parts.splice(0));

@@ -1,8 +1,16 @@
 import type { Ballot } from '../protocol/ballot.ts';
-import type { Environment, TransferStatus } from '../protocol/environment.ts';
+import type { Environment, Transfer } from '../protocol/environment.ts';
 import { type Message, TRANSFER_KINDS, type TransferKind } from '../protocol/messages.ts';
+import { QUIET_MS } from '../protocol/retry.ts';
 import { encodeFrame, type Frame } from './frames.ts';
 import { type Download, TransferPeer } from './peer.ts';
+
+export interface TransfersOptions {
+  isLarge(bytes: number): boolean;
+  sendPacket(to: string, data: Uint8Array): void;
+  /** @param incoming - `null` for an upload. */
+  onProgress(peer: string, incoming: TransferKind | null): void;
+}
 
 /**
  * Carries one state's messages, and splits the large ones into paced parts (R33).
@@ -10,32 +18,19 @@ import { type Download, TransferPeer } from './peer.ts';
  * Sent whole, a large message would hold up the heartbeats and votes behind it, and nobody could
  * tell a slow one from a lost one.
  */
-export class Transfers implements TransferStatus {
+export class Transfers {
   readonly #env: Environment;
-  readonly #isLarge: (bytes: number) => boolean;
-  readonly #sendPacket: (to: string, data: Uint8Array) => void;
+  readonly #options: TransfersOptions;
   readonly #peers = new Map<string, TransferPeer>();
   /** The ballot of the last message that had one. */
   #ballot: Ballot | undefined;
 
-  constructor(
-    env: Environment,
-    isLarge: (bytes: number) => boolean,
-    sendPacket: (to: string, data: Uint8Array) => void,
-  ) {
+  constructor(env: Environment, options: TransfersOptions) {
     this.#env = env;
-    this.#isLarge = isLarge;
-    this.#sendPacket = sendPacket;
+    this.#options = options;
   }
 
-  isSending(to: string, kind: TransferKind): boolean {
-    return this.#peers.get(to)?.outgoing.has(kind) ?? false;
-  }
-
-  cancel(to: string, kind: TransferKind): void {
-    this.#peers.get(to)?.outgoing.delete(kind);
-  }
-
+  /** If a message of this kind is arriving, how much of it has, from 0 to 1. */
   progressOf(kind: TransferKind): number | undefined {
     let latest: Download | undefined;
     for (const { downloads } of this.#peers.values()) {
@@ -48,21 +43,17 @@ export class Transfers implements TransferStatus {
     return latest && latest.received / latest.total;
   }
 
-  movedAt(isIncluded: (instance: string) => boolean = () => true): number {
-    let latest = -Infinity;
-    for (const [instance, { movedAt }] of this.#peers)
-      if (isIncluded(instance)) latest = Math.max(latest, movedAt);
-    return latest;
-  }
-
-  /** @param data - The encoded message, which is lost if another of its kind is still under way. */
-  send(to: string, message: Message, data: Uint8Array): void {
-    if ('ballot' in message) this.#cancelBefore(message.ballot);
-    const kind = TRANSFER_KINDS.find((each) => each === message.type);
-    if (kind && this.isSending(to, kind)) return;
-    if (!kind || !('ballot' in message) || !this.#isLarge(data.length))
-      return this.#sendPacket(to, data);
-    this.#peerOf(to).send(kind, message.ballot, data);
+  /** Implements `Environment.send()`, except that `onEnd` can be called from any method of this class. */
+  send(to: string, message: Message, data: Uint8Array, onEnd?: () => void): Transfer | null {
+    if ('ballot' in message) {
+      this.#cancelBefore(message.ballot);
+      const kind = TRANSFER_KINDS.find((each) => each === message.type);
+      // A small message must not overtake a large one of its kind.
+      if (kind && (this.#options.isLarge(data.length) || this.#peers.get(to)?.isSending(kind)))
+        return this.#peerOf(to).send(kind, message.ballot, data, onEnd);
+    }
+    this.#options.sendPacket(to, data);
+    return null;
   }
 
   /** Returns the encoded message that a frame completes. @throws if the frame breaks the protocol. */
@@ -73,7 +64,10 @@ export class Transfers implements TransferStatus {
   poll(): void {
     for (const [instance, peer] of this.#peers) {
       if (this.#env.members.some((member) => member.instance === instance)) peer.poll();
-      else this.#peers.delete(instance);
+      else {
+        peer.cancel();
+        this.#peers.delete(instance);
+      }
     }
   }
 
@@ -84,19 +78,19 @@ export class Transfers implements TransferStatus {
   #cancelBefore(ballot: Ballot): void {
     if (ballot === this.#ballot) return;
     this.#ballot = ballot;
-    for (const peer of this.#peers.values()) peer.cancelBefore(ballot);
+    for (const peer of this.#peers.values()) peer.cancel(ballot);
   }
 
   #peerOf(instance: string): TransferPeer {
     const env = this.#env;
     const peer =
       this.#peers.get(instance) ??
-      new TransferPeer(env, (header, bytes) =>
-        this.#sendPacket(instance, encodeFrame(env.name, header, bytes)),
-      );
+      new TransferPeer(env, {
+        sendFrame: (header, bytes) =>
+          this.#options.sendPacket(instance, encodeFrame(env.name, header, bytes)),
+        onProgress: (incoming) => this.#options.onProgress(instance, incoming),
+      });
     this.#peers.set(instance, peer);
     return peer;
   }
 }
-
-const QUIET_MS = 5000;

@@ -38,6 +38,7 @@ export class Backlog {
   #formers: Omit<Saved, 'skewMs'>[] = [];
   #sent: { readonly ballot: Ballot; readonly first: LoggedCall } | null = null;
   #sendAt = -Infinity;
+  #isTransferring = false;
 
   constructor(env: Environment) {
     this.#env = env;
@@ -85,15 +86,16 @@ export class Backlog {
   send(ballot: Ballot): void {
     const calls = windowOf(this.calls, sizeOf);
     const [first] = calls;
-    if (!first || !this.#env.isDue(this.#sendAt)) return;
-    // Each would carry up to a megabyte again, although the last one is only slow.
-    const { transfers } = this.#env;
-    if (transfers.isSending(ownerOf(ballot), 'replay')) return this.#retry.restart(sizeOf(calls));
+    if (!first || this.#isTransferring || !this.#env.isDue(this.#sendAt)) return;
     if (this.#sent?.ballot !== ballot || this.#sent.first !== first)
       this.#retry.restart(sizeOf(calls));
     else if (!this.#retry.attempt(sizeOf(calls))) return;
     this.#sent = { ballot, first };
-    this.#env.send(ownerOf(ballot), { type: 'replay', ballot, calls });
+    const transfer = this.#env.send(ownerOf(ballot), { type: 'replay', ballot, calls }, () => {
+      this.#isTransferring = false;
+      this.#retry.restart(sizeOf(calls));
+    });
+    this.#isTransferring = transfer !== null;
   }
 }
 

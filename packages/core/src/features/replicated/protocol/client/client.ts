@@ -4,7 +4,7 @@ import type { RolledBackCall } from '../../types.ts';
 import { type Json, mutableCopy, sizeOf } from '../../value/json.ts';
 import { ownerOf } from '../ballot.ts';
 import { findCaller, remembersSince } from '../callers.ts';
-import type { Environment } from '../environment.ts';
+import type { Environment, Transfer } from '../environment.ts';
 import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
 import type { Mode } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
@@ -55,8 +55,10 @@ export class ActionClient {
   #sentId = 0;
   /** The last call that a `receipt` has been requested for, until one arrives. */
   #probedId = 0;
-  /** When the coordinator last reported that it is sending a large input to other members. */
-  #stagingAt = -Infinity;
+  /** The large calls that are on their way. No others are sent meanwhile. */
+  #upload: Transfer | null = null;
+  /** When a transfer last made progress, here or from the coordinator to other members. */
+  #movedAt = -Infinity;
   #nextDeadline = Infinity;
   #activeAt = Infinity;
 
@@ -140,9 +142,8 @@ export class ActionClient {
     // A new call that overtook an older one of the same caller would keep it from being replayed.
     if (this.backlog.calls.length > 0) return this.backlog.send(published.ballot);
     // An upload whose calls have all been abandoned would only hold up later ones.
-    if (this.#sentId <= this.settledId) this.#env.transfers.cancel(coordinator, 'calls');
-    if (this.#pending.size === 0) return;
-    if (this.#env.transfers.isSending(coordinator, 'calls')) return this.#retry.restart();
+    if (this.#sentId <= this.settledId) this.#upload?.cancel();
+    if (this.#pending.size === 0 || this.#upload) return;
     const window = windowOf(this.#pending, ({ call }) => sizeOf(call));
     this.#retransmit(window, published);
     const start = window.findIndex(({ call }) => call.id > this.#sentId);
@@ -163,12 +164,20 @@ export class ActionClient {
       this.#sentId = pending.call.id;
     }
     const previousId = window[start - 1]?.call.id ?? 0;
-    this.#env.send(coordinator, { type: 'calls', ballot, seenIndex, previousId, user, calls });
+    const message = { type: 'calls', ballot, seenIndex, previousId, user, calls } as const;
+    this.#upload = this.#env.send(coordinator, message, () => {
+      this.#upload = null;
+      this.#retry.restart();
+    });
+  }
+
+  onProgress(): void {
+    this.#movedAt = this.#env.now();
   }
 
   onReceipt(from: string, { ballot, lastId, isStaging }: Message<'receipt'>): void {
     if (ballot !== this.published?.ballot || from !== ownerOf(ballot)) return;
-    if (isStaging) this.#stagingAt = this.#env.now();
+    if (isStaging) this.onProgress();
     if (lastId < this.#probedId) this.#sentId = Math.min(this.#sentId, lastId);
     this.#probedId = 0;
   }
@@ -188,10 +197,9 @@ export class ActionClient {
     this.#discountPause();
     if (!this.#env.isDue(this.#nextDeadline)) return;
     this.#nextDeadline = Infinity;
-    const movedAt = Math.max(this.#env.transfers.movedAt(), this.#stagingAt);
     for (const pending of this.#pending) {
       if (pending.isExtensible) {
-        const start = Math.min(movedAt, pending.madeAt + MAX_EXTENSION_MS);
+        const start = Math.min(this.#movedAt, pending.madeAt + MAX_EXTENSION_MS);
         pending.deadline = Math.max(pending.deadline, start + pending.timeoutMs);
       }
       if (!this.#env.isDue(pending.deadline)) {

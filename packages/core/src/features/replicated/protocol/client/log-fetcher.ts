@@ -16,6 +16,10 @@ export class LogFetcher {
     this.#env = env;
   }
 
+  onProgress(): void {
+    this.#request?.retry.postpone();
+  }
+
   poll({ ballot, log }: Snapshot, replicas: readonly string[]): void {
     const number = missingChunkOf(log);
     if (number === undefined) return;
@@ -23,7 +27,6 @@ export class LogFetcher {
     const key = `${number}/${ballot}`;
     if (this.#request?.key !== key) this.#request = { key, retry: new Retry(env), attempts: 0 };
     const request = this.#request;
-    if (env.transfers.progressOf('chunk') !== undefined) return request.retry.restart();
     // The coordinator is asked last: it has the most to send, and can be a newcomer itself.
     const coordinator = ownerOf(ballot);
     const sources = [...replicas.filter((each) => each !== coordinator), coordinator].filter(

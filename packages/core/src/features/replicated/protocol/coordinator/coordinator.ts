@@ -1,6 +1,6 @@
 import { compareBallots, compareStamps } from '../ballot.ts';
 import type { History } from '../history.ts';
-import type { Message } from '../messages.ts';
+import type { Message, TransferKind } from '../messages.ts';
 import type { Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
 import { hasVoter } from '../voters.ts';
@@ -19,6 +19,8 @@ export class Coordinator {
   readonly #context: BallotContext;
   readonly #prepareRetries = new Map<string, Retry>();
   #phase: Recovery | Proposer;
+  /** When a transfer to or from a voter last made progress. */
+  #movedAt = -Infinity;
 
   constructor(context: BallotContext, history: History | null, isMerging: boolean) {
     this.#context = context;
@@ -52,12 +54,19 @@ export class Coordinator {
     } else if (message.type === 'replay') phase.onReplay(from, message);
   }
 
+  onProgress(peer: string, incoming: TransferKind | null): void {
+    const phase = this.#phase;
+    if (phase instanceof Recovery) {
+      if (incoming === 'fetched') phase.onProgress();
+    } else if (hasVoter(phase.head.voters, peer)) this.#movedAt = this.#context.env.now();
+  }
+
   /**
    * @param replicas - The unsuspected members that have the state.
    * @throws DoyenError if this member's code cannot run the recovered state.
    */
   poll(replicas: readonly string[], leader: string): void {
-    const { env, mode } = this.#context;
+    const { mode } = this.#context;
     this.#prepare(new Set(mode.acceptors(replicas, this.#phase instanceof Recovery)), leader);
     if (this.#phase instanceof Recovery) {
       const history = this.#phase.poll();
@@ -68,8 +77,7 @@ export class Coordinator {
     }
     this.#phase.poll();
     const { head, proposedAt } = this.#phase;
-    const movedAt = env.transfers.movedAt((instance) => hasVoter(head.voters, instance));
-    if (mode.shouldRecover(head.voters, replicas, Math.max(proposedAt, movedAt))) this.end = 'quorum-lost';
+    if (mode.shouldRecover(head.voters, replicas, Math.max(proposedAt, this.#movedAt))) this.end = 'quorum-lost';
   }
 
   /** Asks new acceptors for their promise, and forgets those that are no longer reachable. */
@@ -77,14 +85,17 @@ export class Coordinator {
     const { env, ballot } = this.#context;
     const phase = this.#phase;
     const promised = phase instanceof Recovery ? phase.reports : phase.followers;
+    // A member that was suspected for a moment would promise again, report that it lacks the snapshot
+    // that is on its way, and be sent another.
+    const isKept = (instance: string) =>
+      acceptors.has(instance) ||
+      (phase instanceof Proposer && phase.followers.get(instance)?.isTransferring);
     for (const table of [promised, this.#prepareRetries])
-      for (const instance of table.keys()) if (!acceptors.has(instance)) table.delete(instance);
+      for (const instance of table.keys()) if (!isKept(instance)) table.delete(instance);
     for (const instance of acceptors) {
       const known = promised.get(instance);
       // Recovery may need the vote of an acceptor whose storage is failing for the moment.
       if (known && (known.voter !== null || phase instanceof Proposer)) continue;
-      // A member that was suspected for a moment would report that it lacks what is on its way.
-      if (phase instanceof Proposer && env.transfers.isSending(instance, 'accept')) continue;
       const retry = this.#prepareRetries.get(instance) ?? new Retry(env);
       this.#prepareRetries.set(instance, retry);
       if (retry.attempt()) env.send(instance, { type: 'prepare', ballot, leader });

@@ -73,7 +73,7 @@ export class Executor {
     let lastId = queue.calls.at(-1)?.call.id ?? Math.max(ranId, refusal?.id ?? 0);
     if (message.calls.length === 0) {
       const { env, ballot } = this.#context;
-      return env.send(instance, {
+      return void env.send(instance, {
         type: 'receipt',
         ballot,
         lastId,

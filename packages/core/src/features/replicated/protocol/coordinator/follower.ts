@@ -16,6 +16,8 @@ export class Follower {
   /** The follower's identity and snapshot, as of its last reply. */
   voter: string | null;
   stamp: Stamp;
+  /** Whether a large update is on its way. Nothing else is sent meanwhile, as in etcd's `StateSnapshot`. */
+  isTransferring = false;
   /** What the follower will know once the messages in flight have arrived. */
   #expected: { readonly stamp: Stamp; readonly committed: number };
   #inFlight: { readonly sequence: number; readonly stamp: Stamp; readonly bytes: number }[] = [];
@@ -79,12 +81,18 @@ export class Follower {
     return true;
   }
 
-  /** Returns the contents of the next `accept` message, if one is due. */
-  next(history: History, committed: number): { sequence: number; update?: Update } | null {
-    if (this.#env.transfers.isSending(this.instance, 'accept')) {
+  /** Sends an `accept` message, if one is due. */
+  poll(history: History, fields: Pick<Message<'accept'>, 'ballot' | 'committed' | 'time'>): void {
+    const next = !this.isTransferring && this.#next(history, fields.committed);
+    if (!next) return;
+    const transfer = this.#env.send(this.instance, { type: 'accept', ...fields, ...next }, () => {
+      this.isTransferring = false;
       this.#probe.restart();
-      return null;
-    }
+    });
+    this.isTransferring = transfer !== null;
+  }
+
+  #next(history: History, committed: number): { sequence: number; update?: Update } | null {
     const stamp = stampOf(history.head);
     const isBehind = !isSameStamp(this.#expected.stamp, stamp);
     const hasNews = isBehind || this.#expected.committed < committed;

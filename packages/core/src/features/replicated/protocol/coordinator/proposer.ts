@@ -89,18 +89,10 @@ export class Proposer {
       this.proposedAt = Infinity;
       this.#propose();
     }
-    const { committed } = this;
+    const fields = { ballot, committed: this.committed, time: this.#time };
     for (const follower of followers) {
       const history = mode.isLearner(follower.instance) ? this.#committedHistory : this.#history;
-      const next = history && follower.next(history, committed);
-      if (next)
-        env.send(follower.instance, {
-          type: 'accept',
-          ballot,
-          ...next,
-          committed,
-          time: this.#time,
-        });
+      if (history) follower.poll(history, fields);
     }
   }
 

@@ -42,10 +42,16 @@ export class Recovery {
     this.reports.set(report.instance, { ...report, receivedAt });
   }
 
+  onProgress(): void {
+    this.#fetchRetry.postpone();
+  }
+
   onFetched(from: string, update: Update): void {
     this.#history = applyUpdate(this.#history, update);
     // If the replica no longer has what it reported, ask it for a new promise.
-    if (!this.#has(this.reports.get(from)?.header ?? null)) this.reports.delete(from);
+    if (this.#has(this.reports.get(from)?.header ?? null)) return;
+    this.reports.delete(from);
+    this.#fetchRetry.restart();
   }
 
   /**
@@ -86,7 +92,6 @@ export class Recovery {
   /** Tries the holders in turn. */
   #fetch(wanted: Header): void {
     const { env, ballot } = this.#context;
-    if (env.transfers.progressOf('fetched') !== undefined) return this.#fetchRetry.restart();
     const holders = [...this.reports.values()].filter(({ header }) =>
       isSameStamp(stampOf(header), wanted),
     );

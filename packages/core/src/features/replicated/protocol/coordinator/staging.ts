@@ -14,6 +14,8 @@ import type { Follower } from './follower.ts';
 export class Staging {
   readonly #context: BallotContext;
   readonly #delivered = new WeakSet<Call>();
+  /** The members to which an input is on its way. A slow one may still be receiving an earlier input. */
+  readonly #receivers = new Set<string>();
   #current: Staged | null = null;
 
   constructor(context: BallotContext) {
@@ -42,9 +44,10 @@ export class Staging {
     if (!current) return;
     const votes: (string | null)[] = [];
     for (const { instance, voter } of followers) {
-      if (env.transfers.isSending(instance, 'input')) continue;
+      if (this.#receivers.has(instance)) continue;
       if (current.recipients.has(instance)) votes.push(voter);
-      else env.send(instance, current.message);
+      else if (env.send(instance, current.message, () => this.#receivers.delete(instance)))
+        this.#receivers.add(instance);
       current.recipients.add(instance);
     }
     if (!isQuorum(voters, votes)) return;
@@ -57,7 +60,7 @@ export class Staging {
         voter !== null &&
         hasVoter(voters, voter),
     );
-    const isReceiving = ({ instance }: Follower) => env.transfers.isSending(instance, 'input');
+    const isReceiving = ({ instance }: Follower) => this.#receivers.has(instance);
     if (others.length > 0 && others.every(isReceiving)) return;
     this.#delivered.add(current.call);
     this.#current = null;
