@@ -70,6 +70,8 @@ export interface Proposal {
 /** What a {@link Feature} may use of its node. */
 export interface FeatureHost {
   readonly engine: Engine;
+  readonly cluster: string;
+  readonly id: string;
   readonly instance: string;
   readonly tenure: Tenure;
   readonly handover: {

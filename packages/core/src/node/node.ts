@@ -114,6 +114,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     );
     this.featureHost = {
       engine,
+      cluster,
+      id: this.id,
       instance,
       tenure: this.#tenure,
       handover: this.#handover,

@@ -28,12 +28,11 @@ const valuesOf = (copies: Copies) =>
 async function device(seed = 1) {
   const sim = simulateMode('devices', { nodes: 1, seed });
   await sim.runUntil(() => sim.node('n1').leadership.isSelf);
-  const { engine, cluster, members, leadership } = sim.node('n1');
+  const { featureHost } = sim.node('n1');
   const faults: string[] = [];
   const listener = { onFailure: (code: string) => faults.push(code), onLoaded: () => undefined };
   const open = async (instance: string) => {
-    const node = { engine, cluster, members, leadership, instance };
-    const copies = openCopies(node as never, 'state', listener) as Copies;
+    const copies = openCopies({ ...featureHost, instance }, 'state', listener) as Copies;
     await drive(sim, copies.load());
     return copies;
   };

@@ -1,7 +1,8 @@
 import { DoyenError } from '../../../base/error.ts';
 import type { Journal } from '../../../base/journal.ts';
 import { pause, withResolvers } from '../../../base/promise.ts';
-import type { DoyenNode } from '../../../node/node.ts';
+import { hasEnded } from '../../../node/engine.ts';
+import type { FeatureHost } from '../../../node/feature.ts';
 import type { DevicesTopology } from '../../../node/topology.ts';
 import { EvictionError } from '../../../store/eviction-error.ts';
 import { indexedDbJournal } from '../../../store/indexed-db-journal.ts';
@@ -41,7 +42,7 @@ export interface CopiesListener {
 }
 
 /** Returns `null` if the node has nowhere to save. */
-export function openCopies(node: DoyenNode, name: string, listener: CopiesListener): Copies | null {
+export function openCopies(node: FeatureHost, name: string, listener: CopiesListener): Copies | null {
   const { topology, host } = node.engine;
   if (topology.kind !== 'devices') return null;
   const open = topology.journal ?? ('indexedDB' in globalThis ? openInBrowser : null);
@@ -54,7 +55,7 @@ export function openCopies(node: DoyenNode, name: string, listener: CopiesListen
 const openInBrowser = (key: string): Journal => indexedDbJournal(key, { durability: 'relaxed' });
 
 interface Setup {
-  readonly node: DoyenNode;
+  readonly node: FeatureHost;
   readonly topology: DevicesTopology;
   readonly name: string;
   readonly device: Device;
@@ -162,7 +163,7 @@ class DeviceCopies implements Copies {
     const { node, topology } = this.#setup;
     const { host } = node.engine;
     const deadline = host.now() + WAIT_SECONDS * 1000;
-    const isUnsure = () => !this.#isScopeSettled && !node.hasEnded;
+    const isUnsure = () => !this.#isScopeSettled && !hasEnded(node.engine.state);
     while (!this.#isBound && isUnsure() && host.now() < deadline) await pause(host, SCOPE_CHECK_MS);
     await this.#running;
     const scope = (this.#isBound ? this.#scope : null) ?? topology.scope();
@@ -179,7 +180,7 @@ class DeviceCopies implements Copies {
   get #isScopeSettled(): boolean {
     const { node, topology } = this.#setup;
     if (topology.scope() !== '' || !topology.isDiscovering()) return true;
-    return node.members.length > 1 || node.leadership.current !== null;
+    return node.engine.members.length > 1 || node.engine.leader !== null;
   }
 
   /** Follows a change of the node's secrets. Returns whether the scope is known. */
@@ -358,7 +359,7 @@ class DeviceCopies implements Copies {
     const { node, listener } = this.#setup;
     const now = node.engine.host.now();
     const isStranger = (copy: Copy) =>
-      !node.members.some(({ instance }) => instance === copy.page) &&
+      !node.engine.members.some(({ instance }) => instance === copy.page) &&
       !this.#isTaken(copy) &&
       !this.#offers.includes(copy);
     if (this.#isClosed || now < this.#strangersAt) return;

@@ -1,4 +1,4 @@
-import type { DoyenNode } from '../../../node/node.ts';
+import type { FeatureHost } from '../../../node/feature.ts';
 import { browserKey } from '../../../platform/browser-key.ts';
 import { shortHash } from '../value/hash.ts';
 
@@ -11,7 +11,7 @@ export async function identifyDevice({
   cluster,
   id,
   instance,
-}: DoyenNode): Promise<string> {
+}: FeatureHost): Promise<string> {
   const { topology, host } = engine;
   if (topology.device !== undefined) return topology.device;
   const key = await new Promise<string | null>((resolve) => {

@@ -5,7 +5,7 @@ import type { Journal } from '../../../base/journal.ts';
 import type { Member } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { InspectedReplica } from '../../../node/inspection.ts';
-import type { DoyenNode } from '../../../node/node.ts';
+import type { FeatureHost } from '../../../node/feature.ts';
 import type { Topology } from '../../../node/topology.ts';
 import { indexedDbJournal } from '../../../store/indexed-db-journal.ts';
 import { replyTo } from '../protocol/acceptor.ts';
@@ -61,7 +61,7 @@ export class ReplicaDriver implements Environment {
   closed: DoyenError | null = null;
   /** Set once `forget()` has been called. */
   deletion: Promise<unknown> | undefined;
-  readonly #node: DoyenNode;
+  readonly #node: FeatureHost;
   readonly #transfers: Transfers;
   readonly #ownStorage: Storage;
   readonly #sharedStorage: Storage | null;
@@ -76,7 +76,7 @@ export class ReplicaDriver implements Environment {
   /** The directory's `changeCount` when the handover policy was last prompted. */
   #reviewedChanges = 0;
 
-  constructor(node: DoyenNode, definition: Definition, { departed, counters }: DriverContext) {
+  constructor(node: FeatureHost, definition: Definition, { departed, counters }: DriverContext) {
     const { host, topology, leader } = node.engine;
     this.#node = node;
     this.name = definition.name;
@@ -229,7 +229,7 @@ export class ReplicaDriver implements Environment {
 
   inspect(): InspectedReplica {
     const { published, pendingCount } = this.replica.client;
-    const leader = this.#node.leadership.current;
+    const leader = this.#node.engine.leader;
     const coordinator = leader && this.directory.chooseCoordinator(leader.instance);
     return {
       name: this.name,
@@ -243,7 +243,7 @@ export class ReplicaDriver implements Environment {
   // Environment
 
   get members(): readonly Member[] {
-    return this.#node.members;
+    return this.#node.engine.members;
   }
 
   get user(): string {
@@ -302,14 +302,14 @@ export class ReplicaDriver implements Environment {
   }
 
   fault(code: FaultCode, message: string, cause?: unknown): void {
-    this.#node.featureHost.fault(code, message, cause);
+    this.#node.fault(code, message, cause);
   }
 
   /** A poll follows every action, so the policy is prompted only if a member's profile has changed. */
   #reviewHandover(): void {
     if (this.#reviewedChanges === this.directory.changeCount) return;
     this.#reviewedChanges = this.directory.changeCount;
-    this.#node.featureHost.handover.review();
+    this.#node.handover.review();
   }
 
   // Saved copies

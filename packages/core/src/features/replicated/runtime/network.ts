@@ -1,15 +1,15 @@
 import type { Member } from '../../../base/member.ts';
 import { REPLICATION_CHANNEL } from '../../../node/channel.ts';
-import type { DoyenNode } from '../../../node/node.ts';
+import type { FeatureHost } from '../../../node/feature.ts';
 import type { Message } from '../protocol/messages.ts';
 import { parsePacket } from '../protocol/schema.ts';
 import { decodeFrame, type Frame } from '../transfer/frames.ts';
 
-export function sendPacket(node: DoyenNode, to: Member, state: string, message: Message): void {
+export function sendPacket(node: FeatureHost, to: Member, state: string, message: Message): void {
   sendBytes(node, to, encodePacket(state, message));
 }
 
-export function sendBytes(node: DoyenNode, to: Member, data: Uint8Array): void {
+export function sendBytes(node: FeatureHost, to: Member, data: Uint8Array): void {
   node.engine.send({ channel: REPLICATION_CHANNEL, to: to.id, data, epoch: 0 });
 }
 
@@ -29,7 +29,7 @@ export function decodeMessage(state: string, data: Uint8Array): Message {
 
 /** Returns `null`, and reports a violation, if the packet is malformed. */
 export function decodePacket(
-  node: DoyenNode,
+  node: FeatureHost,
   from: Member,
   data: Uint8Array,
 ): readonly [state: string, content: Message | Frame] | null {
@@ -41,10 +41,10 @@ export function decodePacket(
   }
 }
 
-export function reportViolation(node: DoyenNode, instance: string, error: unknown): void {
-  const peer = node.members.find((member) => member.instance === instance)?.id ?? instance;
+export function reportViolation(node: FeatureHost, instance: string, error: unknown): void {
+  const peer = node.engine.members.find((member) => member.instance === instance)?.id ?? instance;
   const detail = `invalid replication message: ${String(error).slice(0, 200)}`;
-  node.featureHost.violation(peer, 'R18', detail);
+  node.violation(peer, 'R18', detail);
 }
 
 const INPUTS = new WeakMap<Message, Uint8Array>();

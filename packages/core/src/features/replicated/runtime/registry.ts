@@ -5,7 +5,7 @@ import type { Failure, HandoverReason } from '../../../base/reasons.ts';
 import { formatValue } from '../../../base/validation.ts';
 import { REPLICATION_CHANNEL } from '../../../node/channel.ts';
 import { type EngineEvent, hasEnded } from '../../../node/engine.ts';
-import { type Feature, isBounce, type Proposal } from '../../../node/feature.ts';
+import { type Feature, type FeatureHost, isBounce, type Proposal } from '../../../node/feature.ts';
 import type { Inspection } from '../../../node/inspection.ts';
 import { leftError } from '../../../node/leadership.ts';
 import type { DoyenNode } from '../../../node/node.ts';
@@ -17,18 +17,18 @@ import { decodePacket, sendPacket } from './network.ts';
 /** Opens a state on a node or, if it is already open, replaces its definition. */
 export function openState(node: DoyenNode, definition: Definition): ReplicaDriver {
   const known = node.features.find(REPLICATION_CHANNEL) as Registry | undefined;
-  return (known ?? node.features.add(new Registry(node))).open(definition);
+  return (known ?? node.features.add(new Registry(node.featureHost))).open(definition);
 }
 
 /** Routes a node's events to its replicated states. */
 class Registry implements Feature {
   readonly channel = REPLICATION_CHANNEL;
-  readonly #node: DoyenNode;
+  readonly #node: FeatureHost;
   readonly #drivers = new Map<string, ReplicaDriver>();
   readonly #departed = new Set<string>();
   readonly #device: Promise<string>;
 
-  constructor(node: DoyenNode) {
+  constructor(node: FeatureHost) {
     this.#node = node;
     this.#device = identifyDevice(node);
     const { topology } = node.engine;
@@ -45,7 +45,7 @@ class Registry implements Feature {
       );
     }
     // A state that is closed while its node runs has been forgotten, and can be opened afresh.
-    if (known && (!known.closed || this.#node.hasEnded)) {
+    if (known && (!known.closed || hasEnded(this.#node.engine.state))) {
       known.redefine(definition);
       return known;
     }
@@ -66,7 +66,7 @@ class Registry implements Feature {
       counters,
     });
     this.#drivers.set(definition.name, driver);
-    if (this.#node.hasEnded) driver.close(leftError());
+    if (hasEnded(this.#node.engine.state)) driver.close(leftError());
     // A deletion that is still under way would otherwise remove what the new replica saves.
     void Promise.allSettled([known?.deletion]).then(() => driver.start(this.#device));
     return driver;
