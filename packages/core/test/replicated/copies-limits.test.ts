@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Saved } from '../../src/features/replicated/protocol/snapshot.ts';
-import { type Copies, openCopies } from '../../src/features/replicated/runtime/copies.ts';
+import { type Copies, openCopies } from '../../src/features/replicated/runtime/copies/copies.ts';
 import type { Json } from '../../src/features/replicated/value/json.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { drive, simulateMode } from './room.ts';

@@ -439,7 +439,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 4,
     edits: [
       [DRIVER, 'if (this.#isStarted)', 'if (false)'],
-      ['runtime/copies.ts', 'this.#offerStrangers(journal);', ''],
+      ['runtime/copies/copies.ts', 'this.#offerStrangers(journal);', ''],
     ],
   },
   {

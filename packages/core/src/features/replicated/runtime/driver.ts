@@ -27,7 +27,7 @@ import { Replica } from '../protocol/replica.ts';
 import type { Saved } from '../protocol/snapshot.ts';
 import type { Frame } from '../transfer/frames.ts';
 import { Transfers } from '../transfer/transfers.ts';
-import { type Copies, openCopies } from './copies.ts';
+import { type Copies, openCopies } from './copies/copies.ts';
 import { Loop } from './loop.ts';
 import { decodeMessage, encodePacket, reportViolation, sendBytes, sendPacket } from './network.ts';
 import { JournalStorage, memoryStorage, type Storage, type StorageListener } from './storage.ts';

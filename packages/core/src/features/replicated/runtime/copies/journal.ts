@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { DoyenError } from '../../../base/error.ts';
-import type { Journal } from '../../../base/journal.ts';
-import { MAX_ENTRY_LENGTH } from '../../../store/checked-journal.ts';
-import { parse, savedSchema } from '../protocol/schema.ts';
-import type { Saved } from '../protocol/snapshot.ts';
-import { diff } from '../value/diff.ts';
-import { applyPatch, type Patch } from '../value/patch.ts';
+import { DoyenError } from '../../../../base/error.ts';
+import type { Journal } from '../../../../base/journal.ts';
+import { MAX_ENTRY_LENGTH } from '../../../../store/checked-journal.ts';
+import { parse, savedSchema } from '../../protocol/schema.ts';
+import type { Saved } from '../../protocol/snapshot.ts';
+import { diff } from '../../value/diff.ts';
+import { applyPatch, type Patch } from '../../value/patch.ts';
 
 /** A device's storage and wall clock. */
 export interface Device {

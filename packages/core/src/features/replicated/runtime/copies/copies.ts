@@ -1,0 +1,246 @@
+import { DoyenError } from '../../../../base/error.ts';
+import type { Journal } from '../../../../base/journal.ts';
+import type { FeatureHost } from '../../../../node/feature.ts';
+import { EvictionError } from '../../../../store/eviction-error.ts';
+import { indexedDbJournal } from '../../../../store/indexed-db-journal.ts';
+import type { Saved } from '../../protocol/snapshot.ts';
+import { CopiesIndex } from './journal-index.ts';
+import { CopiesJournal, type Copy, type Device, isCorruption } from './journal.ts';
+import { Offers } from './offers.ts';
+import { Scope } from './scope.ts';
+import { Turns, WAIT_SECONDS, within } from './turns.ts';
+import { Upkeep } from './upkeep.ts';
+
+/**
+ * The saved copies of one state on one device. Each page has its own, because tabs can be on different
+ * forks. A copy is not a vote, so the room carries on in memory when storage fails.
+ */
+export interface Copies {
+  /** Reads the other pages' copies. Never rejects, and gives up waiting after 3 s. */
+  load(): Promise<void>;
+  /** Returns the eligible copies that `load()` has found, each version once. Cheap. */
+  take(isEligible: (page: string, saved: Saved) => boolean): Saved[];
+  /**
+   * Saves this page's copy, which replaces the copies taken so far unless they are stronger. Saves
+   * during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
+   */
+  save(saved: Saved): Promise<void>;
+  /** Saves the last copy again if the wall clock has been set since, which would mislead the next page. */
+  correctSkew(skewMs: number): void;
+  /** Lets queued writes finish. */
+  close(): void;
+  /** Closes, and deletes every page's copy. @throws DoyenError `storage-failed` */
+  forget(): Promise<void>;
+}
+
+export interface CopiesListener {
+  /** Called once per outage, and whenever damaged copies are discarded. */
+  onFailure(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void;
+  /** Copies have been read after `load()` gave up waiting, or without it. */
+  onLoaded(): void;
+}
+
+/** Returns `null` if the node has nowhere to save. */
+export function openCopies(node: FeatureHost, name: string, listener: CopiesListener): Copies | null {
+  const { topology, host } = node.engine;
+  if (topology.kind !== 'devices') return null;
+  const open = topology.journal ?? ('indexedDB' in globalThis ? openInBrowser : null);
+  if (!open) return null;
+  const device = { open, wallNow: () => host.wallNow() };
+  return new DeviceCopies(node, device, new Scope(node, topology, name), listener);
+}
+
+/** A copy is not a vote, so it need not wait for a flush. It still survives a killed browser. */
+const openInBrowser = (key: string): Journal => indexedDbJournal(key, { durability: 'relaxed' });
+
+/** The requests that one turn at the journal serves. */
+interface Work {
+  readonly needsLoad?: true;
+  readonly isRenewal?: true;
+  readonly write?: { readonly saved: Saved; readonly replaces: readonly Copy[] };
+}
+
+class DeviceCopies implements Copies {
+  readonly #node: FeatureHost;
+  readonly #device: Device;
+  readonly #scope: Scope;
+  readonly #listener: CopiesListener;
+  readonly #index: CopiesIndex;
+  readonly #turns: Turns<Work>;
+  readonly #upkeep: Upkeep;
+  readonly #offers = new Offers();
+  #journal: CopiesJournal | null = null;
+  #lastWrite: Work['write'];
+  #sequence = 0;
+  /** When the copies of unknown pages may next be offered. */
+  #strangersAt = -Infinity;
+
+  constructor(node: FeatureHost, device: Device, scope: Scope, listener: CopiesListener) {
+    this.#node = node;
+    this.#device = device;
+    this.#scope = scope;
+    this.#listener = listener;
+    this.#index = new CopiesIndex(device, this.#onDamage);
+    this.#turns = new Turns(node.engine.host, {
+      serve: (work, release) => this.#serveOrReopen(work, release),
+      onServed: () => this.#sweepIfDue(),
+      onReset: () => this.#closeJournal(),
+      onOutage: (cause) => listener.onFailure('storage-failed', cause),
+    });
+    this.#upkeep = new Upkeep(node.engine.host, () => {
+      if (this.#lastWrite) void this.#turns.request({ isRenewal: true, write: this.#lastWrite });
+    });
+  }
+
+  load(): Promise<void> {
+    return this.#turns.request({ needsLoad: true });
+  }
+
+  take(isEligible: (page: string, saved: Saved) => boolean): Saved[] {
+    if (!this.#followScope() || !this.#scope.isSettled) return [];
+    const copies = this.#offers.take(isEligible);
+    this.#scope.isBound ||= copies.length > 0;
+    return copies;
+  }
+
+  save(saved: Saved): Promise<void> {
+    if (this.#followScope()) this.#scope.isBound = true;
+    // Decided now, because `saved` lacks the calls of a copy that is taken before the write starts.
+    this.#lastWrite = { saved, replaces: this.#offers.replacedBy(saved) };
+    if (!this.#turns.isClosed) this.#upkeep.start();
+    return this.#turns.request({ write: this.#lastWrite });
+  }
+
+  correctSkew(skewMs: number): void {
+    const last = this.#lastWrite;
+    if (!last || Math.abs(skewMs - last.saved.skewMs) <= MAX_SKEW_ERROR_MS) return;
+    this.#lastWrite = { ...last, saved: { ...last.saved, skewMs } };
+    void this.#turns.request({ write: this.#lastWrite });
+  }
+
+  close(): void {
+    this.#offers.offer([]);
+    this.#upkeep.stop();
+    this.#turns.close();
+  }
+
+  async forget(): Promise<void> {
+    this.#turns.discard();
+    this.close();
+    try {
+      await within(this.#node.engine.host, FORGET_SECONDS, this.#delete());
+    } catch (cause) {
+      const message = `forget(): could not delete the saved copies. Close this site's other tabs, and try again. ${String(cause)}`;
+      throw new DoyenError('storage-failed', message, { cause });
+    }
+  }
+
+  async #delete(): Promise<void> {
+    await this.#scope.settle(WAIT_SECONDS * 1000);
+    await this.#turns.running;
+    await this.#index.delete(this.#scope.key);
+  }
+
+  /** Follows a change of the node's secrets. Returns `false` if that has ended saving. */
+  #followScope(): boolean {
+    // The last write of a page that has closed belongs to the scope that the page had.
+    const change = this.#turns.isClosed ? 'same' : this.#scope.refresh();
+    if (change === 'too-late') {
+      this.#turns.fail(new Error('a transport declared a secret after the state was first used'));
+      this.#turns.discard();
+      this.close();
+    } else if (change === 'changed') {
+      this.#offers.offer([]);
+      this.#closeJournal();
+      void this.load().then(() => this.#turns.isClosed || this.#listener.onLoaded());
+    }
+    return change !== 'too-late';
+  }
+
+  /** A handle also fails when another tab calls `forget()`, which is no fault if a new one works. */
+  async #serveOrReopen(work: Work, release: (() => void) | null): Promise<void> {
+    if (!this.#followScope()) return;
+    const journal = this.#openJournal();
+    try {
+      await this.#serve(journal, work, release);
+    } catch (error) {
+      // This turn was abandoned, or its scope has changed.
+      if (journal !== this.#journal) return;
+      this.#closeJournal();
+      if (Object(error).cause instanceof EvictionError || error instanceof EvictionError)
+        this.#turns.fail(error);
+      if (isCorruption(error)) {
+        this.#onDamage(error);
+        await this.#index.delete(journal.key);
+      }
+      await this.#serve(this.#openJournal(), work, release);
+    }
+  }
+
+  async #serve(journal: CopiesJournal, work: Work, release: (() => void) | null): Promise<void> {
+    const { instance } = this.#node;
+    const { needsLoad, isRenewal, write } = work;
+    if (needsLoad || !journal.isRead) await journal.read();
+    if (needsLoad) {
+      this.#offers.offer(journal.usableCopies(instance));
+      const { isClosed, isFailing } = this.#turns;
+      if (!isClosed && (isFailing || !release)) this.#listener.onLoaded();
+    }
+    if (write) {
+      // A copy that the index does not list would never expire.
+      if (isRenewal || !journal.copies.has(instance)) await this.#index.add(journal.key);
+      await journal.write({ ...write, page: instance, nextSequence: this.#nextSequence });
+      this.#offerStrangers(journal);
+    }
+    release?.();
+    this.#offers.prune(journal.copies);
+    await journal.tidy(instance);
+  }
+
+  /** A tab can come and go while this one is frozen. Only the entries before a write reveal that. */
+  #offerStrangers(journal: CopiesJournal): void {
+    const { engine, instance } = this.#node;
+    const now = engine.host.now();
+    const isStranger = (copy: Copy) =>
+      !engine.members.some((member) => member.instance === copy.page) && this.#offers.isNew(copy);
+    if (this.#turns.isClosed || now < this.#strangersAt) return;
+    if (![...journal.copies.values()].some(isStranger)) return;
+    // Inheriting causes a write, so two running tabs that cannot reach each other would never stop.
+    this.#strangersAt = now + STRANGERS_MS;
+    this.#offers.offer(journal.usableCopies(instance));
+    this.#listener.onLoaded();
+  }
+
+  /** Starts from the clock, so that a state that is forgotten and reopened does not repeat a number. */
+  readonly #nextSequence = (): number => {
+    this.#sequence = Math.max(this.#sequence + 1, Math.floor(this.#node.engine.host.now()));
+    return this.#sequence;
+  };
+
+  #sweepIfDue(): void {
+    const turns = this.#turns;
+    if (turns.isClosed || !this.#journal || !this.#upkeep.claimSweep()) return;
+    this.#index.sweep(this.#journal.key).catch((error: unknown) => {
+      if (!turns.isFailing && !turns.isClosed) this.#listener.onFailure('storage-failed', error);
+    });
+  }
+
+  #openJournal(): CopiesJournal {
+    this.#journal ??= new CopiesJournal(this.#device, this.#scope.key, this.#onDamage);
+    return this.#journal;
+  }
+
+  #closeJournal(): void {
+    this.#journal?.close();
+    this.#journal = null;
+  }
+
+  readonly #onDamage = (cause: unknown): void => {
+    const code = isCorruption(cause) ? 'storage-corrupt' : 'storage-failed';
+    if (!this.#turns.isClosed) this.#listener.onFailure(code, cause);
+  };
+}
+
+const FORGET_SECONDS = 10;
+const MAX_SKEW_ERROR_MS = 2000;
+const STRANGERS_MS = 1000;
