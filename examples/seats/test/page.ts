@@ -45,7 +45,7 @@ const customer = {
   node,
   user: owner,
   buy,
-  device: () => identifyDevice(node),
+  device: () => identifyDevice(node.featureHost),
   startShopping() {
     shopping ??= shop();
   },

@@ -6,7 +6,7 @@ import { joinRoom } from '@doyen/webrtc/room';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
 import { createElement } from 'react';
 import { renderToString } from 'react-dom/server';
-import { afterEach, beforeEach, expect, expectTypeOf, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 
 configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
 
@@ -90,6 +90,39 @@ test('reports the progress of a download before the room is ready, and then forg
   unmount();
   await waitFor(() => expect(observer.result.current).toBe(0));
   await host.node.leave();
+});
+
+test('waits for a call that was made just before it unmounted, and then leaves', async () => {
+  const host = await counterOf(1)({ cluster, signal: new AbortController().signal });
+  const { latest, unmount } = await mount();
+  const { actions, room } = latest();
+  const call = actions.add(2);
+  unmount();
+  expect(await call).toBe(2);
+  await waitFor(() => expect(room.node.state).toBe('left'));
+  await host.node.leave();
+});
+
+test('leaves after 8 s if a call stays pending', async () => {
+  const { latest, unmount } = await mount();
+  const { room } = latest();
+  vi.spyOn(room, 'pending', 'get').mockReturnValue(1);
+  const leave = vi.spyOn(room.node, 'leave');
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  unmount();
+  await vi.advanceTimersByTimeAsync(7900);
+  expect(leave).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(200);
+  expect(leave).toHaveBeenCalled();
+});
+
+test('R35: leaves rollbacks to the room’s warning until a component reads the error', async () => {
+  const { latest } = await mount();
+  const listen = vi.spyOn(latest().room, 'addEventListener');
+  expect([latest().preview, listen.mock.calls]).toEqual([{ count: 0 }, []]);
+  expect(latest().error).toBeUndefined();
+  expect(listen).toHaveBeenCalledWith('rollback', expect.any(Function));
 });
 
 test('stops showing a room that has been forgotten', async () => {

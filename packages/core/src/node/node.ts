@@ -236,7 +236,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     listener: Listener<NodeEventMap[Type] & Event> | null,
     options?: AddEventListenerOptions | boolean,
   ): void {
-    const tracked = type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
+    const tracked =
+      type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
     super.addEventListener(type, tracked, options);
   }
 
@@ -245,7 +246,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     listener: Listener<NodeEventMap[Type] & Event> | null,
     options?: EventListenerOptions | boolean,
   ): void {
-    const tracked = type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
+    const tracked =
+      type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
     super.removeEventListener(type, tracked, options);
   }
 

@@ -79,7 +79,9 @@ test('R18: a batch that names an unknown caller is reported and changes nothing'
     await sim.run(200);
   };
   const invalid = [
-    ...[1, -1, 0.5, 'length', null, { id: 'a' }].map((caller) => ({ calls: [[caller, 'add', '']] })),
+    ...[1, -1, 0.5, 'length', null, { id: 'a' }].map((caller) => ({
+      calls: [[caller, 'add', '']],
+    })),
     { calls: [[0]] },
     { calls: [[0, 'add', 'not a hash']] },
     { calls: Array(1025).fill([0, 'add', '']) },

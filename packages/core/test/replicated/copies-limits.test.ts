@@ -12,7 +12,12 @@ function savedOf(value: Json, stake = 0): Saved {
   const ballot = '1/a';
   const header = { ballot, step: stake, fork: ballot, voters: [{ a: 'a' }], version: 0 };
   const progress = { index: stake, stake, provisional: null };
-  const tables = { timers: [], callers: [], retired: [], log: { first: 0, last: 0, chunks: {}, callers: [] } };
+  const tables = {
+    timers: [],
+    callers: [],
+    retired: [],
+    log: { first: 0, last: 0, chunks: {}, callers: [] },
+  };
   const times = { time: 0, horizon: 0, horizonTime: 0 };
   return {
     snapshot: { ...header, ...progress, ...tables, ...times, value: [value] },

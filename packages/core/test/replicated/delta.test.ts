@@ -28,7 +28,10 @@ const anyCall = fc.record({
 });
 type AnyCall = typeof anyCall extends fc.Arbitrary<infer T> ? T : never;
 
-function record(snapshot: Snapshot, { caller, user, input, fingerprint, error, ...rest }: AnyCall): Snapshot {
+function record(
+  snapshot: Snapshot,
+  { caller, user, input, fingerprint, error, ...rest }: AnyCall,
+): Snapshot {
   const instance = `instance-${caller}`;
   const old = findCaller(snapshot, instance);
   const id = (old?.id ?? 0) + 1 + rest.skippedIds;
@@ -36,7 +39,15 @@ function record(snapshot: Snapshot, { caller, user, input, fingerprint, error, .
   const failure = error && { error };
   const outcomes = [...(old?.outcomes.slice(-1 - rest.keptOutcomes, -1) ?? []), { id, ...failure }];
   const from = { id: instance, instance, user };
-  const call = { id, name: 'act', from, time, ...(input !== undefined && { input }), ...(fingerprint && { fingerprint }), ...failure };
+  const call = {
+    id,
+    name: 'act',
+    from,
+    time,
+    ...(input !== undefined && { input }),
+    ...(fingerprint && { fingerprint }),
+    ...failure,
+  };
   const next = withRecord(snapshot, { instance, id, index, time, outcomes });
   return { ...next, log: appendToLog(next.log, call) };
 }
@@ -64,7 +75,14 @@ test('R5: a delta reproduces a step exactly, however wrong its batch is about th
 });
 
 test('R5: a delta reproduces a step with more calls than a batch, or than the log', () => {
-  const call = { user: 'ann', skippedIds: 0, keptOutcomes: 0, input: undefined, fingerprint: undefined, error: undefined };
+  const call = {
+    user: 'ann',
+    skippedIds: 0,
+    keptOutcomes: 0,
+    input: undefined,
+    fingerprint: undefined,
+    error: undefined,
+  };
   const stepOf = (count: number) => range(count).map((at) => ({ ...call, caller: at % 150 }));
   expectExact([1, 1100, 2200, 100].map(stepOf));
 });

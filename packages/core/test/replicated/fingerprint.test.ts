@@ -37,8 +37,24 @@ test.each<[string, object, object, Recipe]>([
   ['keys have another order', { a: { x: 1, y: 2 } }, { a: { y: 2, x: 1 } }, (d) => delete d.a],
   ['the edited item has moved', [rent, milk], [keys, milk, rent], tick],
   ['the deleted item has moved', ['a', 'b'], ['c', 'b', 'a'], (l) => l.splice(l.indexOf('a'), 1)],
-  ['another field of an item with a unique id has changed', [task], [{ ...task, text: '' }], tickFirst],
-  ['another cell has changed', [[0, 0], [0, 0]], [[0, 1], [1, 0]], (rows) => (rows[0][0] = 2)],
+  [
+    'another field of an item with a unique id has changed',
+    [task],
+    [{ ...task, text: '' }],
+    tickFirst,
+  ],
+  [
+    'another cell has changed',
+    [
+      [0, 0],
+      [0, 0],
+    ],
+    [
+      [0, 1],
+      [1, 0],
+    ],
+    (rows) => (rows[0][0] = 2),
+  ],
   [
     'a column has gained a card',
     [{ name: 'a', cards: [rent] }],
@@ -54,7 +70,12 @@ test.each<[string, object, object, Recipe]>([
   ['a counter has changed', { count: 1 }, { count: 2 }, (draft) => (draft.count += 1)],
   ['an added key exists', { sold: {} }, { sold: { a: 'ann' } }, ({ sold }) => (sold.a = 'bob')],
   ['a key is set to undefined', { a: 1 }, { a: 2 }, (draft) => (draft.a = undefined)],
-  ['another key is deleted', { a: 1 }, { b: 1 }, (draft) => delete draft[Object.keys(draft)[0] ?? '']],
+  [
+    'another key is deleted',
+    { a: 1 },
+    { b: 1 },
+    (draft) => delete draft[Object.keys(draft)[0] ?? ''],
+  ],
   ['an index edits another item', [milk], [rent, milk], tickFirst],
   ['a counter id names another item', [{ ...milk, id: 1 }], [{ ...rent, id: 1 }], tickFirst],
   ['an index deletes another item', [milk, rent], [rent], (list) => list.shift()],

@@ -129,34 +129,42 @@ test('R8: a caller whose outcome 4 MiB of others push out is rejected, and never
 test.each([
   [383, 1],
   [384, 'leader-lost'],
-])('R8: the caller table holds the unseen outcomes of 384 callers (%i others)', async (others, outcome) => {
-  const { sim, list } = await room('devices');
-  const wire = new Wiretap(sim);
-  wire.drop = ({ to }) => to === 'n3';
-  const call = outcomeOf(list('n3').actions.add('once'));
-  await sim.run(200);
-  // Starting this many nodes would be slow, so the leader is handed their calls directly.
-  const [node, leader] = [sim.node('n1'), list('n1')];
-  const hello = { type: 'hello', profile: { revision: 1, version: 0, device: 'v', user: 'v' } };
-  const packets = [hello, wire.ofType('calls')[0]?.message].map((message) =>
-    new TextEncoder().encode(JSON.stringify(['list', message])),
-  );
-  const visitors = range(others).map((at) => ({ id: `v${at}`, instance: `v${at}` }));
-  const value = [...node.members, ...visitors];
-  const members = vi
-    .spyOn(ReplicaDriver.prototype, 'members', 'get')
-    .mockReturnValue(value as never);
-  onTestFinished(() => members.mockRestore());
-  for (const from of visitors)
-    for (const data of packets)
-      node.features.onEvent({ type: 'message', channel: REPLICATION_CHANNEL, from, data } as never);
-  await sim.runUntil(() => leader.value.length > others);
-  members.mockRestore();
-  await sim.run(3000);
-  wire.drop = null;
-  expect(await drive(sim, call)).toBe(outcome);
-  expect(leader.value).toHaveLength(others + 1);
-});
+])(
+  'R8: the caller table holds the unseen outcomes of 384 callers (%i others)',
+  async (others, outcome) => {
+    const { sim, list } = await room('devices');
+    const wire = new Wiretap(sim);
+    wire.drop = ({ to }) => to === 'n3';
+    const call = outcomeOf(list('n3').actions.add('once'));
+    await sim.run(200);
+    // Starting this many nodes would be slow, so the leader is handed their calls directly.
+    const [node, leader] = [sim.node('n1'), list('n1')];
+    const hello = { type: 'hello', profile: { revision: 1, version: 0, device: 'v', user: 'v' } };
+    const packets = [hello, wire.ofType('calls')[0]?.message].map((message) =>
+      new TextEncoder().encode(JSON.stringify(['list', message])),
+    );
+    const visitors = range(others).map((at) => ({ id: `v${at}`, instance: `v${at}` }));
+    const value = [...node.members, ...visitors];
+    const members = vi
+      .spyOn(ReplicaDriver.prototype, 'members', 'get')
+      .mockReturnValue(value as never);
+    onTestFinished(() => members.mockRestore());
+    for (const from of visitors)
+      for (const data of packets)
+        node.features.onEvent({
+          type: 'message',
+          channel: REPLICATION_CHANNEL,
+          from,
+          data,
+        } as never);
+    await sim.runUntil(() => leader.value.length > others);
+    members.mockRestore();
+    await sim.run(3000);
+    wire.drop = null;
+    expect(await drive(sim, call)).toBe(outcome);
+    expect(leader.value).toHaveLength(others + 1);
+  },
+);
 
 test.each([
   [1023, 0],

@@ -124,7 +124,10 @@ describe('frames', () => {
 
 describe('R18: unfinished downloads', () => {
   function receiver() {
-    const peer = new TransferPeer({ now: () => 0 } as Environment, { sendFrame: () => undefined, onProgress: () => undefined });
+    const peer = new TransferPeer({ now: () => 0 } as Environment, {
+      sendFrame: () => undefined,
+      onProgress: () => undefined,
+    });
     const receive = (kind: TransferKind, offset: number, length: number) => {
       const bytes = new Uint8Array(length);
       peer.receive({ type: 'part', kind, id: 1, round: 0, offset, total: 16 * MiB, bytes });

@@ -63,7 +63,11 @@ test.each<[name: string, app: App, violation: RegExp, edit: Edit]>([
     'items are compared by position',
     'ids from call.id',
     /^needless-rejection/,
-    [FINGERPRINT, 'describeLostItems(before, after);', 'describeLoss({ ...before }, { ...after });'],
+    [
+      FINGERPRINT,
+      'describeLostItems(before, after);',
+      'describeLoss({ ...before }, { ...after });',
+    ],
   ],
   [
     'overwrite is ignored',

@@ -5,7 +5,13 @@ let room: Room<{ count: number }, typeof actions>;
 
 const app = {
   async join(signaling: string): Promise<void> {
-    room = await joinRoom({ cluster: 'laptop', signaling, initial: { count: 0 }, actions, overwrite: ['add'] });
+    room = await joinRoom({
+      cluster: 'laptop',
+      signaling,
+      initial: { count: 0 },
+      actions,
+      overwrite: ['add'],
+    });
   },
   add: () => room.actions.add(),
   count: () => room.value.count,

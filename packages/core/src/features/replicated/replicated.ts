@@ -265,7 +265,11 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     options?: EventListenerOptions | boolean,
   ): void {
     const isTracked = type === 'rollback' && listener;
-    super.removeEventListener(type, isTracked ? this.#rollbacks.listeners.wrap(listener) : listener, options);
+    super.removeEventListener(
+      type,
+      isTracked ? this.#rollbacks.listeners.wrap(listener) : listener,
+      options,
+    );
   }
 
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */

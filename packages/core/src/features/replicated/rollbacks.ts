@@ -48,16 +48,23 @@ function describe(state: string, { calls, isTruncated }: Rollback): string {
   const lines = calls
     .slice(0, MAX_DESCRIBED_CALLS)
     .map(({ name, fate, error }) =>
-      fate === 'rejected' ? `${name}() was rejected: ${messageOf(error)}` : `${name}() was restored.`,
+      fate === 'rejected'
+        ? `${name}() was rejected: ${messageOf(error)}`
+        : `${name}() was restored.`,
     );
-  if (calls.length > lines.length) lines.push(`${calls.length - lines.length} more calls have changed.`);
+  if (calls.length > lines.length)
+    lines.push(`${calls.length - lines.length} more calls have changed.`);
   if (isTruncated) lines.push('Older calls may have been lost.');
   const hasConflict = calls.some(({ error }) => Object(error).code === 'conflict');
   return [
     `[doyen] A merge has changed this user's earlier calls to ${formatValue(state)}.`,
     ...lines.map((line) => `- ${line}`),
     'Listen for the "rollback" event to tell the user.',
-    ...(hasConflict ? ['If an action may overwrite newer values, as a counter may, list it in the overwrite option.'] : []),
+    ...(hasConflict
+      ? [
+          'If an action may overwrite newer values, as a counter may, list it in the overwrite option.',
+        ]
+      : []),
   ].join('\n');
 }
 

@@ -38,7 +38,13 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     plugins: [applyEdits([...ADJUSTABLE_LIMITS, ...edits])],
   });
   const module = { exports: {} as Pick<Build, 'replicated'> };
-  const limits = { records: Infinity, retiredGroups: Infinity, chunkCalls: 64, logChunks: Infinity, wholeBytes: Infinity };
+  const limits = {
+    records: Infinity,
+    retiredGroups: Infinity,
+    chunkCalls: 64,
+    logChunks: Infinity,
+    wholeBytes: Infinity,
+  };
   const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
   load(module, createRequire(SOURCE), limits);
   return { replicated: module.exports.replicated, limits };

@@ -105,13 +105,16 @@ function withLyingElection(world: World, node: SimNode): SimNode {
     inspect: () => feature?.inspect?.() ?? {},
   });
   return override(node, {
-    featureHost: { ...node.featureHost, engine: override(engine, {
-      validUntil: () => Infinity,
-      topology:
-        topology.kind === 'quorum'
-          ? { ...topology, voterIds: () => voters ?? topology.voterIds() }
-          : topology,
-    }) },
+    featureHost: {
+      ...node.featureHost,
+      engine: override(engine, {
+        validUntil: () => Infinity,
+        topology:
+          topology.kind === 'quorum'
+            ? { ...topology, voterIds: () => voters ?? topology.voterIds() }
+            : topology,
+      }),
+    },
     features: override(node.features, {
       find: () => feature,
       add(added) {

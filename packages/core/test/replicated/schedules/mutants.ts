@@ -272,7 +272,13 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R12: a fork that answers late is overwritten',
     profile: 'devices-leaderless',
     seed: 1,
-    edits: [['protocol/coordinator/coordinator.ts', 'this.#context.mode.isContender(report, phase.head)', 'false']],
+    edits: [
+      [
+        'protocol/coordinator/coordinator.ts',
+        'this.#context.mode.isContender(report, phase.head)',
+        'false',
+      ],
+    ],
   },
   {
     name: 'R12: a merge does not wait for known members',
@@ -308,7 +314,9 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
     seed: 2,
-    edits: [[EXECUTOR, 'containsCall(snapshot, call) !== false', 'containsCall(snapshot, call) === null']],
+    edits: [
+      [EXECUTOR, 'containsCall(snapshot, call) !== false', 'containsCall(snapshot, call) === null'],
+    ],
   },
   {
     name: 'R13: a forgotten caller is replayed',

@@ -247,7 +247,8 @@ async function outnumber(world: World, minority: readonly string[]): Promise<voi
     ids.map((id) => world.on(id)),
   ) as [Application[], Application[]];
   const ranCount = () => winners.reduce((sum, each) => sum + each.ranCount, 0);
-  const devices = (side: Application[]) => new Set(side.map(({ observer }) => observer.device)).size;
+  const devices = (side: Application[]) =>
+    new Set(side.map(({ observer }) => observer.device)).size;
   expectToLose(world, minority);
   world.sim.net.partition([[...minority]]);
   const before = ranCount();

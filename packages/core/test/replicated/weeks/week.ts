@@ -66,7 +66,8 @@ class Week {
     const [room] = await this.#open(PEOPLE);
     const { items, likes } = (room as Room).value;
     const all = [...this.#intents.values()];
-    const check = (isRight: boolean, violation: string) => isRight || this.#violations.push(violation);
+    const check = (isRight: boolean, violation: string) =>
+      isRight || this.#violations.push(violation);
     for (const { tag, name, isRejected } of all) {
       const isHarmless = name === 'like' || (name === 'add' && this.#app !== 'counter ids');
       check(!isHarmless || !isRejected, `needless-rejection: ${tag}`);
@@ -118,7 +119,12 @@ class Week {
     const isAimed = item && (name === 'toggle' || name === 'remove');
     const targets = name === 'reset' ? items : isAimed ? [item] : [];
     const input: Input = { tag, ...(isAimed && { target: item.id ?? index }) };
-    this.#intents.set(tag, { tag, name, texts: targets.map(({ text }) => text), isRejected: false });
+    this.#intents.set(tag, {
+      tag,
+      name,
+      texts: targets.map(({ text }) => text),
+      isRejected: false,
+    });
     await drive(this.#sim, room.actions[name](input));
     await this.#sim.run(300);
   }

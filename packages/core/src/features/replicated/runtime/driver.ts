@@ -4,8 +4,8 @@ import type { FaultCode } from '../../../base/fault.ts';
 import type { Journal } from '../../../base/journal.ts';
 import type { Member } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
-import type { InspectedReplica } from '../../../node/inspection.ts';
 import type { FeatureHost } from '../../../node/feature.ts';
+import type { InspectedReplica } from '../../../node/inspection.ts';
 import type { Topology } from '../../../node/topology.ts';
 import { indexedDbJournal } from '../../../store/indexed-db-journal.ts';
 import { replyTo } from '../protocol/acceptor.ts';
@@ -113,7 +113,8 @@ export class ReplicaDriver implements Environment {
       const isEmpty = !this.replica.client.published;
       this.#inheritCopies((page) => isEmpty || this.#findMember(page)?.status !== 'alive');
       this.#transfers.poll();
-      if (!this.replica.current) this.#bestProgress = Math.max(this.#bestProgress, this.#downloadProgress ?? 0);
+      if (!this.replica.current)
+        this.#bestProgress = Math.max(this.#bestProgress, this.#downloadProgress ?? 0);
       this.replica.poll();
       this.#savedCopies?.correctSkew(this.#skewMs);
       this.listener?.onUpdate();

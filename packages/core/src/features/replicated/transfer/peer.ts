@@ -152,7 +152,14 @@ export class TransferPeer {
     if (!download) return;
     const acknowledge = (problem?: Acknowledgment['problem']) => {
       const { received } = download;
-      this.#listener.sendFrame({ type: 'part-ack', kind, id, round, received, ...(problem && { problem }) });
+      this.#listener.sendFrame({
+        type: 'part-ack',
+        kind,
+        id,
+        round,
+        received,
+        ...(problem && { problem }),
+      });
     };
     if (offset > download.received) return void acknowledge('gap');
     // A part that adds little counts as lost, which bounds the number of pieces.

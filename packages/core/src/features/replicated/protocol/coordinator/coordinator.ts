@@ -77,7 +77,8 @@ export class Coordinator {
     }
     this.#phase.poll();
     const { head, proposedAt } = this.#phase;
-    if (mode.shouldRecover(head.voters, replicas, Math.max(proposedAt, this.#movedAt))) this.end = 'quorum-lost';
+    if (mode.shouldRecover(head.voters, replicas, Math.max(proposedAt, this.#movedAt)))
+      this.end = 'quorum-lost';
   }
 
   /** Asks new acceptors for their promise, and forgets those that are no longer reachable. */

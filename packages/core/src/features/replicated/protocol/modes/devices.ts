@@ -5,7 +5,13 @@ import type { Message } from '../messages.ts';
 import type { Header } from '../snapshot.ts';
 import { hasVoter, isQuorum, type VoterSet } from '../voters.ts';
 import { type Fork, isContender, rankForks } from './forks.ts';
-import { type Choice, isLargeForNetwork, type Mode, type Participant, type Survey } from './mode.ts';
+import {
+  type Choice,
+  isLargeForNetwork,
+  type Mode,
+  type Participant,
+  type Survey,
+} from './mode.ts';
 
 /** What the membership layer knows beyond the roster. */
 export interface Presence {
@@ -63,7 +69,11 @@ export class DevicesMode implements Mode {
   }
 
   /** Only recovery can fork (R11). A room that had lost most of its voters would otherwise wait forever. */
-  shouldRecover(voters: readonly VoterSet[], replicas: readonly string[], waitingSince: number): boolean {
+  shouldRecover(
+    voters: readonly VoterSet[],
+    replicas: readonly string[],
+    waitingSince: number,
+  ): boolean {
     return !isQuorum(voters, replicas) || this.#env.isDue(waitingSince + STALLED_MS);
   }
 

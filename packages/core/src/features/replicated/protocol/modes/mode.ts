@@ -62,7 +62,11 @@ export interface Mode {
    *
    * @param waitingSince - When the step in flight last made progress, or `Infinity` if there is none.
    */
-  shouldRecover(voters: readonly VoterSet[], replicas: readonly string[], waitingSince: number): boolean;
+  shouldRecover(
+    voters: readonly VoterSet[],
+    replicas: readonly string[],
+    waitingSince: number,
+  ): boolean;
   /** The voters that the state should have, given the replicas that have caught up. */
   desiredVoters(caughtUp: readonly Participant[], current: VoterSet): VoterSet;
   /** Whether a follower receives only committed steps. */

@@ -4,8 +4,8 @@ import type { FeatureHost } from '../../../../node/feature.ts';
 import { EvictionError } from '../../../../store/eviction-error.ts';
 import { indexedDbJournal } from '../../../../store/indexed-db-journal.ts';
 import type { Saved } from '../../protocol/snapshot.ts';
-import { CopiesIndex } from './journal-index.ts';
 import { CopiesJournal, type Copy, type Device, isCorruption } from './journal.ts';
+import { CopiesIndex } from './journal-index.ts';
 import { Offers } from './offers.ts';
 import { Scope } from './scope.ts';
 import { Turns, WAIT_SECONDS, within } from './turns.ts';
@@ -41,7 +41,11 @@ export interface CopiesListener {
 }
 
 /** Returns `null` if the node has nowhere to save. */
-export function openCopies(node: FeatureHost, name: string, listener: CopiesListener): Copies | null {
+export function openCopies(
+  node: FeatureHost,
+  name: string,
+  listener: CopiesListener,
+): Copies | null {
   const { topology, host } = node.engine;
   if (topology.kind !== 'devices') return null;
   const open = topology.journal ?? ('indexedDB' in globalThis ? openInBrowser : null);
@@ -158,7 +162,7 @@ class DeviceCopies implements Copies {
   }
 
   /** A handle also fails when another tab calls `forget()`, which is no fault if a new one works. */
-  async #serveOrReopen(work: Work, release: (() => void) | null): Promise<void> {
+  async #serveOrReopen(work: Work, release?: () => void): Promise<void> {
     if (!this.#followScope()) return;
     const journal = this.#openJournal();
     try {
@@ -177,7 +181,7 @@ class DeviceCopies implements Copies {
     }
   }
 
-  async #serve(journal: CopiesJournal, work: Work, release: (() => void) | null): Promise<void> {
+  async #serve(journal: CopiesJournal, work: Work, release?: () => void): Promise<void> {
     const { instance } = this.#node;
     const { needsLoad, isRenewal, write } = work;
     if (needsLoad || !journal.isRead) await journal.read();

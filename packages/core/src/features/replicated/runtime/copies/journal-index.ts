@@ -1,12 +1,6 @@
 import * as v from 'valibot';
 import type { Journal } from '../../../../base/journal.ts';
-import {
-  CopiesJournal,
-  corruption,
-  type Device,
-  EXPIRY_MS,
-  isCorruption,
-} from './journal.ts';
+import { CopiesJournal, corruption, type Device, EXPIRY_MS, isCorruption } from './journal.ts';
 
 /** For each journal's key, a time that none of its copies is older than. */
 type Listing = Map<string, number>;

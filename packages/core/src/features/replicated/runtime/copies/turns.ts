@@ -2,8 +2,8 @@ import type { Clock } from '../../../../base/clock.ts';
 import { withResolvers } from '../../../../base/promise.ts';
 
 export interface TurnHandler<Work> {
-  /** @param release - Lets the callers continue before the turn has ended. `null` if nobody waits. */
-  serve(work: Work, release: (() => void) | null): Promise<void>;
+  /** @param release - Lets the callers continue before the turn has ended. Absent if nobody waits. */
+  serve(work: Work, release?: () => void): Promise<void>;
   onServed(): void;
   /** Whatever a turn was using is no longer needed, because the turn has failed or the queue has closed. */
   onReset(): void;
@@ -100,7 +100,7 @@ export class Turns<Work extends object> {
     this.#work = this.#wait = null;
     const startedAt = this.#clock.now();
     try {
-      await within(this.#clock, ABANDON_SECONDS, this.#handler.serve(work, wait && wait.end));
+      await within(this.#clock, ABANDON_SECONDS, this.#handler.serve(work, wait?.end));
       // Storage that works but is always slow would otherwise delay every other call.
       if (this.#clock.now() - startedAt < WAIT_SECONDS * 1000) this.isFailing = false;
       this.#retryCount = 0;
