@@ -10,10 +10,10 @@ function slugify(heading: string): string {
     .replaceAll(' ', '-');
 }
 
-/** The internals link to files that are not part of the site. Shows their paths instead. */
+/** Pages link to files that are not part of the site. Shows their paths instead. */
 function nameRepositoryFiles(md: MarkdownRenderer): void {
   md.core.ruler.push('repository-files', ({ tokens, env }) => {
-    if (!env.relativePath?.startsWith('internals/')) return;
+    if (!/^(internals|guide)\//.test(env.relativePath ?? '')) return;
     const inline = tokens.flatMap(({ children }) => children ?? []);
     for (const [index, open] of inline.entries()) {
       const href = open.attrGet('href');
