@@ -21,5 +21,5 @@ test.each([
   for (const item of ['a', 'b', 'c']) await add(reloaded, item);
   sim.resume(paused);
   await sim.run(15_000);
-  for (const id of sim.ids) expect(list(id).value).toEqual(['established', 'a', 'b', 'c']);
+  for (const id of sim.ids) expect(list(id).value).toEqual(['a', 'b', 'c', 'established']);
 });

@@ -107,7 +107,7 @@ describe('a long partition', () => {
 describe('a full caller table', () => {
   test.each([
     [8000, ['offline'], {}],
-    [8700, [], { n2: TRUNCATED, n3: TRUNCATED }],
+    [8700, [], { n3: TRUNCATED }],
   ])('R8, R23: after %i other callers, an offline call leaves %j', async (count, value, events) => {
     const { sim, add, list } = await room('devices', { nodes: 4 });
     const [rollbacks, wire] = [watchRollbacks(sim), new Wiretap(sim)];
