@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import { randomKey } from './random-key.ts';
+import { requestDatabase } from './request-database.ts';
 
 /**
  * Returns a random key shared by all tabs, frames and workers of this origin and browser profile.
@@ -27,7 +28,7 @@ export function browserKey(): Promise<string> {
       );
     try {
       // Version 2, because other code that merely opens this database creates an empty version 1.
-      const request = indexedDB.open('doyen-browser-key', 2);
+      const request = requestDatabase(indexedDB, 'doyen-browser-key', 2);
       // Only one page runs the upgrade. The others read the store name that it chose.
       request.onupgradeneeded = () => request.result.createObjectStore(randomKey());
       request.onsuccess = () => {

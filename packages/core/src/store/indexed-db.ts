@@ -1,3 +1,5 @@
+import { requestDatabase } from '../platform/request-database.ts';
+
 /**
  * Opens version 1 of a database, calling `create` if it is new. It can time out, because another
  * page can stall `open()` indefinitely, by blocking a deletion or by hanging during the creation.
@@ -7,7 +9,7 @@ export function openDatabase(
   name: string,
   create: (database: IDBDatabase, upgrade: IDBTransaction | null) => void,
 ): Promise<IDBDatabase> {
-  const request = factory.open(name, 1);
+  const request = requestDatabase(factory, name, 1);
   request.onupgradeneeded = () => create(request.result, request.transaction);
   const opened = new Promise<IDBDatabase>((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);

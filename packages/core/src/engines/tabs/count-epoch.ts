@@ -1,3 +1,5 @@
+import { requestDatabase } from '../../platform/request-database.ts';
+
 /**
  * Returns an epoch greater than `above` and all earlier results. The counter is stored in
  * IndexedDB, so it survives browser restarts, and is shared by all clusters of the origin.
@@ -7,7 +9,7 @@ export function countEpoch(above: number): Promise<number> {
   return new Promise<number>((resolve, reject) => {
     // Browser bugs can leave a request pending forever.
     timer = setTimeout(() => reject(new Error('The IndexedDB request timed out.')), ANSWER_MS);
-    const opening = indexedDB.open(STORE, VERSION);
+    const opening = requestDatabase(indexedDB, STORE, VERSION);
     opening.onupgradeneeded = () => {
       opening.result.createObjectStore(STORE, { autoIncrement: true });
     };

@@ -1,4 +1,5 @@
 import { randomKey } from '../../platform/random-key.ts';
+import { requestDatabase } from '../../platform/request-database.ts';
 
 /** The name of an empty database, and of the channel on which its creation is announced. */
 export const SENTINEL = 'doyen-sentinel';
@@ -42,7 +43,7 @@ class Sentinel {
   #connect(failures: number): void {
     if (this.#isClosed) return;
     try {
-      const request = indexedDB.open(SENTINEL);
+      const request = requestDatabase(indexedDB, SENTINEL);
       let isNew = false;
       request.onupgradeneeded = () => {
         isNew = true;
