@@ -67,3 +67,27 @@ test('a round of poker survives an outage, its host and a reload of everyone, an
   expect(errors).toEqual([]);
   for (const context of contexts) await context.close();
 });
+
+test('a player is shown a call that a merge has rejected', async ({ browser, demo, room }) => {
+  const contexts = [await browser.newContext(), await browser.newContext()] as const;
+  const visit = async (device: 0 | 1) => {
+    const page = await contexts[device].newPage();
+    await page.goto(`http://localhost:${demo.port}/poker.html#${room}`);
+    return page;
+  };
+  // Each of them is alone in the room, and removes the same story.
+  for (const device of [0, 1] as const) {
+    const page = await visit(device);
+    await page
+      .getByRole('button', { name: /^Remove/ })
+      .first()
+      .click();
+    if (device === 0) await submit(page, 'Your name', 'Ada');
+    await saved(page);
+    await page.close();
+  }
+  await visit(0);
+  const bob = await visit(1);
+  await expect(bob.getByRole('alert')).toContainText('was undone in a merge');
+  for (const context of contexts) await context.close();
+});

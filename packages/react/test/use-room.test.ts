@@ -156,6 +156,7 @@ test('reports a call that a merge rejects, until it is restored, and a truncated
     act(() =>
       latest().room.dispatchEvent(Object.assign(new Event('rollback'), { calls, isTruncated })),
     );
+  expect(latest().error).toBeUndefined();
   const call = { name: 'add', input: 1, error: new Error('Taken') };
   rollBack([{ ...call, fate: 'rejected' }]);
   rollBack([{ ...call, input: 2, fate: 'restored' }]);

@@ -50,6 +50,29 @@ test('a seat in the guide stays sold after its buyer has closed', async () => {
   await lastOutput(await run('latecomer', ...GUIDE)).toBe('Error: Seat taken');
 });
 
+test("R34: the guide's list merges separate visits, and tells the author of a conflict", async () => {
+  const list = ['const notify = render;', guide('// list.ts'), 'globalThis.list = list;'];
+  const visit = async (device: string, script: string) => {
+    const tab = await run(device, ...list, `const { add, remove, like } = list.actions;`, script);
+    await tab.close();
+  };
+  const [ann, bob] = [await run('ann', ...list), await run('bob', ...list)];
+  await ann.evaluate("list.actions.add('rent')");
+  await bob.waitForFunction('list.value.items.length === 1');
+  await bob.evaluate('list.actions.like()');
+  await ann.waitForFunction('list.value.likes === 1');
+  await ann.evaluate('list.actions.like()');
+  for (const tab of [bob, ann]) await tab.close();
+  const removeRent = 'await remove(list.value.items[0].id);';
+  await visit('bob', `${removeRent} await add('tea'); await like();`);
+  await visit('ann', `${removeRent} for (const text of 'abc') await add(text); await like();`);
+
+  const [, returned] = [await run('ann', ...list), await run('bob', ...list)];
+  await lastOutput(returned).toBe('Your "remove" was rejected.');
+  const summary = 'list.value.likes + list.value.items.map(({ text }) => text).join()';
+  await expect.poll(() => returned.evaluate(summary), EVENTUALLY).toBe('4a,b,c,tea');
+});
+
 test("the guide's outbox is sent by a later leader", async () => {
   const outbox = ["const node = await app.joinTabs({ cluster: 'shop' });", guide('markSent')];
   const order = "await orders.actions.place({ id: '1', item: 'tea' });";

@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R1: a term has only one ballot',
     profile: 'devices-minority',
-    seed: 3,
+    seed: 1,
     edits: [[REPLICA, ' || this.#coordinator.end', '']],
   },
   {
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R7: a call can overtake a lost one',
     profile: 'quorum-impatient',
-    seed: 12,
+    seed: 15,
     edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
   },
   {
@@ -229,7 +229,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 1,
+    seed: 4,
     edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
   },
   {
@@ -369,7 +369,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a newcomer does not fetch the log',
     profile: 'rooms-newcomer',
-    seed: 1,
+    seed: 3,
     edits: [[REPLICA, 'this.#logFetcher.poll(current, this.#directory.replicas);', '']],
   },
   {

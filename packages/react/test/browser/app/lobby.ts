@@ -1,7 +1,6 @@
 // A room whose pages come and go: by navigating, or by changing a single-page app's route.
 import { joinRoom } from '@doyen/webrtc/room';
-import { createElement } from 'react';
-import { flushSync } from 'react-dom';
+import { createElement, useEffect } from 'react';
 import { createRoot } from 'react-dom/client';
 import { browserKey } from '../../../../core/src/platform/browser-key.ts';
 import { openDatabase } from '../../../../core/src/store/indexed-db.ts';
@@ -19,6 +18,12 @@ const join = (options?: RoomJoinOptions) =>
     actions: { add: (items, item: string) => items.push(item) },
   });
 
+function Form({ onReady }: { onReady(add: (item: string) => Promise<number>): void }) {
+  const add = useRoom('lobby', join)?.actions.add;
+  useEffect(() => void (add && setTimeout(onReady, 0, add)), [add, onReady]);
+  return null;
+}
+
 const lobby = {
   faults,
   join,
@@ -35,19 +40,11 @@ const lobby = {
   submitAndLeave: (item: string) =>
     new Promise<unknown>((resolve) => {
       const root = createRoot(document.createElement('div'));
-      let submit = (call: () => Promise<unknown>): void => {
-        submit = () => undefined;
-        setTimeout(() => {
-          resolve(call());
-          flushSync(() => root.unmount());
-        });
+      const onReady = (add: (item: string) => Promise<number>) => {
+        resolve(add(item));
+        root.unmount();
       };
-      function Form() {
-        const room = useRoom('lobby', join);
-        if (room) submit(() => room.actions.add(item));
-        return null;
-      }
-      root.render(createElement(Form));
+      root.render(createElement(Form, { onReady }));
     }),
 };
 addEventListener('pageshow', ({ persisted }) => (lobby.wasCached = persisted));
