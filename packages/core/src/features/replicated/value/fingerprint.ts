@@ -4,7 +4,6 @@
 //
 // Two runs of one call must agree if they destroy the same values, whatever else differs. So a summary
 // leaves out added values, new values, array positions and the order of keys.
-import { shortHash } from './hash.ts';
 import { findChangedRange, isArray, isObject, type Json, type JsonObject } from './json.ts';
 
 /** The keys that lead to a part of a value. It never leads into an array. */
@@ -26,7 +25,7 @@ export function fingerprintOf(
     labeled(JSON.stringify(path), describeLoss(valueAt(before, path), valueAt(after, path))),
   );
   const text = joinUnordered(losses);
-  return text ? shortHash(text).slice(0, FINGERPRINT_LENGTH) : undefined;
+  return text ? hash(text) : undefined;
 }
 
 /** Describes the parts of `before` that `after` lacks, or returns `''` if there are none. */
@@ -46,18 +45,39 @@ function describeLoss(before: Json | undefined, after: Json | undefined): string
  */
 function describeLostItems(before: readonly Json[], after: readonly Json[]): string {
   const { start, oldEnd, newEnd } = findChangedRange(before, after);
-  const moves = pairUp([...before].slice(start, oldEnd), [...after].slice(start, newEnd), (x) => x);
+  const [olds, news] = [sliceOf(before, start, oldEnd), sliceOf(after, start, newEnd)];
+  if (before.length === after.length && isGrid(before))
+    return describeEdits(olds.map((cell, at) => [cell, news[at]]));
+  const moves = pairUp(olds, news, (item) => item);
   const containers = (items: Json[]) => items.filter((item) => !isPrimitive(item));
-  const edits = pairUp(containers(moves.removed), containers(moves.added), identify);
+  const edits = pairUp(containers(moves.removed), containers(moves.added), (item) =>
+    isArray(item) ? canonicalize(item) : identify(item),
+  );
   // What remains has changed its identity, so only the order can tell which item became which.
   const rest = edits.removed.map((item, at) => [item, edits.added[at]] as const);
-  return joinUnordered([
-    ...moves.removed.filter(isPrimitive).map(canonicalize),
-    ...[...edits.pairs, ...rest].map(([old, next]) => {
-      const loss = describeLoss(old, next);
-      return loss && labeled(identify(old), loss);
-    }),
-  ]);
+  const deleted = moves.removed.filter(isPrimitive).map((item) => [item, undefined] as const);
+  return describeEdits([...edits.pairs, ...rest, ...deleted]);
+}
+
+function describeEdits(pairs: readonly (readonly [Json, Json | undefined])[]): string {
+  const losses = pairs.map(([old, next]) => {
+    const loss = describeLoss(old, next);
+    return loss && labeled(identify(old), loss);
+  });
+  return joinUnordered(losses);
+}
+
+/**
+ * A list rarely repeats a value, but a board has many empty cells. On a board, a move overwrites cells.
+ * If it counted as reordering, resetting a game of chess would destroy nothing.
+ */
+function isGrid(items: readonly Json[]): boolean {
+  const seen = new Set<Json>();
+  for (const item of items) {
+    if (seen.has(item)) return true;
+    if (isPrimitive(item)) seen.add(item);
+  }
+  return false;
 }
 
 /**
@@ -99,6 +119,18 @@ function canonicalize(value: Json): string {
   if (!isObject(value)) return JSON.stringify(value);
   const entries = Object.entries(value).map(([key, x]) => JSON.stringify(key) + canonicalize(x));
   return `{${entries.sort()}}`;
+}
+
+/** FNV-1a. Members are trusted, and SHA-256 would take longer than most actions. */
+function hash(text: string): string {
+  let state = 0x811c9dc5;
+  for (let at = 0; at < text.length; at += 1) state = Math.imul(state ^ text.charCodeAt(at), 0x01000193);
+  return (state >>> 0).toString(36).padStart(FINGERPRINT_LENGTH, '0').slice(-FINGERPRINT_LENGTH);
+}
+
+/** `slice()` is many times slower on a frozen array. */
+function sliceOf(items: readonly Json[], start: number, end: number): Json[] {
+  return Array.from({ length: end - start }, (_, at) => items[start + at] as Json);
 }
 
 function valueAt(root: Json, path: Path): Json | undefined {
