@@ -150,11 +150,12 @@ test('an unknown name in overwrite throws, and lists the actions', () => {
 });
 
 test('R9: cloning or freezing a draft fails with advice, and changes nothing', async () => {
-  type State = { part: object; copy?: object };
+  type State = { part: { a: number[] }; copy?: object };
   const sim = simulateMode('devices', { nodes: 1 });
-  const app = await openApp(sim, { part: { a: 1 } } as State, {
+  const app = await openApp(sim, { part: { a: [1] } } as State, {
     clone: (draft) => void Object.assign(draft, { copy: structuredClone(draft.part) }),
     freeze: (draft) => void Object.freeze(draft.part),
+    freezeArray: (draft) => void Object.freeze(draft.part.a),
     freezeAround: (draft) => void Object.assign(draft, { copy: Object.freeze({ x: draft.part }) }),
   });
   for (const action of Object.values(app('n1').actions)) {
@@ -162,5 +163,5 @@ test('R9: cloning or freezing a draft fails with advice, and changes nothing', a
     expect(await drive(sim, outcomeOf(call))).toBe('invalid-value');
     await expect(call).rejects.toThrow('JSON.parse(JSON.stringify(part))');
   }
-  expect(app('n1').value).toEqual({ part: { a: 1 } });
+  expect(app('n1').value).toEqual({ part: { a: [1] } });
 });

@@ -250,8 +250,9 @@ function rejectPromise(result: unknown, operation: string): void {
 
 /** A draft is a proxy, which the platform can neither clone nor freeze. Its errors do not say what to do. */
 function isProxyError(thrown: unknown): boolean {
-  if (thrown instanceof TypeError) return /\bproxy\b|on drafts/i.test(thrown.message);
-  return thrown instanceof DOMException && thrown.name === 'DataCloneError';
+  const message = /on (a )?proxy\b|^proxy (can|must|object|handler)|on drafts$/i;
+  const isError = thrown instanceof Error || thrown instanceof DOMException;
+  return isError && (thrown.name === 'DataCloneError' || message.test(thrown.message));
 }
 
 function draftError(operation: string, cause: unknown): DoyenError {
