@@ -89,3 +89,42 @@ test('R24: a member that is cut off again is provisional again', async () => {
     expect(listOn(sim, 'n3').status).toBe('connected');
   }
 });
+
+test('R24: an idle room stops being provisional after a day', async () => {
+  const { sim, app, open, close } = visits();
+  await open('ann', 'guest');
+  sim.crash('guest');
+  await sim.run(40_000);
+  await close('ann');
+  await sim.run(DAY_MS - 120_000);
+  await open('ann');
+  expect(app('ann').status).toBe('provisional');
+  await sim.run(120_000);
+  expect(app('ann').status).toBe('connected');
+});
+
+test('R12: calls that a team has only replayed do not outweigh their author', async () => {
+  const { app, open, close, act } = visits();
+  const team = ['cat', 'dan', 'eve'];
+  await open('ann', 'bob');
+  await close('bob');
+  await act('ann', 40);
+  await open('bob');
+  await close('bob');
+  await act('ann', 60);
+  await close('ann');
+  await open(...team);
+  await act('cat', 15);
+  await open('bob');
+  await open('ann');
+  expect(new Set(app('ann').value)).toEqual(new Set(['cat']));
+});
+
+test('R12: calls that have failed are not at stake', async () => {
+  const { sim, list, add } = await room('devices', { nodes: 2 });
+  await split(sim, ['n2']);
+  await add('n2', 'guest');
+  await drive(sim, Promise.allSettled(range(25).map(() => list('n2').actions.claim('guest'))));
+  const items = await addMany(sim, 'n1', 20);
+  await healTo(sim, [...items, 'guest']);
+});

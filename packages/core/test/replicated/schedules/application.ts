@@ -17,8 +17,8 @@ export class Application {
   gapMs: number;
   /** Whether it has stopped making calls by itself. */
   isIdle = false;
-  /** How many of its calls have run, whatever their outcome. */
-  ranCount = 0;
+  /** How many of its calls have succeeded. */
+  successCount = 0;
   readonly #world: World;
   #isForgetting = false;
 
@@ -98,10 +98,9 @@ export class Application {
       const result = state.actions[action](input, this.#callOptions());
       if (action === 'add' && world.chance(0.1)) this.#checkPreview(id);
       observer.onResult(id, await result);
-      this.ranCount += 1;
+      this.successCount += 1;
       return true;
     } catch (error) {
-      if (!('code' in (error as Error))) this.ranCount += 1;
       if ((error as Error).message === `taken ${id}`) observer.onRefusal(id);
       else this.#onError(id, error as Error);
       return false;

@@ -254,7 +254,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R12: a call counts once, however many devices voted on it',
     profile: 'devices-minority',
     seed: 1,
-    edits: [[FORKS, 'a.stake - b.stake ||', '']],
+    edits: [[FORKS, 'isReplay ? 1 : domainsOf(voters).size', '1']],
   },
   {
     name: "R12: a cut-off leader's last step counts for every voter",

@@ -246,15 +246,15 @@ async function outnumber(world: World, minority: readonly string[]): Promise<voi
   const [losers, winners] = [minority, allBut(world, minority)].map((ids) =>
     ids.map((id) => world.on(id)),
   ) as [Application[], Application[]];
-  const ranCount = () => winners.reduce((sum, each) => sum + each.ranCount, 0);
+  const successCount = () => winners.reduce((sum, each) => sum + each.successCount, 0);
   const devices = (side: Application[]) =>
     new Set(side.map(({ observer }) => observer.device)).size;
   expectToLose(world, minority);
   world.sim.net.partition([[...minority]]);
-  const before = ranCount();
+  const before = successCount();
   await world.run(28_000, 36_000);
   const ratio = (1 + devices(winners) / devices(losers)) / 2;
-  for (let count = Math.floor(ratio * (ranCount() - before)); count > 0; count--)
+  for (let count = Math.floor(ratio * (successCount() - before)); count > 0; count--)
     void world.pick(losers).call('add');
   await world.run(1000);
 }

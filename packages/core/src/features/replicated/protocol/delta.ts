@@ -10,7 +10,7 @@ import { appendToChunk, callsSince, dropOldChunks, positionOf } from './log.ts';
 import { type Batch, type BatchedCall, type Delta, MAX_BATCH_ENTRIES } from './messages.ts';
 import { checkSnapshot } from './schema.ts';
 import type { Snapshot } from './snapshot.ts';
-import { domainsOf } from './voters.ts';
+import { stakeOfCall } from './modes/forks.ts';
 
 export function createDelta(base: Snapshot, next: Snapshot): Delta {
   const logged = callsSince(base.log, next.log).slice(0, MAX_BATCH_ENTRIES);
@@ -73,7 +73,7 @@ function recordCall(snapshot: Snapshot, [caller, name, fingerprint, input]: Batc
   return {
     ...withRecord(snapshot, { ...old, instance, id, index, time: roundRecordTime(time), outcomes }),
     index,
-    stake: snapshot.stake + domainsOf(snapshot.voters).size,
+    stake: snapshot.stake + stakeOfCall(snapshot.voters, false),
     log: appendToChunk(log, { id, name, from, time, ...optional }),
   };
 }

@@ -7,7 +7,7 @@ import type { VoterSet } from './voters.ts';
 export type Header = Stamp & {
   /** The index of the last action. Calls, timers and migrations are numbered from 1. */
   readonly index: number;
-  /** Among devices, the number of calls, each counted once for every device that voted on it (R12). */
+  /** Among devices, the successful calls, each counted once for every device that voted on it (R12). */
   readonly stake: number;
   /** The ballot that last proceeded without a quorum, or that created the state (R11). */
   readonly fork: Ballot;

@@ -23,7 +23,7 @@ import {
   type Snapshot,
   type Timer,
 } from '../snapshot.ts';
-import { domainsOf } from '../voters.ts';
+import { stakeOfCall } from '../modes/forks.ts';
 import type { BallotContext } from './context.ts';
 import type { Staging } from './staging.ts';
 
@@ -261,7 +261,7 @@ export class Executor {
       ...(previousId !== id - 1 && { previousId }),
     };
     const entry = { id, name, from, time, ...optional, ...failure };
-    const stake = snapshot.stake + domainsOf(snapshot.voters).size;
+    const stake = snapshot.stake + (failure ? 0 : stakeOfCall(snapshot.voters, isReplay));
     return { ...recorded, stake, log: appendToLog(snapshot.log, entry) };
   }
 

@@ -1,7 +1,7 @@
 // Decides which history continues when forks meet. The calls of the others are replayed on it (R12).
 import { compareStamps } from '../ballot.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
-import { domainsOf, isQuorum } from '../voters.ts';
+import { domainsOf, isQuorum, type VoterSet } from '../voters.ts';
 import { newestHeader, type Report, votesOf } from './mode.ts';
 
 export interface Fork {
@@ -17,6 +17,14 @@ export interface Fork {
  */
 export function compareHistories(a: Header, b: Header): number {
   return a.stake - b.stake || a.index - b.index || compareStamps(a, b);
+}
+
+/**
+ * What a successful call adds to its history's stake. A replay counts once. Otherwise the calls that one
+ * device has carried to a large room would outweigh their own author's later work.
+ */
+export function stakeOfCall(voters: readonly VoterSet[], isReplay: boolean): number {
+  return isReplay ? 1 : domainsOf(voters).size;
 }
 
 /**
