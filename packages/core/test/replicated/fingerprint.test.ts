@@ -22,7 +22,11 @@ test.each<[string, object, Recipe]>([
   ['adds items at both ends', [milk, 1], (list) => list.unshift(rent) && list.push(1)],
   ['reorders items', { list: [milk, rent, 3] }, ({ list }) => list.reverse()],
   ['adds an item inside an item', [{ name: 'a', cards: [1] }], (list) => list[0].cards.push(2)],
-  ['copies every row and adds one', { rows: [[1], [2]] }, (d) => (d.rows = [[0], ...d.rows.map((row: number[]) => [...row])])],
+  [
+    'copies every row and adds one',
+    { rows: [[1], [2]] },
+    (d) => (d.rows = [[0], ...d.rows.map((row: number[]) => [...row])]),
+  ],
   ['adds a key to an item', [milk, rent], (list) => (list[1].by = 'ann')],
   [
     'copies every item and adds one',
@@ -83,7 +87,12 @@ test.each<[string, object, object, Recipe]>([
   ['the deleted item has been edited', [task], [{ ...task, text: '' }], (list) => list.pop()],
   ['the deleted item is missing', [milk], [], (list) => list.pop()],
   ['a reset deletes one more copy', { list: [1] }, { list: [1, 1] }, (draft) => (draft.list = [])],
-  ['a reset moves pieces back', { board: ['K', 0, 0] }, { board: [0, 'K', 0] }, (draft) => (draft.board = ['K', 0, 0])],
+  [
+    'a reset moves pieces back',
+    { board: ['K', 0, 0] },
+    { board: [0, 'K', 0] },
+    (draft) => (draft.board = ['K', 0, 0]),
+  ],
   ['a cell is taken', [null, null], ['O', null], (cells) => (cells[0] = 'X')],
 ])('R34: there is a conflict if %s', (_, first, second, recipe) => {
   expect(fingerprintOf(second, recipe)).not.toBe(fingerprintOf(first, recipe));

@@ -91,8 +91,8 @@ export interface Actions<State> {
 export interface ReplicatedOptions<State, A extends Actions<State>> {
   readonly actions: A;
   /**
-   * The actions that may be replayed on whatever they find, such as counters and fields whose last
-   * writer wins. A replay of any other action is rejected with `conflict` if it would overwrite or delete
+   * The actions that may be replayed on whatever they find, such as counters. The replay then wins, even
+   * over a newer change. A replay of any other action is rejected with `conflict` if it would overwrite or delete
    * other values than its first run did. Tabs and `quorum()` never replay.
    * @defaultValue none
    */

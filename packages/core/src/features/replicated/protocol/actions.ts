@@ -105,7 +105,7 @@ export function replayAction(
   const execution = runAction(before, definition, call, replay);
   if (!execution.fingerprint || execution.fingerprint() === call.fingerprint) return execution;
   const operation = `${definition.name}.${call.name}()`;
-  const message = `${operation} was undone in a merge, because someone else has changed the values that it affects.`;
+  const message = `${operation} was undone in a merge, because the values that it affects are no longer the same.`;
   return skipAction(before, serializeError(new DoyenError('conflict', message), operation));
 }
 

@@ -8,9 +8,9 @@ import { stampOf } from './ballot.ts';
 import { findCaller, roundRecordTime, withRecord } from './callers.ts';
 import { appendToChunk, callsSince, dropOldChunks, positionOf } from './log.ts';
 import { type Batch, type BatchedCall, type Delta, MAX_BATCH_ENTRIES } from './messages.ts';
+import { stakeOfCall } from './modes/forks.ts';
 import { checkSnapshot } from './schema.ts';
 import type { Snapshot } from './snapshot.ts';
-import { stakeOfCall } from './modes/forks.ts';
 
 export function createDelta(base: Snapshot, next: Snapshot): Delta {
   const logged = callsSince(base.log, next.log).slice(0, MAX_BATCH_ENTRIES);

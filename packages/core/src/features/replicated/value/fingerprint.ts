@@ -74,8 +74,9 @@ function describeEdits(pairs: readonly (readonly [Json, Json | undefined])[]): s
 function isGrid(items: readonly Json[]): boolean {
   const seen = new Set<Json>();
   for (const item of items) {
+    if (!isPrimitive(item)) continue;
     if (seen.has(item)) return true;
-    if (isPrimitive(item)) seen.add(item);
+    seen.add(item);
   }
   return false;
 }
@@ -124,7 +125,8 @@ function canonicalize(value: Json): string {
 /** FNV-1a. Members are trusted, and SHA-256 would take longer than most actions. */
 function hash(text: string): string {
   let state = 0x811c9dc5;
-  for (let at = 0; at < text.length; at += 1) state = Math.imul(state ^ text.charCodeAt(at), 0x01000193);
+  for (let at = 0; at < text.length; at += 1)
+    state = Math.imul(state ^ text.charCodeAt(at), 0x01000193);
   return (state >>> 0).toString(36).padStart(FINGERPRINT_LENGTH, '0').slice(-FINGERPRINT_LENGTH);
 }
 

@@ -13,6 +13,7 @@ import {
 import { callerOf } from '../definition.ts';
 import { appendToLog, previousIdOf } from '../log.ts';
 import { MAX_WINDOW_BYTES, MAX_WINDOW_CALLS, type Message } from '../messages.ts';
+import { stakeOfCall } from '../modes/forks.ts';
 import {
   type Call,
   type Caller,
@@ -23,7 +24,6 @@ import {
   type Snapshot,
   type Timer,
 } from '../snapshot.ts';
-import { stakeOfCall } from '../modes/forks.ts';
 import type { BallotContext } from './context.ts';
 import type { Staging } from './staging.ts';
 

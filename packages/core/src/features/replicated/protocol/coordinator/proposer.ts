@@ -107,7 +107,10 @@ export class Proposer {
     const { head } = this;
     const start = { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() };
     const next = reviewProvisional(this.#executor.run(start));
-    const hasWork = next.callers !== head.callers || next.index > head.index || next.provisional !== head.provisional;
+    const hasWork =
+      next.callers !== head.callers ||
+      next.index > head.index ||
+      next.provisional !== head.provisional;
     if (hasWork || (next.voters !== head.voters && !this.#isAwaitingCalls)) {
       this.#history = extendHistory(this.#history, next);
       this.proposedAt = env.now();
