@@ -58,7 +58,7 @@ const rules = [
     node: [],
     transport: ['platform/'],
     devtools: ['node/'],
-    store: [],
+    store: ['platform/'],
     fence: ['store/'],
     engines: ['node/', 'transport/', 'store/', 'platform/'],
     features: ['node/', 'store/', 'platform/', 'engines/tabs/'],
