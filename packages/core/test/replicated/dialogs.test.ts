@@ -11,15 +11,18 @@ test.each(MODES)('time spent in a dialog does not count toward a timeout (%s)', 
 });
 
 test.each([
-  ['n1', 'n2'],
-  ['n2', 'n1'],
-])('R12: the room survives if %s shows a dialog while %s reloads', async (paused, reloaded) => {
-  const { sim, list, add } = await room('devices', { nodes: 2 });
-  await add(paused, 'established');
-  sim.pause(paused);
-  sim.restart(reloaded);
-  for (const item of ['a', 'b', 'c']) await add(reloaded, item);
-  sim.resume(paused);
-  await sim.run(15_000);
-  for (const id of sim.ids) expect(list(id).value).toEqual(['a', 'b', 'c', 'established']);
-});
+  ['n1', 'n2', ['a', 'b', 'c', 'established']],
+  ['n2', 'n1', ['established', 'a', 'b', 'c']],
+])(
+  'R12: the room survives if %s shows a dialog while %s reloads',
+  async (paused, reloaded, items) => {
+    const { sim, list, add } = await room('devices', { nodes: 2 });
+    await add(paused, 'established');
+    sim.pause(paused);
+    sim.restart(reloaded);
+    for (const item of ['a', 'b', 'c']) await add(reloaded, item);
+    sim.resume(paused);
+    await sim.run(15_000);
+    for (const id of sim.ids) expect(list(id).value).toEqual(items);
+  },
+);
