@@ -49,7 +49,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R1: a term has only one ballot',
     profile: 'devices-minority',
-    seed: 1,
+    seed: 2,
     edits: [[REPLICA, ' || this.#coordinator.end', '']],
   },
   {
@@ -247,7 +247,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
-    seed: 2,
+    seed: 4,
     edits: [[FORKS, 'a.stake - b.stake ||', 'compareStamps(a, b) ||']],
   },
   {
@@ -307,7 +307,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a new call overtakes the backlog',
     profile: 'rooms-backlogs',
-    seed: 13,
+    seed: 7,
     edits: [[CLIENT, 'return this.backlog.send(', 'this.backlog.send(']],
   },
   {
