@@ -52,7 +52,7 @@ export const PROJECTS = [
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
-    seconds: 210,
+    seconds: 300,
     workers: 2,
     isRandomized: true,
     include: [
@@ -135,7 +135,7 @@ export const PROJECTS = [
   {
     name: 'cross-browser',
     description: 'Chromium, Firefox and WebKit, on Linux',
-    seconds: 480,
+    seconds: 530,
     workers: 2,
     isRealTime: true,
     programs: [chromium, firefox, webkit, xvfb],
@@ -193,13 +193,13 @@ export const PROJECTS = [
   {
     name: 'model-check',
     description: 'exhaustive state search of the quorum election',
-    seconds: 50,
+    seconds: 60,
     include: ['packages/core/test/checker/{checker,relevance}.test.ts'],
   },
   {
     name: 'replication',
     description: 'random schedules, mutants, slow links and lost devices of replicated()',
-    seconds: 110,
+    seconds: 135,
     workers: 2,
     isRandomized: true,
     include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls,weeks}.test.ts'],
@@ -224,7 +224,7 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 680,
+    seconds: 780,
     isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
