@@ -1,6 +1,8 @@
 import { LeaderLog } from '../../../../../../bench/tabs/leader-log.mjs';
 import type { TestBrowser, TestTab } from '../../../../../../test-support/browsers/browser.ts';
-import type { Report } from './page.ts';
+import type { ElectionPage, Report } from './page.ts';
+
+declare const page: ElectionPage;
 
 /** Opens the tabs of one cluster and follows the election through the reports they post. */
 export class ElectionObserver<Tab extends TestTab = TestTab> {
@@ -39,7 +41,10 @@ export class ElectionObserver<Tab extends TestTab = TestTab> {
     const two = await this.open('two');
     await this.led('one');
     const three = await this.open('three');
-    return { one, two, three, epoch: await this.led('one') };
+    const epoch = await this.led('one');
+    // A new tab knows its leader one message before the others know that tab.
+    for (const tab of [one, two, three]) await tab.evaluate(() => page.untilMembers(3));
+    return { one, two, three, epoch };
   }
 
   record(report: Report): void {

@@ -135,6 +135,12 @@ async function deliver(body: string): Promise<void> {
   }
 }
 
+/** Resolves once this tab lists `count` members. */
+async function untilMembers(count: number): Promise<void> {
+  while (node && node.members.length < count)
+    await new Promise((resolve) => node?.addEventListener('memberjoin', resolve, { once: true }));
+}
+
 function wallMs(): number {
   return performance.timeOrigin + performance.now();
 }
@@ -146,6 +152,7 @@ const page = {
   write,
   forget,
   tabKey,
+  untilMembers,
   state: () => node?.state,
   resign: () => node?.leadership.resign(),
   transfer: (to: string) => node?.leadership.transfer(to),
