@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import type { TestBrowser, TestTab } from '../../../../../test-support/browsers/browser.ts';
 import * as chromium from '../../../../../test-support/browsers/chromium.ts';
@@ -43,7 +43,12 @@ const MAIN = `${recipe('main.ts')}
 `;
 const IN_WORKER = `
   import { inWorker, shared } from '@doyen/core/shared';
-  const create = () => (report(), new Worker('/nested.js', { type: 'module' }));
+  function create() {
+    report();
+    const worker = new Worker('/nested.js', { type: 'module' });
+    fetch('/created?' + role);
+    return worker;
+  }
   export const chat = shared('chat', inWorker(create), { keyed: true, initial: [] });
 `;
 const NESTED = `
@@ -97,9 +102,11 @@ async function serve({ page, worker }: { page?: Variant; worker?: Variant | null
     '/nested.js': await bundle(NESTED),
   };
   const terms: string[] = [];
+  const requests = new Set<string>();
   const workerGate = withResolvers<void>();
   const hangGate = withResolvers<void>();
   const server = createServer(async ({ url = '' }, response) => {
+    requests.add(url);
     if (url.startsWith('/term?')) terms.push(url.slice('/term?'.length));
     if (url === '/chat.worker.ts') await workerGate.promise;
     if (url === '/hang') await hangGate.promise;
@@ -120,7 +127,7 @@ async function serve({ page, worker }: { page?: Variant; worker?: Variant | null
     server.close().closeAllConnections();
   });
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  return { url, terms, sockets: sockets.clients, workerGate, hangGate };
+  return { url, terms, requests, sockets: sockets.clients, workerGate, hangGate };
 }
 
 const view = (tab: TestTab) =>
@@ -229,11 +236,17 @@ describe.runIf(process.platform === 'linux').each([
 
   it('H13a: an inWorker() resource works whether or not the worker can start one', async () => {
     const variant = { chat: IN_WORKER };
-    const { first, open, expectTerms } = await start({ page: variant, worker: variant });
-    const terms = name === 'Chromium' ? ['tab', 'worker', 'tab'] : ['tab', 'worker'];
-    await expectTerms(...terms);
+    const { first, open, terms, requests } = await start({ page: variant, worker: variant });
+    // In a SharedWorker, `new Worker()` throws in Chromium. In Firefox it usually returns, but on a
+    // busy machine it sometimes deadlocks. The worker keeps leading if, and only if, it returns.
+    const expectTerms = () =>
+      vi.waitFor(() => {
+        const handback = requests.has('/created?worker') ? [] : ['tab'];
+        expect(terms).toEqual(['tab', 'worker', ...handback]);
+      }, EVENTUALLY);
+    await expectTerms();
     await open();
-    await expectTerms(...terms);
+    await expectTerms();
     expect(await first.evaluate(() => statuses)).not.toContain('error');
   });
 
