@@ -44,6 +44,8 @@ export interface Engine {
    * `termconfirm` or `termend` follows.
    */
   validUntil(): number;
+  /** When this node's latest stall ended, by `host.now()`. Present only among tabs. */
+  readonly resumedAt?: number;
   /** The URL path of a member's page. Present only among tabs. */
   pageOf?(memberId: string): string | undefined;
   /** What another member last published with `setJobStatus()`. */

@@ -1,6 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { join } from '../../src/engines/tabs/index.ts';
-import { Peer } from '../../src/engines/tabs/peer.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 
 /** Blocks the first tab and returns how long the second one takes to replace it. */
@@ -27,15 +26,4 @@ it('B7: join() rejects a hangTimeoutMs below one second', async () => {
   await expect(join({ cluster: 'c', hangTimeoutMs: 5 })).rejects.toThrow(
     'join(): hangTimeoutMs must be an integer, 1000 or more, got 5',
   );
-});
-
-it('B7: ten idle tabs exchange fewer than 20 messages a second', async () => {
-  const sim = simulate({ engine: 'tabs', seed: 1, nodes: 10 });
-  await sim.run(5000);
-  const post = vi.spyOn(Peer.prototype, 'post');
-  await sim.run(60_000);
-  const perSecond = post.mock.calls.length / 60;
-  post.mockRestore();
-  expect(perSecond).toBeGreaterThan(9);
-  expect(perSecond).toBeLessThan(20);
 });

@@ -32,9 +32,8 @@ export interface Browser extends Clock {
  * - `freeze`: nothing runs until `resume`.
  * - `cached`: frozen in the back/forward cache, where a page cannot keep locks or channels.
  * - `pagehide`: the page is unloading permanently.
- * - `tick`: repeats while the page is hidden and its own timers are throttled.
  */
-export type PageEvent = 'hidden' | 'visible' | 'tick' | 'freeze' | 'cached' | 'resume' | 'pagehide';
+export type PageEvent = 'hidden' | 'visible' | 'freeze' | 'cached' | 'resume' | 'pagehide';
 
 /** The subset of `BroadcastChannel` that Doyen uses. */
 export interface TabChannel {

@@ -8,6 +8,8 @@ import type { Topology } from '../../node/topology.ts';
 import type { Browser, PageEvent } from './browser.ts';
 import { LeaderLock, type LeaderLockListener } from './leader-lock.ts';
 import type { HereMessage } from './message.ts';
+import { type Page, pageOf } from './page.ts';
+import type { ClockListener } from './page-clock.ts';
 import type { Peer } from './peer.ts';
 import { isOlder, Presence, type PresenceListener } from './presence.ts';
 
@@ -15,13 +17,14 @@ import { isOlder, Presence, type PresenceListener } from './presence.ts';
  * Leader election among the tabs of one browser.
  *
  * Web Locks determine which tabs are alive (`Presence`) and which one leads (`LeaderLock`), so
- * there is no voting. Locks do not reveal a hung leader, so followers ping it and steal its lock if
- * it stops responding.
+ * there is no voting. Locks do not reveal a hung leader, so it sends heartbeats, and followers steal its
+ * lock if those stop and it does not answer their pings.
  */
-export class TabsEngine implements Engine, PresenceListener, LeaderLockListener {
+export class TabsEngine implements Engine, PresenceListener, LeaderLockListener, ClockListener {
   state: NodeState = 'joining';
   readonly createdAt: number;
   readonly host: Browser;
+  readonly #page: Page;
   readonly #presence: Presence;
   readonly #lock: LeaderLock;
   readonly lifetime = new AbortController();
@@ -45,6 +48,8 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   readonly #ownHangTimeoutMs: number;
   readonly #heartbeatMs: number;
   #lastPingAt = 0;
+  #lastTickAt = 0;
+  #lastHeartbeatAt = -Infinity;
   /** Gives the previous steal time to produce a leader. */
   #nextStealAt = 0;
   /** Whether the leader is handing over to this tab. */
@@ -72,6 +77,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#isWilling = self.candidate;
     this.#isMinEpochPending = isMinEpochPending;
     const candidate = self.candidate && !isMinEpochPending;
+    this.#page = pageOf(browser);
     this.#presence = new Presence(browser, root, { ...self, candidate }, this);
     this.#lock = new LeaderLock(browser, root, this, hangTimeoutMs);
   }
@@ -97,6 +103,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   validUntil(): number {
     return this.#lock.safeUntil;
+  }
+
+  get resumedAt(): number {
+    return this.#lock.resumedAt;
   }
 
   pageOf(memberId: string): string | undefined {
@@ -135,7 +145,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     this.#presence.open();
     this.#lock.queue();
     this.host.timer(() => this.onDiscoveryComplete(), ANSWER_MS);
-    this.#heartbeat();
+    this.#page.clock.add(this, this.lifetime.signal);
   }
 
   async leave(): Promise<void> {
@@ -228,6 +238,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
     // Announce after the work has started, because waking the other tabs competes for the CPU.
     this.#presence.announce();
     this.onDiscoveryComplete();
+    this.#page.clock.reschedule();
   }
 
   onTermConfirm(): void {
@@ -331,15 +342,19 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
 
   // Hang detection
 
-  #heartbeat(): void {
-    if (this.lifetime.signal.aborted) return;
-    this.#check();
-    this.host.timer(() => this.#heartbeat(), this.#heartbeatMs);
+  /**
+   * A heartbeat wakes a follower anyway, so it needs a tick only once two have failed to arrive. That is
+   * still well before its own silence would look like a stall.
+   */
+  get tickAt(): number {
+    const restsUntil = this.#lock.epoch ? 0 : this.#lastHeartbeatAt + 2.5 * this.#heartbeatMs;
+    return Math.max(this.#lastTickAt + this.#heartbeatMs, restsUntil);
   }
 
-  #check(): void {
+  onTick(): void {
+    this.#lastTickAt = this.host.now();
     this.detectStall();
-    // Reopen only on a heartbeat. If channels fail permanently, retrying immediately would spin.
+    // Reopen only on a tick. If channels fail permanently, retrying immediately would spin.
     if (this.#presence.self.status === 'alive' && !this.#presence.isOpen) {
       this.#presence.open();
       this.#lock.queue();
@@ -371,7 +386,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   detectStall(): void {
     this.#lock.detectStall();
     // Whenever the leader counts itself as running, its followers must have heard from it recently.
-    if (this.#lock.epoch) this.#presence.pushHeartbeats(0.9 * this.#heartbeatMs);
+    if (this.#lock.epoch) this.#page.heartbeat.sendIfDue(0.9 * this.#heartbeatMs);
   }
 
   /** Silence during this tab's own stall says nothing about the leader, so restart the timeout. */
@@ -384,6 +399,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   onMessage(peer: Peer): void {
     peer.pingedAt = Infinity;
     if (peer === this.#leadingPeer) this.#markLeaderAlive();
+  }
+
+  onLeaderHeartbeat(): void {
+    this.#lastHeartbeatAt = this.host.now();
   }
 
   /**
@@ -408,8 +427,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener 
   // Page lifecycle
 
   #onPageEvent(event: PageEvent): void {
-    if (event === 'tick') this.#check();
-    else if (event === 'pagehide') this.#end('left');
+    if (event === 'pagehide') this.#end('left');
     else if (event === 'hidden' || event === 'visible') {
       this.#presence.change({ visibility: event });
     } else if (event === 'freeze' || event === 'cached') {
@@ -448,7 +466,7 @@ function mayLead({ candidate, status }: Member): boolean {
  * After this much silence, watch the leader's liveness lock: it may have closed with no successor.
  */
 const QUIET_MS = 1000;
-/** The ping interval, and the head start that each older tab gets to replace a hung leader. */
+/** The interval of heartbeats and pings, and the head start that each older tab gets to replace a hung leader. */
 const HEARTBEAT_MS = 500;
 /** How long a tab stays ineligible after resigning or being fenced. */
 const COOLDOWN_MS = 10_000;

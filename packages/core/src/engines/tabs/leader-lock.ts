@@ -32,6 +32,8 @@ export class LeaderLock {
   epoch = 0;
   /** The highest epoch that this tab has seen. */
   highestEpoch = 0;
+  /** When the last stall ended. */
+  resumedAt = -Infinity;
   readonly #browser: Browser;
   readonly #root: string;
   readonly #tab: LeaderLockListener;
@@ -40,8 +42,6 @@ export class LeaderLock {
   #ranAt: number;
   /** This tab stalled as the leader, and has not yet confirmed that it still holds the lock. */
   #isInDoubt = false;
-  /** When the last stall ended. */
-  #resumedAt = -Infinity;
   #hasFailed = false;
   /** After a pause this long, another tab may have taken the lock. */
   readonly #stallMs: number;
@@ -112,7 +112,7 @@ export class LeaderLock {
     const isLate = now - this.#ranAt >= this.#stallMs;
     this.#ranAt = now;
     if (isLate) {
-      this.#resumedAt = now;
+      this.resumedAt = now;
       this.#tab.onStall();
     }
     if (isLate && this.epoch > 0) {
@@ -200,7 +200,7 @@ export class LeaderLock {
   #onStolen(): void {
     this.detectStall();
     // Another tab may have decided to steal just before this one resumed.
-    const hasStalled = this.#isInDoubt || this.#browser.now() < this.#resumedAt + this.#stallMs;
+    const hasStalled = this.#isInDoubt || this.#browser.now() < this.resumedAt + this.#stallMs;
     const isExpected = hasStalled || this.#tab.isHandingOver;
     if (!isExpected)
       this.#tab.fault('lock-stolen', 'The leader lock was stolen while this tab was responsive.');

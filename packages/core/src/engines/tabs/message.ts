@@ -44,8 +44,6 @@ export type Message =
   | { readonly type: 'ack' | 'sent'; readonly bytes: number }
   /** Answered with `pong` and the same `at`. */
   | { readonly type: 'ping' | 'pong'; readonly at: number }
-  /** The leader sends this to every tab twice a second, even between calls. */
-  | { readonly type: 'heartbeat' }
   /**
    * `bye`: the sender is leaving. `take` starts a handover to the receiver, and `keep` cancels it.
    */
@@ -75,7 +73,6 @@ export const isMessage = messageGuard<Message>({
   sent: { bytes: isNumber },
   ping: { at: isNumber },
   pong: { at: isNumber },
-  heartbeat: {},
   bye: {},
   take: {},
   keep: {},

@@ -14,8 +14,6 @@ export class Peer {
   rttMs: number | undefined;
   /** When the oldest unanswered ping was sent to the peer. */
   pingedAt = Infinity;
-  /** When the peer was last sent a pong or a heartbeat. */
-  heartbeatAt = -Infinity;
   readonly #channel: TabChannel;
   readonly #failed: (error: unknown) => void;
   /** These four count bytes of data since the channel opened, so a later acknowledgment replaces a lost one. */

@@ -5,6 +5,7 @@ import type { FailureCode } from '../../base/reasons.ts';
 import type { EngineEvent, OutgoingMessage } from '../../node/engine.ts';
 import { whenFree } from '../../platform/locks.ts';
 import type { Browser, TabChannel } from './browser.ts';
+import type { HeartbeatListener } from './heartbeat.ts';
 import {
   type DataMessage,
   type HereMessage,
@@ -12,6 +13,7 @@ import {
   type Message,
   type TabRecord,
 } from './message.ts';
+import { pageOf } from './page.ts';
 import { Peer } from './peer.ts';
 
 /** Receives events from {@link Presence}. */
@@ -22,6 +24,8 @@ export interface PresenceListener {
   detectStall(): void;
   /** Called for every message from a peer. */
   onMessage(peer: Peer): void;
+  /** A peer that claims to lead has sent a heartbeat. */
+  onLeaderHeartbeat(): void;
   onAnnouncement(peer: Peer, here: HereMessage): void;
   /** A peer started or canceled a handover to this tab. */
   onHandover(by: Peer, isChosen: boolean): void;
@@ -43,7 +47,7 @@ export interface PresenceListener {
  * A tab's name in locks and channels is its seat. A tab restored from the back/forward cache takes
  * a new seat, because the others treated the release of its lock as its exit.
  */
-export class Presence {
+export class Presence implements HeartbeatListener {
   readonly #browser: Browser;
   readonly #root: string;
   readonly #listener: PresenceListener;
@@ -93,6 +97,10 @@ export class Presence {
     return this.#lockOf(this.#seat);
   }
 
+  get leadingSeat(): string | undefined {
+    return this.#listener.leaderStatus.leads && this.members.length > 1 ? this.#seat : undefined;
+  }
+
   peer(memberId: string): Peer | undefined {
     return [...this.peers].find(({ member }) => member?.id === memberId);
   }
@@ -118,6 +126,7 @@ export class Presence {
     // Listen before taking the lock, which makes this tab discoverable.
     const lobby = this.#listen('all', (hello) => this.#onHello(hello));
     this.#lobby = lobby;
+    pageOf(this.#browser).heartbeat.add(this);
     const held = async (): Promise<void> => {
       // Closed before the lock was granted.
       if (lobby !== this.#lobby) return;
@@ -176,6 +185,7 @@ export class Presence {
     this.#incompatible.clear();
     this.#updateMembers();
     lobby.close();
+    pageOf(this.#browser).heartbeat.delete(this);
     this.#release();
   }
 
@@ -199,13 +209,19 @@ export class Presence {
     }
   }
 
-  /** Sends a heartbeat to every tab that has not had one for `intervalMs`. */
-  pushHeartbeats(intervalMs: number): void {
-    const threshold = this.#browser.now() - intervalMs;
+  onHeartbeat(seats: readonly unknown[]): void {
     for (const peer of this.peers) {
-      if (peer.here && peer.heartbeatAt <= threshold)
-        this.#sendHeartbeat(peer, { type: 'heartbeat' });
+      if (!seats.includes(peer.seat)) continue;
+      this.#listener.detectStall();
+      this.#listener.onMessage(peer);
+      if (peer.here?.leads) this.#listener.onLeaderHeartbeat();
+      // Only leaders send heartbeats, so an announcement was lost in a pause too short to detect.
+      else this.refresh();
     }
+  }
+
+  onHeartbeatFailure(error: unknown): void {
+    this.#lost('channel-failed', error);
   }
 
   change(patch: Partial<TabRecord>): void {
@@ -359,17 +375,10 @@ export class Presence {
     else if (message.type === 'data') this.#onData(peer, message);
     else if (message.type === 'ack') peer.acked(message.bytes);
     else if (message.type === 'sent') peer.skipTo(message.bytes);
-    else if (message.type === 'ping') this.#sendHeartbeat(peer, { ...message, type: 'pong' });
+    else if (message.type === 'ping') peer.post({ ...message, type: 'pong' });
     else if (message.type === 'pong') peer.rttMs = this.#browser.now() - message.at;
     else if (message.type === 'bye') this.#removePeer(peer, 'leave');
-    else if (message.type !== 'heartbeat') this.#listener.onHandover(peer, message.type === 'take');
-    // Only leaders send heartbeats, so an announcement was lost in a pause too short to detect.
-    else if (!peer.here?.leads) this.refresh();
-  }
-
-  #sendHeartbeat(peer: Peer, message: Message): void {
-    peer.heartbeatAt = this.#browser.now();
-    peer.post(message);
+    else this.#listener.onHandover(peer, message.type === 'take');
   }
 
   #onAnnouncement(peer: Peer, here: HereMessage): void {
@@ -435,7 +444,7 @@ export class Presence {
   }
 
   /**
-   * Disconnects after losing a channel or the liveness lock. The next heartbeat rejoins with a new
+   * Disconnects after losing a channel or the liveness lock. The next tick rejoins with a new
    * seat.
    */
   #lost(code: FaultCode, error: unknown): void {

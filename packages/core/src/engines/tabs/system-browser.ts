@@ -28,29 +28,18 @@ export function systemBrowser(locks: Browser['locks']): Browser {
   return browser;
 }
 
-/** Reports lifecycle events, plus a regular `tick` from the timer worker while the page is hidden. */
 function watchTab(
   listener: (event: PageEvent) => void,
   signal: AbortSignal,
   timers: WorkerTimer,
 ): void {
-  let cancelTick: (() => void) | undefined;
-  const scheduleTick = (): void => {
-    cancelTick?.();
-    if (signal.aborted || !isPageHidden()) return;
-    cancelTick = timers.set(() => {
-      scheduleTick();
-      if (!signal.aborted) listener('tick');
-    }, TICK_MS);
-  };
   const visibility = (state: 'hidden' | 'visible'): void => {
-    scheduleTick();
+    // The page's clock uses the timers of one node. Setting one shows the others, too, whether the
+    // worker is blocked (B3a), and keeps it running when that node leaves.
+    if (state === 'hidden') timers.set(() => undefined, 0);
     listener(state);
   };
-  signal.addEventListener('abort', () => {
-    cancelTick?.();
-    timers.close();
-  });
+  signal.addEventListener('abort', () => timers.close());
   watchPage(
     {
       visibility,
@@ -63,5 +52,3 @@ function watchTab(
   );
   if (isPageHidden()) visibility('hidden');
 }
-
-const TICK_MS = 500;

@@ -43,17 +43,19 @@ export class FakePage {
   readonly #id = randomKey();
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
   readonly #onUnload: (() => void)[] = [];
+  readonly #locks: Browser['locks'];
   #isGone = false;
 
   constructor(browser: FakeBrowser) {
     this.#browser = browser;
+    this.#locks = this.#createLocks();
   }
 
   readonly join = async (options: JoinTabsOptions): Promise<DoyenNode> => {
     if (this.#isGone) throw new Error('fakeTabs(): this tab has closed. Open another one.');
     options.signal?.throwIfAborted();
     return createTabsNode(options, {
-      locks: this.#createLocks(),
+      locks: this.#locks,
       openChannel: (name) => this.#openChannel(name),
       count: async (above) => this.#browser.nextEpoch(above),
       journal: (key) => this.#browser.journals.open(key),

@@ -1,5 +1,4 @@
 import type { Journal } from '../../base/journal.ts';
-import type { Lifecycle } from '../../base/link.ts';
 import type { Browser, PageEvent, TabChannel } from '../../engines/tabs/browser.ts';
 import { uid } from '../../platform/uid.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -119,8 +118,6 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
   readonly #browser: SimBrowser;
   readonly #clientId: string;
   readonly #toBrowser: SimPipe;
-  #listener: (event: PageEvent) => void = () => undefined;
-  #isHidden = false;
   /** After a hang, tasks from `source` are delayed until `until`. */
   #late: { readonly source: Source; readonly until: number } | null = null;
 
@@ -183,19 +180,6 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
       if (kind === 'pageshow') listener('resume');
       else if (kind !== 'online') listener(kind);
     }, signal);
-    this.#listener = listener;
-    signal.addEventListener('abort', () => {
-      this.#listener = () => undefined;
-    });
-  }
-
-  /** A worker wakes a hidden page, whose own timers may be slow. */
-  override lifecycle(kind: Lifecycle): void {
-    super.lifecycle(kind);
-    if (kind !== 'hidden' && kind !== 'visible') return;
-    const wasHidden = this.#isHidden;
-    this.#isHidden = kind === 'hidden';
-    if (this.#isHidden && !wasHidden) this.#tick();
   }
 
   arriveMessage(callback: () => void): void {
@@ -218,15 +202,6 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     this.#toBrowser.send(() => manager.ended(this.#clientId));
   }
 
-  #tick(): void {
-    const { scheduler } = this.#browser.timing;
-    scheduler.schedule(scheduler.now + TICK_MS, () => {
-      if (!this.#isHidden || this.isStopped) return;
-      if (this.condition === 'running') this.arrive(() => this.#listener('tick'));
-      this.#tick();
-    });
-  }
-
   /** Tasks are ordered within a source, but browsers do not order locks relative to channels. */
   #arriveFrom(source: Source, callback: () => void): void {
     this.arrive(() => {
@@ -237,9 +212,6 @@ export class SimPage extends SimHost implements Browser, ChannelPage {
     });
   }
 }
-
-/** Matches the real worker timer. */
-const TICK_MS = 500;
 
 type Source = 'locks' | 'channels';
 
