@@ -7,6 +7,7 @@
 export { useIsLeader } from './use-is-leader.ts';
 export { useLead } from './use-lead.ts';
 export { useLeader } from './use-leader.ts';
+export { useListen } from './use-listen.ts';
 export { useMembers } from './use-members.ts';
 export { type Join, useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';

@@ -6,7 +6,7 @@ export interface IdleSnapshot {
   readonly status: 'idle';
   readonly api: null;
   /** Does nothing. */
-  readonly reopen: () => void;
+  readonly reopen: Shared<unknown, unknown>['reopen'];
   readonly value: undefined;
   readonly error: undefined;
   readonly isLeader: false;

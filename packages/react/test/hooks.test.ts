@@ -1,13 +1,14 @@
 // @vitest-environment jsdom
 import type { DoyenNode, Term } from '@doyen/core';
 import { service, state } from '@doyen/core/service';
-import { shared } from '@doyen/core/shared';
+import { type Context, shared } from '@doyen/core/shared';
 import { join } from '@doyen/core/tabs';
 import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
 import {
   useIsLeader,
   useLead,
   useLeader,
+  useListen,
   useMembers,
   useNode,
   useNodeStatus,
@@ -116,6 +117,52 @@ describe('useShared()', () => {
     tabs.stub(inbox, () => Promise.reject(new Error('offline')));
     const { result } = renderHook(() => useShared(inbox('ann')));
     await waitFor(() => expect(result.current.error?.code).toBe('resource-failed'));
+  });
+});
+
+describe('useListen()', () => {
+  const emitters = new Map<string, (text: string) => void>();
+  const feed = shared(
+    'feed',
+    ({ key, emit }: Context<undefined, string>) => {
+      emitters.set(key, emit);
+      emit(`hello ${key}`);
+    },
+    { keyed: true },
+  );
+
+  test("H14: passes each event once to the latest render's listener, and follows the key", async () => {
+    const heard: string[] = [];
+    const { rerender } = renderHook(
+      ({ user, label }) =>
+        useListen(user ? feed(user) : null, (text) => {
+          expectTypeOf(text).toEqualTypeOf<string>();
+          heard.push(`${label}: ${text}`);
+        }),
+      { initialProps: { user: 'ann', label: 'a' } },
+    );
+    await waitFor(() => expect(heard).toHaveLength(1));
+    rerender({ user: 'ann', label: 'b' });
+    emitters.get('ann')?.('news');
+    rerender({ user: 'bob', label: 'c' });
+    emitters.get('ann')?.('private');
+    await waitFor(() => expect(heard).toHaveLength(3));
+    rerender({ user: '', label: 'd' });
+    emitters.get('bob')?.('late');
+    expect(heard).toEqual(['a: hello ann', 'b: news', 'c: hello bob']);
+  });
+
+  test('H15: reports a gap when the leader crashes', async () => {
+    const other = tabs.open();
+    await other.use(feed('ann'));
+    const onGap = vi.fn();
+    const { result } = renderHook(() => {
+      useListen(feed('ann'), () => undefined, { onGap });
+      return useShared(feed('ann')).status;
+    });
+    await waitFor(() => expect(result.current).toBe('ready'));
+    other.crash();
+    await waitFor(() => expect(onGap).toHaveBeenCalledOnce());
   });
 });
 

@@ -34,8 +34,10 @@
  * Services and state:
  * - `service-failed`: a factory threw, timed out or called `fail()`. Check the `cause`, or raise
  *   `openTimeoutMs`.
- * - `service-slow`: a factory has not resolved after 10 s. Check what it is waiting for.
+ * - `service-slow`: a factory has not resolved after 10 s, or 40% of `openTimeoutMs` if that is longer.
+ *   Check what it is waiting for.
  * - `state-dropped`: a value could not be decoded, or there are too many states. Use plain data or fewer states.
+ * - `event-dropped`: an event of a `shared()` resource could not be deserialized in this tab. Emit plain data.
  * - `state-overwritten`: this leader set a state before it had received the cluster's value. Await the
  *   state's `ready()` first.
  *
@@ -88,6 +90,7 @@ export type FaultCode =
   | 'service-failed'
   | 'service-slow'
   | 'state-dropped'
+  | 'event-dropped'
   | 'state-overwritten'
   | 'timer-failed'
   | 'migration-failed'

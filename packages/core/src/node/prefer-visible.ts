@@ -3,14 +3,14 @@ import { checkParts, integer, type Rules } from '../base/validation.ts';
 import type { Engine } from './engine.ts';
 import type { Feature } from './feature.ts';
 
-/** The `preferVisible` option of `join()`. */
+/** The `preferVisible` option of `join()` and `shared()`. */
 export interface PreferVisible {
   readonly afterMs: number;
 }
 
 /** @throws TypeError or RangeError if the option is invalid. */
-export function checkPreferVisible(given: PreferVisible | undefined): void {
-  if (given !== undefined) checkParts('preferVisible', RULES, given, ['afterMs'], 'join()');
+export function checkPreferVisible(given: PreferVisible | undefined, operation = 'join()'): void {
+  if (given !== undefined) checkParts('preferVisible', RULES, given, ['afterMs'], operation);
 }
 
 /**

@@ -38,6 +38,16 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     },
   );
 
+  it('L6: service-slow waits longer if openTimeoutMs was raised', async () => {
+    const sim = simulate({ engine, seed: 1, nodes: 1 });
+    await sim.run(1);
+    const node = sim.node('n1');
+    service(node, 's', () => never(), { openTimeoutMs: 100_000 });
+    const elapsedMs = await sim.runUntil(() => node.inspect().faults.length > 0, { withinMs: 50_000 });
+    expect(elapsedMs).toBeGreaterThanOrEqual(40_000);
+    expect(node.inspect().faults).toMatchObject([{ code: 'service-slow' }]);
+  });
+
   it('L6: openTimeoutMs doubles once, so a slow factory fits', async () => {
     const sim = simulate({ engine, seed: 1, nodes: 1 });
     let runs = 0;

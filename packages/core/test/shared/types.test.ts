@@ -45,6 +45,22 @@ it("infers through a worker's factory", () => {
   shared('notes', worker, { version: 1 });
 });
 
+it('infers the events from the context, also through a worker', () => {
+  const factory = ({ emit }: Context<undefined, { text: string }>) => emit({ text: 'a' });
+  const worker = inWorker<ReturnType<typeof expose<void, undefined, { text: string }>>>(
+    () => new Worker(''),
+  );
+  for (const feed of [
+    shared('feed', expose(factory)),
+    shared('worker', worker, { keyed: true })('a'),
+  ])
+    expectTypeOf(feed.listen).parameter(0).parameter(0).toEqualTypeOf<{ text: string }>();
+  const untyped = shared('untyped', ({ emit }) => emit(1));
+  expectTypeOf(untyped.listen).parameter(0).parameter(0).toBeUnknown();
+  // @ts-expect-error The event has another type.
+  shared('wrong', ({ emit }: Context<undefined, string>) => emit(1));
+});
+
 it('rejects common mistakes at compile time', () => {
   // @ts-expect-error There is no method `b`.
   shared('typo', ({ key }) => ({ a: () => key }), { retry: ['b'] });

@@ -11,7 +11,7 @@ import type { LeadTerm, Term } from '../../node/term.ts';
 import { Client } from './client/client.ts';
 import { ParcelInbox } from './client/parcel-inbox.ts';
 import type { Context } from './context.ts';
-import type { Message } from './protocol/messages.ts';
+import type { EventMessage, Message } from './protocol/messages.ts';
 import { Payloads } from './protocol/payload.ts';
 import type { Session } from './protocol/session.ts';
 import { Sessions } from './protocol/sessions.ts';
@@ -35,6 +35,13 @@ export function checkNode(node: unknown, operation: string): void {
   throw new TypeError(`${operation}: node must be a node from join(), got ${problem}`);
 }
 
+/** Sends and receives events. */
+export interface EventHandler {
+  review(): void;
+  onMessage(message: EventMessage): void;
+  onTermEnd(): void;
+}
+
 /** Connects one node's client, server and state store to its lifecycle and to the other members. */
 export class Endpoint implements Feature {
   readonly channel = SERVICE_CHANNEL;
@@ -43,7 +50,9 @@ export class Endpoint implements Feature {
   readonly stateSync: StateSync;
   readonly payloads: Payloads;
   readonly inbox: ParcelInbox;
-  readonly #context: Context;
+  /** Only `shared()` has events, so it attaches them. */
+  events: EventHandler | undefined;
+  readonly context: Context;
   /** Waits for acknowledgments before a handover or a leave. */
   #flushing: Wait | null = null;
   /** The abort reason of a handover that is still waiting for work to finish. */
@@ -74,10 +83,10 @@ export class Endpoint implements Feature {
       },
     });
     this.payloads = new Payloads(engine.codec);
-    this.#context = { ...host, sessions, payloads: this.payloads };
-    this.stateSync = new StateSync(this.#context);
-    this.client = new Client(this.#context);
-    this.server = new Server(this.#context, this.stateSync);
+    this.context = { ...host, sessions, payloads: this.payloads };
+    this.stateSync = new StateSync(this.context);
+    this.client = new Client(this.context);
+    this.server = new Server(this.context, this.stateSync);
     engine.beforeOutbid?.(() => this.server.drain(termEndedError(engine.epoch, 'higher-epoch')));
     if (hasEnded(engine.state)) this.#close();
     else this.#review();
@@ -90,14 +99,14 @@ export class Endpoint implements Feature {
   /** Whether a term may set states. Work that a successor is waiting for may still save its results. */
   canPublish(term: Term): boolean {
     const { token, signal, isFinishing } = term as LeadTerm;
-    const { instance, tenure } = this.#context;
+    const { instance, tenure } = this.context;
     if (token.holder !== instance || token.epoch !== tenure.epoch) return false;
     return !signal.aborted || isFinishing || signal.reason === this.#drainReason;
   }
 
   onEvent(event: EngineEvent): void {
     if (this.#isClosed) return;
-    const { sessions } = this.#context;
+    const { sessions } = this.context;
     switch (event.type) {
       case 'message':
         return sessions.receive(event.from, event.data);
@@ -159,7 +168,7 @@ export class Endpoint implements Feature {
   }
 
   flush(): Promise<void> | undefined {
-    const { engine, sessions, tenure } = this.#context;
+    const { engine, sessions, tenure } = this.context;
     const send = (): void => {
       this.stateSync.flush();
       for (const session of sessions.peers) if (!session.isIdle) session.probe();
@@ -177,7 +186,7 @@ export class Endpoint implements Feature {
   }
 
   #flushTimeoutMs(): number {
-    const { engine, sessions } = this.#context;
+    const { engine, sessions } = this.context;
     if (this.stateSync.table.hasHeldValues) return MAX_FLUSH_MS;
     const timeouts = sessions.peers
       .filter(({ isIdle }) => !isIdle)
@@ -190,13 +199,15 @@ export class Endpoint implements Feature {
     this.stop(reason);
     this.stateSync.table.discardHeld();
     this.stateSync.flush();
+    this.events?.onTermEnd();
     this.server.onTermEnd();
-    this.#context.sessions.flush();
+    this.context.sessions.flush();
   }
 
   /** Reconciles every part with the current leader, members and sessions. */
   #review(): void {
     this.stateSync.review();
+    this.events?.review();
     this.server.review();
     this.client.review();
     this.#flushing?.review();
@@ -227,6 +238,9 @@ export class Endpoint implements Feature {
       case 'value':
       case 'ready':
         return this.stateSync.onMessage(session, message);
+      case 'event':
+      case 'emitted':
+        return this.events?.onMessage(message);
       default:
         this.client.onReply(session, message);
     }
@@ -240,7 +254,7 @@ export class Endpoint implements Feature {
     this.#flushing?.end();
     this.client.close(error);
     this.stateSync.close(error);
-    this.#context.sessions.close();
+    this.context.sessions.close();
   }
 }
 

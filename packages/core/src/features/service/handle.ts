@@ -11,6 +11,8 @@ import type { Methods, ServiceFactory } from './types.ts';
 // `shared()` creates its proxy before it has a node, and queues calls until it has a handle.
 export { copyArguments, METHOD_NAMES } from './client/arguments.ts';
 export type { Scope } from './client/call.ts';
+export { Events } from './events/events.ts';
+export type { Listener } from './events/receiver.ts';
 export { parcelChannelOf } from './protocol/parcel.ts';
 export { createProxy, type Invocation, type Route } from './proxy.ts';
 export type { Delay } from './server/hosted-service.ts';
@@ -24,6 +26,8 @@ export interface ServiceConfig {
   readonly openTimeoutMs: number;
   /** While this returns `true`, calls wait although the leader's factory has failed. */
   readonly mayRecover?: () => boolean;
+  /** Calls stay pending when the node leaves, until {@link ServiceHandle.close} is called. */
+  readonly outlivesNode?: boolean;
   /** Called when a leader has announced something about the service. */
   readonly onStatusChange?: () => void;
 }
@@ -54,6 +58,7 @@ export class ServiceHandle implements Route {
       service: name,
       isRetried: (method) => config.retry.includes(method),
       mayRecover: config.mayRecover,
+      outlivesNode: config.outlivesNode ?? false,
       closed: null,
     };
     this.#hosted =
@@ -89,9 +94,9 @@ export class ServiceHandle implements Route {
     return this.#hosted?.waitFor(event, delay) ?? event;
   }
 
-  /** Asks the leader to skip its backoff or to end a stop. Resolves once it has. */
-  reopen(): Promise<void> {
-    return this.#endpoint.client.reopen(this.name);
+  /** Asks the leader to skip its backoff or to end a stop, or with `force` to start over. Resolves once it has. */
+  reopen(force: boolean): Promise<void> {
+    return this.#endpoint.client.reopen(this.name, force);
   }
 
   /** Skips the backoff if this node is the leader. A stop remains in force. */

@@ -1,4 +1,5 @@
 import type { DoyenError } from '../../base/error.ts';
+import type { PreferVisible } from '../../node/prefer-visible.ts';
 import type { Delay } from '../service/handle.ts';
 import type { Context } from './types.ts';
 
@@ -12,6 +13,7 @@ export interface Definition {
   readonly keepAliveMs: number | undefined;
   readonly openTimeoutMs: number;
   readonly hangTimeoutMs: number;
+  readonly preferVisible: PreferVisible | undefined;
   readonly workerHangTimeoutMs: number;
   readonly debug: boolean;
 }
@@ -24,6 +26,8 @@ export interface HostContext extends Context<unknown> {
   readonly workerHangTimeoutMs: number;
   /** Waits without using up `openTimeoutMs`. If that takes long, every tab's `error` says why. */
   readonly waitFor: (event: Promise<void>, delay: Delay) => Promise<void>;
+  /** Tells every listener that events may have been lost. It also works while `signal` is aborting. */
+  readonly reportGap: () => void;
   /** Runs the factory again without a backoff. Calls that have not started wait for it. */
   readonly restart: (reason: DoyenError) => void;
 }

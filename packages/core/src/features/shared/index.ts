@@ -16,6 +16,15 @@ export {
   withLeader,
 } from '../service/index.ts';
 export { shared } from './shared.ts';
-export type { Context, Factory, FailOptions, Shared, SharedOptions, Snapshot } from './types.ts';
+export type {
+  Context,
+  Factory,
+  FailOptions,
+  ListenOptions,
+  ReopenOptions,
+  Shared,
+  SharedOptions,
+  Snapshot,
+} from './types.ts';
 export { expose } from './worker/expose.ts';
 export { inWorker } from './worker/in-worker.ts';

@@ -5,9 +5,12 @@ import type { FaultEvent } from '../../node/event.ts';
 import { FaultWarnings } from '../../node/fault-warnings.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import type { Term } from '../../node/term.ts';
+import { nextTask } from '../../platform/next-task.ts';
 import { cloneValue } from '../service/delegate.ts';
 import {
+  Events,
   type Invocation,
+  type Listener,
   parcelChannelOf,
   type Scope,
   ServiceHandle,
@@ -28,7 +31,14 @@ interface Meta {
   readonly isPreferred: boolean;
 }
 
-/** One tab's part in a resource: a service, a state, and candidacy that follows the version. */
+/** Receives what a participant learns. */
+export interface ParticipantListener extends Listener {
+  onChange(snapshot: Snapshot<unknown>): void;
+  /** Whether this tab used the resource through an earlier node, and has missed the events since. */
+  readonly isRejoining: boolean;
+}
+
+/** One tab's part in a resource: a service, a state, events, and candidacy that follows the version. */
 export class Participant {
   readonly node: DoyenNode;
   readonly #definition: Definition;
@@ -36,6 +46,7 @@ export class Participant {
   readonly #onChange: (snapshot: Snapshot<unknown>) => void;
   readonly #service: ServiceHandle;
   readonly #state: SharedState<unknown>;
+  readonly #events: Events;
   readonly #preference: SharedWorkerPreference;
   readonly #warnings = new FaultWarnings();
   #hasValue = false;
@@ -46,18 +57,14 @@ export class Participant {
   #failure: { status: ServiceStatus & { type: 'failed' }; error: DoyenError } | undefined;
 
   /** @param node - A node that joined with `candidate: false`. */
-  constructor(
-    node: DoyenNode,
-    definition: Definition,
-    key: string,
-    onChange: (snapshot: Snapshot<unknown>) => void,
-  ) {
+  constructor(node: DoyenNode, definition: Definition, key: string, listener: ParticipantListener) {
     const { name, initial } = definition;
     this.node = node;
     this.#definition = definition;
     this.#key = key;
-    this.#onChange = onChange;
+    this.#onChange = listener.onChange;
     this.#state = state(node, name, initial);
+    this.#events = new Events(node, listener, !listener.isRejoining);
     // Engine events arrive in bursts, and changing candidacy in the middle of one would act on half of it.
     const review = (): void => queueMicrotask(() => this.#review());
     this.#service = new ServiceHandle(node, {
@@ -70,6 +77,7 @@ export class Participant {
         return definition.openTimeoutMs;
       },
       mayRecover: () => this.#isAwaitingTurn,
+      outlivesNode: true,
       onStatusChange: review,
     });
     this.#preference = node.features.add(
@@ -86,6 +94,10 @@ export class Participant {
     // Only the leader acts on this, so ten tabs that come online make one attempt.
     const { signal } = node.engine.lifetime;
     globalThis.addEventListener?.('online', () => this.#service.skipBackoff(), { signal });
+    // With calls pending, the node leaves only because the page is unloading, and then no later task
+    // runs. Rejecting them right away would make each stream log an error on every reload.
+    const rejectCalls = () => this.#service.close(new DoyenError('left', 'The tab has closed.'));
+    signal.addEventListener('abort', () => nextTask(rejectCalls));
     const channel = parcelChannelOf(node.featureHost.instance);
     environment.listen(channel, this.#service.receiveParcels(), signal);
     this.#state.ready().then(() => {
@@ -104,8 +116,8 @@ export class Participant {
     this.#service.closeScope(scope);
   }
 
-  reopen(): Promise<void> {
-    return this.#service.reopen();
+  reopen(force: boolean): Promise<void> {
+    return this.#service.reopen(force);
   }
 
   /** The definition has changed. Withdrawing briefly lets running calls finish on the old code. */
@@ -230,6 +242,7 @@ export class Participant {
       const retry = checkFailOptions(options);
       if (!signal.aborted) this.#service.fail(resourceError(name, error), { retry });
     };
+    this.#events.start();
     try {
       return await factory({
         key: this.#key,
@@ -241,6 +254,10 @@ export class Participant {
         publish: (value) => {
           if (!signal.aborted) this.#state.set(term, value);
         },
+        emit: (event) => {
+          if (!signal.aborted) this.#events.emit(event);
+        },
+        reportGap: () => this.#events.skip(),
         fail,
         name,
         cluster: this.node.cluster,

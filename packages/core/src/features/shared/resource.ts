@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import { BOOLEAN, checkOptions, checkValue, FUNCTION } from '../../base/validation.ts';
 import { trackSharedNode } from '../../node/shared-nodes.ts';
 import {
   copyArguments,
@@ -12,7 +13,14 @@ import { environment } from './environment.ts';
 import { Participant } from './participant.ts';
 import { resourceError } from './resource-error.ts';
 import { onSiteDataCleared, reportSiteDataCleared } from './site-data.ts';
-import type { Shared, Snapshot } from './types.ts';
+import type { ListenOptions, ReopenOptions, Shared, Snapshot } from './types.ts';
+
+/** A subscriber or a listener. */
+interface Watcher {
+  readonly onChange?: () => unknown;
+  readonly onEvent?: (event: unknown) => unknown;
+  readonly onGap?: (() => unknown) | undefined;
+}
 
 /** One name and key in this tab. Counts its users, and takes part in the cluster while there are any. */
 export class Resource implements Route {
@@ -23,7 +31,7 @@ export class Resource implements Route {
   /** Makes the resource permanently unusable. */
   readonly #fatalError: DoyenError | undefined;
   #initial: Snapshot<unknown>;
-  readonly #listeners = new Set<() => void>();
+  readonly #watchers = new Set<Watcher>();
   /** Calls that were made before the node had joined. */
   readonly #early = new Set<Invocation>();
   #snapshot: Snapshot<unknown>;
@@ -32,9 +40,11 @@ export class Resource implements Route {
   /** Aborts when this tab stops taking part, or starts over. `null` while the resource is closed. */
   #lifetime: AbortController | null = null;
   #participant: Participant | null = null;
-  /** Releases the resource on behalf of a `reopen()` call that was made before the node had joined. */
-  #earlyReopen: (() => void) | undefined;
-  /** Whether anything has subscribed or streamed since the resource was opened. */
+  /** Stands for the `reopen()` calls that were made before the node had joined. */
+  #earlyReopen: { readonly release: () => void; force: boolean } | undefined;
+  /** Whether the resource has asked for a node since it was opened. */
+  #hasTriedToJoin = false;
+  /** Whether anything has subscribed, listened or streamed since the resource was opened. */
   #wasWatched = false;
   #closeTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -48,7 +58,8 @@ export class Resource implements Route {
     this.handle = {
       api: createProxy(this),
       subscribe: (listener) => this.#subscribe(listener),
-      reopen: () => this.#reopen(),
+      listen: (listener, options) => this.#listen(listener, options),
+      reopen: (options?: ReopenOptions) => this.#reopen(options),
       getSnapshot: () => this.#snapshot,
       getServerSnapshot: () => this.#initial,
     };
@@ -97,6 +108,7 @@ export class Resource implements Route {
     this.#participant?.close();
     this.#participant = null;
     this.#wasWatched = false;
+    this.#hasTriedToJoin = false;
     this.#initial = this.#createInitial();
     this.#snapshot = this.#initial;
   }
@@ -110,7 +122,7 @@ export class Resource implements Route {
 
   /** For `fakeTabs()`: closes and forgets all users, as unloading the page would. */
   reset(): void {
-    this.#listeners.clear();
+    this.#watchers.clear();
     this.#early.clear();
     this.#earlyReopen = undefined;
     this.#users.clear();
@@ -118,21 +130,37 @@ export class Resource implements Route {
   }
 
   #subscribe(listener: (snapshot: Snapshot<unknown>) => void): () => void {
-    const notify = (): void => listener(this.#snapshot);
-    notify();
+    const onChange = (): void => listener(this.#snapshot);
+    onChange();
+    return this.#watch({ onChange });
+  }
+
+  #listen(onEvent: (event: unknown) => unknown, options: ListenOptions = {}): () => void {
+    checkValue('listener', onEvent, FUNCTION, 'listen()');
+    checkOptions<ListenOptions>({ onGap: FUNCTION }, options, 'listen()');
+    // A listener sees no `status`, so it would wait forever without knowing why.
+    if (this.#fatalError) console.warn(`[doyen] ${this.#fatalError.message}`);
+    return this.#watch({ onEvent, onGap: options.onGap });
+  }
+
+  #watch(watcher: Watcher): () => void {
     if (!environment.isBrowser()) return () => undefined;
-    this.#listeners.add(notify);
+    this.#watchers.add(watcher);
     this.#wasWatched = true;
     const release = this.#retain();
     return () => {
-      if (this.#listeners.delete(notify)) release();
+      if (this.#watchers.delete(watcher)) release();
     };
   }
 
   /** A login page need not subscribe, so this joins the other tabs for as long as the request takes. */
-  #reopen(): void {
-    if (this.#participant) void this.#participant.reopen().then(this.#retain());
-    else this.#earlyReopen ??= this.#retain();
+  #reopen(options: ReopenOptions | undefined): void {
+    // Other properties are ignored, because as a callback this receives an event or a response.
+    const force = options?.force ?? false;
+    checkValue('force', force, BOOLEAN, 'reopen()');
+    if (this.#participant) return void this.#participant.reopen(force).then(this.#retain());
+    this.#earlyReopen ??= { release: this.#retain(), force };
+    this.#earlyReopen.force ||= force;
   }
 
   /** The value is cloned every time, or a change to it would reach other keys and later users. */
@@ -193,15 +221,18 @@ export class Resource implements Route {
       const delayMs = Math.min(REJOIN_MS * 2 ** failures, MAX_REJOIN_MS);
       setTimeout(() => lifetime.aborted || this.#join(lifetime, failures + 1), delayMs);
     };
+    const isRejoining = this.#hasTriedToJoin;
+    this.#hasTriedToJoin = true;
     try {
-      const meta = { version: this.#definition.version };
+      const { version, hangTimeoutMs, preferVisible, debug } = this.#definition;
       const node = await this.#tab.join({
         cluster: clusterOf(this.name, this.#key),
         // A candidate could win before it has heard of a tab with a higher version (H3).
         candidate: false,
-        hangTimeoutMs: this.#definition.hangTimeoutMs,
-        debug: this.#definition.debug,
-        meta,
+        hangTimeoutMs,
+        ...(preferVisible && { preferVisible }),
+        debug,
+        meta: { version },
       });
       if (lifetime.aborted) return await node.leave();
       trackSharedNode(node);
@@ -209,10 +240,17 @@ export class Resource implements Route {
         if (error?.code === 'storage-cleared' && !lifetime.aborted) reportSiteDataCleared();
         else if (error) onFailure(error);
       });
-      this.#participant = new Participant(node, this.#definition, this.#key, (next) =>
-        this.#update(next),
-      );
-      if (this.#earlyReopen) void this.#participant.reopen().then(this.#earlyReopen);
+      // A node that is handing over still receives events, which its replacement would repeat.
+      const notify = (call: (watcher: Watcher) => unknown) =>
+        lifetime.aborted || this.#notify(call);
+      this.#participant = new Participant(node, this.#definition, this.#key, {
+        onChange: (next) => this.#update(next),
+        onEvent: (event) => notify(({ onEvent }) => onEvent?.(event)),
+        onGap: () => notify(({ onGap }) => onGap?.()),
+        isRejoining,
+      });
+      const reopen = this.#earlyReopen;
+      if (reopen) void this.#participant.reopen(reopen.force).then(reopen.release);
       this.#earlyReopen = undefined;
       this.#sendEarlyCalls(this.#participant);
     } catch (error) {
@@ -235,9 +273,13 @@ export class Resource implements Route {
     const fields = Object.keys(next) as (keyof Snapshot<unknown>)[];
     if (fields.every((field) => Object.is(next[field], this.#snapshot[field]))) return;
     this.#snapshot = next;
-    for (const notify of [...this.#listeners]) {
+    this.#notify(({ onChange }) => onChange?.());
+  }
+
+  #notify(call: (watcher: Watcher) => unknown): void {
+    for (const watcher of [...this.#watchers]) {
       try {
-        if (this.#listeners.has(notify)) notify();
+        if (this.#watchers.has(watcher)) call(watcher);
       } catch (error) {
         // As with DOM events, the error is reported and the other listeners still run.
         queueMicrotask(() => {

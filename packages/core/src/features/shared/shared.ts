@@ -11,6 +11,7 @@ import {
   type Rules,
 } from '../../base/validation.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT } from '../../engines/tabs/options.ts';
+import { checkPreferVisible } from '../../node/prefer-visible.ts';
 import { cloneValue } from '../service/delegate.ts';
 import { DEFAULT_OPEN_TIMEOUT_MS, METHOD_NAMES } from '../service/handle.ts';
 import type { Definition } from './definition.ts';
@@ -24,7 +25,7 @@ type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
  * Defines a resource, such as a socket or a database, that one tab runs for all tabs. If that tab
  * closes, crashes or hangs, another one runs the factory.
  *
- * Nothing starts before the first subscriber or call, so it is safe during server rendering. Call it
+ * Nothing starts before the first listener, subscriber or call, so it is safe during server rendering. Call it
  * at module level: defining a name again replaces its factory, which is how hot reload works.
  *
  * @param name - Identifies the resource within the origin.
@@ -33,38 +34,39 @@ type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
  * @returns A handle, or with `keyed: true` a function that returns the handle for a key.
  * @throws TypeError or RangeError for an invalid argument.
  * @example
- * export const price = shared('price', async ({ publish, fail, signal }) => {
+ * export const feed = shared('feed', async ({ emit, fail, signal }) => {
  *   const socket = new WebSocket(url); // runs in one tab
- *   socket.onmessage = (event) => publish(Number(event.data)); // tabs get the latest value
+ *   socket.onmessage = ({ data }) => emit(data);
  *   socket.onclose = fail; // reconnects with backoff
  *   signal.onabort = () => socket.close();
  *   await new Promise((resolve) => (socket.onopen = resolve));
- * }, { initial: 0 });
+ * });
  *
- * price.subscribe(({ value }) => render(value)); // runs in every tab
+ * feed.listen(render); // runs in every tab, for every message
  */
 export function shared<
   Api extends FactoryResult<Api>,
   Value = undefined,
   Keyed extends boolean = false,
+  Event = unknown,
 >(
   name: string,
-  factory: Factory<Api, Value>,
+  factory: Factory<Api, Value, Event>,
   options: SharedOptions<Api, Value, Keyed> &
     (undefined extends Value ? unknown : { readonly initial: unknown }),
-): Keyed extends true ? (key: string) => Shared<Api, Value> : Shared<Api, Value>;
+): Keyed extends true ? (key: string) => Shared<Api, Value, Event> : Shared<Api, Value, Event>;
 /**
- * Defines a resource that has methods but publishes no value.
+ * Defines a resource that has methods or events, but publishes no value.
  *
  * @param name - Identifies the resource within the origin.
  * @param factory - Opens the resource in the leading tab, and may return methods.
  * @returns A handle.
  * @throws TypeError or RangeError for an invalid argument.
  */
-export function shared<Api extends FactoryResult<Api>>(
+export function shared<Api extends FactoryResult<Api>, Event = unknown>(
   name: string,
-  factory: Factory<Api>,
-): Shared<Api, undefined>;
+  factory: Factory<Api, undefined, Event>,
+): Shared<Api, undefined, Event>;
 export function shared(name: string, factory: unknown, options: object = {}): unknown {
   checkValue('name', name, NAME, 'shared()');
   checkValue('factory', factory, FUNCTION, 'shared()');
@@ -77,9 +79,11 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     keepAliveMs,
     openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS,
     hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS,
+    preferVisible,
     workerHangTimeoutMs = 20_000,
     debug = false,
   }: AnyOptions = options;
+  checkPreferVisible(preferVisible, 'shared()');
   const definition = {
     name,
     factory,
@@ -89,6 +93,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     keepAliveMs,
     openTimeoutMs,
     hangTimeoutMs,
+    preferVisible,
     workerHangTimeoutMs,
     debug,
   } as Definition;
@@ -124,6 +129,7 @@ const RULES: Rules<AnyOptions> = {
   keepAliveMs: DURATION,
   openTimeoutMs: DURATION,
   hangTimeoutMs: HANG_TIMEOUT,
+  preferVisible: ANYTHING,
   workerHangTimeoutMs: /* @__PURE__ */ integer(1),
   debug: BOOLEAN,
 };

@@ -1,8 +1,13 @@
 import type { DoyenError } from '../../base/error.ts';
 import type { CallContext, Service } from '../service/index.ts';
 
-/** What a factory receives each time its tab becomes the leader. */
-export interface Context<Value = undefined> {
+/**
+ * What a factory receives each time it runs.
+ *
+ * @typeParam Value - What it publishes.
+ * @typeParam Event - What it emits, and listeners receive.
+ */
+export interface Context<Value = undefined, Event = unknown> {
   /** The key of a `keyed` resource, or `''`. */
   readonly key: string;
   /** Increases with each new leader, so it can serve as a fencing token. */
@@ -22,6 +27,14 @@ export interface Context<Value = undefined> {
    * @throws TypeError if the value is not structured-cloneable.
    */
   readonly publish: (value: Value) => void;
+  /**
+   * Passes a copy of `event` to the listeners in every tab, including this one, even before the factory
+   * has resolved. Events and published values keep their order, so a cursor that is published after
+   * each event tells the next run, through `previous`, where to resume. Ignored once `signal` has aborted.
+   *
+   * @throws TypeError if the event is not structured-cloneable.
+   */
+  readonly emit: (event: Event) => void;
   /**
    * Reports a lost or refused connection, before or after the factory has resolved. The resource
    * closes, and this tab reopens it for as long as it takes, after about 0.5 s at first and 10 s at most.
@@ -45,10 +58,30 @@ export interface FailOptions {
   readonly retry?: boolean;
 }
 
+/** Options for `listen()`. */
+export interface ListenOptions {
+  /**
+   * Called where events may be missing: this tab was frozen or fell about 32 MiB behind, the leader
+   * crashed or hung, or its worker was terminated. It is not called for what a server sent while no
+   * connection was open, because that was never emitted.
+   */
+  readonly onGap?: (() => unknown) | undefined;
+}
+
+/** Options for `reopen()`. */
+export interface ReopenOptions {
+  /**
+   * Also replaces a resource that is open or opening, for example to use a new token. Its `signal` aborts,
+   * and running calls reject with `leader-lost` unless they are retried.
+   * @defaultValue false
+   */
+  readonly force?: boolean;
+}
+
 /** Opens a resource in the leading tab, and may return either methods that every tab can call, or a cleanup function. */
-export type Factory<Api, Value = undefined> = (
+export type Factory<Api, Value = undefined, Event = unknown> = (
   // The mapped type makes an annotated context decide `Value`, rather than an `initial` of `[]` or `null`.
-  context: Readonly<Context<Value>>,
+  context: Readonly<Context<Value, Event>>,
 ) => Api | Promise<Api>;
 
 // biome-ignore lint/suspicious/noExplicitAny: `unknown` would reject every annotated input.
@@ -82,7 +115,7 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
    */
   readonly version?: number;
   /**
-   * How long this tab keeps taking part after its last subscriber or call, in milliseconds.
+   * How long this tab keeps taking part after its last subscriber, listener or call, in milliseconds.
    * @defaultValue 1000, or 30000 in a tab that has only made calls
    */
   readonly keepAliveMs?: number;
@@ -98,6 +131,12 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
    * @defaultValue 3000
    */
   readonly hangTimeoutMs?: number;
+  /**
+   * Makes a leader that has been hidden for `afterMs` hand over to a tab that has been visible for as
+   * long, which reopens the resource. Use it for a library whose own timers must not be throttled.
+   * @defaultValue disabled
+   */
+  readonly preferVisible?: { readonly afterMs: number };
   /**
    * With `inWorker()`, how long the worker may block before it is replaced, in milliseconds.
    * @defaultValue 20000
@@ -129,7 +168,7 @@ export type Snapshot<Value> = {
 );
 
 /** A handle for a resource that one tab runs for all tabs. None of its functions needs `this`. */
-export interface Shared<Api, Value> {
+export interface Shared<Api, Value, Event = unknown> {
   /** The leader's methods. Calls wait for a leader, and keep the resource open while they run. */
   readonly api: Service<Api extends object ? Api : Record<never, never>>;
   /**
@@ -138,11 +177,20 @@ export interface Shared<Api, Value> {
    */
   readonly subscribe: (listener: (snapshot: Snapshot<Value>) => void) => () => void;
   /**
-   * Makes the leader reopen the resource now, instead of after its backoff or never, for example after
-   * logging in again. It works in any tab, and does nothing while the resource is open. Streams that
-   * `fail(error, { retry: false })` has ended must be started again.
+   * Calls `listener` with each event that the factory emits from now on, once and in order, across
+   * reopenings and changes of leader. Keeps the resource open until the returned function is called.
+   * If a callback throws, the error is reported as uncaught, and later events still arrive.
+   *
+   * @throws TypeError if `listener` or `onGap` is not a function.
    */
-  readonly reopen: () => void;
+  readonly listen: (listener: (event: Event) => unknown, options?: ListenOptions) => () => void;
+  /**
+   * Makes the leader reopen the resource now, instead of after its backoff or never, for example after
+   * logging in again. It works in any tab, and without `force` does nothing while the resource is open.
+   * Streams that `fail(error, { retry: false })` has ended must be started again.
+   */
+  // The first signature lets it be used as an event handler.
+  readonly reopen: { (): void; (options: ReopenOptions): void };
   /** Returns the same object until something changes. Does not open the resource. */
   readonly getSnapshot: () => Snapshot<Value>;
   /** Returns the initial snapshot, for server rendering and hydration. */

@@ -12,9 +12,9 @@ export interface FakeTabs {
    *
    * @throws TypeError if `resource` does not come from `shared()`, or `factory` is not a function.
    */
-  readonly stub: <Api, Value>(
-    resource: Shared<Api, Value> | ((key: string) => Shared<Api, Value>),
-    factory: NoInfer<Factory<Api, Value>>,
+  readonly stub: <Api, Value, Event>(
+    resource: Shared<Api, Value, Event> | ((key: string) => Shared<Api, Value, Event>),
+    factory: NoInfer<Factory<Api, Value, Event>>,
   ) => void;
   /**
    * Delivers the messages in transit, closes every tab, removes the stubs and resets every resource
@@ -31,7 +31,9 @@ export interface FakeTab {
    * @returns This tab's own handle, once its status is `ready` or `error`.
    * @throws TypeError if `resource` does not come from `shared()`.
    */
-  readonly use: <Api, Value>(resource: Shared<Api, Value>) => Promise<Shared<Api, Value>>;
+  readonly use: <Api, Value, Event>(
+    resource: Shared<Api, Value, Event>,
+  ) => Promise<Shared<Api, Value, Event>>;
   /** Joins a cluster in this tab, and resolves once the resulting messages have been delivered. */
   readonly join: (options: JoinTabsOptions) => Promise<DoyenNode>;
   /** Closes the tab. If it was the leader, another tab takes over. */

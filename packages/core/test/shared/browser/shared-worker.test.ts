@@ -16,6 +16,7 @@ import type { Shared } from '../../../src/features/shared/index.ts';
 
 declare const chat: (key: string) => Shared<{ send(text: string): void }, string[]>;
 declare const logOut: { onclick(): void };
+declare const heard: unknown[];
 declare const statuses: string[];
 
 const EVENTUALLY = { timeout: 30_000 };
@@ -35,7 +36,7 @@ const PROBE = `
     }
   };
   if (role === 'worker') new BroadcastChannel('run').onmessage = ({ data }) => (0, eval)(data);
-  Object.assign(globalThis, { logOut: {}, render() {}, statuses: [] });
+  Object.assign(globalThis, { logOut: {}, render() {}, statuses: [], heard: [] });
 `;
 /** Notes each status that the page's subscriber sees, without being a subscriber itself. */
 const MAIN = `${recipe('main.ts')}
@@ -189,6 +190,22 @@ describe.runIf(process.platform === 'linux').each([
     await expectTerms('tab', 'worker');
     await second.evaluate(() => logOut.onclick());
     await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
+  });
+
+  it("H14: the worker's events reach every tab", async () => {
+    const withEvents = CHAT.replace('publish, fail', 'emit, publish, fail').replace(
+      'socket.onclose',
+      "socket.addEventListener('message', ({ data }) => emit(data)); socket.onclose",
+    );
+    const variant = { chat: withEvents };
+    const { first, open, expectTerms } = await start({ page: variant, worker: variant });
+    await expectTerms('tab', 'worker');
+    const tabs = [first, await open()];
+    for (const tab of tabs)
+      await tab.evaluate(() => void chat('ada').listen((text) => heard.push(text)));
+    for (const tab of tabs) await tab.evaluate(() => chat('ada').api.send('news'));
+    for (const tab of tabs)
+      await expect.poll(() => tab.evaluate(() => heard), EVENTUALLY).toEqual(['news', 'news']);
   });
 
   it('H13: disconnects when the last tab that needs the resource closes', async () => {

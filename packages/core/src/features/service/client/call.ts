@@ -18,6 +18,8 @@ export interface Target {
   isRetried(method: string): boolean;
   /** While this returns `true`, calls wait although the leader's factory has failed. */
   readonly mayRecover: (() => boolean) | undefined;
+  /** Its calls stay pending when the node leaves, until the target is closed. */
+  readonly outlivesNode: boolean;
   closed: DoyenError | null;
 }
 

@@ -102,9 +102,9 @@ export class Client implements CallOwner {
   }
 
   /** Resolves once a leader has acted on the request. */
-  async reopen(service: string): Promise<void> {
+  async reopen(service: string, force: boolean): Promise<void> {
     if (this.#closed) return;
-    const done = this.#reopens.add(service);
+    const done = this.#reopens.add(service, force);
     this.#onStatusChange();
     await done;
   }
@@ -121,7 +121,7 @@ export class Client implements CallOwner {
 
   close(error: DoyenError): void {
     this.#closed = error;
-    this.#failAll(error, () => true);
+    this.#failAll(error, ({ init }) => error.code !== 'left' || !init.target.outlivesNode);
     for (const { farewell } of this.#bindings.values()) farewell?.end();
     this.#cancelRecheck?.();
     this.#reopens.close();

@@ -4,6 +4,7 @@ import type { Session } from '../protocol/session.ts';
 
 interface Request {
   readonly done: Deferred<void>;
+  readonly force: boolean;
   sentTo: { readonly session: Session; readonly epoch: number } | null;
 }
 
@@ -20,9 +21,10 @@ export class ReopenRequests {
   }
 
   /** Resolves once a leader has acted on the request, or the node has ended. */
-  add(service: string): Promise<void> {
-    const done = this.#requests.get(service)?.done ?? withResolvers();
-    this.#requests.set(service, { done, sentTo: null });
+  add(service: string, force: boolean): Promise<void> {
+    const pending = this.#requests.get(service);
+    const done = pending?.done ?? withResolvers();
+    this.#requests.set(service, { done, force: force || pending?.force === true, sentTo: null });
     this.send();
     return done.promise;
   }
@@ -40,7 +42,7 @@ export class ReopenRequests {
       if (!session || (request.sentTo?.session === session && request.sentTo.epoch === epoch))
         continue;
       request.sentTo = { session, epoch };
-      session.send({ type: 'reopen', service, epoch });
+      session.send({ type: 'reopen', service, epoch, force: request.force });
     }
   }
 

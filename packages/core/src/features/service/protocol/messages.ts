@@ -8,7 +8,8 @@ export type Message =
   | StatusMessage
   | CatalogMessage
   | ReopenMessage
-  | StateMessage;
+  | StateMessage
+  | EventMessage;
 
 /** From a caller to the leader. */
 export type Request =
@@ -87,8 +88,8 @@ export type FailureKind = (typeof FAILURE_KINDS)[number];
 const FAILURE_KINDS = ['threw', 'timeout', 'outage', 'stopped', 'delayed'] as const;
 
 export type ReopenMessage =
-  /** Asks the leader to skip its backoff, or to end a stop. */
-  | { type: 'reopen'; service: string; epoch: number }
+  /** Asks the leader to skip its backoff or to end a stop, and with `force` to close the service first. */
+  | { type: 'reopen'; service: string; epoch: number; force: boolean }
   /** Follows the status that resulted from a `reopen`. */
   | { type: 'reopened'; service: string };
 
@@ -106,6 +107,18 @@ export type StateMessage =
   | ({ type: 'value'; name: string; version: Version; payload: Payload } & Origin)
   /** The leader has finished its recovery and has sent all its values. */
   | { type: 'ready' };
+
+/** From the leader of a `shared()` resource to every member. */
+export type EventMessage =
+  | { type: 'event'; position: Position; payload: Payload }
+  /**
+   * The events up to `position` have been sent, or never will be. `previous` is where the term before
+   * ended, if that is known, and `isFinal` says that this one ends here.
+   */
+  | { type: 'emitted'; position: Position; previous: Position | null; isFinal: boolean };
+
+/** Numbers the events of a term, starting at 1. */
+export type Position = readonly [epoch: number, count: number];
 
 /** The term that a sender was following when it queued a value. */
 export interface Origin {
@@ -133,6 +146,7 @@ export const isCount: Check = (value) => Number.isSafeInteger(value) && (value a
 const isName: Check = (value) => typeof value === 'string' && value.length <= 128;
 const isVersion: Check = (value) =>
   Array.isArray(value) && isCount(value[0]) && isCount(value[1]) && isName(value[2]);
+const isPosition: Check = (value) => Array.isArray(value) && isCount(value[0]) && isCount(value[1]);
 const isNamedList =
   (check: Check): Check =>
   (list) =>
@@ -170,11 +184,17 @@ export const isMessage = messageGuard<Message>({
   opened: { ...STATUS, activation: isCount },
   failed: { ...STATUS, ...PAYLOAD, kind: (kind) => FAILURE_KINDS.includes(kind as FailureKind) },
   closed: { ...STATUS, ...PAYLOAD, activation: isCount, reason: isName },
-  reopen: { service: isName, epoch: isCount },
+  reopen: { service: isName, epoch: isCount, force: isBoolean },
   reopened: { service: isName },
   catalog: { services: isNamedList(isCount) },
   sync: { epoch: isCount, versions: isNamedList(isVersion) },
   synced: { epoch: isCount, versions: isNamedList(isVersion), isReady: isBoolean },
   value: { ...PAYLOAD, name: isName, version: isVersion, epoch: isCount, leader: isName },
   ready: {},
+  event: { ...PAYLOAD, position: isPosition },
+  emitted: {
+    position: isPosition,
+    previous: (value) => value === null || isPosition(value),
+    isFinal: isBoolean,
+  },
 });

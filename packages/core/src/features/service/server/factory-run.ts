@@ -9,17 +9,20 @@ export interface FactoryRun {
   readonly name: string;
   readonly factory: ServiceFactory<Methods>;
   readonly term: LeadTerm;
+  readonly openTimeoutMs: number;
 }
 
 /** Runs a factory once. Rejects with its error, or as soon as its term ends. */
 export async function runFactory(
   { engine, fault }: Context,
-  { name, factory, term }: FactoryRun,
+  { name, factory, term, openTimeoutMs }: FactoryRun,
 ): Promise<Methods> {
+  // Whoever has raised the deadline expects the factory to take longer.
+  const slowMs = Math.max(SLOW_MS, SLOW_SHARE * openTimeoutMs);
   const cancelWarning = engine.host.timer(() => {
-    const message = `The factory of service ${formatValue(name)} has not resolved after ${formatDuration(SLOW_MS)}. Calls are waiting for it.`;
+    const message = `The factory of service ${formatValue(name)} has not resolved after ${formatDuration(slowMs)}. Calls are waiting for it.`;
     fault('service-slow', message);
-  }, SLOW_MS);
+  }, slowMs);
   try {
     // The result is examined even if the wait is over by then, because it may be a cleanup function.
     const result = Promise.resolve(factory(term)).then((value) => methodsOf(value, term.signal));
@@ -30,3 +33,4 @@ export async function runFactory(
 }
 
 const SLOW_MS = 10_000;
+const SLOW_SHARE = 0.4;

@@ -254,7 +254,8 @@ export class HostedService {
       term.signal.throwIfAborted();
       this.#startDeadline(term);
       term.signal.addEventListener('abort', () => this.#deadline?.cancel());
-      const methods = await runFactory(this.#context, { name, factory, term });
+      const run = { name, factory, term, openTimeoutMs: openTimeoutMs() };
+      const methods = await runFactory(this.#context, run);
       term.signal.throwIfAborted();
       this.#deadline?.cancel();
       // A factory that hung and was not slow must not make the next hang take twice as long to detect.

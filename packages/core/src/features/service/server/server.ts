@@ -38,8 +38,8 @@ export class Server implements ServiceOwner, DispatchPolicy {
   readonly placement: Placement;
   /** The epoch in which each session was last sent the catalog and the statuses. */
   #announced = new WeakMap<Session, number>();
-  /** Requests that arrived during a handover, in case it fails. */
-  readonly #deferredReopens = new Map<Session, Set<string>>();
+  /** Requests that arrived during a handover, in case it fails: for each service, whether to force it. */
+  readonly #deferredReopens = new Map<Session, Map<string, boolean>>();
   #isReviewScheduled = false;
   #isServing = false;
   #drain: Drain | null = null;
@@ -98,7 +98,8 @@ export class Server implements ServiceOwner, DispatchPolicy {
     for (const service of this.#services.values()) service.start();
     const { epoch } = this.#context.tenure;
     for (const [session, services] of this.#deferredReopens) {
-      for (const service of services) this.onReopen(session, { type: 'reopen', service, epoch });
+      for (const [service, force] of services)
+        this.onReopen(session, { type: 'reopen', service, epoch, force });
     }
     this.#deferredReopens.clear();
   }
@@ -154,16 +155,24 @@ export class Server implements ServiceOwner, DispatchPolicy {
       this.#services.get(status.service)?.onStatus(status);
   }
 
-  onReopen(session: Session, { service, epoch }: ReopenMessage & { type: 'reopen' }): void {
+  onReopen(session: Session, { service, epoch, force }: ReopenMessage & { type: 'reopen' }): void {
     if (epoch !== this.#context.tenure.epoch) return;
     const hosted = this.#services.get(service);
     if (hosted && !this.#isServing) {
       // An answer would keep the requester from asking the successor, which inherits the stop.
-      const deferred = this.#deferredReopens.get(session) ?? new Set();
-      this.#deferredReopens.set(session, deferred.add(service));
+      const deferred = this.#deferredReopens.get(session) ?? new Map();
+      this.#deferredReopens.set(
+        session,
+        deferred.set(service, force || deferred.get(service) === true),
+      );
       return;
     }
     hosted?.reopen();
+    if (hosted && force)
+      this.restart(
+        hosted,
+        new DoyenError('service-closed', 'A tab has called reopen({ force: true }).'),
+      );
     session.send({ type: 'reopened', service });
   }
 

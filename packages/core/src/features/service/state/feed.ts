@@ -1,10 +1,17 @@
-import { MAX_NAMES, type Message, type Origin, type Version } from '../protocol/messages.ts';
+import {
+  type EventMessage,
+  MAX_NAMES,
+  type Message,
+  type Origin,
+  type Version,
+} from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
 import { type Entry, isNewer } from './state-table.ts';
 
 /**
  * Sends state values to one member. The next update waits until the previous one is acknowledged, so a
- * slow member skips intermediate values instead of falling behind.
+ * slow member skips intermediate values instead of falling behind. Only a value next to an event is
+ * never skipped.
  */
 export class Feed {
   readonly #session: Session;
@@ -15,6 +22,8 @@ export class Feed {
   /** Messages that must not overtake the dirty values. Empty whenever `#dirty` is. */
   readonly #deferred: Message[] = [];
   #inFlight = 0;
+  /** Whether an event has been sent since the last value. */
+  #hasSentEvent = false;
 
   constructor(session: Session, origin: () => Origin) {
     this.#origin = origin;
@@ -42,8 +51,19 @@ export class Feed {
   /** Schedules an entry's value, unless the member already has it. */
   offer(entry: Entry): void {
     if (!entry.published || !isNewer(entry.published.version, this.#known.get(entry.name))) return;
-    if (this.#dirty.size === 0) queueMicrotask(() => this.#sendIfIdle());
+    const wasClean = this.#dirty.size === 0;
     this.#dirty.add(entry);
+    // The value may be the event's cursor. If it waited and the leader crashed meanwhile, the next
+    // leader would resume from an older one and repeat the event (H14a).
+    if (this.#hasSentEvent) this.flush();
+    else if (wasClean) queueMicrotask(() => this.#sendIfIdle());
+  }
+
+  /** Sends an event now, after every value that has been offered so far. */
+  sendEvent(message: EventMessage, onAcknowledged: () => void): void {
+    this.flush();
+    this.#session.send(message, onAcknowledged);
+    this.#hasSentEvent = true;
   }
 
   /** Sends a message after every value that has been offered so far. */
@@ -60,6 +80,7 @@ export class Feed {
       const { version, payload } = published;
       this.note(name, version);
       this.#inFlight += 1;
+      this.#hasSentEvent = false;
       this.#session.send({ type: 'value', name, version, payload, ...this.#origin() }, () => {
         this.#inFlight -= 1;
         this.#sendIfIdle();

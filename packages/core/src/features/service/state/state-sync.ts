@@ -108,7 +108,7 @@ export class StateSync {
       // one. Otherwise a follower could send a version that outranks all of the leader's updates.
       const isFromLeader = (sessions.leader ?? session) === session;
       if (epoch > engine.epoch || (epoch === engine.epoch && !isFromLeader)) return;
-      this.#feedOf(session).note(name, version);
+      this.feedOf(session).note(name, version);
       this.table.merge(name, version, payload);
     } else if (session === sessions.leader) this.#markReady();
   }
@@ -134,6 +134,12 @@ export class StateSync {
   flush(): void {
     this.table.publishHeld();
     for (const feed of this.#feeds.values()) feed.flush();
+  }
+
+  feedOf(session: Session): Feed {
+    const feed = this.#feeds.get(session) ?? new Feed(session, () => this.#side.origin);
+    this.#feeds.set(session, feed);
+    return feed;
   }
 
   close(error: Error): void {
@@ -211,20 +217,14 @@ export class StateSync {
     const { sessions } = this.#context;
     for (const session of this.#round ? sessions.peers : [sessions.leader]) {
       if (session && session !== sessions.local && !session.isAbsent)
-        this.#feedOf(session).offer(entry);
+        this.feedOf(session).offer(entry);
     }
   }
 
   #offerNewer(session: Session, theirs: NamedVersion[]): Feed {
-    const feed = this.#feedOf(session);
+    const feed = this.feedOf(session);
     feed.reset(theirs);
     for (const entry of this.table.entries.values()) feed.offer(entry);
-    return feed;
-  }
-
-  #feedOf(session: Session): Feed {
-    const feed = this.#feeds.get(session) ?? new Feed(session, () => this.#side.origin);
-    this.#feeds.set(session, feed);
     return feed;
   }
 }

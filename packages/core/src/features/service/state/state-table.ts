@@ -27,7 +27,10 @@ export class StateTable {
   readonly entries = new Map<string, Entry>();
   readonly #context: Context;
   readonly #onPublish: (entry: Entry) => void;
-  readonly #held = new Set<Entry>();
+  /** The writes that wait for the term to be confirmed, oldest first. */
+  readonly #held = new Set<() => void>();
+  /** Each entry's latest write, unless an event has followed it. A newer value may replace it. */
+  readonly #replaceable = new Map<Entry, () => void>();
 
   constructor(context: Context, onPublish: (entry: Entry) => void) {
     this.#context = context;
@@ -60,33 +63,37 @@ export class StateTable {
 
   /** Sets a value as the leader. It is published as soon as the term is confirmed. */
   set(entry: Entry, snapshot: Snapshot): void {
+    const earlier = this.#replaceable.get(entry);
+    const write = (): void => this.#publishOwn(entry, snapshot);
     entry.held = snapshot;
-    const isWaiting = this.hasHeldValues;
-    this.#held.add(entry);
-    this.publishHeld();
-    if (this.hasHeldValues && !isWaiting) void this.#publishWhenConfirmed();
+    this.#replaceable.set(entry, write);
+    this.#hold(write);
+    if (earlier) this.#held.delete(earlier);
   }
 
-  /** Publishes the held values if the term is confirmed. */
+  /** Calls `sendEvent` as soon as the term is confirmed, after the earlier values and before later ones. */
+  afterValues(sendEvent: () => void): void {
+    this.#replaceable.clear();
+    this.#hold(sendEvent);
+  }
+
+  /** Publishes the held values and events if the term is confirmed. */
   publishHeld(): void {
-    const { tenure, instance } = this.#context;
-    for (const entry of this.#held) {
+    const { tenure } = this.#context;
+    for (const write of this.#held) {
       // A leader that wakes from a pause may have been replaced. Members accept late values from
       // former leaders, so its write could spread although its term was already over (L14).
       if (!tenure.epoch || tenure.confirmation()) return;
-      const { held, published } = entry;
-      this.#held.delete(entry);
-      entry.held = null;
-      if (!published) entry.createdInEpoch = tenure.epoch;
-      const count = published?.version[0] === tenure.epoch ? published.version[1] + 1 : 1;
-      this.#publish(entry, held as Snapshot, [tenure.epoch, count, instance]);
+      this.#held.delete(write);
+      write();
     }
   }
 
-  /** Rolls back the values of a term that ended before it was confirmed. */
+  /** Rolls back the writes of a term that ended before it was confirmed. */
   discardHeld(): void {
-    for (const entry of this.#held) {
-      this.#held.delete(entry);
+    this.#held.clear();
+    for (const entry of this.entries.values()) {
+      if (!entry.held) continue;
       entry.held = null;
       entry.onChange?.();
     }
@@ -143,6 +150,22 @@ export class StateTable {
         `State ${formatValue(name)} was set before an earlier value arrived from another member, so that value is lost. Either the member was unreachable, or set() was called before ready() resolved.`,
       );
     }
+  }
+
+  #hold(write: () => void): void {
+    const isWaiting = this.hasHeldValues;
+    this.#held.add(write);
+    this.publishHeld();
+    if (this.hasHeldValues && !isWaiting) void this.#publishWhenConfirmed();
+  }
+
+  #publishOwn(entry: Entry, snapshot: Snapshot): void {
+    const { tenure, instance } = this.#context;
+    const { published } = entry;
+    if (entry.held === snapshot) entry.held = null;
+    if (!published) entry.createdInEpoch = tenure.epoch;
+    const count = published?.version[0] === tenure.epoch ? published.version[1] + 1 : 1;
+    this.#publish(entry, snapshot, [tenure.epoch, count, instance]);
   }
 
   async #publishWhenConfirmed(): Promise<void> {

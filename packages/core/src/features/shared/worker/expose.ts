@@ -15,9 +15,9 @@ import {
   type OpenMessage,
   type PageMessage,
   type ReplyMessage,
-  type WorkerMessage,
 } from './messages.ts';
 import { Outbox } from './outbox.ts';
+import { PageLink } from './page-link.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { takeOver } from './takeover.ts';
 import { TaskSignal } from './task-signal.ts';
@@ -29,8 +29,8 @@ import { TaskSignal } from './task-signal.ts';
  * A previous leader's worker cannot overwrite what this one stores in OPFS, IndexedDB or Cache Storage,
  * and opening a file needs no retry loop. Read and write storage inside the factory, not before it.
  *
- * The page usually terminates the worker without aborting `signal`, so do not rely on cleanup,
- * including a function that the factory returns.
+ * When the resource closes, the page terminates the worker, which closes its sockets and files. If the
+ * factory has returned a cleanup function, that first gets 1 s to run, unless the page is closing or freezing.
  *
  * @param factory - The same kind of function that `shared()` takes.
  * @returns The factory, so that the page can import its type.
@@ -41,17 +41,18 @@ import { TaskSignal } from './task-signal.ts';
  *   return { add: (text: string) => publish(db.insert(text)) };
  * });
  */
-export function expose<Api extends FactoryResult<Api>, Value = undefined>(
-  factory: Factory<Api, Value>,
-): Factory<Api, Value> {
+export function expose<Api extends FactoryResult<Api>, Value = undefined, Event = unknown>(
+  factory: Factory<Api, Value, Event>,
+): Factory<Api, Value, Event> {
   checkValue('factory', factory, FUNCTION, 'expose()');
   if ('DedicatedWorkerGlobalScope' in globalThis) {
-    const server = new WorkerServer(factory as Factory<unknown, unknown>);
+    const page = new PageLink();
+    const server = new WorkerServer(page, factory as Factory<unknown, unknown>);
     addEventListener('message', ({ data }: MessageEvent<Envelope<PageMessage> | null>) => {
       if (data?.doyen) server.onMessage(data.doyen);
     });
     // The page waits for this, because a message that arrives during a top-level `await` is lost.
-    post({ type: 'hello' });
+    page.post({ type: 'hello' });
   }
   return factory;
 }
@@ -66,6 +67,7 @@ interface RunningCall {
 }
 
 class WorkerServer {
+  readonly #page: PageLink;
   readonly #factory: Factory<unknown, unknown>;
   readonly #tasks = new TaskSignal();
   readonly #lifetime = new AbortController();
@@ -73,29 +75,35 @@ class WorkerServer {
   readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
   #name = '';
   #methods: object = {};
+  /** What the factory's cleanup function has returned. */
+  #cleanup: unknown;
   /** The first message is being handled. An `abort` must not overtake its call in a batch. */
-  readonly #inbox: PageMessage[] = [];
+  readonly #inbox: Exclude<PageMessage, { type: 'flushed' | 'close' }>[] = [];
   /** The latest request, until the page has been told that it does not block. */
   #turnId: number | undefined;
   #hasStopped = false;
 
-  constructor(factory: Factory<unknown, unknown>) {
+  constructor(page: PageLink, factory: Factory<unknown, unknown>) {
+    this.#page = page;
     this.#factory = factory;
   }
 
   onMessage(message: PageMessage): void {
-    if (this.#inbox.push(message) === 1) void this.#readInbox();
+    if (message.type === 'flushed') this.#page.onFlushed(message.cost);
+    else if (message.type === 'close') void this.#close();
+    else if (this.#inbox.push(message) === 1) void this.#readInbox();
   }
 
   async #readInbox(): Promise<void> {
     for (let message = this.#inbox[0]; message && !this.#hasStopped; message = this.#inbox[0]) {
-      if ('pingId' in message && message.pingId) post({ type: 'pong', id: message.pingId });
+      if ('pingId' in message && message.pingId)
+        this.#page.post({ type: 'pong', id: message.pingId });
       if (message.type === 'open') void this.#open(message);
       else if (message.type === 'batch') await this.#runBatch(message);
       else if (message.type === 'release') this.#release(message.scopeId);
       else if (message.type === 'next') await this.#next(message);
       else if (message.type === 'abort') this.#abort(message.id);
-      else post({ type: 'pong', id: message.id });
+      else this.#page.post({ type: 'pong', id: message.id });
       this.#inbox.shift();
     }
   }
@@ -107,28 +115,42 @@ class WorkerServer {
     const fail = (error: unknown, options?: FailOptions): void => {
       const retry = checkFailOptions(options);
       this.#stop();
-      post({ type: 'fail', error: pack(error), retry });
+      this.#page.post({ type: 'fail', error: pack(error), retry });
     };
     this.#name = name;
     try {
       await takeOver(cluster, epoch, {
         onExit: (reason) => {
           this.#stop();
-          post({ type: reason });
+          this.#page.post({ type: reason });
           this.#lifetime.abort(
             reason === 'cleared'
               ? new DoyenError('storage-cleared', 'Site data was cleared.')
               : new DoyenError('higher-epoch', 'A newer leader has taken over.'),
           );
         },
-        onBlocked: (isBlocked) => post({ type: isBlocked ? 'blocked' : 'unblocked' }),
+        onBlocked: (isBlocked) => this.#page.post({ type: isBlocked ? 'blocked' : 'unblocked' }),
       });
-      const context = { key, epoch, previous, signal, publish, fail };
+      const { publish, emit } = this.#page;
+      const context = { key, epoch, previous, signal, publish, emit, fail };
       const result = await this.#factory({ ...context, sleep: (ms) => sleep(CLOCK, ms, signal) });
-      this.#methods = methodsOf(result, signal);
-      post({ type: 'opened' });
+      const hasCleanup = typeof result === 'function';
+      const cleanUp = (): void => {
+        this.#cleanup = (result as () => unknown)();
+      };
+      this.#methods = methodsOf(hasCleanup ? cleanUp : result, signal);
+      this.#page.post({ type: 'opened', hasCleanup });
     } catch (error) {
-      post({ type: 'threw', error: pack(error) });
+      this.#page.post({ type: 'threw', error: pack(error) });
+    }
+  }
+
+  async #close(): Promise<void> {
+    this.#lifetime.abort(new DoyenError('service-closed', 'The resource has closed.'));
+    try {
+      await this.#cleanup;
+    } finally {
+      this.#page.post({ type: 'closed' });
     }
   }
 
@@ -138,7 +160,7 @@ class WorkerServer {
       // The previous turn has been reported by now. Checking before that would let a call start
       // although the page, which has heard nothing since the expiry, takes it for unstarted.
       if (hasExpired(sentAt, call === calls[0] ? firstLeaseMs : undefined))
-        return post({ type: 'declined' });
+        return this.#page.post({ type: 'declined' });
       await this.#call(call);
     }
   }
@@ -154,7 +176,11 @@ class WorkerServer {
     };
     this.#calls.set(id, running);
     return this.#takeTurn(id, running, async () => {
-      const value = await findMethod(this.#methods, method, operation)(input, context);
+      const result = findMethod(this.#methods, method, operation)(input, context);
+      // Until this turn ends, an earlier call can resume and block, and this one would get the blame.
+      if (result instanceof Promise && this.#calls.size > 1)
+        this.#page.post({ type: 'returned', id });
+      const value = await result;
       running.iterator = Object(value)[Symbol.asyncIterator]?.();
       if (context.signal.aborted) {
         // An abort that arrived while the method was running found no iterator to close.
@@ -172,7 +198,7 @@ class WorkerServer {
   async #next({ id, callId }: NextMessage): Promise<void> {
     const running = this.#calls.get(callId);
     const iterator = running?.iterator;
-    if (!running || !iterator) return post({ type: 'items', id, payloads: [] });
+    if (!running || !iterator) return this.#page.post({ type: 'items', id, payloads: [] });
     await this.#takeTurn(id, running, async () => {
       if (running.readAhead) return { type: 'items', id, payloads: await running.readAhead.take() };
       const { done, value } = await iterator.next();
@@ -198,19 +224,29 @@ class WorkerServer {
   async #answer(id: number, running: RunningCall, run: () => Promise<ReplyMessage>): Promise<void> {
     try {
       const reply = await run();
-      postReply(reply, running.operation);
+      this.#postReply(reply, running.operation);
       if (reply.type === 'result' || (reply.type === 'items' && reply.payloads.length === 0))
         this.#calls.delete(running.id);
     } catch (error) {
-      post({ type: 'error', id, error: toPostedError(error, running.operation) });
+      this.#page.post({ type: 'error', id, error: toPostedError(error, running.operation) });
       if (running.iterator) this.#abort(running.id);
       this.#calls.delete(running.id);
     }
     if (this.#turnId === id) this.#turnId = undefined;
   }
 
+  #postReply(reply: ReplyMessage, operation: string): void {
+    try {
+      this.#page.post(reply);
+    } catch (error) {
+      // This fails too, with an error that names the offending property.
+      if (reply.type === 'result') cloneValue(Object(reply.payload)[0], operation, 'return value');
+      throw error;
+    }
+  }
+
   #acknowledge(): void {
-    if (this.#turnId !== undefined) post({ type: 'pong', id: this.#turnId });
+    if (this.#turnId !== undefined) this.#page.post({ type: 'pong', id: this.#turnId });
     this.#turnId = undefined;
   }
 
@@ -218,7 +254,7 @@ class WorkerServer {
   #stop(): void {
     this.#hasStopped = true;
     this.#acknowledge();
-    post({ type: 'stopped' });
+    this.#page.post({ type: 'stopped' });
   }
 
   #abort(id: number): void {
@@ -244,30 +280,6 @@ class WorkerServer {
       ?.controller.abort(new DoyenError('scope-closed', 'The withLeader() scope has ended.'));
     this.#scopes.delete(id);
   }
-}
-
-function postReply(reply: ReplyMessage, operation: string): void {
-  try {
-    post(reply);
-  } catch (error) {
-    // This fails too, with an error that names the offending property.
-    if (reply.type === 'result') cloneValue(Object(reply.payload)[0], operation, 'return value');
-    throw error;
-  }
-}
-
-function publish(value: unknown): void {
-  try {
-    post({ type: 'publish', value });
-  } catch (error) {
-    // This fails too, with an error that names the offending property.
-    cloneValue(value, 'publish()', 'value');
-    throw error;
-  }
-}
-
-function post(message: WorkerMessage): void {
-  postMessage({ doyen: message } satisfies Envelope<WorkerMessage>);
 }
 
 /** Browsers do not throttle the timers of a worker. */

@@ -47,7 +47,11 @@ export type PageMessage =
   | BatchMessage
   | NextMessage
   | { type: 'abort' | 'ping'; id: number }
-  | { type: 'release'; scopeId: string };
+  | { type: 'release'; scopeId: string }
+  /** Answers `flush`. */
+  | { type: 'flushed'; cost: number }
+  /** Asks the worker to run the cleanup function that its factory returned. */
+  | { type: 'close' };
 
 /** Answers `call` or `next`. */
 export type ReplyMessage = { id: number } & (
@@ -62,7 +66,12 @@ export type ReplyMessage = { id: number } & (
 export type WorkerMessage =
   | ReplyMessage
   /** `hello`: `expose()` has run. `superseded`: a newer leader's worker has made this one exit. */
-  | { type: 'hello' | 'opened' | 'superseded' }
+  | { type: 'hello' | 'superseded' }
+  | { type: 'opened'; hasCleanup: boolean }
+  /** The cleanup has settled. */
+  | { type: 'closed' }
+  /** A method has returned a promise while other calls are running, so it is not blocking right now. */
+  | { type: 'returned'; id: number }
   /** The worker is waiting for a previous one that may still write to storage, or no longer is. */
   | { type: 'blocked' | 'unblocked' }
   /** The worker has exited because site data was cleared. */
@@ -73,7 +82,11 @@ export type WorkerMessage =
   | { type: 'declined' }
   /** Nothing will start any more. The reason follows. */
   | { type: 'stopped' }
-  | { type: 'publish'; value: unknown }
+  | { type: 'publish' | 'emit'; value: unknown }
+  /** Events were dropped because the page had fallen behind. */
+  | { type: 'gap' }
+  /** Asks the page to confirm that it has read the values and events so far, which cost this much. */
+  | { type: 'flush'; cost: number }
   | { type: 'fail'; error: PostedError; retry: boolean }
   /** The factory threw. */
   | { type: 'threw'; error: PostedError };

@@ -1,6 +1,7 @@
 import { DoyenError, type DoyenErrorCode } from '../../../base/error.ts';
 import { abortable, type Deferred, withResolvers } from '../../../base/promise.ts';
 import { formatDuration, formatValue } from '../../../base/validation.ts';
+import { watchPage } from '../../../platform/page-lifecycle.ts';
 import { Alarm } from '../../../platform/worker-timer.ts';
 import {
   Delegate,
@@ -43,6 +44,11 @@ export class WorkerHost extends Delegate {
     onHung: (turn) => this.#onHung(turn),
   });
   #hasOpened = false;
+  #hasCleanup = false;
+  /** Whether the worker has started, and has not yet reported a failure. */
+  #mayEmit = false;
+  /** The latest call whose method is known to have returned a promise. */
+  #returnedId = 0;
   #unblocked: Deferred<void> | undefined;
   #timer: Alarm | undefined;
 
@@ -53,11 +59,14 @@ export class WorkerHost extends Delegate {
     worker.addEventListener('message', ({ data }: MessageEvent<Envelope<WorkerMessage> | null>) => {
       if (data?.doyen && !context.signal.aborted) this.#onMessage(data.doyen);
     });
-    // This must be synchronous, because no later task runs once the page is frozen.
     context.signal.addEventListener('abort', () => {
-      worker.terminate();
       this.#timer?.cancel();
       this.#turns.close();
+      // A frozen page runs no later task, and its worker would keep its files locked.
+      if (this.#hasCleanup && context.signal.reason?.code !== 'frozen') this.#cleanUp();
+      else worker.terminate();
+      // Events may still be on their way from the worker.
+      if (this.#mayEmit) context.reportGap();
     });
   }
 
@@ -72,7 +81,7 @@ export class WorkerHost extends Delegate {
       this.#failToOpen(
         message
           ? `threw while starting (${message}). Fix the script, and check that { type: 'module' } matches it.`
-          : "script did not load. Check its URL and the Content Security Policy's worker-src. After a deploy, reload the page.",
+          : `script did not load. ${loadAdvice()}`,
       );
     });
     await waitFor(Promise.race([this.#loaded.promise, this.#opened.promise]), {
@@ -154,21 +163,35 @@ export class WorkerHost extends Delegate {
   }
 
   #onMessage(message: WorkerMessage): void {
-    const { name, cluster, key, epoch, previous, publish, fail } = this.#context;
+    const { name, cluster, key, epoch, previous, publish, emit, fail } = this.#context;
     this.#turns.onMessage();
     switch (message.type) {
       case 'hello':
         this.#timer?.cancel();
         this.#loaded.resolve();
+        this.#mayEmit = true;
         return this.#post({ type: 'open', name, cluster, key, epoch, previous });
       case 'opened':
         this.#hasOpened = true;
+        this.#hasCleanup = message.hasCleanup;
         return this.#opened.resolve();
       case 'publish':
         return publish(message.value);
+      case 'emit':
+        return emit(message.value);
+      case 'gap':
+        return this.#context.reportGap();
+      case 'flush':
+        return this.#post({ type: 'flushed', cost: message.cost });
+      case 'returned':
+        this.#returnedId = message.id;
+        return;
+      case 'closed':
+        return;
       case 'fail':
         return fail(fromPostedError(message.error, name), { retry: message.retry });
       case 'threw':
+        this.#mayEmit = false;
         return this.#opened.reject(fromPostedError(message.error, name));
       case 'blocked':
         return this.#onBlocked();
@@ -185,6 +208,7 @@ export class WorkerHost extends Delegate {
       case 'declined':
         return this.#turns.onDeclined();
       case 'stopped':
+        this.#mayEmit = false;
         return this.#turns.onStopped();
       default:
         this.#onReply(message);
@@ -226,17 +250,37 @@ export class WorkerHost extends Delegate {
   #onHung(turn: Turn): void {
     const { workerHangTimeoutMs, restart, name } = this.#context;
     const problem = `the worker blocked for ${formatDuration(workerHangTimeoutMs)} and was replaced. Look for an endless loop, or raise workerHangTimeoutMs.`;
-    for (const [id, { operation, isCall, reply }] of this.#requests) {
-      // If the worker blocked after an `await`, any running call may be the cause.
-      if (turn.type === 'ping' ? isCall && this.#turns.hasHadTurn(id) : id === turn.id)
-        reply.reject(new DoyenError('hung', `${operation}: ${problem}`));
-    }
+    // If the worker blocked after an `await`, any running call may be the cause.
+    const isAfterAwait = turn.type === 'ping' || turn.id === this.#returnedId;
+    const suspects = [...this.#requests].filter(
+      ([id, { isCall }]) =>
+        id === turn.id || (isAfterAwait && isCall && this.#turns.hasHadTurn(id)),
+    );
+    const doubt = suspects.length > 1 ? ' The cause may be another call that was running.' : '';
+    for (const [, { operation, reply }] of suspects)
+      reply.reject(new DoyenError('hung', `${operation}: ${problem}${doubt}`));
     this.#worker.terminate();
     const error = new DoyenError('hung', `shared(${formatValue(name)}): ${problem}`);
     console.warn(`[doyen] ${error.message}`);
     // The rejections above need a few microtasks to become replies. Restarting now would report the
     // culprit as merely interrupted, and it could be retried.
     this.#timer = new Alarm(() => restart(error), 0);
+  }
+
+  /** Terminates the worker once its cleanup has settled, or can no longer be waited for. */
+  #cleanUp(): void {
+    const waiting = new AbortController();
+    const terminate = (): void => {
+      waiting.abort();
+      deadline.cancel();
+      this.#worker.terminate();
+    };
+    const deadline = new Alarm(terminate, CLEANUP_MS);
+    watchPage({ freeze: terminate, hide: terminate }, waiting.signal);
+    this.#worker.addEventListener('message', ({ data }) => {
+      if (data?.doyen?.type === 'closed') terminate();
+    });
+    this.#post({ type: 'close' });
   }
 
   #failToOpen(problem: string): void {
@@ -255,5 +299,12 @@ export class WorkerHost extends Delegate {
   }
 }
 
+function loadAdvice(): string {
+  return navigator.onLine === false
+    ? 'The browser is offline. To fail over without a network, cache the script in a service worker.'
+    : "Check the network, its URL and the Content Security Policy's worker-src. After a deploy, reload the page.";
+}
+
+const CLEANUP_MS = 1000;
 /** Even a lock that is free takes a moment to acquire. */
 const BLOCKED_MS = 500;

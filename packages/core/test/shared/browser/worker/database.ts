@@ -24,20 +24,36 @@ async function openFile(name: string): Promise<SyncFile | undefined> {
   return Object(await directory?.getFileHandle(name, { create: true })).createSyncAccessHandle?.();
 }
 
+async function cleanUp(): Promise<void> {
+  await new Promise((resolve) => setTimeout(resolve, 10));
+  record('cleaned');
+}
+
 function rowsOf(count: number): { id: number; name: string }[] {
   return Array.from({ length: count }, (_, id) => ({ id, name: `Row ${id}` }));
 }
 
-export default expose(async ({ key, previous, publish, fail }: Context<number>) => {
+export default expose(async ({ key, previous, publish, emit, fail }: Context<number>) => {
+  emit('hello');
+  if (key === 'cleanup') return cleanUp as never;
   record('open', key === 'migration' ? 8000 : 0);
   const file = await openFile(key);
   let ticks = previous;
+  let wake = (): void => undefined;
   return {
     echo: (input: unknown) => input,
     previous: () => previous,
     publish,
     fail: () => fail(new Error('disk full')),
     failWithResponse: () => fail({ status: 401, json: loop }, { retry: false }),
+    /** Emits the numbers up to `count`, each padded to `length` characters, and publishes each. */
+    flood({ count, length }: { count: number; length: number }) {
+      for (let number = 1; number <= count; number += 1) {
+        emit(`${number}`.padEnd(length));
+        publish(number);
+      }
+    },
+    emitFunction: () => emit({ callback: loop }),
     query: (ms: number) => record('query', ms),
     append() {
       file?.write(new Uint8Array(1), { at: file.getSize() });
@@ -58,6 +74,15 @@ export default expose(async ({ key, previous, publish, fail }: Context<number>) 
         addEventListener('message', () => ++seen === count && resolve(0)),
       );
       await Object(globalThis).scheduler.postTask(loop, { priority: 'user-blocking' });
+    },
+    async loopOnWake() {
+      await new Promise<void>((resolve) => (wake = resolve));
+      loop();
+    },
+    /** Lets `loopOnWake()` resume before this call's turn has ended. */
+    async wake() {
+      wake();
+      await new Promise(() => undefined);
     },
     async *loopInStream() {
       yield 1;

@@ -39,10 +39,12 @@ globalThis.BroadcastChannel = class extends BroadcastChannel {
 const db = shared('db', fromScript('/database.js'), {
   keyed: true,
   initial: 0,
-  retry: ['loop', 'loopLater', 'previous'],
+  retry: ['loop', 'loopLater', 'loopOnWake', 'previous'],
+  ...(key === 'visible' && { preferVisible: { afterMs: 500 } }),
   ...(hangTimeoutMs && { workerHangTimeoutMs: Number(hangTimeoutMs) }),
 })(key);
-if (key) db.subscribe(() => undefined);
+const heard: unknown[] = [];
+if (key) db.listen((event) => heard.push(`${event}`.trim()), { onGap: () => heard.push('gap') });
 
 /** The result, or a serializable description of the error. */
 function settle(call: Promise<unknown>): Promise<unknown> {
@@ -54,6 +56,7 @@ let duringHang: Promise<unknown> | undefined;
 
 const page = {
   db,
+  heard,
   traffic,
   parcels,
   withLeader,

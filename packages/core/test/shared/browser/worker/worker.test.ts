@@ -151,6 +151,27 @@ describe.runIf(process.platform === 'linux').each([
       .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
   });
 
+  it('H14, H15: events reach every tab, and only a terminated worker is a gap', async () => {
+    const leader = await open('events');
+    const caller = await open('events');
+    const heard = () => expect.poll(() => caller.evaluate(() => page.heard), EVENTUALLY);
+    expect(await caller.evaluate(() => page.settle(page.db.api.emitFunction()))).toMatchObject({
+      message: expect.stringMatching(/^emit\(\): event\.callback/),
+    });
+    await caller.evaluate(() => page.db.api.flood({ count: 2, length: 0 }));
+    await caller.evaluate(() => page.settle(page.db.api.fail()));
+    await heard().toEqual(['1', '2', 'hello']);
+    expect(await leader.evaluate(() => page.heard)).toEqual(['hello', '1', '2', 'hello']);
+    await leader.close();
+    await heard().toEqual(['1', '2', 'hello', 'gap', 'hello']);
+  });
+
+  it('H1: a cleanup function runs before its worker is terminated', async () => {
+    const tab = await open('cleanup');
+    await tab.evaluate(() => page.db.reopen({ force: true }));
+    await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
+  });
+
   it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
     const tab = await open('response');
     await tab.evaluate(() => page.settle(page.db.api.failWithResponse()));
@@ -407,6 +428,35 @@ describe.runIf(process.platform === 'linux').each([
       expect(outcomes).toMatchObject([{ code: 'hung' }, 1, 2, 3, 4]);
     },
   );
+
+  it("H7: blames a call that resumes and loops during another call's turn", async () => {
+    const tab = await open('wake', HANG_TIMEOUT_MS);
+    const outcomes = await tab.evaluate(() =>
+      Promise.all([page.db.api.loopOnWake(), page.db.api.wake()].map(page.settle)),
+    );
+    const suspect = { code: 'hung', message: expect.stringContaining('may be another call') };
+    expect(outcomes).toMatchObject([suspect, suspect]);
+    expect(loops()).toBe(1);
+  });
+
+  it('H15: a flood that the page cannot keep up with is a gap, and its last value arrives', async () => {
+    const tab = await open('flood');
+    const value = await tab.evaluate(async () => {
+      await page.db.api.flood({ count: 100, length: 2 ** 20 });
+      return page.db.getSnapshot().value;
+    });
+    const delivered = Array.from({ length: 32 }, (_, index) => `${index + 1}`);
+    expect(value).toBe(100);
+    await tab.evaluate(() => page.db.api.flood({ count: 1, length: 0 }));
+    expect(await tab.evaluate(() => page.heard)).toEqual(['hello', ...delivered, 'gap', '1']);
+  });
+
+  it('H17: with preferVisible, a hidden leader hands over to the visible tab', async () => {
+    await open('visible');
+    const front = await open('visible');
+    const isLeader = () => front.evaluate(() => page.db.getSnapshot().isLeader);
+    await expect.poll(isLeader, EVENTUALLY).toBe(true);
+  });
 
   it('H7: a looping stream spares the call that follows it', async () => {
     const tab = await open('stream-call', HANG_TIMEOUT_MS);

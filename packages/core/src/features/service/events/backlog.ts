@@ -1,0 +1,46 @@
+import { type Payload, sizeOfPayload } from '../protocol/payload.ts';
+
+/**
+ * Bounds what waits for a slow reader. Once it is full, it stays so until the reader has caught up.
+ * Admitting each event as soon as it fits would give the reader a gap after every other one.
+ */
+export class Backlog {
+  readonly #onCaughtUp: () => void;
+  #sizeBytes = 0;
+  #isFull = false;
+
+  /** @param onCaughtUp - Called when a full backlog has been emptied. */
+  constructor(onCaughtUp: () => void) {
+    this.#onCaughtUp = onCaughtUp;
+  }
+
+  get isEmpty(): boolean {
+    return this.#sizeBytes === 0;
+  }
+
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
+  add(sizeBytes: number): void {
+    this.#sizeBytes += sizeBytes;
+    this.#isFull ||= this.#sizeBytes >= MAX_BACKLOG_BYTES;
+  }
+
+  remove(sizeBytes: number): void {
+    this.#sizeBytes -= sizeBytes;
+    if (!this.#isFull || !this.isEmpty) return;
+    this.#isFull = false;
+    this.#onCaughtUp();
+  }
+}
+
+/** What a payload counts toward a backlog. The cap keeps one large value from costing the next event. */
+export function costOf(payload: Payload): number {
+  return OVERHEAD_BYTES + Math.min(sizeOfPayload(payload, MAX_COST_BYTES), MAX_COST_BYTES);
+}
+
+const MAX_BACKLOG_BYTES = 32 * 1024 * 1024;
+const MAX_COST_BYTES = 1024 * 1024;
+/** Limits a backlog to 65,536 tiny events, which is well below what makes a session restart. */
+const OVERHEAD_BYTES = 512;

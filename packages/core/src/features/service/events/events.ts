@@ -1,0 +1,60 @@
+import type { DoyenNode } from '../../../node/node.ts';
+import type { Context } from '../context.ts';
+import { type EventHandler, endpointOf } from '../endpoint.ts';
+import type { EventMessage } from '../protocol/messages.ts';
+import type { StateSync } from '../state/state-sync.ts';
+import { EventReceiver, type Listener } from './receiver.ts';
+import { EventSender } from './sender.ts';
+
+/** One node's part in the events of a `shared()` resource: it always receives, and sends while it leads. */
+export class Events implements EventHandler {
+  readonly #context: Context;
+  readonly #stateSync: StateSync;
+  readonly #receiver: EventReceiver;
+  #sender: EventSender | null = null;
+
+  /** @param isNewcomer - Whether the listener expects no events from before this node joined. */
+  constructor(node: DoyenNode, listener: Listener, isNewcomer: boolean) {
+    const endpoint = endpointOf(node, 'shared()');
+    this.#context = endpoint.context;
+    this.#stateSync = endpoint.stateSync;
+    this.#receiver = new EventReceiver(this.#context, listener, isNewcomer);
+    endpoint.events = this;
+  }
+
+  /**
+   * Starts this term's events, unless they have started. Call it once the state has been recovered: that
+   * waits for the previous leader, whose last events and farewell would otherwise count as lost.
+   */
+  start(): void {
+    this.#sender ??= new EventSender(this.#context, this.#stateSync, this.#receiver);
+    this.review();
+  }
+
+  /** @throws TypeError if the event cannot be cloned. */
+  emit(event: unknown): void {
+    const payload = this.#context.payloads.pack(event, 'emit()', 'event');
+    this.#sender?.emit(payload);
+  }
+
+  /** Reports to every member that events may have been lost here. */
+  skip(): void {
+    this.#sender?.emit(undefined);
+  }
+
+  /** Reacts to a change of members or sessions. */
+  review(): void {
+    this.#receiver.review();
+    this.#sender?.review();
+  }
+
+  onMessage(message: EventMessage): void {
+    this.#receiver.onMessage(message);
+  }
+
+  onTermEnd(): void {
+    const sender = this.#sender;
+    this.#sender = null;
+    sender?.end();
+  }
+}

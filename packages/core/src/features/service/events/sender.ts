@@ -1,0 +1,118 @@
+import type { Context } from '../context.ts';
+import type { EventMessage, Position } from '../protocol/messages.ts';
+import type { Payload } from '../protocol/payload.ts';
+import type { Session } from '../protocol/session.ts';
+import type { StateSync } from '../state/state-sync.ts';
+import { Backlog, costOf } from './backlog.ts';
+import type { EventReceiver } from './receiver.ts';
+
+/**
+ * Sends one term's events to every member, in order with the state's values (H14).
+ *
+ * Members get events whether or not they listen. A new leader could not ask a hung tab, which would
+ * then miss events although it had been listening all along.
+ *
+ * Events are numbered, and one that cannot be sent just leaves its number unused. Announcing the count
+ * then shows a member whether it has a gap, whatever the cause was (H15).
+ */
+export class EventSender {
+  readonly #context: Context;
+  readonly #stateSync: StateSync;
+  readonly #receiver: EventReceiver;
+  readonly #epoch: number;
+  readonly #previous: Position | null;
+  /** By member, the events that it has not acknowledged. */
+  readonly #backlogs = new WeakMap<Session, Backlog>();
+  /** The events that wait for the term to be confirmed. */
+  readonly #held = new Backlog(() => this.#announceAll());
+  /** The values that an event has paid for. */
+  readonly #counted = new WeakSet<object>();
+  #emittedCount = 0;
+  /** Lags behind `#emittedCount` while events are held. */
+  #releasedCount = 0;
+  #hasEnded = false;
+
+  constructor(context: Context, stateSync: StateSync, receiver: EventReceiver) {
+    this.#context = context;
+    this.#stateSync = stateSync;
+    this.#receiver = receiver;
+    this.#epoch = context.tenure.epoch;
+    this.#previous = receiver.finalPosition;
+  }
+
+  /** Tells this node and each new member where the term's events stand. */
+  review(): void {
+    const { local, peers } = this.#context.sessions;
+    for (const session of [...peers, local]) {
+      if (this.#backlogs.has(session)) continue;
+      this.#backlogs.set(session, new Backlog(() => this.#announce(session)));
+      this.#announce(session);
+    }
+  }
+
+  /** @param payload - `undefined` stands for events that were lost before they got here. */
+  emit(payload: Payload | undefined): void {
+    const count = ++this.#emittedCount;
+    if (this.#held.isFull) return;
+    const cost = costOf(payload ?? null) + this.#costOfNewValues();
+    this.#held.add(cost);
+    this.#stateSync.table.afterValues(() => {
+      this.#releasedCount = count;
+      if (payload === undefined) this.#announceAll();
+      else this.#send({ type: 'event', position: [this.#epoch, count], payload }, cost);
+      this.#held.remove(cost);
+    });
+  }
+
+  /** Without this farewell, the next leader reports a gap. Events that are still held are lost. */
+  end(): void {
+    this.#hasEnded = true;
+    this.#releasedCount = this.#emittedCount;
+    this.#announceAll();
+  }
+
+  #send(message: EventMessage & { type: 'event' }, cost: number): void {
+    const { payloads, sessions } = this.#context;
+    for (const session of sessions.peers) {
+      const backlog = this.#backlogs.get(session);
+      if (!backlog || backlog.isFull) continue;
+      // A socket delivers a burst in one callback after another, which would each get a packet.
+      if (!backlog.isEmpty) session.cork();
+      backlog.add(cost);
+      this.#stateSync.feedOf(session).sendEvent(message, () => backlog.remove(cost));
+    }
+    // The local session would deliver it after a value that is published next. It is copied because a
+    // listener may change it before it has left for the others.
+    const event = payloads.unpack(message.payload, 'emit()', 'event');
+    this.#receiver.onMessage({ ...message, payload: payloads.pack(event, 'emit()', 'event') });
+  }
+
+  /** A value between two events cannot be skipped, so it waits in each backlog as they do. */
+  #costOfNewValues(): number {
+    let cost = 0;
+    for (const { held, published } of this.#stateSync.table.entries.values()) {
+      const payload = (held ?? published)?.payload;
+      if (!payload || this.#counted.has(payload)) continue;
+      this.#counted.add(payload);
+      cost += costOf(payload);
+    }
+    return cost;
+  }
+
+  #announceAll(): void {
+    const { local, peers } = this.#context.sessions;
+    if (this.#held.isEmpty) this.#releasedCount = this.#emittedCount;
+    for (const session of [...peers, local]) this.#announce(session);
+  }
+
+  #announce(session: Session): void {
+    const message: EventMessage = {
+      type: 'emitted',
+      position: [this.#epoch, this.#releasedCount],
+      previous: this.#previous,
+      isFinal: this.#hasEnded,
+    };
+    if (session === this.#context.sessions.local) this.#receiver.onMessage(message);
+    else session.send(message);
+  }
+}
