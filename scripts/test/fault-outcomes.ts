@@ -81,6 +81,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/service/failures.test.ts',
     'L6: a factory that never resolves is replaced in a cluster of %i',
   ),
+  'event-dropped': recovers(
+    'core/test/shared/events-failover.test.ts',
+    'H15: an event that a tab cannot deserialize is a gap in that tab only',
+  ),
   'state-dropped': recovers(
     'core/test/service/state.test.ts',
     'L9: a value that cannot be decoded is dropped, and the next one arrives',
@@ -196,6 +200,10 @@ export const PROVIDER_FAULTS: Record<ProviderFaultCode, Outcome> = {
   'connect-failed': recovers(
     'yjs/test/reconnect.test.ts',
     'Y13: failed handshakes are one fault per outage, and a quick restart is none',
+  ),
+  'upload-failed': recovers(
+    'yjs/test/connection-faults.test.ts',
+    'Y19: an upload that ends in close code %i is one fault in every tab, and backs off',
   ),
   'sync-failed': recovers(
     'yjs/test/reconnect.test.ts',

@@ -144,8 +144,8 @@ export class DoyenProvider extends ObservableV2<{
   }
 
   /**
-   * The latest `refused`, `connect-failed` or `sync-failed` fault of the current leader, or `null` once
-   * it is connected.
+   * The latest `refused`, `connect-failed`, `sync-failed` or `upload-failed` fault of the current leader,
+   * or `null` once it is connected. An `upload-failed` stays until the server has confirmed the document.
    */
   get connectionFault(): ProviderFault | null {
     return this.#session.leaderServer?.failure?.fault ?? null;

@@ -71,6 +71,43 @@ test.each(['leader', 'follower'] as const)(
   },
 );
 
+test.each([
+  [1009, 5],
+  [1011, 11],
+])(
+  'Y19: an upload that ends in close code %i is one fault in every tab, and backs off',
+  async (code, maxAttempts) => {
+    const { cluster, follower } = await start();
+    const { wires, sim } = cluster;
+    const attempts = wires.urls.length;
+    wires.limit = { sizeBytes: 1000, code };
+    cluster.act(follower, ({ doc }) => doc.getText('text').insert(0, 'x'.repeat(1500)));
+    await sim.run(2000);
+    const fault = { code: 'upload-failed', closeCode: code };
+    for (let elapsedMs = 0; elapsedMs < 100_000; elapsedMs += 5000) {
+      for (const { provider } of cluster.running)
+        expect(provider.connectionFault).toMatchObject(fault);
+      await sim.run(5000);
+    }
+    for (const { faults } of cluster.running) expect(faults).toMatchObject([fault]);
+    expect(wires.urls.length - attempts).toBeLessThanOrEqual(maxAttempts);
+    wires.limit.sizeBytes = Infinity;
+    await sim.run(31_000);
+    for (const { provider } of cluster.running)
+      expect([provider.connectionFault, provider.unsynced]).toEqual([null, 0]);
+  },
+);
+
+test('Y19: connections that drop after the server has confirmed the document are no fault', async () => {
+  const { cluster, areSynced } = await start();
+  for (let drops = 0; drops < 10; drops += 1) {
+    for (const wire of [...cluster.wires.all]) wire.server.terminate();
+    await cluster.sim.run(500);
+    expect(areSynced()).toBe(true);
+  }
+  expect(cluster.running.flatMap(({ faults }) => faults)).toEqual([]);
+});
+
 test('Y15: reconnect() leaves a working connection alone', async () => {
   const { cluster, leader } = await start();
   const attempts = cluster.wires.urls.length;

@@ -17,13 +17,15 @@ export class HocuspocusServer {
   stall: Promise<void> | null = null;
   readonly #stored = new Map<string, Uint8Array>();
   readonly #http = createServer();
-  readonly #sockets = new WebSocketServer({ server: this.#http });
+  readonly #sockets = new WebSocketServer({ server: this.#http, maxPayload: 1_000_000 });
   #hocuspocus = this.#create();
   #port = 0;
 
   constructor() {
     this.#sockets.on('connection', (socket, request) => {
       this.urls.push(request.url ?? '');
+      // A message above `maxPayload` is an error here, and closes the socket.
+      socket.on('error', () => undefined);
       this.#hocuspocus.handleConnection(socket, request);
     });
   }

@@ -73,6 +73,21 @@ function namesOf({ provider }: Tab): string {
 }
 
 describe('syncing', () => {
+  test('Y19: an edit that is too large is reported, and does not stop the other documents', async () => {
+    const page = { node: await joinAs(), WebSocket: newPage() };
+    const [large, small] = [await open(page), await open({ ...page, room: 'small' })];
+    const follower = await open();
+    await saved(large, small, follower);
+    write(follower, 'x'.repeat(1_500_000));
+    await until(() => follower.faults.length > 0);
+    write(small, 'saved');
+    await saved(small);
+    const fault = { code: 'upload-failed', closeCode: 1009 };
+    expect([large.faults, follower.faults, small.faults]).toMatchObject([[fault], [fault], []]);
+    expect(server.text('small')).toBe('saved');
+    expect(server.urls.length).toBeLessThanOrEqual(6);
+  });
+
   test('Y17: tabs share one socket, and exchange edits and cursors with an outside client', async () => {
     const [leader, follower] = await openTwo();
     await saved(leader, follower);

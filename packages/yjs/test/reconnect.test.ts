@@ -63,6 +63,8 @@ test('Y13: failed handshakes are one fault per outage, and a quick restart is no
     await cluster.sim.run(outageMs);
     cluster.startServer();
     await cluster.sim.runUntil(() => provider.synced, { withinMs: 3000 });
+    // An outage before the server has confirmed the document would count toward Y19.
+    await cluster.sim.run(100);
   }
   expect(faults).toEqual(['connect-failed', 'connect-failed']);
 });

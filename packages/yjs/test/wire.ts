@@ -11,6 +11,8 @@ export class Wires {
   readonly urls: string[] = [];
   /** Makes the server discard every update. */
   dropsUpdates = false;
+  /** Makes the server close a connection with `code` when it gets a larger message. */
+  limit = { sizeBytes: Infinity, code: 1009 };
   /** The number of sync queries that the server has received. */
   queries = 0;
   /** Whether a client reaches the server at all. */
@@ -60,7 +62,11 @@ export class Wires {
       if (!this.isReachable(wire.client)) return wire.server.terminate();
       if (host !== 'server') throw new Error(`no such server: ${host}`);
       wire.toClient(() => wire.near.opened());
-      wire.server.takes = (data) => this.#takes(data);
+      wire.server.takes = (data) => {
+        if (data.length <= this.limit.sizeBytes) return this.#takes(data);
+        wire.server.close(this.limit.code);
+        return false;
+      };
       this.#accept(wire.server, { url: pathname + search });
     });
   }

@@ -32,7 +32,13 @@ export type ProviderFaultCode =
    * The socket opens, but syncing never starts. Use `doyenProvider()` with a y-websocket server, and
    * `hocuspocusProvider()` with Hocuspocus.
    */
-  | 'sync-failed';
+  | 'sync-failed'
+  /**
+   * The connection keeps closing with `closeCode` before the server has confirmed the document, so edits
+   * are not being saved there. For 1009, raise the message size limit of the server and of any proxy.
+   * The leader keeps trying, at least every 30 s.
+   */
+  | 'upload-failed';
 
 /** A nonfatal problem. The provider keeps running. */
 export interface ProviderFault {
@@ -42,14 +48,19 @@ export interface ProviderFault {
   readonly member?: string;
   /** For `fenced`: the highest epoch that the gate has admitted. */
   readonly highestEpoch?: number;
-  /** For `fenced` and `refused`: the WebSocket close code. */
+  /** For `fenced`, `refused` and `upload-failed`: the WebSocket close code. */
   readonly closeCode?: number;
   /** The underlying error. Only the member on which it was thrown has it. */
   readonly cause?: unknown;
 }
 
 /** The faults that every member emits (Y14). The index is the wire value, so never reorder this list. */
-export const CONNECTION_FAULT_CODES = ['refused', 'connect-failed', 'sync-failed'] as const;
+export const CONNECTION_FAULT_CODES = [
+  'refused',
+  'connect-failed',
+  'sync-failed',
+  'upload-failed',
+] as const;
 
 /** Why the leader has no working server connection. */
 export interface ConnectionFault extends ProviderFault {

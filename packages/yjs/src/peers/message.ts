@@ -183,7 +183,8 @@ function readFailure(decoder: decoding.Decoder): Failure {
   const text = rest(decoder);
   if (text.length !== length) throw new Error('summary: wrong length of the fault message');
   const message = new TextDecoder().decode(text);
-  return { serial, fault: { code, message, ...(code === 'refused' && { closeCode }) } };
+  const hasCloseCode = code === 'refused' || code === 'upload-failed';
+  return { serial, fault: { code, message, ...(hasCloseCode && { closeCode }) } };
 }
 
 function rest(decoder: decoding.Decoder): Uint8Array {

@@ -30,8 +30,6 @@ export class Presence {
   readonly #context: PresenceContext;
   /** Client IDs of departed participants, kept in case the server missed their removal. */
   readonly #departed = new Set<number>();
-  /** While set, the renewed local state goes to this member only. */
-  #answering: string | null = null;
 
   constructor(context: PresenceContext) {
     this.#context = context;
@@ -53,7 +51,13 @@ export class Presence {
     this.#departed.clear();
   }
 
-  /** Advances the local state's clock, so that receivers accept it as new. */
+  /**
+   * Advances the local state's clock, so that receivers accept it as new.
+   *
+   * It goes to every member, even if only one has asked. Otherwise the rest would have an older clock, and
+   * obey the server when it removes the state with a former leader's connection. This member would ignore
+   * that removal as outdated, and not restore the state (Y3).
+   */
   renew(): void {
     const { awareness } = this.#context;
     awareness.setLocalState(awareness.getLocalState());
@@ -75,7 +79,7 @@ export class Presence {
   /** Sends the local state to a new participant. The leader adds those of outside clients. */
   welcome({ id }: Participant): void {
     const { room, awareness } = this.#context;
-    this.#renewFor(id);
+    this.renew();
     if (!room.isLeader) return;
     const own = new Set([awareness.clientID]);
     for (const { clientId } of room.participants.values()) if (clientId) own.add(clientId);
@@ -85,7 +89,7 @@ export class Presence {
   }
 
   received(participant: Participant, message: RoomMessage): void {
-    if (message.type === 'renew') this.#renewFor(participant.id);
+    if (message.type === 'renew') this.renew();
     if (message.type === 'presence' || message.type === 'presences') {
       this.#handleUpdate(participant, message);
     }
@@ -119,8 +123,7 @@ export class Presence {
     const changed = [...changes.added, ...changes.updated, ...changes.removed];
     if (changed.includes(awareness.clientID)) {
       const update = encodeAwarenessUpdate(awareness, [awareness.clientID]);
-      if (this.#answering === null) room.broadcast({ type: 'presence', update });
-      else room.send(this.#answering, { type: 'presence', update });
+      room.broadcast({ type: 'presence', update });
     }
     const others = changed.filter((id) => id !== awareness.clientID);
     if (others.length > 0 && isFromServer(origin)) {
@@ -131,17 +134,6 @@ export class Presence {
   #isOutdated(client: number): boolean {
     const lastUpdated = this.#context.awareness.meta.get(client)?.lastUpdated;
     return lastUpdated !== undefined && Date.now() - lastUpdated > OUTDATED_MS;
-  }
-
-  #renewFor(memberId: string): void {
-    // The local state is about to expire everywhere, so broadcast it.
-    if (this.#isOutdated(this.#context.awareness.clientID)) return this.renew();
-    this.#answering = memberId;
-    try {
-      this.renew();
-    } finally {
-      this.#answering = null;
-    }
   }
 
   #handleUpdate(

@@ -9,8 +9,12 @@ export interface Endpoint {
   readonly option: 'params' | 'token';
   /** Whether another attempt may get different credentials. */
   readonly canRefresh: boolean;
-  /** Gets the credentials for one connection attempt. Opens nothing. */
-  prepare(): Promise<Attempt>;
+  /**
+   * Gets the credentials for one connection attempt. Opens nothing.
+   *
+   * @param options - `isAlone` keeps the attempt from sharing a socket with other documents.
+   */
+  prepare(options: { readonly isAlone: boolean }): Promise<Attempt>;
 }
 
 export interface Attempt {

@@ -17,12 +17,12 @@ export function hocuspocusEndpoint(target: Target): Endpoint {
     protocol: 'Hocuspocus',
     option: 'token',
     canRefresh: typeof target.token === 'function',
-    async prepare() {
+    async prepare({ isAlone }) {
       const login = { token: await currentToken(target), isReadOnly: false };
       // The URL that y-websocket passes is ignored: it names one document, and the socket is shared.
       class Channel extends HocuspocusChannel {
         constructor() {
-          super(target, login);
+          super(target, login, isAlone);
         }
       }
       return { WebSocket: Channel, params: {}, isReadOnly: () => login.isReadOnly };
@@ -48,11 +48,17 @@ class HocuspocusChannel {
   readonly #socket: HocuspocusSocket;
   #isRenewing = false;
 
-  constructor(target: Target, login: { readonly token: string; isReadOnly: boolean }) {
+  constructor(
+    target: Target,
+    login: { readonly token: string; isReadOnly: boolean },
+    isAlone: boolean,
+  ) {
     const { WebSocket, url, room } = target;
     this.#target = target;
     this.#login = login;
-    this.#socket = HocuspocusSocket.for(WebSocket, url, room);
+    this.#socket = isAlone
+      ? new HocuspocusSocket(new WebSocket(url) as WebSocket)
+      : HocuspocusSocket.for(WebSocket, url, room);
     this.#socket.attach(room, {
       opened: () => {
         this.readyState = OPEN;

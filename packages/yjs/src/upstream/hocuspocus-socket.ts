@@ -44,7 +44,8 @@ export class HocuspocusSocket {
     return socket;
   }
 
-  private constructor(socket: WebSocket, retire: () => void) {
+  /** @param retire - Called when the socket must take no more documents. */
+  constructor(socket: WebSocket, retire: () => void = () => undefined) {
     this.#socket = socket;
     this.#retire = retire;
     socket.binaryType = 'arraybuffer';

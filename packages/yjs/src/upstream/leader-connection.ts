@@ -88,9 +88,10 @@ export class LeaderConnection<ChangeCounts> {
   get server(): ServerState {
     const status = this.#isRefused ? 'disconnected' : 'connecting';
     const state = this.#uplink?.server ?? { status, isSynced: false };
-    if (state.status !== 'connected')
-      return { ...state, ...(this.#failure && { failure: this.#failure }) };
-    return { ...state, isReadOnly: this.#attempt?.isReadOnly?.() ?? false };
+    const failure = this.#failure && { failure: this.#failure };
+    if (state.status !== 'connected') return { ...state, ...failure };
+    const isReadOnly = this.#attempt?.isReadOnly?.() ?? false;
+    return { ...state, isReadOnly, ...(this.#isUploadFailing && failure) };
   }
 
   /** Whether a transaction applied what the server sent. */
@@ -107,6 +108,11 @@ export class LeaderConnection<ChangeCounts> {
     this.#uplink?.forget(clients);
   }
 
+  /** Every attempt connects and downloads before it fails, so neither shows that the problem is over. */
+  get #isUploadFailing(): boolean {
+    return this.#failure?.fault.code === 'upload-failed';
+  }
+
   /** Makes one connection attempt with fresh credentials. Resolves when it ends or is interrupted. */
   async #connect(context: AttemptContext): Promise<Ending> {
     const { signal, retries } = context;
@@ -115,7 +121,8 @@ export class LeaderConnection<ChangeCounts> {
       STUCK_MS,
     );
     try {
-      this.#attempt = await unlessAborted(this.#target.endpoint.prepare(), signal);
+      const attempt = this.#target.endpoint.prepare({ isAlone: retries.isSuspect });
+      this.#attempt = await unlessAborted(attempt, signal);
       if (!this.#attempt || signal.aborted) return INTERRUPTED;
       return await this.#runUplink(this.#attempt, context);
     } catch (cause) {
@@ -149,10 +156,20 @@ export class LeaderConnection<ChangeCounts> {
           ...this.#listener,
           changed: () => {
             if (uplink.server.isSynced) {
-              retries.reset();
-              this.#failure = undefined;
+              retries.onDownloaded();
+              if (!this.#isUploadFailing) this.#failure = undefined;
+              // A server that grants only read access never confirms an edit.
+              if (attempt.isReadOnly?.()) retries.onUploaded();
             }
             this.#listener.changed();
+          },
+          confirmed: (changeCounts) => {
+            retries.onUploaded();
+            if (this.#isUploadFailing) {
+              this.#failure = undefined;
+              this.#listener.changed();
+            }
+            this.#listener.confirmed(changeCounts);
           },
           closed: ({ code, reason }) => {
             const refusal = code === CLOSE.fenced ? decodeRefusal(reason) : undefined;
@@ -177,7 +194,7 @@ export class LeaderConnection<ChangeCounts> {
   #handleEnding(ending: Ending, retries: Retries): number {
     if (ending.type === 'threw') return retries.threw(ending.cause);
     const { code, reason, stage } = ending;
-    if (!isFinal(code)) return retries.dropped(stage);
+    if (!isFinal(code)) return retries.dropped(stage, code);
     const { option, canRefresh } = this.#target.endpoint;
     const message = `The server closed the connection with ${code} ${JSON.stringify(reason)}. Check the credentials in ${option} and the server log, then call reconnect().`;
     this.#fail({ code: 'refused', message, closeCode: code });

@@ -5,7 +5,7 @@ import type { Endpoint } from './endpoint.ts';
 /** How far a connection attempt got: awaiting credentials, opening the socket, open, or exchanging sync messages. */
 export type Stage = 'params' | 'handshake' | 'open' | 'syncing';
 
-/** Paces one term's connection attempts, and reports each kind of failure once per outage (Y12, Y13). */
+/** Paces one term's connection attempts, and reports each kind of failure once per outage (Y12, Y13, Y19). */
 export class Retries {
   readonly #endpoint: Endpoint;
   readonly #url: string;
@@ -14,7 +14,10 @@ export class Retries {
   // No jitter: the first schedule matches y-websocket's, and Y12 specifies the second.
   readonly #dropBackoff = new Backoff({ baseMs: 200, maxMs: MAX_RECONNECT_MS, random: () => 1 });
   readonly #authBackoff = new Backoff({ baseMs: 500, maxMs: REFUSED_RETRY_MS, random: () => 1 });
+  readonly #uploadBackoff = new Backoff({ baseMs: 200, maxMs: REFUSED_RETRY_MS, random: () => 1 });
   #failures = 0;
+  /** Connections in a row that closed during a sync, with no confirmation from the server in between. */
+  #interruptions = 0;
 
   constructor(endpoint: Endpoint, onFault: (fault: ConnectionFault) => void) {
     // The URL may contain credentials, which must not reach logs.
@@ -24,12 +27,27 @@ export class Retries {
     this.#onFault = onFault;
   }
 
-  /** Ends the outage: the document has synced. */
-  reset(): void {
+  /**
+   * Whether the next attempt needs a socket of its own. A message that is too large closes a shared one
+   * for every document, and only trying them separately shows whose it was.
+   */
+  get isSuspect(): boolean {
+    return this.#interruptions >= QUIET_INTERRUPTIONS;
+  }
+
+  /** Ends the outage. This says nothing about uploads, which a server may refuse after every download. */
+  onDownloaded(): void {
     this.#failures = 0;
     this.#dropBackoff.reset();
     this.#authBackoff.reset();
-    this.rearm();
+    for (const code of this.#reported) if (code !== 'upload-failed') this.#reported.delete(code);
+  }
+
+  /** The server has confirmed that it has the document. */
+  onUploaded(): void {
+    this.#interruptions = 0;
+    this.#uploadBackoff.reset();
+    this.#reported.delete('upload-failed');
   }
 
   /** Allows each fault to be reported again, so that the caller of `reconnect()` learns the outcome. */
@@ -38,7 +56,8 @@ export class Retries {
   }
 
   /** Records a socket that closed without a final close code, and returns the delay before the next attempt. */
-  dropped(stage: Stage): number {
+  dropped(stage: Stage, closeCode: number): number {
+    if (stage === 'syncing') return this.#interrupted(closeCode);
     this.#failures += 1;
     if (this.#failures > QUIET_FAILURES) this.reportStuck(stage);
     return this.#dropBackoff.nextDelayMs();
@@ -64,6 +83,19 @@ export class Retries {
     this.#report({ code, message: `Connecting to ${this.#url} failed: ${problem}` });
   }
 
+  #interrupted(closeCode: number): number {
+    const isRepeated = this.isSuspect;
+    this.#interruptions += 1;
+    if (!isRepeated) return this.#uploadBackoff.nextDelayMs();
+    const isTooLarge = closeCode === MESSAGE_TOO_BIG;
+    const advice = isTooLarge
+      ? 'The changes are larger than it accepts. Raise its message size limit.'
+      : 'Check its log, and the message size limits of the server and any proxy.';
+    const message = `The connection to ${this.#url} keeps closing with ${closeCode} before the server has confirmed the document. ${advice}`;
+    this.#report({ code: 'upload-failed', message, closeCode });
+    return isTooLarge ? REFUSED_RETRY_MS : this.#uploadBackoff.nextDelayMs();
+  }
+
   #report(fault: ConnectionFault): void {
     if (this.#reported.has(fault.code)) return;
     this.#reported.add(fault.code);
@@ -86,3 +118,6 @@ export const REFUSED_RETRY_MS = 30_000;
 const MAX_RECONNECT_MS = 2500;
 /** These take 3 s, so a quick server restart is not a fault. */
 const QUIET_FAILURES = 4;
+/** The first may be any dropped connection, and the second the fault of another document on the socket. */
+const QUIET_INTERRUPTIONS = 2;
+const MESSAGE_TOO_BIG = 1009;
