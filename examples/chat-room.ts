@@ -56,6 +56,10 @@ export class ChatRoom {
     return [...this.#history.values()].filter((m) => m.topic === topic && m.seq > after);
   }
 
+  get lastSeq(): number {
+    return this.#history.size;
+  }
+
   /** The topic of each subscription. */
   get subscriptions(): string[] {
     return [...this.#readers].map(({ topic }) => topic).sort();

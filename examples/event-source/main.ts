@@ -3,6 +3,4 @@ import { feed } from './feed.ts';
 
 feed.subscribe(showStatus);
 showLogin(feed);
-feed.subscribe(({ value }) => {
-  element('#list').replaceChildren(...value.map(({ data }) => listItem(data)));
-});
+feed.listen((data) => element('#list').append(listItem(data)));

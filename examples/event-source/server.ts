@@ -3,17 +3,20 @@ import { ChatRoom } from '../chat-room.ts';
 
 export function createBackend(room = new ChatRoom()) {
   const handle: RequestListener = (request, response) => {
-    const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
-    if (pathname === '/login') return room.logIn(request, response);
+    if (request.url === '/login') return room.logIn(request, response);
+    if (!room.accepts(request.headers)) return void response.writeHead(401).end();
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-    // An EventSource cannot see the HTTP status, so a 401 would look like an outage.
-    if (!room.accepts(request.headers)) return void response.end('event: unauthorized\ndata:\n\n');
-    response.flushHeaders();
-    const cursor = { topic: 'general', after: Number(searchParams.get('after')) };
-    const unsubscribe = room.subscribe(cursor, ({ seq, text }) => {
+    const ping = () => response.write('event: ping\ndata:\n\n');
+    const timer = setInterval(ping, 5000);
+    ping();
+    const after = Number(request.headers['last-event-id'] ?? room.lastSeq);
+    const unsubscribe = room.subscribe({ topic: 'general', after }, ({ seq, text }) => {
       response.write(`id: ${seq}\ndata: ${text}\n\n`);
     });
-    response.on('close', unsubscribe);
+    response.on('close', () => {
+      clearInterval(timer);
+      unsubscribe();
+    });
   };
   return { room, handle };
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, on } from 'node:events';
 import type { Server } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 // With the bare name, Vite would load a second copy beside the one that Node gives graphql-ws.
 import { buildSchema } from 'graphql/index.js';
 import { useServer as serveGraphql } from 'graphql-ws/use/ws';
@@ -20,12 +21,12 @@ Object.assign(schema.getSubscriptionType()?.getFields()['posted'] ?? {}, {
 });
 
 /** Like most GraphQL servers, this one does not replay what a subscriber has missed. */
-export function createBackend(room = new ChatRoom()) {
+export function createBackend(room = new ChatRoom(), queryMs = 0) {
   const all = { topic: 'general', after: 0 };
   const changes = new EventEmitter().setMaxListeners(0);
   room.subscribe(all, ({ seq }) => changes.emit('posted', seq));
   const roots = {
-    query: { messages: () => room.read(all) },
+    query: { messages: () => sleep(queryMs, room.read(all)) },
     mutation: { post: ({ text }: { text: string }) => room.post(randomUUID(), { ...all, text }) },
     subscription: { posted: () => on(changes, 'posted') },
   };

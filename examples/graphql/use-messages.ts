@@ -14,9 +14,19 @@ export function useMessages() {
   useEffect(() => {
     if (isStopped) return;
     const mounted = new AbortController();
+    let isStale = false;
+    let isRefetching = false;
+    /** Changes during a refetch cause one more. If each restarted it, a busy list would never load. */
     async function refetch() {
-      await queries.cancelQueries({ queryKey }); // a fetch in flight may predate the change
-      await queries.invalidateQueries({ queryKey });
+      isStale = true;
+      if (isRefetching) return;
+      isRefetching = true;
+      while (isStale && !mounted.signal.aborted) {
+        isStale = false;
+        await queries.cancelQueries({ queryKey }); // another fetch may predate the change
+        await queries.invalidateQueries({ queryKey });
+      }
+      isRefetching = false;
     }
     async function follow() {
       const options = { signal: mounted.signal, onRestart: refetch };

@@ -1,4 +1,4 @@
-import { type CallOptions, inWorker, shared, withLeader } from '@doyen/core/shared';
+import { type CallOptions, DoyenError, inWorker, shared, withLeader } from '@doyen/core/shared';
 import type { Results } from '@electric-sql/pglite';
 import type factory from './pglite-worker.ts';
 
@@ -30,6 +30,17 @@ export function transaction<Result>(work: (tx: { query: typeof query }) => Promi
 }
 
 /** Yields a query's rows now, and again after any tab has written to its tables. */
-export function live<Row>(sql: string, params: unknown[] = [], options?: CallOptions) {
-  return postgres.api.watch({ sql, params }, options) as AsyncIterable<Row[]>;
+export async function* live<Row>(
+  sql: string,
+  params: unknown[] = [],
+  options?: CallOptions,
+): AsyncGenerator<Row[], void> {
+  while (true) {
+    try {
+      return yield* postgres.api.watch({ sql, params }, options) as AsyncIterable<Row[]>;
+    } catch (error) {
+      // Clearing site data ends every stream, and the resource reopens with a new database.
+      if (!(error instanceof DoyenError && error.code === 'storage-cleared')) throw error;
+    }
+  }
 }

@@ -6,7 +6,7 @@ import type { Cursor, Draft, Message } from '../chat-room.ts';
 async function connect({ fail, signal }: Context) {
   const socket = io({ transports: ['websocket'], reconnection: false });
   socket.on('connect_error', (error) => fail(error, { retry: error.message !== 'Unauthorized' }));
-  socket.on('disconnect', (reason) => fail(new Error(reason)));
+  socket.on('disconnect', (reason) => fail(new Error(reason))); // also when pings stop
   signal.onabort = () => socket.close();
   await new Promise<void>((resolve) => socket.once('connect', resolve));
 

@@ -3,8 +3,12 @@ import { Server, type Socket } from 'socket.io';
 import { ChatRoom, type Cursor, type Draft } from '../chat-room.ts';
 
 export function createBackend(room = new ChatRoom()) {
-  // Vite has its own WebSocket on the same port.
-  const io = new Server({ destroyUpgrade: false, serveClient: false });
+  const io = new Server({
+    destroyUpgrade: false, // Vite has its own WebSocket on the same port
+    serveClient: false,
+    pingInterval: 10_000, // clients give up after these two together, which by default is 45 s
+    pingTimeout: 10_000,
+  });
   io.use(({ handshake }, next) =>
     next(room.accepts(handshake.headers) ? undefined : new Error('Unauthorized')),
   );

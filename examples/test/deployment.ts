@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createListener, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -13,40 +14,36 @@ export class Deployment {
   readonly room = new ChatRoom();
   readonly posted: string[] = [];
   readonly #example: SocketExample;
-  readonly #script: string;
+  readonly #scripts: Readonly<Record<string, string>>;
   readonly #listener = createListener((socket) => this.#accept(socket));
   readonly #sockets = new Set<Socket>();
   /** The sockets that carry a WebSocket or an event stream. */
-  readonly #feeds = new Set<unknown>();
+  readonly #feeds = new Set<Duplex>();
   #server: Server | undefined;
   /** How many connections arrived while the server was down. */
   refused = 0;
 
   static async open(example: SocketExample): Promise<Deployment> {
-    const resolveDir = fileURLToPath(new URL('../graphql', import.meta.url));
-    const { outputFiles } = await build({
-      stdin: { contents: example.script, loader: 'tsx', resolveDir },
-      bundle: true,
-      write: false,
-      format: 'esm',
-      jsx: 'automatic',
-      conditions: ['doyen-source'],
+    const plain = `globalThis.shown = []; const show = (text) => shown.push(text); ${example.plain}`;
+    const deployment = new Deployment(example, {
+      '/main.js': await bundle(example.script),
+      '/plain.js': await bundle(plain),
     });
-    const deployment = new Deployment(example, outputFiles[0]?.text ?? '');
     deployment.start();
     await once(deployment.#listener.listen(0, '127.0.0.1'), 'listening');
     return deployment;
   }
 
-  private constructor(example: SocketExample, script: string) {
+  private constructor(example: SocketExample, scripts: Record<string, string>) {
     this.#example = example;
-    this.#script = script;
+    this.#scripts = scripts;
   }
 
   /** Starts a new server, which knows nothing of earlier connections. */
   start(): void {
     const { handle, attach } = this.#example.createBackend(this.room);
-    const page = `<meta charset="utf-8"><link rel="icon" href="data:,">${this.#example.html}<script type="module" src="/main.js"></script>`;
+    const page = (html: string, script: string) =>
+      `<meta charset="utf-8"><link rel="icon" href="data:,">${html}<script type="module" src="${script}"></script>`;
     this.#server = createServer((request, response) => {
       const { url = '', headers, socket } = request;
       if (headers.accept === 'text/event-stream') this.#feeds.add(socket);
@@ -54,9 +51,11 @@ export class Deployment {
         request.url = url.slice('/api'.length);
         return handle(request, response);
       }
-      const isScript = url === '/main.js';
-      response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
-      response.end(isScript ? this.#script : page);
+      const script = this.#scripts[url];
+      response.setHeader('content-type', script ? 'text/javascript' : 'text/html');
+      response.end(
+        script ?? (url === '/plain' ? page('', '/plain.js') : page(this.#example.html, '/main.js')),
+      );
     });
     this.#server.on('upgrade', (_request, socket) => this.#feeds.add(socket));
     attach?.(this.#server);
@@ -71,6 +70,16 @@ export class Deployment {
     // graphql-ws sends asynchronously, and logs an error if its socket was destroyed meanwhile.
     await setImmediate();
     await Promise.all([...this.#sockets].map((socket) => once(socket.destroy(), 'close')));
+  }
+
+  /** Discards whatever the open feeds carry from now on, as a change of network does. */
+  silenceConnections(): void {
+    for (const socket of this.#feeds) {
+      socket.push = () => true;
+      socket._write = (_chunk, _encoding, done) => done();
+      socket._writev = (_chunks, done) => done();
+    }
+    this.#feeds.clear();
   }
 
   /** Posts the next number. */
@@ -106,4 +115,17 @@ export class Deployment {
     });
     this.#server.emit('connection', socket);
   }
+}
+
+async function bundle(contents: string): Promise<string> {
+  const resolveDir = fileURLToPath(new URL('../graphql', import.meta.url));
+  const { outputFiles } = await build({
+    stdin: { contents, loader: 'tsx', resolveDir },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    jsx: 'automatic',
+    conditions: ['doyen-source'],
+  });
+  return outputFiles[0]?.text ?? '';
 }

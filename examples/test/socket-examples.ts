@@ -5,6 +5,7 @@ import { readSnippet } from '../../test-support/snippet.ts';
 import type { ChatRoom } from '../chat-room.ts';
 import { createBackend as eventSource } from '../event-source/server.ts';
 import { createBackend as graphql } from '../graphql/server.ts';
+import { createBackend as mqtt, startBroker } from '../mqtt/server.ts';
 import { createBackend as socketIo } from '../socket/server.ts';
 import { createBackend as webSocket } from '../websocket/server.ts';
 
@@ -17,8 +18,14 @@ export interface SocketExample {
     handle: RequestListener;
     attach?: (server: Server) => unknown;
   };
-  /** How many of the newest messages the page must list, each once and in order. */
-  readonly shown: number;
+  /** The messages that a page must list in order: all, those since it opened, or the latest. */
+  readonly shows: 'all' | 'new' | 'latest';
+  /** Whether a message may be listed again, as with MQTT's QoS 1. */
+  readonly mayRepeat?: boolean;
+  /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
+  readonly hasKeepAlive: boolean;
+  /** A script that uses the same client without Doyen, and passes each message to `show()`. */
+  readonly plain?: string;
   /** What `error.cause` matches if a rejected token stops the example. Otherwise it keeps trying. */
   readonly rejection?: object;
 }
@@ -28,15 +35,18 @@ const SNIPPET_SCOPE = `
   import { showStatus } from '../page.ts';
   const url = location.origin.replace('http', 'ws');
   const button = document.createElement('button');
+  const refetch = () => undefined;
   const item = document.querySelector('li');
   const render = (value) => (item.textContent = [value].flat().at(-1));`;
 const MOUNT_PRICE = `
   import { createRoot } from 'react-dom/client';
   createRoot(item).render(<Price />);`;
 
+const brokers = new WeakMap<ChatRoom, ReturnType<typeof startBroker>>();
+
 /** Every example in the repository that shares a connection to a server. */
 export const SOCKET_EXAMPLES: readonly SocketExample[] = [
-  snippet('README.md', 'price'),
+  snippet('README.md', 'feed'),
   snippet('docs/index.md', 'price'),
   snippet('packages/react/README.md', 'price', MOUNT_PRICE),
   snippet('docs/guide/websocket.md', "chat('ada')"),
@@ -50,8 +60,27 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
   {
     ...app('event-source', 'feed'),
     createBackend: eventSource,
-    shown: 100,
-    rejection: { message: 'Unauthorized' },
+    shows: 'new',
+    rejection: { message: 'Non-200 status code (401)' },
+    plain: "new EventSource('/api/events').onmessage = ({ data }) => show(data);",
+  },
+  {
+    ...app('mqtt', 'broker'),
+    createBackend(room) {
+      // Its sessions survive a restart of the server in front of it.
+      const broker = brokers.get(room) ?? startBroker(room);
+      brokers.set(room, broker);
+      return mqtt(room, broker);
+    },
+    shows: 'new',
+    mayRepeat: true,
+    rejection: { code: 5 },
+    plain: `
+      import mqtt from '../mqtt/node_modules/mqtt/dist/mqtt.esm.js';
+      mqtt
+        .connect(location.origin.replace('http', 'ws') + '/api/mqtt', { clientId: 'plain', clean: false })
+        .on('message', (_, payload) => show(payload.toString()))
+        .subscribe('general', { qos: 1 });`,
   },
 ];
 
@@ -64,8 +93,9 @@ function app(folder: string, handle: string) {
       import '../${folder}/${/main\.tsx?/.exec(page)}';
       import { ${handle} } from '../${folder}/${handle}.ts';
       globalThis.resource = ${handle};`,
-    shown: Number.POSITIVE_INFINITY,
-  };
+    shows: 'all',
+    hasKeepAlive: true,
+  } as const;
 }
 
 function snippet(file: string, handle: string, mount = ''): SocketExample {
@@ -78,7 +108,8 @@ function snippet(file: string, handle: string, mount = ''): SocketExample {
     html: SNIPPET_PAGE,
     script: `${SNIPPET_SCOPE}\n${code}${mount}\n(globalThis.resource = ${handle}).subscribe(showStatus);`,
     createBackend: createTicker,
-    shown: 1,
+    shows: 'latest',
+    hasKeepAlive: false,
   };
 }
 
@@ -87,7 +118,7 @@ function createTicker(room: ChatRoom) {
   const attach = (server: Server) =>
     new WebSocketServer({ server }).on('connection', (socket, { headers }) => {
       if (!room.accepts(headers)) return socket.close(4401, 'Unauthorized');
-      const after = room.read({ topic: 'general', after: 0 }).length - 1;
+      const after = room.lastSeq - 1;
       const unsubscribe = room.subscribe({ topic: 'general', after }, ({ text }) =>
         socket.send(text),
       );

@@ -47,14 +47,29 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
   });
   afterAll(() => run?.close());
 
-  it('when the connection drops repeatedly', IN_TURN, async () => {
-    for (let drops = 0; drops < 3; drops += 1) {
-      run.server.post();
-      await run.server.dropConnections();
-      run.server.post();
-      await run.expectCaughtUp();
-    }
+  it('when the connection drops repeatedly under steady traffic', IN_TURN, async () => {
+    const plain = example.plain ? await run.openPlain() : undefined;
+    await run.withTraffic(async () => {
+      for (let drops = 0; drops < 3; drops += 1) {
+        await run.server.dropConnections();
+        await run.expectProgress();
+      }
+    });
+    await run.expectMessages();
+    // The same client loses nothing without Doyen, so the other tests expect that too.
+    await plain?.expectNoLoss();
+    await run.expectCaughtUp();
   });
+
+  if (example.hasKeepAlive) {
+    it('when the connection goes silent', IN_TURN, async () => {
+      await run.withTraffic(async () => {
+        run.server.silenceConnections();
+        await run.expectProgress();
+      });
+      await run.expectCaughtUp();
+    });
+  }
 
   it('when the server restarts after 5 s', IN_TURN, () => run.outage(5000));
 
@@ -88,15 +103,15 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
 
   it.each(FAULTS)('when the leader %s', IN_TURN, async (fault) => {
     const [leader, ...followers] = await run.tabs.trio();
-    const traffic = setInterval(() => run.server.post(), 250);
-    const recover = await run.tabs.inject(fault, leader).finally(() => clearInterval(traffic));
     run.pages = followers;
-    run.server.post();
+    const recover = await run.withTraffic(async () => {
+      const recover = await run.tabs.inject(fault, leader);
+      await run.expectProgress();
+      return recover;
+    });
     await run.expectMessages();
     await recover();
-    run.pages = await run.tabs.trio();
-    run.server.post();
-    await run.expectCaughtUp();
+    await run.adopt(await run.tabs.trio());
   });
 });
 
@@ -105,29 +120,70 @@ class Run {
   static #opening: Promise<unknown> = Promise.resolve();
   readonly server: Deployment;
   readonly tabs: Tabs;
-  readonly #shown: number;
+  readonly #example: SocketExample;
+  /** By page, how many messages had been posted when it opened. */
+  readonly #openedAt = new Map<Page, number>();
   readonly #pageErrors: string[] = [];
   pages: Page[] = [];
 
   static async start(example: SocketExample): Promise<Run> {
     const server = await Deployment.open(example);
-    return new Run(server, await Tabs.inside(browser, server.url), example.shown);
+    return new Run(server, await Tabs.inside(browser, server.url), example);
   }
 
-  private constructor(server: Deployment, tabs: Tabs, shown: number) {
+  private constructor(server: Deployment, tabs: Tabs, example: SocketExample) {
     this.server = server;
     this.tabs = tabs;
-    this.#shown = shown;
+    this.#example = example;
   }
 
   async open(count: number): Promise<void> {
     // Opening every example's tabs together would starve a small machine.
     const opened = Run.#opening.then(() => this.tabs.open(count));
     Run.#opening = Promise.allSettled([opened]);
-    this.pages = await opened;
-    this.pages[0]?.context().on('weberror', (event) => this.#pageErrors.push(`${event.error()}`));
+    const pages = await opened;
+    pages[0]?.context().on('weberror', (event) => this.#pageErrors.push(`${event.error()}`));
+    await this.adopt(pages);
+  }
+
+  /** Makes these the pages that are checked. */
+  async adopt(pages: Page[]): Promise<void> {
+    this.pages = pages;
+    for (const page of pages)
+      if (!this.#openedAt.has(page)) this.#openedAt.set(page, this.server.posted.length);
     this.server.post();
     await this.expectCaughtUp();
+  }
+
+  /** Opens the example's client without Doyen, in another profile. */
+  async openPlain() {
+    const page = await browser.newPage();
+    await page.goto(`${this.server.url}plain`);
+    const shown = () => page.evaluate<string[]>('shown');
+    await this.withTraffic(() => eventually(async () => expect(await shown()).not.toEqual([])));
+    const openedAt = this.server.posted.length;
+    return {
+      expectNoLoss: async () => {
+        const expected = expect.arrayContaining(this.server.posted.slice(openedAt));
+        await eventually(async () => expect(await shown()).toEqual(expected));
+        await page.close();
+      },
+    };
+  }
+
+  /** Posts ten messages a second while `action` runs. */
+  async withTraffic<T>(action: () => Promise<T>): Promise<T> {
+    const traffic = setInterval(() => this.server.post(), 100);
+    return action().finally(() => clearInterval(traffic));
+  }
+
+  /** Waits until every page lists a message that has yet to be posted. */
+  async expectProgress(): Promise<void> {
+    const count = this.server.posted.length;
+    for (const page of this.pages)
+      await eventually(async () =>
+        expect(Number((await listOf(page)).at(-1))).toBeGreaterThan(count),
+      );
   }
 
   /** Nothing is posted after the restart, so only catching up can show the last message. */
@@ -155,12 +211,14 @@ class Run {
   }
 
   async expectMessages(): Promise<void> {
+    const { shows, mayRepeat } = this.#example;
     for (const page of this.pages) {
+      const start = { all: 0, new: this.#openedAt.get(page) ?? 0, latest: -1 }[shows];
       await eventually(async () => {
-        const texts = await page.evaluate(() =>
-          [...document.querySelectorAll('li')].map((item) => item.textContent.replace(/\D/g, '')),
-        );
-        expect(texts).toEqual(this.server.posted.slice(-this.#shown));
+        const list = await listOf(page);
+        // A retained message predates the page.
+        const once = [...new Set(list)].filter((text) => Number(text) > start);
+        expect(mayRepeat ? once : list).toEqual(this.server.posted.slice(start));
       });
     }
   }
@@ -175,6 +233,12 @@ class Run {
 /** `expect.poll()` cannot tell concurrent tests apart. */
 function eventually(check: () => unknown): Promise<unknown> {
   return vi.waitFor(check, { ...PATIENTLY, interval: 250 });
+}
+
+function listOf(page: Page): Promise<string[]> {
+  return page.evaluate(() =>
+    [...document.querySelectorAll('li')].map((item) => item.textContent.replace(/\D/g, '')),
+  );
 }
 
 function readStatus() {

@@ -11,10 +11,19 @@ async function connect({ fail, signal }: Context) {
   const request = (body: object) => signal.aborted || socket.send(JSON.stringify(body));
   const readers = new Map<number, (message: Message) => void>();
   let lastId = 0;
+  let isAlive = true;
   socket.onmessage = (event) => {
     const { id, message } = JSON.parse(event.data);
+    isAlive = true;
     readers.get(id)?.(message);
   };
+  // A page cannot send protocol pings, and takes minutes to notice that its network has gone.
+  const keepAlive = setInterval(() => {
+    if (!isAlive) return fail(new Error('The server has gone silent'));
+    isAlive = false;
+    request({ type: 'ping' });
+  }, 10_000);
+  signal.addEventListener('abort', () => clearInterval(keepAlive));
   return {
     send: (draft: Draft, { id }: CallContext) => void request({ type: 'send', id, draft }),
     read: (cursor: Cursor) =>

@@ -22,7 +22,8 @@ function serve(socket: WebSocket, room: ChatRoom): void {
   const subscriptions = new Map<number, () => void>();
   socket.on('message', (data) => {
     const { type, id, draft, cursor } = JSON.parse(String(data));
-    if (type === 'send') room.post(id, draft);
+    if (type === 'ping') socket.send('{}');
+    else if (type === 'send') room.post(id, draft);
     else if (type === 'subscribe') {
       const deliver = (message: object) => socket.send(JSON.stringify({ id, message }));
       subscriptions.set(id, room.subscribe(cursor, deliver));

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { ChatRoom } from '../../chat-room.ts';
 import { importServer, serve } from '../../serve.mjs';
 import { PATIENTLY, Tabs } from '../../tabs.ts';
 
@@ -22,4 +23,27 @@ it("a follower's mutation reaches every tab, before and after a normal closure",
     for (const socket of clients) socket.close(1000);
     await reported;
   }
+});
+
+it('the list keeps up with events that come faster than its query, and errors are Errors', async () => {
+  const room = new ChatRoom();
+  const backend = (await importServer('graphql')).createBackend(room, 300);
+  const site = await serve('graphql', { port: 0, ...backend });
+  const tabs = await Tabs.launch(String(site.local[0]));
+  const traffic = setInterval(
+    () => room.post(`${room.lastSeq}`, { topic: 'general', text: '' }),
+    100,
+  );
+  onTestFinished(async () => {
+    clearInterval(traffic);
+    await tabs.close();
+    await site.close();
+  });
+  const [, follower] = await tabs.open(2);
+  const posted = room.lastSeq;
+  await expect.poll(() => follower?.locator('li').count(), PATIENTLY).toBeGreaterThan(posted + 10);
+  const thrown = await follower?.evaluate(`import('./graphql.ts')
+    .then(({ graphql }) => graphql.api.request({ query: '{ nope }' }))
+    .catch((error) => error instanceof Error && error.message)`);
+  expect(thrown).toContain('Cannot query field "nope"');
 });

@@ -103,7 +103,7 @@ it('a live query is dropped when its loop ends', async () => {
   );
   await reader.evaluate((rows) => rows.next());
   expect(await count()).toBe(1);
-  await reader.evaluate((rows) => rows.return?.());
+  await reader.evaluate((rows) => rows.return());
   await expect.poll(count, PATIENTLY).toBe(0);
 });
 
@@ -136,4 +136,11 @@ it('only its own writes roll back when a caller closes', async () => {
   await caller.close();
   await waiting;
   await expectBalances(leader, 49, 51);
+});
+
+it('a live query shows the new database after site data is cleared', async () => {
+  const session = await other.context().newCDPSession(other);
+  const { origin } = new URL(other.url());
+  await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+  for (const page of [leader, caller, other]) await expectBalances(page, 100, 100);
 });

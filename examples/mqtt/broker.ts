@@ -1,0 +1,58 @@
+import { type Context, shared } from '@doyen/core/shared';
+import { browserKey } from '@doyen/core/tabs';
+import mqtt from 'mqtt';
+
+interface Message {
+  readonly topic: string;
+  readonly text: string;
+  readonly isRetained: boolean;
+}
+
+/** Runs in the leading tab only. It emits every message, and publishes the session's topics. */
+async function connect({ previous, emit, publish, fail, signal }: Context<string[], Message>) {
+  // Every leader resumes the same session, so the broker queues what arrives between connections.
+  const clientId = await browserKey();
+  signal.throwIfAborted();
+  const url = `${location.origin.replace('http', 'ws')}/api/mqtt`;
+  const client = mqtt.connect(url, { clientId, clean: false, keepalive: 10, reconnectPeriod: 0 });
+  client.on('message', (topic, payload, { retain }) => {
+    emit({ topic, text: payload.toString(), isRetained: retain });
+  });
+  client.on('error', (error) => fail(error, { retry: !/not authorized/i.test(error.message) }));
+  client.on('close', () => fail(new Error('The connection closed')));
+  signal.onabort = () => client.end(true);
+  const { sessionPresent } = await new Promise<mqtt.IConnackPacket>((resolve) => {
+    client.once('connect', resolve);
+  });
+
+  const topics = new Set(previous);
+  if (!sessionPresent && topics.size > 0) await client.subscribeAsync(previous, { qos: 1 });
+  return {
+    async subscribe(topic: string) {
+      publish([...topics.add(topic)]);
+      await client.subscribeAsync(topic, { qos: 1 }); // this also brings the retained message
+    },
+    async send({ topic, text }: { topic: string; text: string }) {
+      await client.publishAsync(topic, text, { qos: 1, retain: true });
+    },
+  };
+}
+
+export const broker = shared('broker', connect, { initial: [], retry: ['subscribe'] });
+
+/** Passes a topic's retained message and then each new one to `listener`, until `signal` aborts. */
+export async function follow(
+  topic: string,
+  listener: (text: string) => void,
+  signal?: AbortSignal,
+) {
+  let isFirst = true;
+  const stop = broker.listen((message) => {
+    // The retained message comes again whenever another tab subscribes.
+    if (message.topic !== topic || (message.isRetained && !isFirst)) return;
+    isFirst = false;
+    listener(message.text);
+  });
+  signal?.addEventListener('abort', stop);
+  await broker.api.subscribe(topic, { timeoutMs: Infinity });
+}
