@@ -19,6 +19,7 @@ const PARTS = [
   'jobs',
   'calls',
   'shared',
+  'idle',
   'pglite',
   'streams',
   'replicated',

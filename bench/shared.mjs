@@ -1,6 +1,5 @@
 // Calls to Doyen's worker travel in batches, but take two hops in each direction where a
 // SharedWorker takes one. Sequential calls pay that in full.
-import { setTimeout } from 'node:timers/promises';
 import { spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { openSite } from './tabs/site.mjs';
@@ -13,16 +12,16 @@ const SETUPS = {
   sharedWorker: 'SharedWorker and comlink',
 };
 const PARALLEL = 32;
-const FULL = { runs: 5, calls: 4000, idleTabs: 10, names: 10, windowMs: 5000, failoverTabs: 50 };
-const SMOKE = { runs: 1, calls: 32, idleTabs: 2, names: 2, windowMs: 300, failoverTabs: 2 };
+const FULL = { runs: 5, calls: 4000, events: 30_000, failoverTabs: 50 };
+const SMOKE = { runs: 1, calls: 32, events: 100, failoverTabs: 2 };
 
-/** Measures `shared()`: throughput, large results, idle cost and failover among many tabs. */
+/** Measures `shared()`: throughput, large results, events and failover among many tabs. */
 export async function run({ isSmoke }) {
   const browser = await launchBrowser();
   const site = await openSite();
-  const openTab = () => browser.open(site.url('resource'), () => undefined);
+  const openTab = (page = 'resource') => browser.open(site.url(page), () => undefined);
   try {
-    for (const print of [printThroughput, printLargeResults, printIdleCost, printFailover]) {
+    for (const print of [printThroughput, printLargeResults, printEvents, printFailover]) {
       await print(openTab, isSmoke ? SMOKE : FULL);
       await browser.closeTabs();
     }
@@ -32,7 +31,7 @@ export async function run({ isSmoke }) {
   }
 }
 
-/** Calls a method of `bench` in tabs/page/resource.mjs. */
+/** Calls a method of `bench` in tabs/page/resource.mjs or events.mjs. */
 function ask(tab, ...args) {
   return tab.evaluate((method, ...rest) => globalThis.bench[method](...rest), ...args);
 }
@@ -91,23 +90,32 @@ async function printLargeResults(openTab, { runs }) {
   );
 }
 
-async function printIdleCost(openTab, { idleTabs, names, windowMs }) {
+async function printEvents(openTab, { runs, events }) {
   const tabs = [];
-  while (tabs.length < idleTabs) {
-    const tab = await openTab();
-    tabs.push(tab);
-    await Promise.all(
-      Array.from({ length: names }, (_, index) => ask(tab, 'open', 'page', `idle-${index}`)),
-    );
+  while (tabs.length < 3) {
+    tabs.push(await openTab('events'));
+    await ask(tabs.at(-1), 'open');
   }
-  await setTimeout(windowMs);
-  const rates = await Promise.all(tabs.map((tab) => ask(tab, 'messageRate', windowMs)));
-  const workers = tabs.map((tab) => tab.workerCount);
-  const sum = (values) => Math.round(values.reduce((total, value) => total + value));
-  console.log(`\n${names} names in ${idleTabs} idle tabs.\n`);
+  const rows = [
+    { label: '`emit()`', sender: 'doyen', times: [[], []] },
+    { label: 'bare BroadcastChannel', sender: 'channel', times: [[], []] },
+  ];
+  for (let turn = 0; turn < runs; turn += 1) {
+    for (const { sender, times } of rows) {
+      for (const [column, isSpread] of [false, true].entries()) {
+        for (const tab of tabs) await ask(tab, 'expect', events);
+        const startedAt = await ask(tabs[0], 'send', sender, events, isSpread);
+        const ends = await Promise.all(
+          tabs.map((tab) => tab.evaluate(() => globalThis.bench.done)),
+        );
+        times[column].push(Math.max(...ends) - startedAt);
+      }
+    }
+  }
+  console.log(`\nMilliseconds until three tabs have ${events.toLocaleString('en')} events.\n`);
   table(
-    ['messages per second', 'timer workers', 'most in one page'],
-    [[sum(rates), sum(workers), Math.max(...workers)]],
+    ['', 'sent in one task', 'each in its own task'],
+    rows.map(({ label, times }) => [label, ...times.map((values) => spread(values))]),
   );
 }
 

@@ -49,6 +49,14 @@ class Browser {
     return Promise.all(Array.from({ length: count }, () => this.open(url, report)));
   }
 
+  /** The CPU time that the browser's running processes have used. */
+  async cpuMs() {
+    const session = await this.#browser.target().createCDPSession();
+    const { processInfo } = await session.send('SystemInfo.getProcessInfo');
+    await session.detach();
+    return 1000 * processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
+  }
+
   async closeTabs() {
     await Promise.all(this.#tabs.splice(0).map((tab) => tab.close()));
   }
@@ -71,10 +79,6 @@ class Tab {
 
   evaluate(work, ...args) {
     return this.#page.evaluate(work, ...args);
-  }
-
-  get workerCount() {
-    return this.#page.workers().length;
   }
 
   /** The size of the JavaScript heap after a full garbage collection. */

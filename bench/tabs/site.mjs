@@ -15,6 +15,8 @@ const PAGES = [
   'broker',
   'shared',
   'resource',
+  'events',
+  'idle',
   'streams',
   'pglite',
 ];

@@ -1,6 +1,6 @@
 import { inWorker, shared } from '@doyen/core/shared';
 import { expose, wrap } from 'comlink';
-import { measureMessageRate, measureRate } from './rates.mjs';
+import { measureRate } from './rates.mjs';
 
 const SCRIPT = '/resource-worker.js';
 const methods = { echo: (value) => value };
@@ -56,7 +56,6 @@ globalThis.bench = {
     for (let turn = 0; turn < count; turn += 1) await apis.get(name).rows();
     return (performance.now() - startedAt) / count;
   },
-  messageRate: measureMessageRate,
   isLeader: () => resources.get('worker').getSnapshot().isLeader,
   who: () => apis.get('worker').who(),
   async untilOther(former) {

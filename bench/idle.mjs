@@ -1,0 +1,58 @@
+// The CPU time of all of Chromium's processes, with ten tabs of which nine are hidden. The setups
+// alternate, and each round's bare lock is subtracted from that round's other results.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createSignalingServer } from '@doyen/signaling/node';
+import { spread, table } from './statistics.mjs';
+import { launchBrowser } from './tabs/browser.mjs';
+import { openSite } from './tabs/site.mjs';
+
+const SETUPS = {
+  lock: 'a bare Web Lock',
+  job: 'one cluster',
+  resources: 'ten `shared()` resources',
+  room: 'a room over WebRTC',
+};
+const FULL = { runs: 3, tabCount: 10, settleMs: 15_000, windowMs: 30_000 };
+const SMOKE = { runs: 1, tabCount: 2, settleMs: 0, windowMs: 200 };
+
+/** Measures what tabs cost while nothing happens. */
+export async function run({ isSmoke, isSmall }) {
+  const options = isSmoke ? SMOKE : { ...FULL, ...(isSmall && { runs: 1 }) };
+  const site = await openSite();
+  const signaling = createSignalingServer({ origins: [new URL(site.url('idle')).origin] });
+  const { port } = await signaling.listen({ port: 0 });
+  const url = site.url('idle', { signaling: `ws://127.0.0.1:${port}/v1` });
+  const rows = Object.keys(SETUPS).map((setup) => ({ setup, percents: [] }));
+  try {
+    for (let turn = 0; turn < options.runs; turn += 1)
+      for (const { setup, percents } of rows) percents.push(await measure(url, setup, options));
+  } finally {
+    await signaling.close();
+    await site.close();
+  }
+  const aboveLock = (percents) => percents.map((percent, turn) => percent - rows[0].percents[turn]);
+  table(
+    [`${options.tabCount} idle tabs`, '% of a core', 'above a bare lock'],
+    rows.map(({ setup, percents }) => [
+      SETUPS[setup],
+      spread(percents, 1),
+      setup === 'lock' ? '' : spread(aboveLock(percents), 1),
+    ]),
+  );
+}
+
+async function measure(url, setup, { tabCount, settleMs, windowMs }) {
+  const browser = await launchBrowser();
+  try {
+    for (let count = 0; count < tabCount; count += 1) {
+      const tab = await browser.open(url, () => undefined);
+      await tab.evaluate((name) => globalThis.bench[name](), setup);
+    }
+    await sleep(settleMs);
+    const before = await browser.cpuMs();
+    await sleep(windowMs);
+    return (100 * ((await browser.cpuMs()) - before)) / windowMs;
+  } finally {
+    await browser.close();
+  }
+}

@@ -1,0 +1,31 @@
+import { shared } from '@doyen/core/shared';
+import { join } from '@doyen/core/tabs';
+import { joinRoom } from '@doyen/webrtc/room';
+
+const signaling = new URLSearchParams(location.search).get('signaling');
+
+/** Each resolves once this tab is taking part. */
+globalThis.bench = {
+  lock: () => void navigator.locks.request('job', () => new Promise(() => undefined)),
+  async job() {
+    const { leadership } = await join({ cluster: 'job' });
+    void leadership.lead(() => undefined);
+    await leadership.waitForLeader();
+  },
+  async resources() {
+    for (let count = 0; count < 10; count += 1) {
+      const resource = shared(`idle-${count}`, () => ({ ping: () => undefined }));
+      resource.subscribe(() => undefined);
+      await resource.api.ping();
+    }
+  },
+  async room() {
+    const actions = {
+      visit(draft) {
+        draft.visits += 1;
+      },
+    };
+    const room = await joinRoom({ cluster: 'idle', signaling, initial: { visits: 0 }, actions });
+    await room.actions.visit();
+  },
+};
