@@ -43,7 +43,9 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     await sim.run(1);
     const node = sim.node('n1');
     service(node, 's', () => never(), { openTimeoutMs: 100_000 });
-    const elapsedMs = await sim.runUntil(() => node.inspect().faults.length > 0, { withinMs: 50_000 });
+    const elapsedMs = await sim.runUntil(() => node.inspect().faults.length > 0, {
+      withinMs: 50_000,
+    });
     expect(elapsedMs).toBeGreaterThanOrEqual(40_000);
     expect(node.inspect().faults).toMatchObject([{ code: 'service-slow' }]);
   });
