@@ -46,11 +46,12 @@ export async function follow(
   listener: (text: string) => void,
   signal?: AbortSignal,
 ) {
-  let isFirst = true;
+  let last: string | undefined;
   const stop = broker.listen((message) => {
-    // The retained message comes again whenever another tab subscribes.
-    if (message.topic !== topic || (message.isRetained && !isFirst)) return;
-    isFirst = false;
+    // The retained message comes again whenever another tab subscribes. The flag alone does not
+    // identify that repeat, because some brokers also leave it on the messages that they queued.
+    if (message.topic !== topic || (message.isRetained && message.text === last)) return;
+    last = message.text;
     listener(message.text);
   });
   signal?.addEventListener('abort', stop);

@@ -201,6 +201,9 @@ describe.runIf(process.platform === 'linux').each([
     const { first, open, expectTerms } = await start({ page: variant, worker: variant });
     await expectTerms('tab', 'worker');
     const tabs = [first, await open()];
+    // The second tab's echo must not still be on its way to the first.
+    const { last } = await view(tabs[1] as TestTab);
+    await expect.poll(() => view(first), EVENTUALLY).toMatchObject({ last });
     for (const tab of tabs)
       await tab.evaluate(() => void chat('ada').listen((text) => heard.push(text)));
     for (const tab of tabs) await tab.evaluate(() => chat('ada').api.send('news'));

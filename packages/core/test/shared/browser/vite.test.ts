@@ -24,6 +24,9 @@ let browser: ChromiumFixture;
 const warnings: string[] = [];
 
 const IMPORT = `import { shared } from '@doyen/core/shared';`;
+/** What the socket snippets assume. This `render()` collects the messages. */
+const LISTENING = `const button = document.body, refetch = () => render('gap');
+  const render = (message) => { rendered = [...(rendered ?? []), message]; };`;
 const write = (file: string, text: string) => writeFile(join(root, file), text);
 const output = (tab: Page) => expect.poll(() => tab.evaluate(() => rendered), EVENTUALLY);
 
@@ -112,20 +115,25 @@ it('H2: two definitions of one name warn, in one module or in two', async () => 
   expect(warnings).toEqual(Array(2).fill(expect.stringContaining('shared("twice")')));
 });
 
-it("the README's price feed keeps one socket for all tabs, across a failover", async () => {
+it("the README's feed keeps one socket for all tabs, across a failover", async () => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   onTestFinished(() => server.close());
   await once(server, 'listening');
   let connections = 0;
-  server.on('connection', (socket) => socket.send(String(100 + ++connections)));
+  server.on('connection', (socket) => {
+    socket.send(`greeting ${++connections}`);
+    socket.on('message', (text) => socket.send(String(text)));
+  });
   const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await write('price.ts', `const url = '${url}';\n${readSnippet('README.md', "shared('price'")}`);
-  const leader = await open('price.ts');
-  await output(leader).toBe(101);
-  const followers = [await open('price.ts'), await open('price.ts')];
-  for (const tab of followers) await output(tab).toBe(101);
+  const snippet = readSnippet('README.md', "shared('feed'");
+  await write('feed.ts', `const url = '${url}';\n${LISTENING}\n${snippet}`);
+  const leader = await open('feed.ts');
+  await output(leader).toEqual(['greeting 1']);
+  const followers = [await open('feed.ts'), await open('feed.ts')];
+  await followers[1]?.dispatchEvent('body', 'click');
+  for (const tab of followers) await output(tab).toEqual(['Hello']);
   await leader.close();
-  for (const tab of followers) await output(tab).toBe(102);
+  for (const tab of followers) await output(tab).toEqual(['Hello', 'greeting 2']);
   await expect.poll(() => server.clients.size, EVENTUALLY).toBe(1);
   expect(connections).toBe(2);
 });
@@ -141,7 +149,7 @@ it("the guide's chat escapes its key and keeps its messages across a reconnect",
   const snippet = readSnippet('docs/guide/websocket.md', "shared('chat'")
     .replace('wss://example.com', `ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
     .replaceAll("'ada'", "'a&b'");
-  await write('chat.ts', `const button = document.body;\n${snippet}`);
+  await write('chat.ts', `${LISTENING}\n${snippet}`);
   const tab = await open('chat.ts');
   const greeting = '/chat?user=a%26b';
   await output(tab).toEqual([greeting]);

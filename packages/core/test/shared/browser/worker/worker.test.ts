@@ -274,7 +274,9 @@ describe.runIf(process.platform === 'linux').each([
     const tab = await browser.open(site.origin);
     const strict = await browser.open(`${site.origin}/csp`);
     const tryScript = (url: string) => page.tryScript(url);
-    expect(await tab.evaluate(tryScript, '/missing.js')).toMatchObject(failure('Check its URL'));
+    expect(await tab.evaluate(tryScript, '/missing.js')).toMatchObject(
+      failure('Check the network, its URL'),
+    );
     expect(await tab.evaluate(tryScript, '/throws.js')).toMatchObject(failure('broken import'));
     // WebKit does not report an error that follows a top-level await to the page.
     if (name !== 'WebKit')
