@@ -76,6 +76,18 @@ it.each([0, 2500])(
   },
 );
 
+it('H14: outside a burst, an event leaves in the task that emitted it', async () => {
+  const { sim, first, follower, other, heard, context } = await setUp();
+  const { emit } = context();
+  for (const event of [1, 2]) {
+    emit(event);
+    await new Promise(setImmediate);
+  }
+  sim.pause(first);
+  await sim.run(100);
+  for (const id of [follower, other]) expect(heard(id)).toEqual([1, 2]);
+});
+
 it('H14: a blocked tab holds up nobody, and gets everything afterward', async () => {
   const { sim, server, follower, other, heard } = await setUp();
   sim.pause(follower);

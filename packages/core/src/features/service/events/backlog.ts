@@ -6,6 +6,7 @@ import { type Payload, sizeOfPayload } from '../protocol/payload.ts';
  */
 export class Backlog {
   readonly #onCaughtUp: () => void;
+  #length = 0;
   #sizeBytes = 0;
   #isFull = false;
 
@@ -14,8 +15,9 @@ export class Backlog {
     this.#onCaughtUp = onCaughtUp;
   }
 
-  get isEmpty(): boolean {
-    return this.#sizeBytes === 0;
+  /** The number of events. */
+  get length(): number {
+    return this.#length;
   }
 
   get isFull(): boolean {
@@ -23,13 +25,15 @@ export class Backlog {
   }
 
   add(sizeBytes: number): void {
+    this.#length += 1;
     this.#sizeBytes += sizeBytes;
     this.#isFull ||= this.#sizeBytes >= MAX_BACKLOG_BYTES;
   }
 
   remove(sizeBytes: number): void {
+    this.#length -= 1;
     this.#sizeBytes -= sizeBytes;
-    if (!this.#isFull || !this.isEmpty) return;
+    if (!this.#isFull || this.#length > 0) return;
     this.#isFull = false;
     this.#onCaughtUp();
   }

@@ -77,7 +77,8 @@ export class EventSender {
       const backlog = this.#backlogs.get(session);
       if (!backlog || backlog.isFull) continue;
       // A socket delivers a burst in one callback after another, which would each get a packet.
-      if (!backlog.isEmpty) session.cork();
+      // Other events do not wait, because a crash or a hang before the next task would lose them.
+      if (backlog.length >= BURST_LENGTH) session.cork();
       backlog.add(cost);
       this.#stateSync.feedOf(session).sendEvent(message, () => backlog.remove(cost));
     }
@@ -101,7 +102,7 @@ export class EventSender {
 
   #announceAll(): void {
     const { local, peers } = this.#context.sessions;
-    if (this.#held.isEmpty) this.#releasedCount = this.#emittedCount;
+    if (this.#held.length === 0) this.#releasedCount = this.#emittedCount;
     for (const session of [...peers, local]) this.#announce(session);
   }
 
@@ -116,3 +117,6 @@ export class EventSender {
     else session.send(message);
   }
 }
+
+/** How many unacknowledged events count as a burst. */
+const BURST_LENGTH = 32;
