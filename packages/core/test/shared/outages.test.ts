@@ -303,10 +303,21 @@ describe('bad input', () => {
     });
   });
 
-  it('fail() rejects an unknown option', async () => {
-    const { tabs, finish } = fakeTabsAndTime();
-    const feed = shared('misspelled', ({ fail }) => fail('x', { retries: 0 } as never));
-    const { getSnapshot } = await finish(tabs.open().use(feed));
-    expect(getSnapshot().error?.message).toContain('Valid options: retry');
-  });
+  it.each([{ description: 'closed' }, 'reason', null])(
+    'H6: fail() reconnects when a library passes it %j as well',
+    async (extra) => {
+      const { tabs, finish, pass } = fakeTabsAndTime();
+      const callbacks: ((...args: never[]) => void)[] = [];
+      await finish(
+        tabs
+          .open()
+          .use(
+            shared(`callback-${typeof extra}-${extra}`, ({ fail }) => void callbacks.push(fail)),
+          ),
+      );
+      callbacks[0]?.('transport close' as never, extra as never);
+      await pass(1000);
+      expect(callbacks).toHaveLength(2);
+    },
+  );
 });

@@ -1,12 +1,9 @@
-import { BOOLEAN, checkOptions } from '../../base/validation.ts';
 import type { FailOptions } from './types.ts';
 
 /**
- * Validates the options of `fail()`, in a page or a worker.
- *
- * @returns Whether the resource is to be reopened.
+ * Reads the options of `fail()`, in a page or a worker. It never throws: as a callback, `fail()` gets
+ * whatever a library passes, and an exception would leave a dead connection `ready`.
  */
-export function checkFailOptions(options: FailOptions = {}): boolean {
-  checkOptions<FailOptions>({ retry: BOOLEAN }, options, 'fail()');
-  return options.retry ?? true;
+export function shouldRetry(options: FailOptions | undefined): boolean {
+  return options?.retry !== false;
 }

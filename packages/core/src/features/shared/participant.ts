@@ -19,7 +19,7 @@ import {
 import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
 import { environment } from './environment.ts';
-import { checkFailOptions } from './fail-options.ts';
+import { shouldRetry } from './fail-options.ts';
 import { SharedWorkerPreference } from './prefer-shared-worker.ts';
 import { resourceError } from './resource-error.ts';
 import type { FailOptions, Snapshot } from './types.ts';
@@ -239,7 +239,7 @@ export class Participant {
     // Each callback checks this run's signal. A socket of an earlier run reports its close late, and
     // would otherwise take down the run that replaced it.
     const fail = (error: unknown, options?: FailOptions): void => {
-      const retry = checkFailOptions(options);
+      const retry = shouldRetry(options);
       if (!signal.aborted) this.#service.fail(resourceError(name, error), { retry });
     };
     this.#events.start();

@@ -3,7 +3,7 @@ import { sleep } from '../../../base/sleep.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
 import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/delegate.ts';
 import type { CallScope } from '../../service/index.ts';
-import { checkFailOptions } from '../fail-options.ts';
+import { shouldRetry } from '../fail-options.ts';
 import { resourceError } from '../resource-error.ts';
 import type { Factory, FactoryResult, FailOptions } from '../types.ts';
 import {
@@ -113,7 +113,7 @@ class WorkerServer {
     // A value that cannot be cloned is sent in part only if it is the `cause` of an error.
     const pack = (error: unknown) => toPostedError(resourceError(name, error), name);
     const fail = (error: unknown, options?: FailOptions): void => {
-      const retry = checkFailOptions(options);
+      const retry = shouldRetry(options);
       this.#stop();
       this.#page.post({ type: 'fail', error: pack(error), retry });
     };
