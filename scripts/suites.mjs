@@ -66,6 +66,7 @@ export const PROJECTS = [
       'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks}.test.ts',
       'packages/core/test/replicated/{limits,log,network,versions}.test.ts',
       'packages/core/test/service/{forged,merge}.test.ts',
+      'packages/core/test/shared/{events-failover,random-events}.test.ts',
       'packages/signaling/test/hub-properties.test.ts',
       'scripts/test/sim.test.ts',
     ],

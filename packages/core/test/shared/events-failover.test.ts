@@ -12,6 +12,17 @@ async function setUp(seed = 1) {
   return { ...feed, first: leader, follower, other };
 }
 
+/** The simulator pauses between tasks. A blocked page does not finish its current one either. */
+function block(sim: Feed['sim'], id: string): () => void {
+  sim.pause(id);
+  const { peers } = endpointOf(sim.node(id), 'test').context.sessions;
+  const spies = [...peers].map((session) => vi.spyOn(session, 'flush').mockReturnValue());
+  return () => {
+    for (const spy of spies) spy.mockRestore();
+    sim.resume(id);
+  };
+}
+
 describe.each([1, 2, 3, 4, 5])('under steady traffic (seed %i)', (seed) => {
   it.each<[string, (feed: Feed & { follower: string }) => unknown]>([
     ['its connection drops', ({ context }) => context().fail(new Error('Dropped'))],
@@ -86,6 +97,47 @@ it('H14: outside a burst, an event leaves in the task that emitted it', async ()
   sim.pause(first);
   await sim.run(100);
   for (const id of [follower, other]) expect(heard(id)).toEqual([1, 2]);
+});
+
+it.each([1, 100])(
+  'H14: a leader whose listener hangs on the last of %i events does not get it again',
+  async (count) => {
+    const { sim, server, first, heard, onEvent, context } = await setUp();
+    let unblock: (() => void) | undefined;
+    onEvent.mockImplementation((id) => {
+      if (id === first && heard(id).length === count) unblock = block(sim, id);
+    });
+    const { emit, publish } = context();
+    for (let event = 1; event <= count; event += 1) {
+      emit(event);
+      publish(event);
+      await new Promise(setImmediate);
+    }
+    server.sent = count + 1;
+    await sim.run(6000);
+    unblock?.();
+    await sim.run(1000);
+    for (const id of sim.ids)
+      expect(heard(id).filter((it) => it !== 'gap')).toEqual(upTo(count + 1));
+  },
+);
+
+it('H14: what a listener emits comes after the event that it is handling', async () => {
+  const { sim, first, heard, onEvent, context } = await setUp();
+  onEvent.mockImplementationOnce(() => context().emit(3));
+  context().emit(1);
+  context().emit(2);
+  await sim.run(100);
+  expect(onEvent).toHaveBeenNthCalledWith(1, first);
+  for (const id of sim.ids) expect(heard(id)).toEqual([1, 2, 3]);
+});
+
+it('H15: a leader that hangs as soon as its factory starts leaves a gap', async () => {
+  const { sim, first, heard, onConnect } = await setUp();
+  onConnect.mockImplementationOnce((id) => block(sim, id));
+  sim.leave(first);
+  await sim.run(6000);
+  expect(sim.awake.map(heard)).toEqual([['gap']]);
 });
 
 it('H14: a blocked tab holds up nobody, and gets everything afterward', async () => {

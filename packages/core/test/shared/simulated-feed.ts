@@ -22,6 +22,10 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
   const server = { sent: 0 };
   /** By tab. A restarted tab starts a new list. */
   const seen = new Map<string, Seen[]>();
+  /** Called with a tab's id whenever it gets an event. */
+  const onEvent = vi.fn<(id: string) => void>();
+  /** Called with a tab's id whenever its factory starts. */
+  const onConnect = vi.fn<(id: string) => void>();
   const contexts = new Map<string, HostContext>();
 
   function connect(node: DoyenNode, context: HostContext): void {
@@ -36,6 +40,7 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
       }
     };
     contexts.set(node.id, context);
+    onConnect(node.id);
     read();
   }
 
@@ -44,7 +49,10 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     let value: unknown = 0;
     seen.set(node.id, list);
     new Participant(node, { ...DEFINITION, factory: (context) => connect(node, context) }, '', {
-      onEvent: (event) => list.push(event as number),
+      onEvent(event) {
+        list.push(event as number);
+        onEvent(node.id);
+      },
       onGap: () => list.push('gap'),
       onChange(snapshot) {
         if (snapshot.value !== value) list.push(`value ${snapshot.value as number}`);
@@ -61,6 +69,8 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     server,
     seen,
     warn,
+    onEvent,
+    onConnect,
     leader,
     context: () => contexts.get(leader()) as HostContext,
     /** A tab's events and gaps. */

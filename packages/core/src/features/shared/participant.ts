@@ -193,15 +193,12 @@ export class Participant {
       isOutdated: this.#definition.version < this.#highestVersionSeen,
     };
     const isReady = status.type === 'opened' && this.#hasValue;
-    if (this.#failure) {
-      const { status: failed, error } = this.#failure;
-      this.#onChange({
-        ...common,
-        status: failed.kind === 'outage' || failed.kind === 'delayed' ? 'connecting' : 'error',
-        error,
-      });
-    } else
-      this.#onChange({ ...common, status: isReady ? 'ready' : 'connecting', error: undefined });
+    const failure = this.#failure;
+    const isWaiting = failure?.status.kind === 'outage' || failure?.status.kind === 'delayed';
+    const snapshot: Snapshot<unknown> = failure
+      ? { ...common, status: isWaiting ? 'connecting' : 'error', error: failure.error }
+      : { ...common, status: isReady ? 'ready' : 'connecting', error: undefined };
+    this.#events.afterEvents(() => this.#isClosing || this.#onChange(snapshot));
   }
 
   #concernsThisTab({ kind }: ServiceStatus & { type: 'failed' }): boolean {

@@ -61,8 +61,8 @@ export interface FailOptions {
 /** Options for `listen()`. */
 export interface ListenOptions {
   /**
-   * Called where events may be missing: this tab was frozen or fell about 32 MiB behind, the leader
-   * crashed or hung, or its worker was terminated. It is not called for what a server sent while no
+   * Called where events may be missing: this tab was frozen or fell 32 MiB or 65,000 events behind,
+   * the leader crashed or hung, or its worker was terminated. It is not called for what a server sent while no
    * connection was open, because that was never emitted.
    */
   readonly onGap?: (() => unknown) | undefined;
@@ -177,8 +177,12 @@ export interface Shared<Api, Value, Event = unknown> {
    */
   readonly subscribe: (listener: (snapshot: Snapshot<Value>) => void) => () => void;
   /**
-   * Calls `listener` with each event that the factory emits from now on, once and in order, across
-   * reopenings and changes of leader. Keeps the resource open until the returned function is called.
+   * Calls `listener` with each event that the factory emits, once and in order, across reopenings and
+   * changes of leader. Keeps the resource open until the returned function is called.
+   *
+   * A tab that opens later gets events from when it has found the leader, so fetch what came before
+   * them once `status` is `ready`.
+   *
    * If a callback throws, the error is reported as uncaught, and later events still arrive.
    *
    * @throws TypeError if `listener` or `onGap` is not a function.

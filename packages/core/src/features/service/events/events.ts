@@ -3,6 +3,7 @@ import type { Context } from '../context.ts';
 import { type EventHandler, endpointOf } from '../endpoint.ts';
 import type { EventMessage } from '../protocol/messages.ts';
 import type { StateSync } from '../state/state-sync.ts';
+import { LocalDelivery } from './local-delivery.ts';
 import { EventReceiver, type Listener } from './receiver.ts';
 import { EventSender } from './sender.ts';
 
@@ -10,6 +11,7 @@ import { EventSender } from './sender.ts';
 export class Events implements EventHandler {
   readonly #context: Context;
   readonly #stateSync: StateSync;
+  readonly #delivery: LocalDelivery;
   readonly #receiver: EventReceiver;
   #sender: EventSender | null = null;
 
@@ -18,7 +20,12 @@ export class Events implements EventHandler {
     const endpoint = endpointOf(node, 'shared()');
     this.#context = endpoint.context;
     this.#stateSync = endpoint.stateSync;
-    this.#receiver = new EventReceiver(this.#context, listener, isNewcomer);
+    this.#delivery = new LocalDelivery(this.#context);
+    const inOrder: Listener = {
+      onEvent: (event) => this.#delivery.push(() => listener.onEvent(event)),
+      onGap: () => this.#delivery.push(() => listener.onGap()),
+    };
+    this.#receiver = new EventReceiver(this.#context, inOrder, isNewcomer);
     endpoint.events = this;
   }
 
@@ -27,14 +34,28 @@ export class Events implements EventHandler {
    * waits for the previous leader, whose last events and farewell would otherwise count as lost.
    */
   start(): void {
-    this.#sender ??= new EventSender(this.#context, this.#stateSync, this.#receiver);
+    this.#sender ??= new EventSender(
+      this.#context,
+      this.#stateSync,
+      this.#receiver,
+      this.#delivery,
+    );
     this.review();
+    // If the factory blocked the page first, the members would not know that this term had events.
+    for (const session of this.#context.sessions.peers) session.flush();
   }
 
   /** @throws TypeError if the event cannot be cloned. */
   emit(event: unknown): void {
     const payload = this.#context.payloads.pack(event, 'emit()', 'event');
     this.#sender?.emit(payload);
+  }
+
+  /** Calls `notify` after this node's listener has had the events so far, so that a value keeps its place. */
+  afterEvents(notify: () => void): void {
+    this.#delivery.push(notify);
+    // In the next task, a call that has published the value would already have resolved.
+    this.#delivery.hurry();
   }
 
   /** Reports to every member that events may have been lost here. */

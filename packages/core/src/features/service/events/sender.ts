@@ -4,6 +4,7 @@ import type { Payload } from '../protocol/payload.ts';
 import type { Session } from '../protocol/session.ts';
 import type { StateSync } from '../state/state-sync.ts';
 import { Backlog, costOf } from './backlog.ts';
+import type { LocalDelivery } from './local-delivery.ts';
 import type { EventReceiver } from './receiver.ts';
 
 /**
@@ -19,6 +20,7 @@ export class EventSender {
   readonly #context: Context;
   readonly #stateSync: StateSync;
   readonly #receiver: EventReceiver;
+  readonly #delivery: LocalDelivery;
   readonly #epoch: number;
   readonly #previous: Position | null;
   /** By member, the events that it has not acknowledged. */
@@ -32,10 +34,16 @@ export class EventSender {
   #releasedCount = 0;
   #hasEnded = false;
 
-  constructor(context: Context, stateSync: StateSync, receiver: EventReceiver) {
+  constructor(
+    context: Context,
+    stateSync: StateSync,
+    receiver: EventReceiver,
+    delivery: LocalDelivery,
+  ) {
     this.#context = context;
     this.#stateSync = stateSync;
     this.#receiver = receiver;
+    this.#delivery = delivery;
     this.#epoch = context.tenure.epoch;
     this.#previous = receiver.finalPosition;
   }
@@ -52,6 +60,12 @@ export class EventSender {
 
   /** @param payload - `undefined` stands for events that were lost before they got here. */
   emit(payload: Payload | undefined): void {
+    const { payloads } = this.#context;
+    // A listener here may change its event, while a session keeps the payload until it is acknowledged.
+    const copy =
+      payload === undefined
+        ? null
+        : payloads.pack(payloads.unpack(payload, 'emit()', 'event'), 'emit()', 'event');
     const count = ++this.#emittedCount;
     if (this.#held.isFull) return;
     const cost = costOf(payload ?? null) + this.#costOfNewValues();
@@ -59,7 +73,7 @@ export class EventSender {
     this.#stateSync.table.afterValues(() => {
       this.#releasedCount = count;
       if (payload === undefined) this.#announceAll();
-      else this.#send({ type: 'event', position: [this.#epoch, count], payload }, cost);
+      else this.#send({ type: 'event', position: [this.#epoch, count], payload }, copy, cost);
       this.#held.remove(cost);
     });
   }
@@ -71,21 +85,22 @@ export class EventSender {
     this.#announceAll();
   }
 
-  #send(message: EventMessage & { type: 'event' }, cost: number): void {
-    const { payloads, sessions } = this.#context;
-    for (const session of sessions.peers) {
+  #send(message: EventMessage & { type: 'event' }, ownCopy: Payload, cost: number): void {
+    let isCorked = false;
+    for (const session of this.#context.sessions.peers) {
       const backlog = this.#backlogs.get(session);
       if (!backlog || backlog.isFull) continue;
       // A socket delivers a burst in one callback after another, which would each get a packet.
       // Other events do not wait, because a crash or a hang before the next task would lose them.
-      if (backlog.length >= BURST_LENGTH) session.cork();
+      if (backlog.length >= BURST_LENGTH) {
+        session.cork();
+        isCorked = true;
+      }
       backlog.add(cost);
       this.#stateSync.feedOf(session).sendEvent(message, () => backlog.remove(cost));
     }
-    // The local session would deliver it after a value that is published next. It is copied because a
-    // listener may change it before it has left for the others.
-    const event = payloads.unpack(message.payload, 'emit()', 'event');
-    this.#receiver.onMessage({ ...message, payload: payloads.pack(event, 'emit()', 'event') });
+    this.#delivery.hold(isCorked);
+    this.#receiver.onMessage({ ...message, payload: ownCopy });
   }
 
   /** A value between two events cannot be skipped, so it waits in each backlog as they do. */

@@ -1,0 +1,46 @@
+import type { Context } from '../context.ts';
+
+/**
+ * Keeps a leader's own listeners waiting until its events have left for the other members.
+ *
+ * A listener can block the page. If it did so before the event and its cursor had left, no other tab
+ * would get the event from this leader, and this one would get it again from its successor (H14).
+ */
+export class LocalDelivery {
+  readonly #context: Context;
+  /** `null` unless something is waiting to leave. */
+  #waiting: (() => void)[] | null = null;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** @param isCorked - Whether the event waits for the next task, and not only for a microtask. */
+  hold(isCorked: boolean): void {
+    if (this.#waiting) return;
+    this.#waiting = [];
+    if (isCorked) this.#context.engine.host.nextTask(() => this.#release());
+    else this.hurry();
+  }
+
+  /** Ends the wait within the current task. */
+  hurry(): void {
+    if (this.#waiting) queueMicrotask(() => this.#release());
+  }
+
+  /** Calls `notify` after everything that is already waiting. */
+  push(notify: () => void): void {
+    if (this.#waiting) this.#waiting.push(notify);
+    else notify();
+  }
+
+  #release(): void {
+    const waiting = this.#waiting;
+    if (!waiting) return;
+    for (const session of this.#context.sessions.peers) session.flush();
+    // The queue stays in place meanwhile, so that what a listener causes cannot overtake the rest.
+    for (const notify of waiting.splice(0)) notify();
+    if (waiting.length > 0) this.hurry();
+    else this.#waiting = null;
+  }
+}
