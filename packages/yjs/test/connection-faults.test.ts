@@ -98,6 +98,22 @@ test.each([
   },
 );
 
+test('Y19: an upload that still fails after an outage is reported again', async () => {
+  const { cluster, follower } = await start();
+  const { wires, sim } = cluster;
+  const codes = () =>
+    new Set(cluster.running.map(({ provider }) => provider.connectionFault?.code));
+  wires.limit = { sizeBytes: 1000, code: 1009 };
+  cluster.act(follower, ({ doc }) => doc.getText('text').insert(0, 'x'.repeat(1500)));
+  await sim.run(2000);
+  cluster.stopServer();
+  await sim.run(60_000);
+  expect(codes()).toEqual(new Set(['connect-failed']));
+  cluster.startServer();
+  await sim.run(10_000);
+  expect(codes()).toEqual(new Set(['upload-failed']));
+});
+
 test('Y19: connections that drop after the server has confirmed the document are no fault', async () => {
   const { cluster, areSynced } = await start();
   for (let drops = 0; drops < 10; drops += 1) {

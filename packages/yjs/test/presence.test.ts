@@ -196,6 +196,16 @@ describe('awareness', () => {
     }
   });
 
+  test('Y3: everyone sees every cursor once a hung leader has recovered', async () => {
+    const cluster = await start({ hasGate: false });
+    const { id } = leaderOf(cluster);
+    cluster.pause(id);
+    await cluster.sim.run(5_000);
+    cluster.resume(id);
+    await cluster.sim.run(2_000);
+    expect(everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'outsider'])).toBe(true);
+  });
+
   test('Y3: closing a room removes its user immediately', async () => {
     const cluster = await start();
     const [one] = cluster.followers;

@@ -157,9 +157,14 @@ export class LeaderConnection<ChangeCounts> {
           changed: () => {
             if (uplink.server.isSynced) {
               retries.onDownloaded();
-              if (!this.#isUploadFailing) this.#failure = undefined;
               // A server that grants only read access never confirms an edit.
-              if (attempt.isReadOnly?.()) retries.onUploaded();
+              const isReadOnly = attempt.isReadOnly?.();
+              if (isReadOnly) retries.onUploaded();
+              if (isReadOnly || !this.#isUploadFailing) {
+                this.#failure = undefined;
+                // If an outage has displaced `upload-failed`, that must be reported again.
+                retries.rearm();
+              }
             }
             this.#listener.changed();
           },
