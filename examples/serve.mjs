@@ -1,4 +1,5 @@
 // Serves a browser example, installing dependencies first if necessary.
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { install, nodeProblem } from '../scripts/workspace.mjs';
@@ -19,17 +20,25 @@ const root = path.dirname(fileURLToPath(import.meta.url));
  */
 export async function serve(name, { port = 5180, handle, attach } = {}) {
   const { createServer } = await importVite();
+  const core = coreSources();
   const server = await createServer({
     root,
     configFile: false,
     logLevel: 'warn',
     server: { host: true, port, hmr: false },
     // Use the packages' sources.
-    resolve: { conditions: ['doyen-source', 'module', 'browser', 'development|production'] },
+    resolve: {
+      conditions: ['doyen-source', 'module', 'browser', 'development|production'],
+      alias: core.map(({ id, file }) => ({ find: new RegExp(`^${id}$`), replacement: file })),
+    },
     cacheDir: path.join(root, name, 'node_modules/.vite'),
-    // The databases find their .wasm files relative to their own URLs, so they must not be prebundled.
     optimizeDeps: {
       entries: `${name}/*.html`,
+      // Prebundle the core like an installed package, or each tab would load hundreds of modules.
+      include: core.map(({ id }) => id),
+      // The cache would not notice a change to its sources.
+      force: true,
+      // The databases find their .wasm files relative to their own URLs, so they must not be prebundled.
       exclude: ['@sqlite.org/sqlite-wasm', '@electric-sql/pglite'],
     },
     plugins: [
@@ -65,6 +74,17 @@ export async function importServer(name) {
   const resolve = { conditions: ['doyen-source'], noExternal: ['@doyen/core', '@doyen/signaling'] };
   const file = path.join(root, name, 'server.ts');
   return (await runnerImport(file, { environments: { inline: { resolve } } })).module;
+}
+
+/** The entry points of `@doyen/core`, which Vite cannot resolve from this folder. */
+function coreSources() {
+  const folder = path.join(root, '../packages/core');
+  const { exports } = JSON.parse(readFileSync(path.join(folder, 'package.json'), 'utf8'));
+  return Object.entries(exports).flatMap(([subpath, { 'doyen-source': source }]) =>
+    source
+      ? [{ id: path.posix.join('@doyen/core', subpath), file: path.join(folder, source) }]
+      : [],
+  );
 }
 
 async function importVite() {
