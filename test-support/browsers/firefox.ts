@@ -93,10 +93,17 @@ async function startFirefox(profile: string, arg: string): Promise<ProcessGroup>
   );
   await writeFile(path.join(profile, 'user.js'), lines.join(''));
   const file = process.env['DOYEN_FIREFOX'] ?? 'firefox-esr';
-  return new ProcessGroup(file, ['--headless', '--no-remote', '--profile', profile, arg]);
+  return new ProcessGroup(file, [
+    '--headless',
+    '--no-remote',
+    '--window-size=500,200',
+    '--profile',
+    profile,
+    arg,
+  ]);
 }
 
-/** Disables first-run pages and background downloads, which slow down tests. */
+/** Disables first-run pages, background downloads and animations, which slow down tests. */
 const PREFERENCES = {
   'app.normandy.enabled': false,
   'browser.aboutwelcome.enabled': false,
@@ -107,5 +114,7 @@ const PREFERENCES = {
   'browser.startup.homepage_override.mstone': 'ignore',
   'datareporting.policy.dataSubmissionEnabled': false,
   'dom.ipc.processPrelaunch.enabled': false,
+  'layout.frame_rate': 4,
   'services.settings.server': 'data:,',
+  'ui.prefersReducedMotion': 1,
 };

@@ -76,6 +76,9 @@ class WebKit implements TestBrowser {
       GDK_BACKEND: 'x11',
       LIBGL_ALWAYS_SOFTWARE: '1',
       NO_AT_BRIDGE: '1',
+      // Compositing in software takes a fifth of a tab's CPU time.
+      WEBKIT_DISABLE_COMPOSITING_MODE: '1',
+      WEBKIT_DISABLE_DMABUF_RENDERER: '1',
     };
   }
 }
