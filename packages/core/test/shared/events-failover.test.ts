@@ -140,6 +140,18 @@ it('H15: a leader that hangs as soon as its factory starts leaves a gap', async 
   expect(sim.awake.map(heard)).toEqual([['gap']]);
 });
 
+it('H14: a burst holds back at most 32 events', async () => {
+  const { sim, first, follower, heard, context } = await setUp();
+  const { emit } = context();
+  for (const event of upTo(200)) {
+    emit(event);
+    await new Promise(setImmediate);
+  }
+  block(sim, first);
+  await sim.run(100);
+  expect(heard(follower).length).toBeGreaterThanOrEqual(200 - 32);
+});
+
 it('H14: a blocked tab holds up nobody, and gets everything afterward', async () => {
   const { sim, server, follower, other, heard } = await setUp();
   sim.pause(follower);

@@ -93,6 +93,8 @@ export class EventSender {
       // A socket delivers a burst in one callback after another, which would each get a packet.
       // Other events do not wait, because a crash or a hang before the next task would lose them.
       if (backlog.length >= BURST_LENGTH) {
+        // Hundreds of the socket's callbacks can be queued ahead of that task.
+        if (this.#releasedCount % BURST_LENGTH === 0) session.flush();
         session.cork();
         isCorked = true;
       }
@@ -133,5 +135,5 @@ export class EventSender {
   }
 }
 
-/** How many unacknowledged events count as a burst. */
+/** How many unacknowledged events count as a burst, and how many of a burst may wait for one packet. */
 const BURST_LENGTH = 32;
