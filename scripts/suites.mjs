@@ -99,8 +99,9 @@ export const PROJECTS = [
   {
     name: 'real-time',
     description: 'slow tests with real timers, sockets and processes',
-    seconds: 100,
-    workers: 2,
+    seconds: 70,
+    // They mostly wait.
+    workers: 3,
     isRealTime: true,
     include: [
       'packages/core/test/store/{file-journal,file-process}.test.ts',

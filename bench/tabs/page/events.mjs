@@ -1,13 +1,19 @@
 import { shared } from '@doyen/core/shared';
 
+/** The bare channel's burst delays heartbeats by seconds, which would depose the tab that sends. */
+const OPTIONS = { hangTimeoutMs: 60_000 };
 const channel = new BroadcastChannel('events');
 let onEvent = () => undefined;
 let emit;
 
-const feed = shared('events', (context) => {
-  ({ emit } = context);
-  return { ping: () => undefined };
-});
+const feed = shared(
+  'events',
+  (context) => {
+    ({ emit } = context);
+    return { ping: () => undefined };
+  },
+  OPTIONS,
+);
 feed.listen((event) => onEvent(event));
 channel.onmessage = ({ data }) => onEvent(data);
 
