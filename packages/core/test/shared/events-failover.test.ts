@@ -87,7 +87,7 @@ it.each([0, 2500])(
   },
 );
 
-it('H14: outside a burst, an event leaves in the task that emitted it', async () => {
+it('H14b: outside a burst, an event leaves in the task that emitted it', async () => {
   const { sim, first, follower, other, heard, context } = await setUp();
   const { emit } = context();
   for (const event of [1, 2]) {
@@ -100,7 +100,7 @@ it('H14: outside a burst, an event leaves in the task that emitted it', async ()
 });
 
 it.each([1, 100])(
-  'H14: a leader whose listener hangs on the last of %i events does not get it again',
+  'H14b: a leader whose listener hangs on the last of %i events does not get it again',
   async (count) => {
     const { sim, server, first, heard, onEvent, context } = await setUp();
     let unblock: (() => void) | undefined;
@@ -140,7 +140,7 @@ it('H15: a leader that hangs as soon as its factory starts leaves a gap', async 
   expect(sim.awake.map(heard)).toEqual([['gap']]);
 });
 
-it('H14: a burst holds back at most 32 events', async () => {
+it('H14b: a burst holds back at most 32 events', async () => {
   const { sim, first, follower, heard, context } = await setUp();
   const { emit } = context();
   for (const event of upTo(200)) {
