@@ -15,7 +15,7 @@ export class Backlog {
     this.#onCaughtUp = onCaughtUp;
   }
 
-  /** The number of events. */
+  /** The number of items. Each `add()` needs a `remove()` of its own. */
   get length(): number {
     return this.#length;
   }

@@ -7,7 +7,7 @@ import type { Envelope, WorkerMessage } from './messages.ts';
  */
 export class PageLink {
   readonly #backlog = new Backlog(() => this.#catchUp());
-  /** The part of the backlog that the page has not been asked to confirm. */
+  /** What has been posted since the page was last asked to confirm. It enters the backlog as one item. */
   #unflushedCost = 0;
   #hasDropped = false;
   #latest: { readonly value: unknown } | undefined;
@@ -49,10 +49,9 @@ export class PageLink {
       copyOf(type, value);
       throw error;
     }
-    const cost = costOf([value]);
-    this.#backlog.add(cost);
-    this.#unflushedCost += cost;
-    if (this.#unflushedCost < FLUSH_COST && !this.#backlog.isFull) return;
+    this.#unflushedCost += costOf([value]);
+    if (this.#unflushedCost < FLUSH_COST) return;
+    this.#backlog.add(this.#unflushedCost);
     send({ type: 'flush', cost: this.#unflushedCost });
     this.#unflushedCost = 0;
   }
