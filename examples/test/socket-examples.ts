@@ -20,8 +20,8 @@ export interface SocketExample {
   };
   /** The messages that a page must list in order: all, those since it opened, or the latest. */
   readonly shows: 'all' | 'new' | 'latest';
-  /** Whether a message may be listed again, as with MQTT's QoS 1. */
-  readonly mayRepeat?: boolean;
+  /** Whether the server may repeat messages after a reconnect, and let new ones overtake its queue. */
+  readonly isAtLeastOnce?: boolean;
   /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
   readonly hasKeepAlive: boolean;
   /** A script that uses the same client without Doyen, and passes each message to `show()`. */
@@ -73,7 +73,7 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
       return mqtt(room, broker);
     },
     shows: 'new',
-    mayRepeat: true,
+    isAtLeastOnce: true,
     rejection: { code: 5 },
     plain: `
       import mqtt from '../mqtt/node_modules/mqtt/dist/mqtt.esm.js';

@@ -211,14 +211,15 @@ class Run {
   }
 
   async expectMessages(): Promise<void> {
-    const { shows, mayRepeat } = this.#example;
+    const { shows, isAtLeastOnce } = this.#example;
     for (const page of this.pages) {
       const start = { all: 0, new: this.#openedAt.get(page) ?? 0, latest: -1 }[shows];
       await eventually(async () => {
         const list = await listOf(page);
         // A retained message predates the page.
         const once = [...new Set(list)].filter((text) => Number(text) > start);
-        expect(mayRepeat ? once : list).toEqual(this.server.posted.slice(start));
+        once.sort((a, b) => Number(a) - Number(b));
+        expect(isAtLeastOnce ? once : list).toEqual(this.server.posted.slice(start));
       });
     }
   }
