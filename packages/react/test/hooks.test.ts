@@ -144,11 +144,12 @@ describe('useListen()', () => {
     await waitFor(() => expect(heard).toHaveLength(1));
     rerender({ user: 'ann', label: 'b' });
     emitters.get('ann')?.('news');
+    await waitFor(() => expect(heard).toHaveLength(2));
     rerender({ user: 'bob', label: 'c' });
     emitters.get('ann')?.('private');
     await waitFor(() => expect(heard).toHaveLength(3));
     rerender({ user: '', label: 'd' });
-    emitters.get('bob')?.('late');
+    await act(async () => emitters.get('bob')?.('late'));
     expect(heard).toEqual(['a: hello ann', 'b: news', 'c: hello bob']);
   });
 
