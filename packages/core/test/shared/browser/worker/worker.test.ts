@@ -23,14 +23,16 @@ const BAD_SCRIPTS: Record<string, [status: number, source: string]> = {
   '/silent.js': [200, ''],
 };
 
-async function serve(record: (event: string | null) => void): Promise<Site> {
-  const entryPoints = ['page.ts', 'database.ts'].map((file) =>
-    fileURLToPath(new URL(file, import.meta.url)),
-  );
-  const app = await bundleApp(new URL('page.ts', import.meta.url), {
-    esbuild: { entryPoints },
-    headers: { '/csp': { 'content-security-policy': "worker-src 'none'" } },
-  });
+const app = await bundleApp(new URL('page.ts', import.meta.url), {
+  esbuild: {
+    entryPoints: ['page.ts', 'database.ts'].map((file) =>
+      fileURLToPath(new URL(file, import.meta.url)),
+    ),
+  },
+  headers: { '/csp': { 'content-security-policy': "worker-src 'none'" } },
+});
+
+function serve(record: (event: string | null) => void): Promise<Site> {
   return Site.listen((request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
     const bad = BAD_SCRIPTS[pathname];
