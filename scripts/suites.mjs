@@ -52,7 +52,7 @@ export const PROJECTS = [
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
-    seconds: 300,
+    seconds: 330,
     workers: 2,
     isRandomized: true,
     include: [
@@ -137,7 +137,7 @@ export const PROJECTS = [
   {
     name: 'cross-browser',
     description: 'Chromium, Firefox and WebKit, on Linux',
-    seconds: 530,
+    seconds: 480,
     workers: 2,
     isRealTime: true,
     programs: [chromium, firefox, webkit, xvfb],
@@ -226,7 +226,7 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 780,
+    seconds: 700,
     isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
@@ -312,7 +312,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect only as root)',
-    seconds: 140,
+    seconds: 165,
     isRealTime: true,
     programs: [chromium, redis, nats, ...(canCreateNamespaces ? [iproute2, python] : [])],
     // It mixes simulations with deadlines, so it runs alone.
