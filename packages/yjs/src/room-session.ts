@@ -49,6 +49,8 @@ export class RoomSession {
   #relayedFault = '';
   /** `reconnect()` was called before the leader was known, as it is on a new provider. */
   #isReconnectPending = false;
+  /** Whether this node's connection, or that of a leader it followed, has ever synced. */
+  #hasReachedServer = false;
 
   constructor(context: RoomSessionContext) {
     this.#context = context;
@@ -64,7 +66,12 @@ export class RoomSession {
       changed,
       unconfirmed: (what) => this.#upstream?.unconfirmed(what),
     });
-    this.#presence = new Presence({ ...common, awareness });
+    this.#presence = new Presence({
+      ...common,
+      awareness,
+      upload: (clients) => this.#upstream?.upload(clients),
+      forget: (clients) => this.#upstream?.forget(clients),
+    });
     this.#upstream = this.#createUpstream();
     this.#handover = this.#upstream && new Handover(node, this.#room);
   }
@@ -191,6 +198,8 @@ export class RoomSession {
       rerouted: (participant) => {
         this.#replica.sendSummary(participant);
         this.#presence.welcome(participant);
+        // A former leader that hung has missed the request to renew its state for this connection.
+        if (this.#room.isLeader) this.#room.send(participant.id, { type: 'renew' });
       },
       missed: (participant) => {
         this.#replica.exchange(participant);
@@ -211,7 +220,7 @@ export class RoomSession {
   }
 
   #upstreamListener(): LeaderConnectionListener<ChangeCounts> {
-    const { changed, socketClosed, socketFailed, fault } = this.#context;
+    const { awareness, changed, socketClosed, socketFailed, fault } = this.#context;
     return {
       socketClosed,
       socketFailed,
@@ -220,7 +229,13 @@ export class RoomSession {
         if (this.#room.isLeader) this.#replica.broadcastSummary();
         changed();
       },
-      connected: () => this.#upstream?.forget(this.#presence.renewAll()),
+      synced: () => {
+        this.#hasReachedServer = true;
+        this.#presence.renewAll();
+      },
+      isMember: (client) => this.#presence.isMember(client),
+      requestRenewal: (client) => this.#presence.requestRenewal(client),
+      knownClients: () => (this.#hasReachedServer ? awareness.meta.keys() : []),
       changeCounts: () => this.#replica.changeCounts,
       confirmed: (changeCounts) => this.#replica.confirm(changeCounts),
       fault,
@@ -238,6 +253,7 @@ export class RoomSession {
   #followLeader(): void {
     const { leader } = this.#room;
     if (!leader || !this.#upstream) return;
+    this.#hasReachedServer ||= leader.server.isSynced;
     if (this.#isReconnectPending) this.reconnect();
     const { failure } = leader.server;
     if (!failure) return;

@@ -109,15 +109,18 @@ describe('a disconnected tab', () => {
   test('Y9: sees no cursors, and its own is hidden until it reconnects', async () => {
     const cluster = await start();
     const all = cluster.running.map(({ doc }) => doc.clientID).sort();
-    const everybody = () => [cluster.serverDoc, ...cluster.running.map(({ provider }) => provider)];
-    const seeAll = () => everybody().every((one) => String(clientsOf(one)) === String(all));
+    const views = (tabs: readonly Tab[]) => [
+      cluster.serverClients,
+      ...tabs.map(({ provider }) => clientsOf(provider)),
+    ];
+    const seeAll = () => views(cluster.running).every((view) => String(view) === String(all));
     await cluster.sim.runUntil(seeAll);
     for (const one of [leaderOf(cluster), ...cluster.followers.slice(0, 1)]) {
       const own = one.doc.clientID;
       cluster.act(one.id, ({ provider }) => provider.disconnect());
       expect(clientsOf(one.provider)).toEqual([own]);
-      const others = everybody().filter((somebody) => somebody !== one.provider);
-      await cluster.sim.runUntil(() => others.every((other) => !clientsOf(other).includes(own)), {
+      const others = cluster.running.filter((tab) => tab !== one);
+      await cluster.sim.runUntil(() => views(others).every((view) => !view.includes(own)), {
         withinMs: 1_000,
       });
       await cluster.sim.run(20_000);

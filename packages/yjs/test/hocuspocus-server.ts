@@ -62,6 +62,12 @@ export class HocuspocusServer {
     return this.#hocuspocus.documents.get(room)?.getText('text').toString() ?? '';
   }
 
+  /** The user names in the server's awareness states. */
+  names(room = 'room'): string[] {
+    const states = this.#hocuspocus.documents.get(room)?.awareness.getStates().values() ?? [];
+    return [...states].map((state) => String(state['name'])).sort();
+  }
+
   #create(): Hocuspocus {
     const check = (documentName: string, token: string): void => {
       this.logins.push(`${documentName}:${token}`);

@@ -107,6 +107,28 @@ describe('syncing', () => {
     expect(tabs.flatMap(({ faults }) => faults)).toEqual([]);
   });
 
+  test('Y3d: after a handover, cursors keep their client IDs and go with their connection', async () => {
+    const [first, second] = await openTwo();
+    const colleague = await open({ node: await joinAs('another browser') });
+    for (const [name, { provider }] of Object.entries({ first, second, colleague }))
+      provider.awareness.setLocalState({ name });
+    await until(() => namesOf(colleague) === 'colleague,first,second');
+    await first.node.leadership.resign();
+    await until(() => server.logins.length === 3);
+    await saved(first, second);
+    await until(
+      () => server.names().length === 3 && namesOf(colleague) === 'colleague,first,second',
+    );
+    const states = colleague.provider.awareness.getStates();
+    expect(states.get(first.provider.doc.clientID)).toEqual({ name: 'first' });
+    expect(states.get(second.provider.doc.clientID)).toEqual({ name: 'second' });
+
+    server.validTokens.clear();
+    server.connections().at(-1)?.webSocket.terminate();
+    await until(() => namesOf(colleague) === 'colleague', 2000);
+    expect(namesOf(first)).toBe('colleague,first,second');
+  });
+
   test('Y17, Y4: edits made during a restart stay unsynced until the server has them all', async () => {
     const [leader, follower] = await openTwo();
     write(leader, 'x');

@@ -67,6 +67,31 @@ function removals({ provider: { awareness } }: Tab | Outsider): string[] {
   return seen;
 }
 
+/** Ways in which the server comes to know a member's client ID from before its present appearance. */
+const HISTORIES: Record<string, (cluster: ProviderCluster) => Promise<unknown>> = {
+  async 'a hang'(cluster) {
+    const { id } = leaderOf(cluster);
+    cluster.pause(id);
+    await cluster.sim.run(10_000);
+    cluster.resume(id);
+  },
+  async 'a crash'(cluster) {
+    const { id } = leaderOf(cluster);
+    cluster.crash(id);
+    cluster.sim.proof(id);
+  },
+  'a handover': (cluster) => cluster.sim.node(leaderOf(cluster).id).leadership.resign(),
+  async 'a reconnect'(cluster) {
+    for (const wire of cluster.wires.of(leaderOf(cluster).id)) wire.server.terminate();
+  },
+  async 'a follower has left the room and returned'(cluster) {
+    const [{ id }] = cluster.followers as [Tab];
+    cluster.act(id, ({ provider }) => provider.disconnect());
+    await cluster.sim.run(500);
+    cluster.act(id, ({ provider }) => provider.connect());
+  },
+};
+
 describe('awareness', () => {
   test('Y3: a tab becomes visible to a peer that missed its first messages', async () => {
     const cluster = await start();
@@ -204,6 +229,55 @@ describe('awareness', () => {
     cluster.resume(id);
     await cluster.sim.run(2_000);
     expect(everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'outsider'])).toBe(true);
+  });
+
+  describe.each([true, false])('with hasGate: %s', (hasGate) => {
+    test.each(Object.entries(HISTORIES))(
+      'Y3d: cursors go with their connection after %s',
+      async (_name, history) => {
+        const cluster = await start({ hasGate });
+        await history(cluster);
+        await cluster.sim.run(2_000);
+        const members = cluster.running.map(({ id }) => id);
+        expect(everybodySees(cluster, cluster.outsider, [...members, 'outsider'])).toBe(true);
+        cluster.wires.isReachable = (client) => client === 'outsider';
+        for (const id of members) for (const wire of cluster.wires.of(id)) wire.server.terminate();
+        await cluster.sim.run(200);
+        expect(names(cluster.outsider.provider.awareness)).toEqual(['outsider']);
+      },
+    );
+  });
+
+  test.each([true, false])(
+    'Y3b: no tab loses a cursor around a hang (gate: %s)',
+    async (hasGate) => {
+      const cluster = await start({ hasGate });
+      const seen = cluster.running.map(removals);
+      const { id } = leaderOf(cluster);
+      cluster.pause(id);
+      await cluster.sim.run(5_000);
+      cluster.resume(id);
+      await cluster.sim.run(5_000);
+      expect(seen.flat()).toEqual([]);
+    },
+  );
+
+  test('Y3d: outside clients never see a member twice while a leader hangs', async () => {
+    const cluster = await start({ hasGate: false });
+    const { awareness } = cluster.outsider.provider;
+    const seen = new Set<string>();
+    awareness.on('change', () => seen.add(String(names(awareness))));
+    cluster.pause(leaderOf(cluster).id);
+    await cluster.sim.run(10_000);
+    expect(seen.size).toBeGreaterThan(0);
+    for (const list of seen) expect(list).not.toMatch(/(n\d),\1/);
+  });
+
+  test('Y3d: on the first connection, outside clients see the client IDs of the documents', async () => {
+    const cluster = await start();
+    const states = cluster.outsider.provider.awareness.getStates();
+    for (const { id, doc } of cluster.running)
+      expect(states.get(doc.clientID)).toEqual({ name: id });
   });
 
   test('Y3: closing a room removes its user immediately', async () => {

@@ -79,6 +79,11 @@ export class ProviderCluster {
     return this.sim.running.map((id) => this.tab(id));
   }
 
+  /** The client IDs of the server's awareness states, in order. An alias counts as the ID that it contains (Y3d). */
+  get serverClients(): number[] {
+    return [...this.serverDoc.awareness.getStates().keys()].map((id) => id % 2 ** 32).sort();
+  }
+
   get leader(): Tab | undefined {
     return this.running.find(({ id }) => this.sim.node(id).leadership.isSelf);
   }

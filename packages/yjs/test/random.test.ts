@@ -46,8 +46,8 @@ test.each(SEEDS)(
     await cluster.sim.runUntil(
       () => {
         const present = String(cluster.running.map(({ doc }) => doc.clientID).sort());
-        const all = [cluster.serverDoc, ...cluster.running.map(({ provider }) => provider)];
-        return all.every(({ awareness }) => clientsIn(awareness) === present);
+        const inTabs = cluster.running.map(({ provider }) => clientsIn(provider.awareness));
+        return [String(cluster.serverClients), ...inTabs].every((clients) => clients === present);
       },
       { withinMs: 40_000 },
     );

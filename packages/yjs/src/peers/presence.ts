@@ -16,13 +16,17 @@ export interface PresenceContext {
   readonly origin: object;
   /** Whether a change came from the server. */
   isFromServer(origin: unknown): boolean;
+  /** Sends these members' states to the server, if this node is connected to it. */
+  upload(clients: readonly number[]): void;
+  /** Removes these clients' states from the server, if this node is connected to it. */
+  forget(clients: readonly number[]): void;
   fault(fault: ProviderFault): void;
 }
 
 /**
  * Replicates awareness states (Y3).
  *
- * Each participant broadcasts its own state, and the leader relays states from the server. A state
+ * Each participant broadcasts its own state, and the leader relays states to and from the server. A state
  * is removed when its participant leaves. To restore a state that was removed by mistake, its owner
  * must renew it, because receivers ignore updates with an unchanged clock.
  */
@@ -63,17 +67,21 @@ export class Presence {
     awareness.setLocalState(awareness.getLocalState());
   }
 
-  /**
-   * Renews every state after connecting to the server.
-   *
-   * @returns The clients whose departure the server may have missed.
-   */
-  renewAll(): readonly number[] {
-    this.#context.room.broadcast({ type: 'renew' });
-    this.renew();
-    const departed = [...this.#departed];
+  requestRenewal(client: number): void {
+    const { awareness, room } = this.#context;
+    if (client === awareness.clientID) this.renew();
+    for (const { id, clientId } of room.participants.values()) {
+      if (clientId === client) room.send(id, { type: 'renew' });
+    }
+  }
+
+  /** Renews every state after connecting to the server, and removes those whose departure it may have missed. */
+  renewAll(): void {
+    const { room, forget } = this.#context;
+    room.broadcast({ type: 'renew' });
+    forget([...this.#departed]);
     this.#departed.clear();
-    return departed;
+    this.renew();
   }
 
   /** Sends the local state to a new participant. The leader adds those of outside clients. */
@@ -81,11 +89,16 @@ export class Presence {
     const { room, awareness } = this.#context;
     this.renew();
     if (!room.isLeader) return;
-    const own = new Set([awareness.clientID]);
-    for (const { clientId } of room.participants.values()) if (clientId) own.add(clientId);
-    const others = [...awareness.getStates().keys()].filter((client) => !own.has(client));
+    const others = [...awareness.getStates().keys()].filter((client) => !this.isMember(client));
     if (others.length === 0) return;
     room.send(id, { type: 'presences', update: encodeAwarenessUpdate(awareness, others) });
+  }
+
+  /** Whether the client is this node's or a participant's, and not an outside client. */
+  isMember(client: number): boolean {
+    const { awareness, room } = this.#context;
+    if (client === awareness.clientID) return true;
+    return [...room.participants.values()].some(({ clientId }) => clientId === client);
   }
 
   received(participant: Participant, message: RoomMessage): void {
@@ -96,11 +109,10 @@ export class Presence {
   }
 
   gone({ clientId }: Participant): void {
-    const { awareness, origin, room } = this.#context;
-    const isShared = [...room.participants.values()].some((other) => other.clientId === clientId);
-    if (clientId === null || clientId === awareness.clientID || isShared) return;
-    if (!awareness.meta.has(clientId)) return;
+    const { awareness, origin, forget } = this.#context;
+    if (clientId === null || this.isMember(clientId) || !awareness.meta.has(clientId)) return;
     if (this.#departed.size < MAX_DEPARTED) this.#departed.add(clientId);
+    forget([clientId]);
     removeAwarenessStates(awareness, [clientId], origin);
   }
 
@@ -119,7 +131,7 @@ export class Presence {
     changes: Readonly<Record<'added' | 'updated' | 'removed', readonly number[]>>,
     origin: unknown,
   ): void => {
-    const { awareness, room, isFromServer } = this.#context;
+    const { awareness, room, isFromServer, upload } = this.#context;
     const changed = [...changes.added, ...changes.updated, ...changes.removed];
     if (changed.includes(awareness.clientID)) {
       const update = encodeAwarenessUpdate(awareness, [awareness.clientID]);
@@ -129,6 +141,7 @@ export class Presence {
     if (others.length > 0 && isFromServer(origin)) {
       room.broadcast({ type: 'presences', update: encodeAwarenessUpdate(awareness, others) });
     }
+    upload(changed.filter((id) => this.isMember(id)));
   };
 
   #isOutdated(client: number): boolean {

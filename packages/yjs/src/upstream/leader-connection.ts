@@ -103,6 +103,11 @@ export class LeaderConnection<ChangeCounts> {
     this.#uplink?.unconfirmed(what);
   }
 
+  /** Sends these members' awareness states to the server. */
+  upload(clients: readonly number[]): void {
+    this.#uplink?.upload(clients);
+  }
+
   /** Tells the server that these clients are gone. */
   forget(clients: readonly number[]): void {
     this.#uplink?.forget(clients);

@@ -1,13 +1,14 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
 import { readAuthMessage } from 'y-protocols/auth';
-import { type Awareness, encodeAwarenessUpdate } from 'y-protocols/awareness';
+import { type Awareness, applyAwarenessUpdate } from 'y-protocols/awareness';
 import { messageYjsSyncStep1, messageYjsSyncStep2 } from 'y-protocols/sync';
 import { messageAuth, messageAwareness, messageSync, WebsocketProvider } from 'y-websocket';
 import type * as Y from 'yjs';
 import { CLOSE } from '../common/gate-protocol.ts';
 import type { WebSocketConstructor } from '../common/options.ts';
 import type { ServerState } from '../common/status.ts';
+import { AwarenessAliases, type ClusterClients } from './awareness-aliases.ts';
 import { ConfirmationTracker } from './confirmation-tracker.ts';
 import type { Stage } from './retries.ts';
 
@@ -20,11 +21,11 @@ export interface UplinkOptions {
   readonly params: Readonly<Record<string, string>>;
 }
 
-export interface UplinkListener<ChangeCounts> {
+export interface UplinkListener<ChangeCounts> extends ClusterClients {
   /** `server` may have changed. */
   changed(): void;
-  /** The server accepted the connection. */
-  connected(): void;
+  /** The server has sent its document and awareness states, so members' states can be uploaded from now on. */
+  synced(): void;
   /** The connection has ended. An uplink never reconnects. */
   closed(closing: { readonly code: number; readonly reason: string }): void;
   /** The socket closed. `event` is `null` if this node closed it (Y11). */
@@ -45,6 +46,7 @@ export interface UplinkListener<ChangeCounts> {
 export class Uplink<ChangeCounts> {
   readonly #provider: WebsocketProvider;
   readonly #awareness: Awareness;
+  readonly #aliases: AwarenessAliases;
   readonly #doc: Y.Doc;
   readonly #listener: UplinkListener<ChangeCounts>;
   #confirmations: ConfirmationTracker<ChangeCounts> | null = null;
@@ -57,11 +59,12 @@ export class Uplink<ChangeCounts> {
   constructor(options: UplinkOptions, listener: UplinkListener<ChangeCounts>) {
     const { url, room, doc, awareness, params } = options;
     this.#awareness = awareness;
+    this.#aliases = new AwarenessAliases(awareness, listener);
     this.#doc = doc;
     this.#listener = listener;
     this.#provider = new WebsocketProvider(url, room.replace(/[?#]/g, encodeURIComponent), doc, {
       connect: false,
-      awareness,
+      awareness: INERT_AWARENESS,
       params: { ...params },
       // y-websocket treats updates from other tabs as coming from the server and would not upload
       // them.
@@ -109,14 +112,14 @@ export class Uplink<ChangeCounts> {
     else this.#confirmations?.recount();
   }
 
+  /** Sends these members' awareness states to the server. */
+  upload(clients: readonly number[]): void {
+    this.#sendAwareness(clients, this.#awareness.getStates());
+  }
+
   /** Tells the server that these clients are gone. */
   forget(clients: readonly number[]): void {
-    if (clients.length === 0) return;
-    const update = encodeAwarenessUpdate(this.#awareness, [...clients], new Map());
-    this.#send((encoder) => {
-      encoding.writeVarUint(encoder, messageAwareness);
-      encoding.writeVarUint8Array(encoder, update);
-    });
+    this.#sendAwareness(clients, new Map());
   }
 
   /**
@@ -124,7 +127,7 @@ export class Uplink<ChangeCounts> {
    * leaving too, and `isLast` that the cluster has no other member.
    */
   close({ isLeaving, isLast }: { readonly isLeaving: boolean; readonly isLast: boolean }): void {
-    // On close, the server only removes clients that it first saw on this connection.
+    // The server may know the client ID from an earlier provider of the same document, and would then keep its state.
     if (isLeaving) this.forget([this.#awareness.clientID]);
     this.#isClosed = true;
     this.#confirmations?.close();
@@ -139,17 +142,16 @@ export class Uplink<ChangeCounts> {
       if (isLast && ws.readyState === OPEN) ws.close(CLOSE.last, 'last');
       else ws.close();
     }
-    this.#provider.awareness = this.#awareness;
     this.#provider.destroy();
   }
 
   /** Overrides y-websocket's single-user assumptions. */
   #patchProvider(): void {
     const provider = this.#provider;
-    // On close, y-websocket removes all remote states, including those of tabs that are still open.
-    provider.on('connection-close', () => {
-      provider.awareness = EMPTY_AWARENESS;
-    });
+    provider.messageHandlers[messageAwareness] = (_encoder, decoder) => {
+      const update = this.#aliases.fromServer(decoding.readVarUint8Array(decoder));
+      applyAwarenessUpdate(this.#awareness, update, this.origin);
+    };
     // The original tells the server that the user is gone, and throws when the client id has changed.
     provider.disconnectBc = () => undefined;
     // The original only logs a denial, along with the URL and the credentials in it (Y16).
@@ -169,8 +171,6 @@ export class Uplink<ChangeCounts> {
   }
 
   #statusChanged(status: ServerState['status']): void {
-    const provider = this.#provider;
-    provider.awareness = this.#awareness;
     this.#confirmations?.close();
     this.#confirmations = null;
     if (this.#isClosed) return;
@@ -197,11 +197,11 @@ export class Uplink<ChangeCounts> {
     const { onopen, onmessage } = ws;
     ws.onopen = (event) => this.#try(() => onopen?.call(ws, event));
     ws.onmessage = (event) => {
-      const before = this.#stage;
+      const before = { stage: this.#stage, synced: this.#provider.synced };
       this.#try(() => onmessage?.call(ws, event));
-      if (this.#stage === before || this.#isClosed || ws !== this.#provider.ws) return;
-      this.#listener.connected();
-      this.#changed();
+      if (this.#isClosed || ws !== this.#provider.ws) return;
+      if (this.#stage !== before.stage) this.#changed();
+      if (this.#provider.synced && !before.synced) this.#listener.synced();
     };
   }
 
@@ -229,6 +229,15 @@ export class Uplink<ChangeCounts> {
     });
   }
 
+  #sendAwareness(clients: readonly number[], states: ReadonlyMap<number, unknown>): void {
+    // Before the sync, the server may still list IDs that these states must replace.
+    if (clients.length === 0 || !this.#provider.synced) return;
+    this.#send((encoder) => {
+      encoding.writeVarUint(encoder, messageAwareness);
+      encoding.writeVarUint8Array(encoder, this.#aliases.toServer(clients, states));
+    });
+  }
+
   #send(write: (encoder: encoding.Encoder) => void): void {
     const { ws } = this.#provider;
     if (ws?.readyState === OPEN) ws.send(encoding.encode(write) as Uint8Array<ArrayBuffer>);
@@ -239,8 +248,17 @@ export class Uplink<ChangeCounts> {
   }
 }
 
-/** A stand-in with no states for y-websocket to remove. */
-const EMPTY_AWARENESS = { getStates: () => new Map() } as unknown as Awareness;
+/**
+ * Keeps y-websocket away from the real awareness. It would send states without aliases, and on close it would
+ * remove those of tabs that are still open.
+ */
+const INERT_AWARENESS = {
+  states: new Map(),
+  getStates: () => new Map(),
+  getLocalState: () => null,
+  on: () => undefined,
+  off: () => undefined,
+} as unknown as Awareness;
 /** `WebSocket.OPEN`, inlined because Node 20 has no global `WebSocket`. */
 const OPEN = 1;
 const ABNORMAL_CLOSURE = 1006;
