@@ -370,6 +370,10 @@ importers:
       ws:
         specifier: 8.23.3
         version: 8.23.3
+    devDependencies:
+      mqtt-packet:
+        specifier: 9.0.2
+        version: 9.0.2
 
   examples/pglite:
     dependencies:

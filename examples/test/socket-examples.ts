@@ -6,6 +6,7 @@ import type { ChatRoom } from '../chat-room.ts';
 import { createBackend as eventSource } from '../event-source/server.ts';
 import { createBackend as graphql } from '../graphql/server.ts';
 import { createBackend as mqtt, startBroker } from '../mqtt/server.ts';
+import { recordDeliveries } from '../mqtt/test/record-deliveries.ts';
 import { createBackend as socketIo } from '../socket/server.ts';
 import { createBackend as webSocket } from '../websocket/server.ts';
 
@@ -20,8 +21,8 @@ export interface SocketExample {
   };
   /** The messages that a page must list in order: all, those since it opened, or the latest. */
   readonly shows: 'all' | 'new' | 'latest';
-  /** Whether the server may repeat messages after a reconnect, and let new ones overtake its queue. */
-  readonly isAtLeastOnce?: boolean;
+  /** If the server may repeat and reorder messages after a reconnect: what it has sent to the tabs, in order. */
+  readonly sent?: (room: ChatRoom) => readonly string[];
   /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
   readonly hasKeepAlive: boolean;
   /** A script that uses the same client without Doyen, and passes each message to `show()`. */
@@ -42,7 +43,7 @@ const MOUNT_PRICE = `
   import { createRoot } from 'react-dom/client';
   createRoot(item).render(<Price />);`;
 
-const brokers = new WeakMap<ChatRoom, ReturnType<typeof startBroker>>();
+const brokers = new WeakMap<ChatRoom, { broker: ReturnType<typeof startBroker>; sent: string[] }>();
 
 /** Every example in the repository that shares a connection to a server. */
 export const SOCKET_EXAMPLES: readonly SocketExample[] = [
@@ -66,14 +67,9 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
   },
   {
     ...app('mqtt', 'broker'),
-    createBackend(room) {
-      // Its sessions survive a restart of the server in front of it.
-      const broker = brokers.get(room) ?? startBroker(room);
-      brokers.set(room, broker);
-      return mqtt(room, broker);
-    },
+    createBackend: (room) => mqtt(room, brokerOf(room).broker),
     shows: 'new',
-    isAtLeastOnce: true,
+    sent: (room) => brokerOf(room).sent,
     rejection: { code: 5 },
     plain: `
       import mqtt from '../mqtt/node_modules/mqtt/dist/mqtt.esm.js';
@@ -83,6 +79,19 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
         .subscribe('general', { qos: 1 });`,
   },
 ];
+
+/** A room has one broker, whose sessions survive a restart of the server in front of it. */
+function brokerOf(room: ChatRoom) {
+  const known = brokers.get(room);
+  if (known) return known;
+  const sent: string[] = [];
+  const broker = startBroker(room).then((started) => {
+    recordDeliveries(started, (clientId, text) => clientId !== 'plain' && sent.push(text));
+    return started;
+  });
+  brokers.set(room, { broker, sent });
+  return { broker, sent };
+}
 
 function app(folder: string, handle: string) {
   const page = readFileSync(new URL(`../${folder}/index.html`, import.meta.url), 'utf8');

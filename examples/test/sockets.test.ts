@@ -69,6 +69,12 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
       });
       await run.expectCaughtUp();
     });
+
+    it('when every tab reloads', IN_TURN, () => run.reload());
+  }
+
+  if (example.shows === 'new') {
+    it('when another listener throws in every tab', IN_TURN, () => run.throwInListeners());
   }
 
   it('when the server restarts after 5 s', IN_TURN, () => run.outage(5000));
@@ -155,6 +161,23 @@ class Run {
     await this.expectCaughtUp();
   }
 
+  async reload(): Promise<void> {
+    await Promise.all(this.pages.map((page) => page.reload()));
+    await this.expectEveryTab({ status: 'ready' });
+    this.#openedAt.clear();
+    await this.adopt(this.pages);
+  }
+
+  /** Makes a listener throw for one event in each page, and checks that only the error is reported. */
+  async throwInListeners(): Promise<void> {
+    for (const page of this.pages) await page.evaluate(throwOnNextEvent);
+    this.server.post();
+    await eventually(() => expect(this.#pageErrors).toEqual(this.pages.map(() => 'Error: Broken')));
+    this.#pageErrors.length = 0;
+    this.server.post();
+    await this.expectCaughtUp();
+  }
+
   /** Opens the example's client without Doyen, in another profile. */
   async openPlain() {
     const page = await browser.newPage();
@@ -211,15 +234,16 @@ class Run {
   }
 
   async expectMessages(): Promise<void> {
-    const { shows, isAtLeastOnce } = this.#example;
+    const { shows, sent } = this.#example;
     for (const page of this.pages) {
       const start = { all: 0, new: this.#openedAt.get(page) ?? 0, latest: -1 }[shows];
       await eventually(async () => {
         const list = await listOf(page);
-        // A retained message predates the page.
-        const once = [...new Set(list)].filter((text) => Number(text) > start);
-        once.sort((a, b) => Number(a) - Number(b));
-        expect(isAtLeastOnce ? once : list).toEqual(this.server.posted.slice(start));
+        const expected = this.server.posted.slice(start);
+        if (!sent) return expect(list).toEqual(expected);
+        expect(list).toEqual(expect.arrayContaining(expected));
+        // Any repeat or change of order must be the server's.
+        expect(inOrderOf(sent(this.server.room), list)).toEqual(list);
       });
     }
   }
@@ -236,10 +260,24 @@ function eventually(check: () => unknown): Promise<unknown> {
   return vi.waitFor(check, { ...PATIENTLY, interval: 250 });
 }
 
+/** Returns the longest prefix of `list` that is a subsequence of `sent`. */
+function inOrderOf(sent: readonly string[], list: readonly string[]): string[] {
+  let count = 0;
+  for (const text of sent) if (text === list[count]) count += 1;
+  return list.slice(0, count);
+}
+
 function listOf(page: Page): Promise<string[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll('li')].map((item) => item.textContent.replace(/\D/g, '')),
   );
+}
+
+function throwOnNextEvent(): void {
+  const stop = resource.listen(() => {
+    stop();
+    throw new Error('Broken');
+  });
 }
 
 function readStatus() {
