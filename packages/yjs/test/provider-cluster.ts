@@ -6,6 +6,7 @@ import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import { type DoyenProvider, doyenProvider, type ProviderFault } from '../src/index.ts';
 import { type Gate, gate } from '../src/server/index.ts';
+import { LeaderConnection } from '../src/upstream/leader-connection.ts';
 import { enter, exit, own, runAs } from './virtual-platform.ts';
 import { Wires } from './wire.ts';
 
@@ -32,6 +33,13 @@ export interface ProviderClusterOptions extends Omit<SimulateOptions, 'started'>
   readonly fallback?: boolean;
 }
 
+// A term starts outside any tab's context. Its timers would keep running while the leader is paused or has crashed.
+const idsByInstance = new Map<string, string>();
+const { run } = LeaderConnection.prototype;
+LeaderConnection.prototype.run = function (term) {
+  return runAs(idsByInstance.get(term.token.holder) ?? '', () => run.call(this, term));
+};
+
 /** A cluster of tabs around a real y-websocket server, in virtual time. */
 export class ProviderCluster {
   readonly sim: Simulation;
@@ -57,6 +65,7 @@ export class ProviderCluster {
       ...simulation,
       started: (node) => {
         own(node);
+        idsByInstance.set(node.instance, node.id);
         // Application code runs only after the page has loaded.
         queueMicrotask(() => this.#open(node.id));
       },

@@ -56,8 +56,6 @@ export function own(node: DoyenNode): void {
     adopted.add(name);
     return known;
   };
-  const lead = leadership.lead.bind(leadership);
-  leadership.lead = (work, options) => lead((term) => runAs(id, () => work(term)), options);
 }
 
 function adopt(id: string, target: { dispatchEvent(event: Event): boolean }): void {
