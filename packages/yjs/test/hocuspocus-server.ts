@@ -15,6 +15,8 @@ export class HocuspocusServer {
   readonly urls: string[] = [];
   /** While set, the server waits for it before it handles any message. */
   stall: Promise<void> | null = null;
+  /** Makes the server drop a connection that sends a matching message. */
+  rejects: (message: Uint8Array) => boolean = () => false;
   readonly #stored = new Map<string, Uint8Array>();
   readonly #http = createServer();
   readonly #sockets = new WebSocketServer({ server: this.#http, maxPayload: 1_000_000 });
@@ -81,7 +83,11 @@ export class HocuspocusServer {
         return { token };
       },
       onTokenSync: async ({ documentName, token }) => check(documentName, token),
-      beforeHandleMessage: async () => this.stall,
+      beforeHandleMessage: async ({ update, connection }) => {
+        if (!this.rejects(update)) return this.stall;
+        connection.webSocket.terminate();
+        await new Promise(() => undefined);
+      },
       onLoadDocument: async ({ documentName, document }) => {
         const stored = this.#stored.get(documentName);
         if (stored) Y.applyUpdate(document, stored);

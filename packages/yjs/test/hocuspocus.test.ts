@@ -166,6 +166,22 @@ describe('syncing', () => {
     expect(server.text()).toBe('theirs');
   });
 
+  test('Y19: upload-failed ends when the user becomes read-only, because nothing will be confirmed', async () => {
+    let token = 'valid';
+    const tabs = await openTwo({ token: () => token });
+    const faults = () =>
+      String(tabs.map(({ provider }) => provider.connectionFault?.code ?? 'none'));
+    await saved(...tabs);
+    // The server drops each connection that sends the edit, as a failing storage hook does.
+    server.rejects = (message) => token === 'valid' && Buffer.from(message).includes('poison');
+    write(tabs[1], 'poison');
+    await until(() => faults() === 'upload-failed,upload-failed');
+    server.validTokens.add('reader');
+    token = 'reader';
+    await until(() => faults() === 'none,none');
+    expect([tabs[1].provider.isReadOnly, tabs[1].provider.unsynced]).toEqual([true, 1]);
+  });
+
   test('Y8: invalid options are rejected by name', async () => {
     const options = { node: await joinAs(), room: 'room', WebSocket };
     const attempt = (more: object) => () =>

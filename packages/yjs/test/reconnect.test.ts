@@ -69,6 +69,19 @@ test('Y13: failed handshakes are one fault per outage, and a quick restart is no
   expect(faults).toEqual(['connect-failed', 'connect-failed']);
 });
 
+test('Y19: a server that goes down during every sync is upload-failed, despite the outages between', async () => {
+  const { cluster, provider, faults } = await start();
+  for (const outageMs of [1000, 60_000, 5000]) {
+    cluster.stopServer();
+    await cluster.sim.run(outageMs);
+    cluster.startServer();
+    await cluster.sim.runUntil(() => provider.synced, { withinMs: 3000 });
+  }
+  expect(faults).toEqual(['connect-failed', 'upload-failed', 'connect-failed']);
+  await cluster.sim.run(1000);
+  expect(provider.connectionFault).toBeNull();
+});
+
 test.each<[string, Accept]>([
   ['stays silent', () => undefined],
   ['hangs up', (socket) => socket.close(1002)],

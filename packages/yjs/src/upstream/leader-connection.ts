@@ -161,15 +161,11 @@ export class LeaderConnection<ChangeCounts> {
           ...this.#listener,
           changed: () => {
             if (uplink.server.isSynced) {
-              retries.onDownloaded();
               // A server that grants only read access never confirms an edit.
               const isReadOnly = attempt.isReadOnly?.();
               if (isReadOnly) retries.onUploaded();
-              if (isReadOnly || !this.#isUploadFailing) {
-                this.#failure = undefined;
-                // If an outage has displaced `upload-failed`, that must be reported again.
-                retries.rearm();
-              }
+              if (isReadOnly || !this.#isUploadFailing) this.#failure = undefined;
+              retries.onDownloaded({ isUploadFailing: this.#isUploadFailing });
             }
             this.#listener.changed();
           },

@@ -36,11 +36,14 @@ export class Retries {
   }
 
   /** Ends the outage. This says nothing about uploads, which a server may refuse after every download. */
-  onDownloaded(): void {
+  onDownloaded({ isUploadFailing }: { readonly isUploadFailing: boolean }): void {
     this.#failures = 0;
     this.#dropBackoff.reset();
     this.#authBackoff.reset();
-    for (const code of this.#reported) if (code !== 'upload-failed') this.#reported.delete(code);
+    // If an outage has displaced `upload-failed` as the current fault, it must be reported again too.
+    for (const code of this.#reported) {
+      if (code !== 'upload-failed' || !isUploadFailing) this.#reported.delete(code);
+    }
   }
 
   /** The server has confirmed that it has the document. */
