@@ -46,7 +46,7 @@ it.each([
   ['with', 3400],
   ['without', 8000],
 ])('B7: hidden tabs %s a timer worker replace a hung page in every cluster', async (mode, ms) => {
-  const { harness, first, second } = await open(3, 3, (page) => {
+  const { harness, tabs, first, second } = await open(3, 3, (page) => {
     page.lifecycle('hidden');
     page.throttle(1000, 300);
     if (mode === 'without') page.alarm = page.timer;
@@ -55,9 +55,14 @@ it.each([
   expect(leadersOf(second)).toEqual(Array(3).fill('tab0'));
   first.page.pause();
   await harness.run(ms);
-  // Throttled timers are too coarse to give the older tab its head start.
-  const successor = expect.stringMatching(mode === 'with' ? /tab1/ : /tab[12]/);
-  expect(leadersOf(second)).toEqual(Array(3).fill(successor));
+  const survivors = tabs.slice(1);
+  const successors = leadersOf(second).map((_, cluster) =>
+    survivors.filter(({ nodes }) => nodes[cluster]?.leadership.isSelf).map(({ page }) => page.id),
+  );
+  expect(successors.map(({ length }) => length)).toEqual([1, 1, 1]);
+  for (const tab of survivors) expect(leadersOf(tab)).toEqual(successors.flat());
+  // Timers that fire once a second are too coarse for the older tab's head start of 0.5 s.
+  if (mode === 'with') expect(successors.flat()).toEqual(['tab1', 'tab1', 'tab1']);
   first.page.resume(() => expect(first.nodes.some((it) => it.leadership.isSelf)).toBe(false));
 });
 
