@@ -111,6 +111,25 @@ describe('emit()', () => {
     expect(heard).toEqual(['next']);
   });
 
+  it('throws for an event that is nested too deeply to copy, which is not a gap', async () => {
+    const { heard, emit, pass } = await setUp();
+    // Reading a clone needs more stack than writing it, so some of these depths fail only on reading.
+    const depths = Array.from({ length: 12 }, (_, step) => Math.round(500 * 1.5 ** step));
+    const accepted = depths.filter((depth) => {
+      try {
+        emit([depth, Array.from({ length: depth }).reduce((inner) => [inner], [])]);
+        return true;
+      } catch (error) {
+        expect((error as Error).message).toMatch(/^emit\(\): /);
+        return false;
+      }
+    });
+    emit(['next']);
+    await pass(100);
+    expect(accepted.length).toBeLessThan(depths.length);
+    expect(heard.map((event) => (event as unknown[])[0])).toEqual([...accepted, 'next']);
+  });
+
   it('H14: is ignored once its signal has aborted', async () => {
     const { runs, heard, pass } = await setUp();
     runs[0]?.fail(new Error('Dropped'));

@@ -62,8 +62,8 @@ export interface FailOptions {
 export interface ListenOptions {
   /**
    * Called where events may be missing: this tab was frozen or fell 32 MiB or 65,000 events behind,
-   * the leader crashed or hung, or its worker was terminated. It is not called for what a server sent while no
-   * connection was open, because that was never emitted.
+   * the leader crashed or hung, or its worker was terminated. It is not called for what a server
+   * sent while no connection was open, because that was never emitted.
    */
   readonly onGap?: (() => unknown) | undefined;
 }
