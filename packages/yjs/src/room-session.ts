@@ -49,8 +49,8 @@ export class RoomSession {
   #relayedFault = '';
   /** `reconnect()` was called before the leader was known, as it is on a new provider. */
   #isReconnectPending = false;
-  /** Whether this node's connection, or that of a leader it followed, has ever synced. */
-  #hasReachedServer = false;
+  /** `false` once this node has synced with the server or followed a leader, which may have (Y3d). */
+  #isFirstConnection = true;
 
   constructor(context: RoomSessionContext) {
     this.#context = context;
@@ -84,6 +84,7 @@ export class RoomSession {
     this.#absentTicks = 0;
     this.#ticker = setInterval(() => this.#tick(), TICK_MS);
     this.#room.connect();
+    this.#noteLeader();
     this.#handover?.reset();
     this.#presence.open();
     this.#replica.begin();
@@ -207,6 +208,7 @@ export class RoomSession {
       },
       leaderChanged: () => {
         this.#absentTicks = 0;
+        this.#noteLeader();
         this.#replica.leaderChanged();
         // A new term makes its own attempt, with fresh credentials.
         if (this.#room.isLeader) this.#isReconnectPending = false;
@@ -220,7 +222,7 @@ export class RoomSession {
   }
 
   #upstreamListener(): LeaderConnectionListener<ChangeCounts> {
-    const { awareness, changed, socketClosed, socketFailed, fault } = this.#context;
+    const { changed, socketClosed, socketFailed, fault } = this.#context;
     return {
       socketClosed,
       socketFailed,
@@ -230,12 +232,12 @@ export class RoomSession {
         changed();
       },
       synced: () => {
-        this.#hasReachedServer = true;
+        this.#isFirstConnection = false;
         this.#presence.renewAll();
       },
       isMember: (client) => this.#presence.isMember(client),
       requestRenewal: (client) => this.#presence.requestRenewal(client),
-      knownClients: () => (this.#hasReachedServer ? awareness.meta.keys() : []),
+      isFirstConnection: () => this.#isFirstConnection,
       changeCounts: () => this.#replica.changeCounts,
       confirmed: (changeCounts) => this.#replica.confirm(changeCounts),
       fault,
@@ -249,11 +251,14 @@ export class RoomSession {
     if (isRefused) this.#handover?.prefer(memberId);
   }
 
+  #noteLeader(): void {
+    if (this.#room.leader || this.#room.isLeaderAbsent) this.#isFirstConnection = false;
+  }
+
   /** Emits a remote leader's connection fault once (Y14), and passes on a pending `reconnect()`. */
   #followLeader(): void {
     const { leader } = this.#room;
     if (!leader || !this.#upstream) return;
-    this.#hasReachedServer ||= leader.server.isSynced;
     if (this.#isReconnectPending) this.reconnect();
     const { failure } = leader.server;
     if (!failure) return;

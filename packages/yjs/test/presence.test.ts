@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { Awareness } from 'y-protocols/awareness';
+import { Awareness, removeAwarenessStates } from 'y-protocols/awareness';
 import { doyenProvider } from '../src/index.ts';
 import {
   type Outsider,
@@ -83,6 +83,26 @@ const HISTORIES: Record<string, (cluster: ProviderCluster) => Promise<unknown>> 
   'a handover': (cluster) => cluster.sim.node(leaderOf(cluster).id).leadership.resign(),
   async 'a reconnect'(cluster) {
     for (const wire of cluster.wires.of(leaderOf(cluster).id)) wire.server.terminate();
+  },
+  async 'every tab has disconnected and connected'(cluster) {
+    const ids = [leaderOf(cluster), ...cluster.followers].map(({ id }) => id);
+    for (const id of ids) cluster.act(id, ({ provider }) => provider.disconnect());
+    for (const id of ids) {
+      await cluster.sim.run(1_000);
+      cluster.act(id, ({ provider }) => provider.connect());
+    }
+  },
+  async 'a handover to a tab that opened during an outage'(cluster) {
+    const { id } = leaderOf(cluster);
+    cluster.wires.isReachable = (client) => client === 'outsider';
+    for (const wire of cluster.wires.of(id)) wire.server.terminate();
+    cluster.sim.add('n4');
+    await cluster.sim.run(2_000);
+    name(cluster, 'n4');
+    void cluster.sim.node(id).leadership.transfer('n4');
+    await cluster.sim.runUntil(() => cluster.leader?.id === 'n4');
+    cluster.startServer();
+    await cluster.sim.run(3_000);
   },
   async 'a follower has left the room and returned'(cluster) {
     const [{ id }] = cluster.followers as [Tab];
@@ -261,6 +281,37 @@ describe('awareness', () => {
       expect(seen.flat()).toEqual([]);
     },
   );
+
+  test('Y3e: an outside client that leaves during a hang is removed by the next leader', async () => {
+    const cluster = await start();
+    const { followers } = cluster;
+    cluster.pause(leaderOf(cluster).id);
+    cluster.outsider.close();
+    await cluster.sim.run(7_000);
+    for (const { provider } of followers)
+      expect(names(provider.awareness)).not.toContain('outsider');
+  });
+
+  test('Y3e: a tab that opens during a hang gets outside clients from the next leader', async () => {
+    const cluster = await start();
+    // A fresh renewal, so that the next one is 15 s away.
+    cluster.outsider.provider.awareness.setLocalStateField('name', 'outsider');
+    await cluster.sim.run(200);
+    cluster.pause(leaderOf(cluster).id);
+    cluster.sim.add('late');
+    await cluster.sim.run(7_000);
+    expect(names(cluster.tab('late').provider.awareness)).toContain('outsider');
+  });
+
+  test('Y3d: a state that is removed and restored in flight keeps one ID', async () => {
+    const cluster = await start();
+    const { id, doc } = leaderOf(cluster);
+    // As a former leader does that has not noticed its successor yet.
+    removeAwarenessStates(cluster.serverDoc.awareness, [doc.clientID], null);
+    name(cluster, id);
+    await cluster.sim.run(1_000);
+    expect(names(cluster.serverDoc.awareness)).toEqual(['n1', 'n2', 'n3', 'outsider']);
+  });
 
   test('Y3d: outside clients never see a member twice while a leader hangs', async () => {
     const cluster = await start({ hasGate: false });

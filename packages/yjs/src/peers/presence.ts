@@ -55,18 +55,13 @@ export class Presence {
     this.#departed.clear();
   }
 
-  /**
-   * Advances the local state's clock, so that receivers accept it as new.
-   *
-   * It goes to every member, even if only one has asked. Otherwise the rest would have an older clock, and
-   * obey the server when it removes the state with a former leader's connection. This member would ignore
-   * that removal as outdated, and not restore the state (Y3).
-   */
+  /** Advances the local state's clock, so that receivers accept it as new, and sends it to every member. */
   renew(): void {
     const { awareness } = this.#context;
     awareness.setLocalState(awareness.getLocalState());
   }
 
+  /** Makes the member that has this client ID renew its state. */
   requestRenewal(client: number): void {
     const { awareness, room } = this.#context;
     if (client === awareness.clientID) this.renew();
@@ -82,16 +77,17 @@ export class Presence {
     forget([...this.#departed]);
     this.#departed.clear();
     this.renew();
+    // A member that entered between two leaders was welcomed by neither.
+    const message = this.#outsidePresences();
+    if (message) room.broadcast(message);
   }
 
   /** Sends the local state to a new participant. The leader adds those of outside clients. */
   welcome({ id }: Participant): void {
-    const { room, awareness } = this.#context;
+    const { room } = this.#context;
     this.renew();
-    if (!room.isLeader) return;
-    const others = [...awareness.getStates().keys()].filter((client) => !this.isMember(client));
-    if (others.length === 0) return;
-    room.send(id, { type: 'presences', update: encodeAwarenessUpdate(awareness, others) });
+    const message = room.isLeader && this.#outsidePresences();
+    if (message) room.send(id, message);
   }
 
   /** Whether the client is this node's or a participant's, and not an outside client. */
@@ -143,6 +139,13 @@ export class Presence {
     }
     upload(changed.filter((id) => this.isMember(id)));
   };
+
+  #outsidePresences(): RoomMessage | undefined {
+    const { awareness } = this.#context;
+    const clients = [...awareness.getStates().keys()].filter((client) => !this.isMember(client));
+    if (clients.length === 0) return undefined;
+    return { type: 'presences', update: encodeAwarenessUpdate(awareness, clients) };
+  }
 
   #isOutdated(client: number): boolean {
     const lastUpdated = this.#context.awareness.meta.get(client)?.lastUpdated;

@@ -8,8 +8,8 @@ export interface ClusterClients {
   isMember(client: number): boolean;
   /** Asks a member to renew its state, because the server has none. */
   requestRenewal(client: number): void;
-  /** Returns the clients whose awareness states an earlier connection may have carried. */
-  knownClients(): Iterable<number>;
+  /** Whether no connection can have carried the members' states so far. */
+  isFirstConnection(): boolean;
 }
 
 /**
@@ -22,9 +22,11 @@ export interface ClusterClients {
 export class AwarenessAliases {
   readonly #awareness: Awareness;
   readonly #cluster: ClusterClients;
+  readonly #isFirstConnection: boolean;
   /**
-   * For each client that the server may have seen, the IDs under which it has a state now. A hung leader's
-   * connection is still open, so there can be several. Like `awareness.meta`, this keeps departed clients.
+   * For each client that has appeared on this connection, the IDs under which the server has its state
+   * now. A hung leader's connection is still open, so there can be several. Like `awareness.meta`, this
+   * keeps departed clients.
    */
   readonly #listed = new Map<number, Set<number>>();
   /** For each member whose state this connection carries, its ID on the server. */
@@ -33,7 +35,7 @@ export class AwarenessAliases {
   constructor(awareness: Awareness, cluster: ClusterClients) {
     this.#awareness = awareness;
     this.#cluster = cluster;
-    for (const client of cluster.knownClients()) this.#listed.set(client, new Set());
+    this.#isFirstConnection = cluster.isFirstConnection();
   }
 
   /** Encodes members' states for the server. A member without one in `states` is removed. */
@@ -58,12 +60,17 @@ export class AwarenessAliases {
     );
   }
 
+  /** Whether the server has a state of this client. */
+  isListed(client: number): boolean {
+    return (this.#listed.get(client)?.size ?? 0) > 0;
+  }
+
   /** Handles the removal of one of a client's IDs, and returns whether the client has left. */
   #onRemoved(client: number): boolean {
     // A former leader's connection takes its IDs along when it closes, even if they have been replaced.
-    if (this.#listed.get(client)?.size) return false;
+    if (this.isListed(client)) return false;
     if (!this.#cluster.isMember(client)) return true;
-    this.#carried.delete(client);
+    // It keeps its ID. An update may be on its way, and would leave a second state behind.
     this.#cluster.requestRenewal(client);
     return false;
   }
@@ -82,7 +89,7 @@ export class AwarenessAliases {
     this.#carried.delete(client);
     if (json === REMOVED) return removals;
 
-    const id = ids ? aliasOf(client) : client;
+    const id = this.#isFirstConnection && !ids ? client : aliasOf(client);
     this.#carried.set(client, id);
     this.#idsOf(client).add(id);
     // One update replaces the ID, so that other providers never show a cursor twice or not at all.

@@ -31,6 +31,8 @@ export class LeaderConnection<ChangeCounts> {
   #isRefused = false;
   #failure: ServerState['failure'];
   #faultCount = 0;
+  /** The latest term in which a connection has synced. */
+  #syncedTerm: Term | undefined;
   /** Ends the current attempt, or the delay after it. */
   #interrupt: AbortController | null = null;
 
@@ -168,6 +170,13 @@ export class LeaderConnection<ChangeCounts> {
               retries.onDownloaded({ isUploadFailing: this.#isUploadFailing });
             }
             this.#listener.changed();
+          },
+          synced: () => {
+            // Only after a failover (Y3e). A reconnect may follow a restart of the server, whose other clients
+            // are still on their way back. They return with unchanged clocks, which would be ignored once removed.
+            if (this.#syncedTerm !== term) uplink.removeUnlisted();
+            this.#syncedTerm = term;
+            this.#listener.synced();
           },
           confirmed: (changeCounts) => {
             retries.onUploaded();

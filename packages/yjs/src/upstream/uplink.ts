@@ -1,7 +1,7 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
 import { readAuthMessage } from 'y-protocols/auth';
-import { type Awareness, applyAwarenessUpdate } from 'y-protocols/awareness';
+import { type Awareness, applyAwarenessUpdate, removeAwarenessStates } from 'y-protocols/awareness';
 import { messageYjsSyncStep1, messageYjsSyncStep2 } from 'y-protocols/sync';
 import { messageAuth, messageAwareness, messageSync, WebsocketProvider } from 'y-websocket';
 import type * as Y from 'yjs';
@@ -115,6 +115,14 @@ export class Uplink<ChangeCounts> {
   /** Sends these members' awareness states to the server. */
   upload(clients: readonly number[]): void {
     this.#sendAwareness(clients, this.#awareness.getStates());
+  }
+
+  /** Removes the states of outside clients that the server does not have. */
+  removeUnlisted(): void {
+    const unlisted = [...this.#awareness.getStates().keys()].filter(
+      (client) => !this.#aliases.isListed(client) && !this.#listener.isMember(client),
+    );
+    removeAwarenessStates(this.#awareness, unlisted, this.origin);
   }
 
   /** Tells the server that these clients are gone. */
