@@ -313,6 +313,17 @@ describe('awareness', () => {
     expect(names(cluster.serverDoc.awareness)).toEqual(['n1', 'n2', 'n3', 'outsider']);
   });
 
+  test('Y3: a state that the server removes with a later clock is restored', async () => {
+    const cluster = await start();
+    const { awareness } = cluster.serverDoc;
+    const clients = cluster.running.map(({ doc }) => doc.clientID);
+    for (const client of clients)
+      awareness.meta.set(client, { clock: 100, lastUpdated: Date.now() });
+    removeAwarenessStates(awareness, clients, null);
+    await cluster.sim.run(1_000);
+    expect(everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'outsider'])).toBe(true);
+  });
+
   test('Y3d: outside clients never see a member twice while a leader hangs', async () => {
     const cluster = await start({ hasGate: false });
     const { awareness } = cluster.outsider.provider;

@@ -56,7 +56,7 @@ export class AwarenessAliases {
     }
     const restored = entries.map((entry) => ({ ...entry, id: clientOf(entry.id) }));
     return encodeEntries(
-      restored.filter(({ id, json }) => json !== REMOVED || this.#onRemoved(id)),
+      restored.filter((entry) => entry.json !== REMOVED || this.#onRemoved(entry)),
     );
   }
 
@@ -65,18 +65,20 @@ export class AwarenessAliases {
     return (this.#listed.get(client)?.size ?? 0) > 0;
   }
 
-  /** Handles the removal of one of a client's IDs, and returns whether the client has left. */
-  #onRemoved(client: number): boolean {
+  /** Handles the removal of one of a client's IDs, and returns whether to apply it. */
+  #onRemoved({ id: client, clock }: Entry): boolean {
     // A former leader's connection takes its IDs along when it closes, even if they have been replaced.
     if (this.isListed(client)) return false;
     if (!this.#cluster.isMember(client)) return true;
+    // Its owner must see a later clock to renew past it. Otherwise everyone would ignore its updates.
+    if (clock > this.#clockOf(client)) return true;
     // It keeps its ID. An update may be on its way, and would leave a second state behind.
     this.#cluster.requestRenewal(client);
     return false;
   }
 
   #entriesFor(client: number, state: unknown): Entry[] {
-    const clock = this.#awareness.meta.get(client)?.clock ?? 0;
+    const clock = this.#clockOf(client);
     const carriedId = this.#carried.get(client);
     const json = JSON.stringify(state ?? null);
     // Only a client's first update replaces its other IDs. Otherwise two leaders would keep removing each other's.
@@ -94,6 +96,10 @@ export class AwarenessAliases {
     this.#idsOf(client).add(id);
     // One update replaces the ID, so that other providers never show a cursor twice or not at all.
     return [{ id, clock, json }, ...removals.filter((removal) => removal.id !== id)];
+  }
+
+  #clockOf(client: number): number {
+    return this.#awareness.meta.get(client)?.clock ?? 0;
   }
 
   #idsOf(client: number): Set<number> {
