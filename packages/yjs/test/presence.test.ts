@@ -292,6 +292,22 @@ describe('awareness', () => {
       expect(names(provider.awareness)).not.toContain('outsider');
   });
 
+  test('Y3e, Y5: a listener that throws on that removal is a fault, and the cursors are still sent', async () => {
+    const cluster = await start();
+    const { followers } = cluster;
+    const fail = (): never => {
+      throw new Error('Broken');
+    };
+    for (const { provider } of followers) provider.awareness.on('change', fail);
+    cluster.pause(leaderOf(cluster).id);
+    cluster.outsider.close();
+    await cluster.sim.run(7_000);
+    for (const { provider } of followers) provider.awareness.off('change', fail);
+    const next = followers.find(({ id }) => cluster.sim.node(id).leadership.isSelf);
+    expect(next?.faults).toMatchObject([{ cause: { message: 'Broken' } }]);
+    expect(names(cluster.serverDoc.awareness)).toEqual(followers.map(({ id }) => id));
+  });
+
   test('Y3e: a tab that opens during a hang gets outside clients from the next leader', async () => {
     const cluster = await start();
     // A fresh renewal, so that the next one is 15 s away.

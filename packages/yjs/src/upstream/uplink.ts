@@ -122,7 +122,8 @@ export class Uplink<ChangeCounts> {
     const unlisted = [...this.#awareness.getStates().keys()].filter(
       (client) => !this.#aliases.isListed(client) && !this.#listener.isMember(client),
     );
-    removeAwarenessStates(this.#awareness, unlisted, this.origin);
+    // This runs the application's listeners inside the socket's callback.
+    this.#try(() => removeAwarenessStates(this.#awareness, unlisted, this.origin));
   }
 
   /** Tells the server that these clients are gone. */
