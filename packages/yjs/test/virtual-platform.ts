@@ -70,7 +70,8 @@ class Timer {
   readonly #stop = new AbortController();
 
   constructor(sim: Simulation, callback: () => void, ms: number, isRepeated: boolean) {
-    const node = this.tab || undefined;
+    // An outside client has no node. On an unknown one, its timer to reconnect would never fire.
+    const node = sim.ids.find((id) => id === this.tab);
     pending.add(this);
     const { signal } = this.#stop;
     const ring = (): void => {
