@@ -172,6 +172,34 @@ describe('awareness', () => {
     expect(seen).toEqual([[], [], []]);
   });
 
+  test('Y3b: an idle outside client stays visible when a proxy drops every connection', async () => {
+    const cluster = await start();
+    const seen = cluster.running.map(removals);
+    cluster.stopServer();
+    await cluster.sim.run(1_000);
+    cluster.startServer();
+    await cluster.sim.run(8_000);
+    // It is back, but with an unchanged clock, so until it renews the server looks as if it had left.
+    expect(cluster.outsider.provider.synced).toBe(true);
+    expect(names(cluster.serverDoc.awareness)).toEqual(['n1', 'n2', 'n3']);
+    await cluster.sim.runUntil(() =>
+      everybodySees(cluster, cluster.outsider, ['n1', 'n2', 'n3', 'outsider']),
+    );
+    expect(seen).toEqual([[], [], []]);
+  });
+
+  test('Y3b: an outside client that leaves during an outage expires after about 30 s', async () => {
+    const cluster = await start();
+    cluster.stopServer();
+    cluster.outsider.close();
+    await cluster.sim.run(1_000);
+    cluster.startServer();
+    // y-protocols looks for expired states every 3 s.
+    await cluster.sim.run(32_000);
+    for (const { provider } of cluster.running)
+      expect(names(provider.awareness)).toEqual(['n1', 'n2', 'n3']);
+  });
+
   test('Y3: a handover preserves all states', async () => {
     const cluster = await start();
     const first = leaderOf(cluster);

@@ -172,8 +172,8 @@ export class LeaderConnection<ChangeCounts> {
             this.#listener.changed();
           },
           synced: () => {
-            // Only after a failover (Y3e). A reconnect may follow a restart of the server, whose other clients
-            // are still on their way back. They return with unchanged clocks, which would be ignored once removed.
+            // Only after a failover (Y3e). On a reconnect, other clients may have lost their connections too. They
+            // return with unchanged clocks, so removing them would hide them until they renew, 15 s later (Y3b).
             if (this.#syncedTerm !== term) uplink.removeUnlisted();
             this.#syncedTerm = term;
             this.#listener.synced();
