@@ -27,10 +27,18 @@ function clientsIn(awareness: Awareness): string {
   return String([...awareness.getStates().keys()].sort());
 }
 
+/** Whether the gate has refused the leader in favor of an epoch at least as high as its current one. */
+function isOutranked({ leader, sim }: ProviderCluster): boolean {
+  if (!leader) return false;
+  const { epoch } = sim.node(leader.id).leadership;
+  return leader.faults.some(({ highestEpoch = 0 }) => highestEpoch >= epoch);
+}
+
 test.each(SEEDS)(
   'Y2, Y3, Y4: all replicas converge after random faults (seed %d)',
   async (seed) => {
-    const { cluster, weather } = await storm(seed, { fallback: seed % 2 === 0 });
+    const fallback = seed % 2 === 0;
+    const { cluster, weather } = await storm(seed, { fallback });
     await cluster.sim.runUntil(
       () => cluster.isConverged && cluster.running.every(({ provider }) => provider.unsynced === 0),
       { withinMs: 120_000 },
@@ -40,7 +48,10 @@ test.each(SEEDS)(
     // A socket opens slightly before the gate counts it.
     await cluster.sim.runUntil(() => {
       const { leaders, guests } = cluster.gate?.counts ?? {};
-      return cluster.wires.open === 1 && leaders === 1 && guests === 0;
+      if (cluster.wires.open !== 1) return false;
+      if (leaders === 1 && guests === 0) return true;
+      // An outranked leader stays a guest until its term ends (Y7b).
+      return fallback && leaders === 0 && guests === 1 && isOutranked(cluster);
     });
     // States that nobody was left to remove expire after 30 s.
     await cluster.sim.runUntil(
