@@ -10,6 +10,8 @@ export class Storm {
   readonly #random: () => number;
   /** Every inserted piece of text, with its author. */
   readonly #pieces: { readonly text: string; readonly tab: Tab }[] = [];
+  /** Tabs that were told to leave. They count as running until they have finished. */
+  readonly #leavers = new Set<string>();
   #isServerUp = true;
   #editCount = 0;
 
@@ -43,7 +45,7 @@ export class Storm {
     sim.net.heal();
     sim.net.loss(0);
     this.#cluster.startServer();
-    if (sim.running.length === 0) sim.add('last');
+    if (sim.running.every((id) => this.#leavers.has(id))) sim.add('last');
     await sim.run(1);
   }
 
@@ -94,8 +96,13 @@ export class Storm {
     if (kind === 8) this.#toggleServer();
     if (kind === 10 && tab) this.#cluster.freeze(tab.id);
     if (kind === 11 && tab) sim.throttle(tab.id, this.#random() < 0.5 ? 0 : 1_000);
-    if (kind === 9 && sim.running.length > 2 && tab) sim.leave(tab.id);
+    if (kind === 9 && sim.running.length > 2 && tab) this.#leave(tab);
     if (kind >= 12) this.#toggleConnection(this.#pick(this.#awake()));
+  }
+
+  #leave({ id }: Tab): void {
+    this.#leavers.add(id);
+    this.#cluster.sim.leave(id);
   }
 
   #toggleConnection(tab: Tab | undefined): void {
