@@ -66,23 +66,6 @@ test('Y7: with fallback, one side connects as a guest and both converge', async 
   expect(cluster.gate?.counts).toMatchObject({ leaders: 1, guests: 0 });
 });
 
-test('Y7b: a guest keeps its connection after the other side has gone, until its term ends', async () => {
-  const cluster = await start({ fallback: true });
-  const { old, near, others } = await divide(cluster);
-  await cluster.sim.runUntil(() => cluster.gate?.counts.guests === 1 && old.provider.synced);
-  const sockets = cluster.wires.of(old.id);
-  for (const { id } of others) cluster.crash(id);
-  await cluster.sim.run(30_000);
-  expect(cluster.gate?.counts).toMatchObject({ leaders: 0, guests: 1, remembered: 0 });
-  expect(cluster.wires.of(old.id)[0]).toBe(sockets[0]);
-  write(cluster, near.id);
-  await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 1_000 });
-
-  await cluster.sim.node(old.id).leadership.resign();
-  await cluster.sim.run(2_000);
-  expect(cluster.gate?.counts).toMatchObject({ leaders: 1, guests: 0 });
-});
-
 test('Y7: without fallback, the sides alternate slowly and lose no edits', async () => {
   const cluster = await start();
   await divide(cluster);

@@ -27,18 +27,10 @@ function clientsIn(awareness: Awareness): string {
   return String([...awareness.getStates().keys()].sort());
 }
 
-/** Whether the gate has refused the leader in favor of an epoch at least as high as its current one. */
-function isOutranked({ leader, sim }: ProviderCluster): boolean {
-  if (!leader) return false;
-  const { epoch } = sim.node(leader.id).leadership;
-  return leader.faults.some(({ highestEpoch = 0 }) => highestEpoch >= epoch);
-}
-
 test.each(SEEDS)(
   'Y2, Y3, Y4: all replicas converge after random faults (seed %d)',
   async (seed) => {
-    const fallback = seed % 2 === 0;
-    const { cluster, weather } = await storm(seed, { fallback });
+    const { cluster, weather } = await storm(seed, { fallback: seed % 2 === 0 });
     await cluster.sim.runUntil(
       () => cluster.isConverged && cluster.running.every(({ provider }) => provider.unsynced === 0),
       { withinMs: 120_000 },
@@ -48,10 +40,7 @@ test.each(SEEDS)(
     // A socket opens slightly before the gate counts it.
     await cluster.sim.runUntil(() => {
       const { leaders, guests } = cluster.gate?.counts ?? {};
-      if (cluster.wires.open !== 1) return false;
-      if (leaders === 1 && guests === 0) return true;
-      // An outranked leader stays a guest until its term ends (Y7b).
-      return fallback && leaders === 0 && guests === 1 && isOutranked(cluster);
+      return cluster.wires.open === 1 && leaders === 1 && guests === 0;
     });
     // States that nobody was left to remove expire after 30 s.
     await cluster.sim.runUntil(
