@@ -4,16 +4,16 @@ import { PROJECTS, type Suite } from './scripts/suites.mjs';
 import { SCHEDULES } from './test-support/fault-schedules/schedule-count.ts';
 
 /** These projects test the built packages, so they do not inherit the settings of the root. */
-const END_TO_END = ['examples', 'heavy-examples', 'pack'];
+const END_TO_END = ['examples', 'pglite', 'pack'];
 const SLOW = { testTimeout: 120_000, hookTimeout: 120_000 };
 const source = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 const OVERRIDES: Record<string, TestUserConfig> = {
   isolated: { isolate: true, setupFiles: [source('packages/yjs/test/setup.ts')] },
   fuzz: { testTimeout: 60_000 * SCHEDULES },
-  // Tests that mostly wait, as through an outage, run together.
+  // The socket examples wait through their outages together.
   examples: { ...SLOW, maxConcurrency: 16 },
-  'heavy-examples': { ...SLOW, maxWorkers: 1, maxConcurrency: 16 },
+  pglite: { ...SLOW, maxWorkers: 1 },
   'docs-tools': { isolate: true },
   pack: { ...SLOW, isolate: true },
 };

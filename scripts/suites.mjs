@@ -226,21 +226,20 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 500,
+    seconds: 650,
     isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
   },
   {
-    name: 'heavy-examples',
-    description: 'the socket and PGlite examples, end to end',
-    seconds: 220,
+    name: 'pglite',
+    description: 'the PGlite example, end to end',
+    seconds: 65,
     isRealTime: true,
     programs: [chromium],
-    // The socket examples keep 45 tabs open, and a starved leader is replaced as if it had hung.
     // Postgres takes nearly three times as long to initialize beside other browsers.
     workers: Infinity,
-    include: ['examples/test/sockets.test.ts', 'examples/pglite/**/*.test.ts'],
+    include: ['examples/pglite/**/*.test.ts'],
   },
   {
     name: 'docs-tools',
