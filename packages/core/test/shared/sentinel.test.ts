@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { forgetSentinel, watchStorage } from '../../src/features/shared/sentinel.ts';
+import { forgetSentinel, SENTINEL, watchStorage } from '../../src/features/shared/sentinel.ts';
 
 it('B8: cleared site data is noticed even if IndexedDB failed for the first minute', () => {
   vi.useFakeTimers();
@@ -30,4 +30,30 @@ it('B8: cleared site data is noticed even if IndexedDB failed for the first minu
   database.onclose();
   requests.pop()?.onsuccess?.();
   expect(onCleared).toHaveBeenCalledOnce();
+});
+
+it('B8c: a new database is announced even if its creator is terminated before it opens', () => {
+  onTestFinished(() => {
+    forgetSentinel();
+    vi.unstubAllGlobals();
+  });
+  const posted: unknown[] = [];
+  vi.stubGlobal(
+    'BroadcastChannel',
+    class {
+      readonly #name: string;
+      constructor(name: string) {
+        this.#name = name;
+      }
+      postMessage = (data: unknown) => posted.push([this.#name, data]);
+      close = vi.fn();
+    },
+  );
+  const createObjectStore = vi.fn();
+  const request = { result: { createObjectStore }, onupgradeneeded: () => undefined };
+  vi.stubGlobal('indexedDB', { open: () => request });
+  watchStorage(() => undefined);
+
+  request.onupgradeneeded();
+  expect(posted).toEqual([[SENTINEL, createObjectStore.mock.lastCall?.[0]]]);
 });

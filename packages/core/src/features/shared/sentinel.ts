@@ -44,12 +44,8 @@ class Sentinel {
     if (this.#isClosed) return;
     try {
       const request = requestDatabase(indexedDB, SENTINEL);
-      let isNew = false;
-      request.onupgradeneeded = () => {
-        isNew = true;
-        request.result.createObjectStore(randomKey());
-      };
-      request.onsuccess = () => this.#onConnected(request.result, isNew);
+      request.onupgradeneeded = () => this.#onCreating(request.result);
+      request.onsuccess = () => this.#onConnected(request.result);
       request.onerror = (event) => {
         // Firefox would also report this as an uncaught error.
         event.preventDefault();
@@ -61,7 +57,19 @@ class Sentinel {
     }
   }
 
-  #onConnected(database: IDBDatabase, isNew: boolean): void {
+  /**
+   * Announces the database before it is committed. The creator is often a worker, which its page
+   * terminates on seeing the new database, so a later announcement might never be sent.
+   */
+  #onCreating(database: IDBDatabase): void {
+    const id = randomKey();
+    database.createObjectStore(id);
+    const channel = new BroadcastChannel(SENTINEL);
+    channel.postMessage(id);
+    channel.close();
+  }
+
+  #onConnected(database: IDBDatabase): void {
     if (this.#isClosed) return database.close();
     const id = database.objectStoreNames[0] ?? '';
     this.#database = database;
@@ -69,11 +77,10 @@ class Sentinel {
     database.onclose = () => this.#connect(0);
     // An open connection would block an application that deletes all of its databases.
     database.onversionchange = forgetSentinel;
-    // A tab that was hung finds this message as soon as it wakes. While it was reconnecting to find
-    // out for itself, it could pass the logged-out user's value to the others.
+    // A tab that was hung finds the announcement as soon as it wakes. While it was reconnecting to
+    // find out for itself, it could pass the logged-out user's value to the others.
     this.#channel ??= new BroadcastChannel(SENTINEL);
     this.#channel.onmessage = ({ data }) => data === this.#id || this.#onCleared();
-    if (isNew) this.#channel.postMessage(id);
     if (id !== this.#id) this.#onCleared();
   }
 
