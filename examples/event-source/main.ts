@@ -1,6 +1,7 @@
 import { element, listItem, showLogin, showStatus } from '../page.ts';
 import { feed } from './feed.ts';
+import { follow } from './follow.ts';
 
 feed.subscribe(showStatus);
 showLogin(feed);
-feed.listen((data) => element('#list').append(listItem(data)));
+follow((data) => element('#list').append(listItem(data)));

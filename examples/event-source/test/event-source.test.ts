@@ -1,4 +1,6 @@
 import { networkInterfaces } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { serve } from '../../serve.mjs';
 import { PATIENTLY, Tabs } from '../../tabs.ts';
@@ -8,25 +10,103 @@ const external = Object.values(networkInterfaces())
   .flatMap((infos) => infos ?? [])
   .find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
 
-// A LAN address without HTTPS is an insecure context.
-it('tabs share one EventSource on plain http and lose no events on failover', async () => {
+async function start(host = 'localhost') {
   const { room, handle } = createBackend();
-  const site = await serve('event-source', { port: 0, handle });
-  const tabs = await Tabs.launch(String(site.local[0]).replace('localhost', String(external)));
+  /** The Last-Event-ID of each connection, and one that the server no longer accepts. */
+  const server = { cursors: [] as unknown[], expired: 'none' };
+  const site = await serve('event-source', {
+    port: 0,
+    handle(request, response) {
+      const cursor = request.headers['last-event-id'];
+      server.cursors.push(cursor);
+      if (cursor === server.expired) response.writeHead(410).end();
+      else handle(request, response);
+    },
+  });
+  const tabs = await Tabs.launch(String(site.local[0]).replace('localhost', host));
   onTestFinished(async () => {
     await tabs.close();
     await site.close();
   });
   const post = (text: string) => room.post(text, { topic: 'general', text });
-  const [leader, ...followers] = await tabs.trio();
+  const trio = await tabs.trio();
   post('before');
-  await followers[0].getByText('before').waitFor();
+  for (const page of trio) await shows(page, ['before']);
+  const hasOneConnection = () => expect.poll(() => room.subscriptions, PATIENTLY).toHaveLength(1);
+  return { server, tabs, trio, post, hasOneConnection };
+}
+
+function shows(page: Page, texts: string[]): Promise<void> {
+  return expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual(texts);
+}
+
+/** Chromium discards the messages to a page at a breakpoint, and a closed leader cannot resend them. */
+async function startWithGap(prepare?: () => void) {
+  const run = await start();
+  const [leader, other, paused] = run.trio;
+  if (prepare) await paused.evaluate(prepare);
+  const resume = await run.tabs.inject('hangs', paused);
+  run.post('missed');
+  await shows(other, ['before', 'missed']);
+  await run.tabs.inject('closes', leader);
+  await expect.poll(() => run.server.cursors, PATIENTLY).toContain('2');
+  return { ...run, other, paused, resume };
+}
+
+// A LAN address without HTTPS is an insecure context.
+it('tabs share one EventSource on plain http and lose no events on failover', async () => {
+  const { tabs, trio, post, hasOneConnection } = await start(String(external));
+  const [leader, ...followers] = trio;
   await tabs.inject('closes', leader);
   post('after');
-  for (const page of followers) {
-    await expect
-      .poll(() => page.locator('li').allTextContents(), PATIENTLY)
-      .toEqual(['before', 'after']);
+  for (const page of followers) await shows(page, ['before', 'after']);
+  await hasOneConnection();
+});
+
+it('a tab that has missed the latest event fetches it, and then shares the connection again', async () => {
+  const { server, other, paused, resume, post, hasOneConnection } = await startWithGap();
+  await resume();
+  await shows(paused, ['before', 'missed']);
+  await hasOneConnection();
+  const connections = server.cursors.length;
+  post('after');
+  for (const page of [other, paused]) await shows(page, ['before', 'missed', 'after']);
+  expect(server.cursors).toHaveLength(connections);
+});
+
+it('a tab that catches up under steady traffic gets each event once and in order', async () => {
+  const { other, paused, resume, post, hasOneConnection } = await startWithGap();
+  const texts = Array.from({ length: 300 }, (_, index) => String(index));
+  for (const text of texts) {
+    post(text);
+    await (text === '100' ? resume() : sleep(5));
   }
-  await expect.poll(() => room.subscriptions, PATIENTLY).toHaveLength(1);
+  for (const page of [other, paused]) await shows(page, ['before', 'missed', ...texts]);
+  await hasOneConnection();
+});
+
+it('a listener that throws does not interrupt catching up', async () => {
+  const { other, paused, resume, post } = await startWithGap(() => {
+    const list = document.querySelector('#list') as Element;
+    list.append = () => {
+      Reflect.deleteProperty(list, 'append');
+      throw new Error('Broken');
+    };
+  });
+  post('after');
+  await shows(other, ['before', 'missed', 'after']);
+  const reported = paused.waitForEvent('pageerror');
+  await resume();
+  expect((await reported).message).toBe('Broken');
+  await shows(paused, ['before', 'after']);
+});
+
+it('a tab logs the loss and carries on if the server cannot replay what it has missed', async () => {
+  const { server, paused, resume, post } = await startWithGap();
+  server.expired = '1';
+  const logged = paused.waitForEvent('console', (line) => line.text().includes('missed events'));
+  await resume();
+  await logged;
+  post('after');
+  await shows(paused, ['before', 'after']);
 });

@@ -1,0 +1,48 @@
+import { feed } from './feed.ts';
+import { type Message, readEvents } from './read-events.ts';
+
+/**
+ * Passes each event's data to `listener`, until the returned function is called. A tab that has
+ * missed events reads from the server itself, until it is in step with the leader again.
+ */
+export function follow(listener: (data: string) => void): () => void {
+  let seen = ''; // the ID of this tab's latest event
+  let catchUp: AbortController | undefined;
+
+  function receive({ data, id, after }: Message) {
+    if (seen && after !== seen) return; // a repeat, or it follows a gap
+    seen = id;
+    listener(data);
+  }
+
+  function review() {
+    const { value, status } = feed.getSnapshot();
+    seen ||= value;
+    if (seen === value || status !== 'ready') {
+      catchUp?.abort();
+      catchUp = undefined;
+    } else if (!catchUp) {
+      catchUp = new AbortController();
+      void readEvents(seen, {
+        signal: catchUp.signal,
+        onMessage(message) {
+          receive(message);
+          review();
+        },
+        onError(error) {
+          console.error('Could not fetch the missed events', error);
+          seen = ''; // skips them, or this tab would never get another
+          review();
+        },
+      });
+    }
+  }
+
+  const unsubscribe = feed.subscribe(review);
+  const stop = feed.listen(receive);
+  return () => {
+    unsubscribe();
+    stop();
+    catchUp?.abort();
+  };
+}
