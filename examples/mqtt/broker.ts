@@ -18,9 +18,19 @@ async function connect({ previous, emit, publish, fail, signal }: Context<string
   client.on('message', (topic, payload, { retain }) => {
     emit({ topic, text: payload.toString(), isRetained: retain });
   });
+  // Acknowledges a task later, when the event has left for the other tabs. Otherwise a crash would
+  // lose it. A timer would do the same, but only once a second in a hidden tab.
+  const { port1, port2 } = new MessageChannel();
+  client.handleMessage = (_packet, acknowledge) => {
+    port1.onmessage = () => acknowledge();
+    port2.postMessage(null);
+  };
   client.on('error', (error) => fail(error, { retry: !/not authorized/i.test(error.message) }));
   client.on('close', () => fail(new Error('The connection closed')));
-  signal.onabort = () => client.end(true);
+  signal.onabort = () => {
+    port1.close();
+    client.end(true);
+  };
   const { sessionPresent } = await new Promise<mqtt.IConnackPacket>((resolve) => {
     client.once('connect', resolve);
   });
@@ -47,13 +57,15 @@ export async function follow(
   signal?: AbortSignal,
 ) {
   let last: string | undefined;
-  const stop = broker.listen((message) => {
+  const onMessage = (message: Message) => {
     // The retained message comes again whenever another tab subscribes. The flag alone does not
     // identify that repeat, because some brokers also leave it on the messages that they queued.
     if (message.topic !== topic || (message.isRetained && message.text === last)) return;
     last = message.text;
     listener(message.text);
-  });
+  };
+  const onGap = () => console.warn(`This tab may have missed messages on ${topic}`);
+  const stop = broker.listen(onMessage, { onGap });
   signal?.addEventListener('abort', stop);
   await broker.api.subscribe(topic, { timeoutMs: Infinity });
 }
