@@ -17,7 +17,7 @@ export function follow(listener: (data: string) => void): () => void {
 
   function review() {
     const { value, status } = feed.getSnapshot();
-    seen ||= value;
+    if (!seen || !value) seen = value; // a new tab, or site data was cleared
     if (seen === value || status !== 'ready') {
       catchUp?.abort();
       catchUp = undefined;

@@ -110,3 +110,17 @@ it('a tab logs the loss and carries on if the server cannot replay what it has m
   post('after');
   await shows(paused, ['before', 'after']);
 });
+
+it('no tab resumes from its old ID after site data is cleared', async () => {
+  const { server, trio, post } = await start();
+  const [leader] = trio;
+  const origin = new URL(leader.url()).origin;
+  const session = await leader.context().newCDPSession(leader);
+  server.cursors.length = 0;
+  await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+  await expect.poll(() => server.cursors, PATIENTLY).toContain(undefined);
+  for (const page of trio) await page.locator('[data-status=ready]').waitFor();
+  post('after');
+  for (const page of trio) await shows(page, ['before', 'after']);
+  expect(server.cursors).not.toContain('1');
+});
