@@ -29,7 +29,8 @@ export function follow(listener: (data: string) => void): () => void {
           receive(message);
           review();
         },
-        onError(error) {
+        onError(error, { willRetry }) {
+          if (willRetry) return;
           console.error('Could not fetch the missed events', error);
           seen = ''; // skips them, or this tab would never get another
           review();

@@ -1,5 +1,6 @@
 import { EventSource } from 'eventsource';
 
+/** One event from the server. */
 export interface Message {
   readonly data: string;
   readonly id: string;
@@ -9,7 +10,11 @@ export interface Message {
 
 interface Reader {
   readonly onMessage: (message: Message) => void;
-  readonly onError: (error: Error, options?: { retry: boolean }) => void;
+  /** `code` is the HTTP status, if any. After a network error, the source reconnects by itself. */
+  readonly onError: (
+    error: Error,
+    details: { code?: number | undefined; willRetry: boolean },
+  ) => void;
   readonly signal: AbortSignal;
 }
 
@@ -18,7 +23,7 @@ export async function readEvents(start: string, { onMessage, onError, signal }: 
   // The browser's own EventSource cannot start from an ID, so this one comes from npm.
   const cursor = start ? { 'Last-Event-ID': start } : {};
   const source = new EventSource('/api/events', {
-    fetch: (url, init) => fetch(url, { ...init, headers: { ...init.headers, ...cursor } }),
+    fetch: (url, init) => fetch(url, { ...init, headers: { ...cursor, ...init.headers } }),
   });
   let id = start;
   // With `onmessage`, this package would drop the connection if a listener threw.
@@ -28,12 +33,15 @@ export async function readEvents(start: string, { onMessage, onError, signal }: 
     // A closed source still reports the rest of the chunk that it was reading.
     if (!signal.aborted) onMessage({ data, id, after });
   });
-  source.onerror = ({ code, message }) => onError(new Error(message), { retry: code !== 401 });
+  source.onerror = ({ code, message }) => {
+    onError(new Error(message), { code, willRetry: source.readyState === source.CONNECTING });
+  };
 
   let silence: ReturnType<typeof setTimeout> | undefined;
   source.addEventListener('ping', () => {
     clearTimeout(silence);
-    silence = setTimeout(() => onError(new Error('The server has gone silent')), 15_000);
+    const error = new Error('The server has gone silent');
+    silence = setTimeout(() => onError(error, { willRetry: false }), 15_000);
   });
   signal.onabort = () => {
     clearTimeout(silence);

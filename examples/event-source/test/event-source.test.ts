@@ -12,14 +12,20 @@ const external = Object.values(networkInterfaces())
 
 async function start(host = 'localhost') {
   const { room, handle } = createBackend();
-  /** The Last-Event-ID of each connection, and one that the server no longer accepts. */
-  const server = { cursors: [] as unknown[], expired: 'none' };
+  const server = {
+    /** The Last-Event-ID of each connection. */
+    cursors: [] as unknown[],
+    /** An ID that the server no longer accepts. */
+    expired: 'none',
+    isDown: false,
+  };
   const site = await serve('event-source', {
     port: 0,
     handle(request, response) {
       const cursor = request.headers['last-event-id'];
       server.cursors.push(cursor);
-      if (cursor === server.expired) response.writeHead(410).end();
+      if (server.isDown) response.destroy();
+      else if (cursor === server.expired) response.writeHead(410).end();
       else handle(request, response);
     },
   });
@@ -99,6 +105,18 @@ it('a listener that throws does not interrupt catching up', async () => {
   await resume();
   expect((await reported).message).toBe('Broken');
   await shows(paused, ['before', 'after']);
+});
+
+it('a tab keeps trying to catch up while it cannot reach the server', async () => {
+  const { server, paused, resume, hasOneConnection } = await startWithGap();
+  await hasOneConnection();
+  server.isDown = true;
+  await resume();
+  await expect.poll(() => server.cursors, PATIENTLY).toContain('1');
+  await sleep(500); // outlasts Chromium's own retry on a fresh socket
+  server.isDown = false;
+  await shows(paused, ['before', 'missed']);
+  await hasOneConnection();
 });
 
 it('a tab logs the loss and carries on if the server cannot replay what it has missed', async () => {
