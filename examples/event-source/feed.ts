@@ -9,7 +9,7 @@ async function connect({ previous, emit, publish, fail, signal }: Context<string
       emit(message);
       publish(message.id);
     },
-    onError: (error, { code }) => fail(error, { retry: code !== 401 }),
+    onError: (error, code) => fail(error, { retry: code !== 401 }),
   });
 }
 

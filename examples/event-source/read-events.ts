@@ -11,10 +11,7 @@ export interface Message {
 interface Reader {
   readonly onMessage: (message: Message) => void;
   /** `code` is the HTTP status, if any. After a network error, the source reconnects by itself. */
-  readonly onError: (
-    error: Error,
-    details: { code?: number | undefined; willRetry: boolean },
-  ) => void;
+  readonly onError: (error: Error, code?: number) => void;
   readonly signal: AbortSignal;
 }
 
@@ -33,15 +30,12 @@ export async function readEvents(start: string, { onMessage, onError, signal }: 
     // A closed source still reports the rest of the chunk that it was reading.
     if (!signal.aborted) onMessage({ data, id, after });
   });
-  source.onerror = ({ code, message }) => {
-    onError(new Error(message), { code, willRetry: source.readyState === source.CONNECTING });
-  };
+  source.onerror = ({ code, message }) => onError(new Error(message), code);
 
   let silence: ReturnType<typeof setTimeout> | undefined;
   source.addEventListener('ping', () => {
     clearTimeout(silence);
-    const error = new Error('The server has gone silent');
-    silence = setTimeout(() => onError(error, { willRetry: false }), 15_000);
+    silence = setTimeout(() => onError(new Error('The server has gone silent')), 15_000);
   });
   signal.onabort = () => {
     clearTimeout(silence);

@@ -1,3 +1,4 @@
+import type { ServerResponse } from 'node:http';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
@@ -17,14 +18,15 @@ async function start(host = 'localhost') {
     cursors: [] as unknown[],
     /** An ID that the server no longer accepts. */
     expired: 'none',
-    isDown: false,
+    /** Answers instead of the backend while it is set. */
+    fault: undefined as ((response: ServerResponse) => void) | undefined,
   };
   const site = await serve('event-source', {
     port: 0,
     handle(request, response) {
       const cursor = request.headers['last-event-id'];
       server.cursors.push(cursor);
-      if (server.isDown) response.destroy();
+      if (server.fault) server.fault(response);
       else if (cursor === server.expired) response.writeHead(410).end();
       else handle(request, response);
     },
@@ -107,14 +109,18 @@ it('a listener that throws does not interrupt catching up', async () => {
   await shows(paused, ['before', 'after']);
 });
 
-it('a tab keeps trying to catch up while it cannot reach the server', async () => {
+it.each<[string, (response: ServerResponse) => void]>([
+  ['drops the connection', (response) => response.destroy()],
+  ['answers 503', (response) => response.writeHead(503).end()],
+  ['never answers', () => undefined],
+])('a tab tries to catch up again if the server %s', async (_name, fault) => {
   const { server, paused, resume, hasOneConnection } = await startWithGap();
   await hasOneConnection();
-  server.isDown = true;
+  server.fault = fault;
   await resume();
   await expect.poll(() => server.cursors, PATIENTLY).toContain('1');
   await sleep(500); // outlasts Chromium's own retry on a fresh socket
-  server.isDown = false;
+  server.fault = undefined;
   await shows(paused, ['before', 'missed']);
   await hasOneConnection();
 });
