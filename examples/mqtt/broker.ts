@@ -39,8 +39,8 @@ async function connect({ previous, emit, publish, fail, signal }: Context<string
   if (!sessionPresent && topics.size > 0) await client.subscribeAsync(previous, { qos: 1 });
   return {
     async subscribe(topic: string) {
-      publish([...topics.add(topic)]);
       await client.subscribeAsync(topic, { qos: 1 }); // this also brings the retained message
+      publish([...topics.add(topic)]);
     },
     async send({ topic, text }: { topic: string; text: string }) {
       await client.publishAsync(topic, text, { qos: 1, retain: true });
@@ -50,22 +50,45 @@ async function connect({ previous, emit, publish, fail, signal }: Context<string
 
 export const broker = shared('broker', connect, { initial: [], retry: ['subscribe'] });
 
-/** Passes a topic's retained message and then each new one to `listener`, until `signal` aborts. */
-export async function follow(
+/**
+ * Passes a topic's retained message and then each new one to `listener`, until the returned function
+ * is called. `onGap` runs if this tab may have missed some.
+ */
+export function follow(
   topic: string,
   listener: (text: string) => void,
-  signal?: AbortSignal,
-) {
+  onGap = () => console.warn(`This tab may have missed messages on ${topic}`),
+): () => void {
   let last: string | undefined;
-  const onMessage = (message: Message) => {
+  let state: 'unsubscribed' | 'subscribing' | 'subscribed' = 'unsubscribed';
+
+  function receive(message: Message) {
     // The retained message comes again whenever another tab subscribes. The flag alone does not
     // identify that repeat, because some brokers also leave it on the messages that they queued.
     if (message.topic !== topic || (message.isRetained && message.text === last)) return;
     last = message.text;
     listener(message.text);
+  }
+
+  async function review() {
+    const { value: topics, status } = broker.getSnapshot();
+    // Clearing site data starts a new session, which has no topics.
+    if (state === 'subscribed' && !topics.includes(topic)) state = 'unsubscribed';
+    if (state !== 'unsubscribed' || status !== 'ready') return;
+    state = 'subscribing';
+    try {
+      await broker.api.subscribe(topic, { timeoutMs: Infinity });
+      state = 'subscribed';
+    } catch (error) {
+      console.error(`Could not subscribe to ${topic}`, error);
+      state = 'unsubscribed'; // tries again after the next change, such as a reconnect
+    }
+  }
+
+  const stop = broker.listen(receive, { onGap });
+  const unsubscribe = broker.subscribe(review);
+  return () => {
+    unsubscribe();
+    stop();
   };
-  const onGap = () => console.warn(`This tab may have missed messages on ${topic}`);
-  const stop = broker.listen(onMessage, { onGap });
-  signal?.addEventListener('abort', stop);
-  await broker.api.subscribe(topic, { timeoutMs: Infinity });
 }

@@ -6,7 +6,7 @@ const input = element<HTMLInputElement>('input');
 element('#topic').textContent = `#${topic}`;
 broker.subscribe(showStatus);
 showLogin(broker);
-attempt(() => follow(topic, (text) => element('#list').append(listItem(text))));
+follow(topic, (text) => element('#list').append(listItem(text)));
 
 element('form').onsubmit = (event) => {
   event.preventDefault();

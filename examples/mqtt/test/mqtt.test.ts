@@ -83,6 +83,64 @@ it('a tab that is paused while the leader closes warns that it may have missed m
   await paused.getByRole('listitem').getByText('after').waitFor();
 });
 
+it('a lone tab subscribes after its factory has thrown once', async () => {
+  const { room, tabs } = await start();
+  const [page] = (await tabs.open(1, '?topic=random')) as [Page];
+  await page.addInitScript(failFirstConnection);
+  const warned = page.waitForEvent('console', (line) => line.text().includes('Broken'));
+  await page.goto(page.url().replace('random', 'general'));
+  await warned;
+  room.post('after', { topic: 'general', text: 'after' });
+  await expectLists([page], [['after']]);
+});
+
+it('every tab subscribes again after site data is cleared', async () => {
+  const { room, broker, tabs } = await start();
+  const trio = await tabs.trio();
+  const [leader] = trio;
+  await say(leader, 'before');
+  const reconnected = new Promise((resolve) => broker.once('clientReady', resolve));
+  const session = await leader.context().newCDPSession(leader);
+  const { origin } = new URL(leader.url());
+  await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+  await reconnected;
+  room.post('after', { topic: 'general', text: 'after' });
+  for (const page of trio) await expectLists([page], [['before', 'after']]);
+});
+
+it('tabs report a topic that the broker refuses, without flooding it or disturbing others', async () => {
+  const { broker, tabs } = await start();
+  let refusals = 0;
+  broker.authorizeSubscribe = (_client, subscription, done) => {
+    const isRefused = subscription.topic === 'secret';
+    if (isRefused) refusals += 1;
+    done(null, isRefused ? null : subscription);
+  };
+  const [general] = (await tabs.open(1)) as [Page];
+  await say(general, 'before');
+  const errors: string[] = [];
+  general.context().on('console', (line) => line.type() === 'error' && errors.push(line.text()));
+  await tabs.open(2, '?topic=secret');
+  const reports = () => errors.filter((text) => text.includes('Could not subscribe to secret'));
+  await expect.poll(() => reports().length, PATIENTLY).toBeGreaterThanOrEqual(2);
+  await say(general, 'after');
+  // A tab also asks again after a change of leader.
+  expect(refusals).toBeLessThan(6);
+});
+
+function failFirstConnection(): void {
+  let hasFailed = false;
+  globalThis.WebSocket = class extends WebSocket {
+    constructor(url: string | URL, protocols?: string | string[]) {
+      if (!hasFailed && String(url).endsWith('/api/mqtt')) {
+        hasFailed = true;
+        throw new Error('Broken');
+      }
+      super(url, protocols);
+    }
+  };
+}
+
 /** Blocks the page in a request that is never answered, once it has sent `count` PUBACK packets. */
 function hangAfterAcknowledging(count: number): void {
   const { send } = WebSocket.prototype;
