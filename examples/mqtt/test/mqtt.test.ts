@@ -83,6 +83,22 @@ it('a tab that is paused while the leader closes warns that it may have missed m
   await paused.getByRole('listitem').getByText('after').waitFor();
 });
 
+it('a tab that is already connected can follow another topic, and then stop', async () => {
+  const { tabs } = await start();
+  const [random] = (await tabs.open(1, '?topic=random')) as [Page];
+  const [general] = (await tabs.open(1)) as [Page];
+  await say(random, 'retained');
+  await general.evaluate(`import('/mqtt/broker.ts').then(({ follow }) => {
+    globalThis.texts = [];
+    globalThis.unfollow = follow('random', (text) => texts.push(text));
+  })`);
+  await expect.poll(() => general.evaluate('texts'), PATIENTLY).toEqual(['retained']);
+  await general.evaluate('unfollow()');
+  await say(random, 'unwanted');
+  await say(general, 'last');
+  expect(await general.evaluate('texts')).toEqual(['retained']);
+});
+
 it('a lone tab subscribes after its factory has thrown once', async () => {
   const { room, tabs } = await start();
   const [page] = (await tabs.open(1, '?topic=random')) as [Page];
