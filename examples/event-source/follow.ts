@@ -27,6 +27,7 @@ export function follow(listener: (data: string) => void): () => void {
     catchUp = new AbortController();
     // A request that fails or stalls would block this tab. The next one resumes where it stopped.
     deadline = setTimeout(() => {
+      console.warn('Still trying to catch up after another 10 s');
       stopCatchUp();
       review();
     }, 10_000);

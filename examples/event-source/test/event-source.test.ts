@@ -16,18 +16,14 @@ async function start(host = 'localhost') {
   const server = {
     /** The Last-Event-ID of each connection. */
     cursors: [] as unknown[],
-    /** An ID that the server no longer accepts. */
-    expired: 'none',
     /** Answers instead of the backend while it is set. */
     fault: undefined as ((response: ServerResponse) => void) | undefined,
   };
   const site = await serve('event-source', {
     port: 0,
     handle(request, response) {
-      const cursor = request.headers['last-event-id'];
-      server.cursors.push(cursor);
+      server.cursors.push(request.headers['last-event-id']);
       if (server.fault) server.fault(response);
-      else if (cursor === server.expired) response.writeHead(410).end();
       else handle(request, response);
     },
   });
@@ -111,11 +107,14 @@ it('a listener that throws does not interrupt catching up', async () => {
 
 it.each<[string, (response: ServerResponse) => void]>([
   ['drops the connection', (response) => response.destroy()],
+  ['answers 429', (response) => response.writeHead(429).end()],
   ['answers 503', (response) => response.writeHead(503).end()],
   ['never answers', () => undefined],
-])('a tab tries to catch up again if the server %s', async (_name, fault) => {
+])('a tab warns and tries to catch up again if the server %s', async (_name, fault) => {
   const { server, paused, resume, hasOneConnection } = await startWithGap();
   await hasOneConnection();
+  const warnings: string[] = [];
+  paused.on('console', (line) => line.type() === 'warning' && warnings.push(line.text()));
   server.fault = fault;
   await resume();
   await expect.poll(() => server.cursors, PATIENTLY).toContain('1');
@@ -123,11 +122,13 @@ it.each<[string, (response: ServerResponse) => void]>([
   server.fault = undefined;
   await shows(paused, ['before', 'missed']);
   await hasOneConnection();
+  expect(warnings).toContainEqual(expect.stringContaining('Still trying to catch up'));
 });
 
-it('a tab logs the loss and carries on if the server cannot replay what it has missed', async () => {
-  const { server, paused, resume, post } = await startWithGap();
-  server.expired = '1';
+it.each([401, 410])('a tab logs the loss and carries on if its catch-up gets %i', async (code) => {
+  const { server, paused, resume, post, hasOneConnection } = await startWithGap();
+  await hasOneConnection();
+  server.fault = (response) => response.writeHead(code).end();
   const logged = paused.waitForEvent('console', (line) => line.text().includes('missed events'));
   await resume();
   await logged;
