@@ -3,15 +3,31 @@
  * `signal` has aborted (H9a).
  */
 export function guardFiles(signal: AbortSignal, untilAlone: () => Promise<unknown>): void {
+  let retryUntil: number | undefined;
+  const guard = async (write: () => Promise<unknown>): Promise<unknown> => {
+    await untilAlone();
+    retryUntil ??= performance.now() + RELEASE_MS;
+    // Chromium can release a terminated worker's Web Lock before its files. Without the retries, the
+    // next factory would occasionally find its file locked, and every waiting call would reject.
+    while (performance.now() < retryUntil) {
+      signal.throwIfAborted();
+      try {
+        return await write();
+      } catch (error) {
+        if (Object(error).name !== 'NoModificationAllowedError') throw error;
+      }
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+    signal.throwIfAborted();
+    return write();
+  };
   closeFilesOnAbort(signal);
   for (const [className, methods] of Object.entries(WRITES)) {
     const prototype = Object(Object(globalThis)[className]?.prototype);
     for (const method of methods) {
       const write = prototype[method];
-      prototype[method] &&= async function (this: unknown, ...args: unknown[]) {
-        await untilAlone();
-        signal.throwIfAborted();
-        return write.apply(this, args);
+      prototype[method] &&= function (this: unknown, ...args: unknown[]) {
+        return guard(() => write.apply(this, args));
       };
     }
   }
@@ -40,6 +56,10 @@ function closeFilesOnAbort(signal: AbortSignal): void {
     }),
   );
 }
+
+/** How long after this worker's first write a locked file may still belong to its predecessor. */
+const RELEASE_MS = 2000;
+const RETRY_MS = 20;
 
 /** All of these return promises. */
 const WRITES = {

@@ -2,6 +2,7 @@ import { eventStream } from '../../../../src/features/service/index.ts';
 import { type CallContext, type Context, expose } from '../../../../src/features/shared/index.ts';
 
 interface SyncFile {
+  close(): void;
   getSize(): number;
   write(bytes: Uint8Array, options: { at: number }): number;
 }
@@ -24,6 +25,12 @@ async function openFile(name: string): Promise<SyncFile | undefined> {
   return Object(await directory?.getFileHandle(name, { create: true })).createSyncAccessHandle?.();
 }
 
+/** Stands in for an ended worker whose file the browser releases later than its Web Lock. */
+async function holdFile(name: string, ms: number): Promise<void> {
+  const file = await openFile(name);
+  setTimeout(() => file?.close(), ms);
+}
+
 async function cleanUp(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 10));
   record('cleaned');
@@ -37,6 +44,7 @@ export default expose(async ({ key, previous, publish, emit, fail }: Context<num
   emit('hello');
   if (key === 'cleanup') return cleanUp as never;
   record('open', key === 'migration' ? 8000 : 0);
+  if (key === 'lingering') await holdFile(key, 200);
   const file = await openFile(key);
   let ticks = previous;
   let wake = (): void => undefined;
@@ -59,6 +67,7 @@ export default expose(async ({ key, previous, publish, emit, fail }: Context<num
       file?.write(new Uint8Array(1), { at: file.getSize() });
       return file?.getSize() ?? 'no OPFS';
     },
+    openAgain: () => openFile(key).then(() => 'opened'),
     loop,
     /** Unlike `loop`, this is not listed in `retry`. */
     spin: loop,

@@ -215,6 +215,20 @@ describe.runIf(process.platform === 'linux').each([
     expect(events).toEqual(['open', 'open']);
   });
 
+  if (hasFiles) {
+    it('H9a: opening a file waits for the browser to release it', async () => {
+      const tab = await browser.open(`${site.origin}/?key=lingering`);
+      expect(await tab.evaluate(() => page.settle(page.db.api.append()))).toBe(1);
+      expect(events).toEqual(['open']);
+    });
+
+    it("H9a: opening a file that stays locked rejects with the browser's error", async () => {
+      const tab = await open('locked');
+      const outcome = await tab.evaluate(() => page.settle(page.db.api.openAgain()));
+      expect(outcome).toMatchObject({ name: 'NoModificationAllowedError' });
+    });
+  }
+
   it('H7: an endless loop rejects with hung, is not retried, and spares queued calls', async () => {
     await open('loop', HANG_TIMEOUT_MS);
     const caller = await open('loop', HANG_TIMEOUT_MS);
