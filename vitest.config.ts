@@ -32,6 +32,8 @@ export function workerSettings({
     pool: 'forks',
     maxWorkers: workers,
     isolate,
+    // The summary of a run repeats messages but not diffs, and the default of 40 hides an error's code.
+    chaiConfig: { truncateThreshold: 1000 },
     // Simulations allocate many short-lived objects. The other flag shows where a worker hangs.
     execArgv: ['--min-semi-space-size=16', '--trace-sigint'],
     setupFiles: [
