@@ -1,25 +1,25 @@
 /**
  * Makes this worker's writes to OPFS and Cache Storage wait for `untilAlone()`, and refuses them once
  * `signal` has aborted (H9a).
+ *
+ * Early writes to a locked file are retried, because Chromium can release a terminated worker's Web Lock
+ * before its files. The next factory would otherwise throw, and every waiting call would reject.
  */
 export function guardFiles(signal: AbortSignal, untilAlone: () => Promise<unknown>): void {
   let retryUntil: number | undefined;
   const guard = async (write: () => Promise<unknown>): Promise<unknown> => {
     await untilAlone();
     retryUntil ??= performance.now() + RELEASE_MS;
-    // Chromium can release a terminated worker's Web Lock before its files. Without the retries, the
-    // next factory would occasionally find its file locked, and every waiting call would reject.
-    while (performance.now() < retryUntil) {
+    for (;;) {
       signal.throwIfAborted();
+      const isLastAttempt = performance.now() >= retryUntil;
       try {
         return await write();
       } catch (error) {
-        if (Object(error).name !== 'NoModificationAllowedError') throw error;
+        if (isLastAttempt || Object(error).name !== 'NoModificationAllowedError') throw error;
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
-    signal.throwIfAborted();
-    return write();
   };
   closeFilesOnAbort(signal);
   for (const [className, methods] of Object.entries(WRITES)) {
