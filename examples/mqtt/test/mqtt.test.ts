@@ -70,9 +70,13 @@ it('a leader that stops in a burst has passed on every message that it acknowled
   }
 });
 
-it('a tab that is paused while the leader closes warns that it may have missed messages', async () => {
+it('a tab that is paused while the leader closes calls onGap, which warns by default', async () => {
   const { tabs } = await start();
   const [leader, other, paused] = await tabs.trio();
+  await paused.evaluate(`import('/mqtt/broker.ts').then(({ follow }) => {
+    globalThis.gaps = 0;
+    follow('general', () => {}, () => (gaps += 1));
+  })`);
   const resume = await tabs.inject('hangs', paused);
   await say(other, 'missed');
   await tabs.inject('closes', leader);
@@ -81,6 +85,7 @@ it('a tab that is paused while the leader closes warns that it may have missed m
   await resume();
   await warned;
   await paused.getByRole('listitem').getByText('after').waitFor();
+  expect(await paused.evaluate('gaps')).toBeGreaterThan(0);
 });
 
 it('a tab that is already connected can follow another topic, and then stop', async () => {
