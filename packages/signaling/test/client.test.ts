@@ -371,8 +371,32 @@ describe('reconnecting', () => {
     FakeSocket.last.admit();
     client.reconnectNow();
     expect(FakeSocket.last.sent.at(-1)).toBe('{"type":"ping"}');
-    await vi.advanceTimersByTimeAsync(10_000);
-    expect(client.state).toBe('waiting');
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(client.state).toBe('connecting');
+  });
+
+  test('W17: reconnectNow() replaces an attempt that hangs on the previous network', async () => {
+    const client = await connect();
+    client.reconnectNow();
+    await settle();
+    expect(FakeSocket.made.map(({ readyState }) => readyState)).toEqual([2, 0]);
+  });
+
+  test('W17: after a failed probe, four attempts get 3 s each, and later ones the usual time', async () => {
+    const client = await connect();
+    FakeSocket.last.admit();
+    const onAnswer = vi.fn();
+    client.probe(2_000, onAnswer);
+    await vi.advanceTimersByTimeAsync(2_000 + 4 * 3_000);
+    expect(FakeSocket.made).toHaveLength(6);
+    await vi.advanceTimersByTimeAsync(9_000);
+    expect(FakeSocket.made).toHaveLength(6);
+    // A new socket says nothing about whose network had failed (M22).
+    FakeSocket.last.admit();
+    expect(onAnswer).not.toHaveBeenCalled();
+    client.probe(2_000, onAnswer);
+    FakeSocket.last.receive({ type: 'pong' });
+    expect(onAnswer).toHaveBeenCalledOnce();
   });
 
   test('S22: reports a token() failure and retries', async () => {

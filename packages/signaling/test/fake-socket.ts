@@ -54,9 +54,9 @@ export class FakeSocket implements WebSocketLike {
   }
 
   /** Closes the socket from the server side. */
-  end(code: number): void {
+  end(code: number, reason = ''): void {
     this.readyState = 3;
-    this.#fire({ type: 'close', code });
+    this.#fire({ type: 'close', code, reason });
   }
 
   /** Fires `error` without `close`. */

@@ -129,7 +129,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
   joinsPerIpPerMin: {
     limits: {},
     reach: (driver) => {
-      for (let i = 0; i < 120; i += 1) {
+      for (let i = 0; i < 1024; i += 1) {
         driver.open(`s${i}`);
         driver.drop(`s${i}`);
       }
@@ -140,7 +140,7 @@ const cases: Record<keyof Omit<SignalingLimits, 'heartbeatMs' | 'maxBufferedByte
   maxSocketsPerIp: {
     limits: {},
     reach: (driver) => {
-      for (let i = 0; i < 64; i += 1) driver.open(`s${i}`);
+      for (let i = 0; i < 256; i += 1) driver.open(`s${i}`);
     },
     exceed: (driver) => driver.open('more'),
     closed: ['more', 4429],

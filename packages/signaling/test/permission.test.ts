@@ -11,7 +11,10 @@ const request = { room: 'r', token: 't', origin: undefined, address: 'a' };
 async function verdictOn(value: unknown) {
   const errors: string[] = [];
   const onError = (error: unknown) => errors.push((error as Error).message);
-  const verdict = await authorizeClient({ authorize: () => value as boolean, onError }, request);
+  const verdict = await authorizeClient({ authorize: () => value as boolean, onError }, request, {
+    type: 'hello',
+    token: request.token,
+  });
   return { verdict, errors };
 }
 

@@ -10,7 +10,7 @@ import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { startRedis } from '../../../test-support/brokers/redis.mjs';
-import { connectSignaling, roomIdOf } from '../src/index.ts';
+import { connectSignaling, type IceServer, roomIdOf } from '../src/index.ts';
 import { hasConverged } from './converged.ts';
 import { until } from './once.ts';
 import { parsePrometheus } from './prometheus.ts';
@@ -295,6 +295,65 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
   expect(performance.now() - start).toBeLessThan(5_000);
 });
 
+test('S31: the command rejects bad settings without repeating a credential', BUSY, async () => {
+  const file = await bundleCommand();
+  const cases = [
+    ['--turn=turn.example', '', /--turn needs the variable TURN_SECRET/],
+    ['--turn=https://turn.example', 'hunter2', /--turn must be a host/],
+    ['--turn=turn:ada:hunter2@turn.example', 'hunter2', /--turn must be a host/],
+    ['--turn=turn.example:99999', 'hunter2', /--turn must be a host/],
+    ['--turn=stun:turn.example', 'hunter2', /--turn must be a host/],
+    ['--stun=stun://stun.example', '', /--stun must be a URL/],
+    ['--max-sockets-per-ip=0', '', /--max-sockets-per-ip must be 1 or more/],
+  ] as const;
+  for (const [flag, TURN_SECRET, message] of cases) {
+    const { exited, output } = run(file, { PORT: '0', TURN_SECRET }, [flag]);
+    expect(await exited, flag).toBe(1);
+    expect(output()).toMatch(message);
+    expect(output()).not.toContain('hunter2');
+  }
+});
+
+test.each([
+  [[], undefined],
+  [['--stun', 'none'], []],
+  [['--stun', 'stun:[::1]:3479'], ['stun:[::1]:3479']],
+  [
+    ['--turn', 't.example:80'],
+    ['turn:t.example:80', 'turn:t.example:80?transport=tcp'],
+  ],
+  [
+    ['--stun', 'stun:s', '--turn', 'turn:t,turns:t:443'],
+    ['stun:s', 'turn:t', 'turns:t:443'],
+  ],
+])('S31: the command with %j sends %j, and warns of open TURN', async (args: string[], urls) => {
+  const env = { PORT: '0', TURN_SECRET: 'hunter2', LOG: '1' };
+  const { waitForOutput, output } = run(await bundleCommand(), env, args);
+  const ready = await new RawSocket(`${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
+  const servers = ready['iceServers'] as IceServer[] | undefined;
+  expect(servers?.flatMap((server) => server.urls)).toEqual(urls);
+  await waitForOutput(/"joined"/);
+  expect(output().includes('warning: without authorize')).toBe(args.includes('--turn'));
+  expect(output()).not.toMatch(/hunter2|[\w+/]{27}=/);
+});
+
+test.each([
+  { args: [], count: 256, TRUST_PROXY: '', warnings: 1 },
+  { args: ['--max-sockets-per-ip', '300'], count: 300, TRUST_PROXY: '1', warnings: 0 },
+])(
+  'S33: the command admits $count clients of one address, with $warnings warnings about the proxy',
+  async ({ args, count, TRUST_PROXY, warnings }) => {
+    const { waitForOutput, output } = run(await bundleCommand(), { PORT: '0', TRUST_PROXY }, args);
+    const url = await waitForOutput(/(ws:\S+)/);
+    const headers = { 'x-forwarded-for': '192.0.2.1' };
+    const open = (at: number) =>
+      new RawSocket(`${url}/rooms/${roomIdOf(`${at % 10}`)}`, { headers });
+    for (let at = 0; at < count; at += 1) await open(at).enter();
+    expect(await open(0).closed).toBe(4429);
+    expect(output().match(/TRUST_PROXY/g) ?? []).toHaveLength(warnings);
+  },
+);
+
 test('S2: the README example runs unmodified', LIMIT, async () => {
   const { exited, output } = run(await bundleExample('../README.md'));
   expect(await exited).toBe(0);
@@ -323,7 +382,7 @@ test(
     const headers = { origin: APP, 'x-forwarded-for': '192.0.2.1' };
     const { iceServers } = await new RawSocket(url, { headers }).enter({ token: 'good' });
     const credential = expect.stringMatching(/^[\w+/]{27}=$/);
-    expect(iceServers).toEqual([{ urls: TURN, username: expect.any(String), credential }]);
+    expect(iceServers).toEqual([{ urls: [TURN], username: expect.any(String), credential }]);
     const outsider = new RawSocket(url, { headers });
     await outsider.waitFor('welcome');
     outsider.send({ type: 'hello', token: 'bad' });

@@ -1,7 +1,8 @@
-import { Alarm, Backoff, byteLength } from '@doyen/core/internal';
+import { Alarm, Backoff, byteLength, type Deferred, withResolvers } from '@doyen/core/internal';
 import {
   CLOSE,
   HELLO_PARAMETER,
+  type IceGrant,
   type IceServer,
   MAX_DATA_BYTES,
   MAX_OUTAGE_RETRY_MS,
@@ -27,6 +28,12 @@ import { View } from './view.ts';
 
 // Behind some proxies and captive portals, a connection attempt neither succeeds nor fails.
 const CONNECT_TIMEOUT_MS = 10_000;
+// A failed probe suggests that the device is between networks, which Safari reports with no event. An
+// attempt on the old network hangs, so the next few are cut short. Later ones suit a slow network.
+const HURRIED_CONNECT_TIMEOUT_MS = 3_000;
+const HURRIED_ATTEMPTS = 4;
+// After an `online` event, a socket from the previous network is probably dead.
+const ONLINE_PROBE_TIMEOUT_MS = 1_000;
 // Longer than the 25 s by which a server may delay a rejection.
 const READY_TIMEOUT_MS = 30_000;
 // A socket that stays silent this long after a ping is dead, even if it still looks open.
@@ -49,6 +56,12 @@ const MAX_BUFFERED_BYTES = 1024 * 1024;
 const OPEN = 1;
 /** The close code of a socket that ended without a close frame, or never opened. */
 const ABNORMAL_CLOSURE = 1006;
+const REFUSAL_CODES = new Set([
+  ...NON_RETRYABLE,
+  CLOSE.overloaded,
+  CLOSE.rateLimited,
+  CLOSE.roomFull,
+]);
 const MAX_SPREAD_MS = 60_000;
 
 /** Connection settings for a room. */
@@ -80,20 +93,24 @@ export type SignalingState = 'connecting' | 'ready' | 'waiting' | 'closed' | 'fa
 
 /** A connection to one room that reconnects and resumes its session automatically. */
 export class SignalingClient extends SignalingEventTarget {
+  /** @internal Whether the last attempt ended in `token()`, before it had tried the server. */
+  hasTokenFailed = false;
   readonly #options: ClientOptions;
   readonly #backoff: Backoff;
   readonly #view = new View();
   /** The connect timeout, retry delay or heartbeat interval, depending on the state. */
   #timer: Alarm | undefined;
   #pongTimeout: Alarm | undefined;
-  /** Runs while the client waits for an answer to `probe()`. */
-  #probe: Alarm | undefined;
+  /** The calls of `probe()` that await an answer. */
+  readonly #probes: { timeout: Alarm; onAnswer: (() => void) | undefined }[] = [];
+  #hurriedAttemptsLeft = 0;
+  #renewal: Deferred<void> | undefined;
   #state: SignalingState = 'connecting';
   #code: number | undefined;
   #reason = '';
   #peer: string | undefined;
   #resume: string | undefined;
-  #iceServers: readonly IceServer[] | undefined;
+  #ice: IceGrant = {};
   #socket: WebSocketLike | undefined;
   #attempt = 0;
   /** This attempt's request to join. */
@@ -125,7 +142,7 @@ export class SignalingClient extends SignalingEventTarget {
     return this.#state;
   }
 
-  /** The close code that caused the `failed` state. */
+  /** The close code that caused the `failed` or `waiting` state, if the socket was closed. */
   get code(): number | undefined {
     return this.#code;
   }
@@ -135,14 +152,24 @@ export class SignalingClient extends SignalingEventTarget {
     return this.#reason;
   }
 
+  /** @internal Whether the server ended the last connection because it rejected this client. */
+  get isRefused(): boolean {
+    return this.#code !== undefined && REFUSAL_CODES.has(this.#code);
+  }
+
   /** The other peers in the room, as last reported by the server. This is not proof of liveness. */
   get peers(): ReadonlyMap<string, PeerInfo> {
     return this.#view.peers;
   }
 
-  /** STUN and TURN servers that the signaling server sent with its last `ready`. */
+  /** STUN and TURN servers that the signaling server last sent. */
   get iceServers(): readonly IceServer[] | undefined {
-    return this.#iceServers;
+    return this.#ice.iceServers;
+  }
+
+  /** @internal Whether `iceServers` is incomplete, because the server could not issue them. */
+  get hasIceFailed(): boolean {
+    return this.#ice.hasIceFailed === true;
   }
 
   /** @internal How long after its last `ready` the server expected its former clients to return. */
@@ -174,17 +201,35 @@ export class SignalingClient extends SignalingEventTarget {
     return true;
   }
 
-  /** Skips the current backoff delay or, if connected, checks that the socket is alive. */
+  /** Starts a new attempt immediately or, if connected, checks that the socket is alive. */
   reconnectNow(): void {
-    if (this.#state === 'waiting') void this.#connect();
-    else if (this.#state === 'ready') this.#ping();
+    // An attempt that began on the previous network would hang until it timed out.
+    if (this.#state === 'waiting' || this.#state === 'connecting') void this.#connect();
+    else this.probe(ONLINE_PROBE_TIMEOUT_MS);
   }
 
-  /** @internal Pings the server, and reconnects unless it responds within `timeoutMs`. */
-  probe(timeoutMs: number): void {
-    if (this.#state !== 'ready' || this.#probe) return;
-    this.#write(PING);
-    this.#probe = new Alarm(() => void this.#connect(), timeoutMs);
+  /** @internal Pings the server. Calls `onAnswer` if it responds within `timeoutMs`, or else reconnects. */
+  probe(timeoutMs: number, onAnswer?: () => void): void {
+    if (this.#state !== 'ready') return;
+    if (this.#probes.length === 0) this.#write(PING);
+    const timeout = new Alarm(() => {
+      this.#hurriedAttemptsLeft = HURRIED_ATTEMPTS;
+      void this.#connect();
+    }, timeoutMs);
+    this.#probes.push({ timeout, onAnswer });
+  }
+
+  /**
+   * @internal Asks for fresh `iceServers`. Reconnecting would get them too, but would meanwhile hide
+   * this client from newcomers. Resolves on the answer or a disconnect, and rejects if `token()` fails.
+   */
+  async renewIceServers(): Promise<void> {
+    if (this.#state !== 'ready') return;
+    const token = await this.#readToken();
+    if (this.state !== 'ready') return;
+    this.#write(JSON.stringify({ type: 'renew', token }));
+    this.#renewal ??= withResolvers();
+    await this.#renewal.promise;
   }
 
   /** @internal Tries again, with backoff, after a refusal that would otherwise be final. */
@@ -209,25 +254,33 @@ export class SignalingClient extends SignalingEventTarget {
     const attempt = this.#attempt;
     this.#spreadMs = undefined;
     this.#isWelcomed = false;
-    this.#after(CONNECT_TIMEOUT_MS, () => this.#retryUnanswered());
+    this.hasTokenFailed = false;
+    this.#code = undefined;
+    this.#reason = '';
+    if (this.#hurriedAttemptsLeft > 0) {
+      this.#hurriedAttemptsLeft -= 1;
+      this.#after(HURRIED_CONNECT_TIMEOUT_MS, () => void this.#connect());
+    } else this.#after(CONNECT_TIMEOUT_MS, () => this.#retryUnanswered());
     this.#setState('connecting');
     try {
-      // Deferred, so that the application can add listeners after the constructor returns.
-      const token = await Promise.resolve().then(() => this.#options.token?.());
-      if (attempt !== this.#attempt) return;
-      if (
-        token !== undefined &&
-        !(typeof token === 'string' && byteLength(token) <= MAX_TOKEN_LENGTH)
-      )
-        throw new TypeError(
-          `token must be at most ${MAX_TOKEN_LENGTH} bytes, got ${typeof token === 'string' ? 'more' : token}`,
-        );
-      this.#open(token);
+      const token = await this.#readToken();
+      if (attempt === this.#attempt) this.#open(token);
     } catch (cause) {
       if (attempt !== this.#attempt) return;
+      this.hasTokenFailed = true;
       this.#retry();
       this.dispatchEvent(new SignalingErrorEvent('token_failed', { cause }));
     }
+  }
+
+  async #readToken(): Promise<string | undefined> {
+    // Deferred, so that the application can add listeners after the constructor returns.
+    const token = await Promise.resolve().then(() => this.#options.token?.());
+    const isText = typeof token === 'string';
+    if (token === undefined || (isText && byteLength(token) <= MAX_TOKEN_LENGTH)) return token;
+    throw new TypeError(
+      `token must be at most ${MAX_TOKEN_LENGTH} bytes, got ${isText ? 'more' : token}`,
+    );
   }
 
   #open(token: string | undefined): void {
@@ -259,9 +312,11 @@ export class SignalingClient extends SignalingEventTarget {
   }
 
   #receive(text: string): void {
+    const probes = [...this.#probes];
     this.#cancelPongTimeouts();
     const message = parseServerMessage(text);
     if (message !== undefined) this.#handle(message);
+    for (const { onAnswer } of probes) onAnswer?.();
   }
 
   #handle(message: ServerMessage): void {
@@ -271,6 +326,10 @@ export class SignalingClient extends SignalingEventTarget {
         return;
       case 'ready':
         this.#handleReady(message);
+        return;
+      case 'renewed':
+        this.#ice = message;
+        this.#endRenewal();
         return;
       case 'peers':
         for (const event of this.#view.replace(message.peers)) this.dispatchEvent(event);
@@ -288,7 +347,8 @@ export class SignalingClient extends SignalingEventTarget {
         return;
       case 'error':
         // A close follows, but a Durable Object is slow to hang up on a socket that has sent nothing.
-        if (message.code === 'room_full' && this.#state === 'connecting') this.#retry();
+        if (message.code === 'room_full' && this.#state === 'connecting')
+          this.#handleClose(CLOSE.roomFull, 'room full');
         this.dispatchEvent(new SignalingErrorEvent(message.code, message));
         return;
       case 'draining':
@@ -306,6 +366,7 @@ export class SignalingClient extends SignalingEventTarget {
     if (this.#state !== 'connecting') return;
     const { heartbeatMs, limits, hasHello } = message;
     this.#isWelcomed = true;
+    this.#hurriedAttemptsLeft = 0;
     // The outage has run the backoff up to 30 s. A second restart would leave the client away that long.
     if (this.#unansweredCount > 0) this.#backoff.reset();
     this.#unansweredCount = 0;
@@ -319,7 +380,7 @@ export class SignalingClient extends SignalingEventTarget {
     if (this.#state !== 'connecting') return;
     this.#peer = message.peer;
     this.#resume = message.resume;
-    this.#iceServers = message.iceServers;
+    this.#ice = message;
     this.#warmupMs = Math.min(message.warmupMs ?? 0, WARMUP_MS);
     this.#view.replace(message.peers);
     this.#readyAtMs = performance.now();
@@ -344,16 +405,16 @@ export class SignalingClient extends SignalingEventTarget {
     this.#pongTimeout ??= new Alarm(() => this.#retry(), PONG_TIMEOUT_MS);
   }
 
-  #handleClose(code: number, reason: string | undefined): void {
-    if (NON_RETRYABLE.has(code)) this.#fail(code, reason);
+  #handleClose(code: number, reason = ''): void {
+    this.#code = code;
+    this.#reason = reason;
+    if (NON_RETRYABLE.has(code)) this.#fail();
     else if (code === ABNORMAL_CLOSURE && !this.#isWelcomed) this.#retryUnanswered();
     else this.#retry();
   }
 
-  #fail(code?: number, reason = ''): void {
+  #fail(): void {
     this.#disconnect();
-    this.#code = code;
-    this.#reason = reason;
     this.#setState('failed');
   }
 
@@ -389,6 +450,12 @@ export class SignalingClient extends SignalingEventTarget {
     this.#peer = undefined;
     this.#timer?.cancel();
     this.#cancelPongTimeouts();
+    this.#endRenewal();
+  }
+
+  #endRenewal(): void {
+    this.#renewal?.resolve();
+    this.#renewal = undefined;
   }
 
   /** Replaces the pending timer. */
@@ -400,8 +467,7 @@ export class SignalingClient extends SignalingEventTarget {
   #cancelPongTimeouts(): void {
     this.#pongTimeout?.cancel();
     this.#pongTimeout = undefined;
-    this.#probe?.cancel();
-    this.#probe = undefined;
+    for (const { timeout } of this.#probes.splice(0)) timeout.cancel();
   }
 
   #setState(state: SignalingState): void {

@@ -5,8 +5,9 @@ import { addressKey, checkOrigins, earlyHelloOf, isOriginAllowed } from '../hub/
 import { type Effect, Hub, type HubMetrics, type HubState, LogEvent } from '../hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
 import { checkRemoval } from '../hub/permission.ts';
+import { checkTurn } from '../hub/turn.ts';
 import { base64url } from '../protocol/base64url.ts';
-import type { HelloMessage } from '../protocol/client-messages.ts';
+import type { AccessMessage } from '../protocol/client-messages.ts';
 import { closing } from '../protocol/closing.ts';
 import { CLOSE, isRoomId, PING, PONG, SUBPROTOCOL } from '../protocol/protocol.ts';
 import { sha256 } from '../protocol/sha256.ts';
@@ -62,6 +63,7 @@ export class DurableRoom implements SignalingRoom {
       'signalingRoom()',
     );
     checkOrigins(options.origins, 'signalingRoom()');
+    checkTurn(options.turn, 'signalingRoom()');
     this.#ctx = ctx;
     this.#options = options;
     this.#limits = resolveLimits(options.limits);
@@ -169,7 +171,7 @@ export class DurableRoom implements SignalingRoom {
       if (socket === undefined) continue;
       if (effect.type === 'send') this.#apply(this.#deliver(socket, effect));
       else if (effect.type === 'close') socket.close(effect.code, effect.reason);
-      else void this.#authorize(attachmentOf(socket), effect.hello);
+      else void this.#authorize(attachmentOf(socket), effect.request);
     }
   }
 
@@ -196,9 +198,8 @@ export class DurableRoom implements SignalingRoom {
     return deliver(this.#hub, socket, effect, { maxBufferedBytes, now: Date.now() });
   }
 
-  async #authorize({ id, ...known }: Attachment, { token, resume }: HelloMessage): Promise<void> {
-    const isReturning = resume !== undefined;
-    const verdict = await authorizeClient(this.#options, { ...known, token }, { isReturning });
+  async #authorize({ id, ...known }: Attachment, request: AccessMessage): Promise<void> {
+    const verdict = await authorizeClient(this.#options, known, request);
     // A ping on a resumed socket confirms the new resume token, so revoke the previous one first.
     this.#syncPings();
     this.#apply(this.#hub.authorized(id, verdict, Date.now()));

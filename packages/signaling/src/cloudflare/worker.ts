@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 
+import { warnIfTurnIsOpen } from '../hub/access.ts';
 import { roomOf } from '../hub/gate.ts';
 import type { Removal } from '../hub/hub.ts';
 import { checkRemoval } from '../hub/permission.ts';
@@ -20,6 +21,7 @@ export type { Origins } from '../hub/gate.ts';
 export type { HubMetrics, LogEvent, Removal } from '../hub/hub.ts';
 export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
 export type { Permission } from '../hub/permission.ts';
+export type { TurnOptions } from '../hub/turn.ts';
 export type { SignalingRoom, SignalingRoomOptions } from './durable-room.ts';
 export type { RoomContext, RoomNamespace, RoomSocket } from './types.ts';
 
@@ -38,9 +40,14 @@ export function signalingRoom<Env = unknown>(
   ctx: RoomContext,
   env: Env,
 ) => SignalingRoom {
+  let isFirstRoom = true;
   return class extends DurableRoom {
     constructor(ctx: RoomContext, env: Env) {
-      super(ctx, options(env));
+      const given = options(env);
+      super(ctx, given);
+      // Every room runs this each time it wakes.
+      if (isFirstRoom) warnIfTurnIsOpen(given);
+      isFirstRoom = false;
     }
   };
 }

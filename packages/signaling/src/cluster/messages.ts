@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { Removal, Verdict } from '../hub/hub.ts';
 import type { SignalingLimits } from '../hub/limits.ts';
 import { checkRemoval } from '../hub/permission.ts';
-import { CLOSE, iceServers, id, isRoomId, ref } from '../protocol/protocol.ts';
+import { CLOSE, iceGrant, id, isRoomId, ref } from '../protocol/protocol.ts';
 import { count, parseJson, read } from '../protocol/schema.ts';
 
 /** The maximum number of other instances that one instance tracks. */
@@ -22,7 +22,7 @@ const room = v.pipe(v.string(), v.check(isRoomId));
 const verdict: v.GenericSchema<unknown, Verdict> = v.union([
   v.object({
     isAllowed: v.literal(true),
-    iceServers: v.exactOptional(iceServers),
+    ...iceGrant,
     user: v.exactOptional(v.string()),
     validMs: v.exactOptional(count),
   }),
@@ -34,7 +34,11 @@ const verdict: v.GenericSchema<unknown, Verdict> = v.union([
  * connected to.
  */
 const stamp = { from: id, generation: count, number: count, socket: count };
-const hello = v.object({ type: v.literal('hello'), token: v.exactOptional(v.string()) });
+const request = v.object({
+  type: v.picklist(['hello', 'renew']),
+  token: v.exactOptional(v.string()),
+  resume: v.exactOptional(id),
+});
 const signal = v.object({ from: id, ref: v.exactOptional(ref) });
 const who = v.custom<Removal>((value) => {
   try {
@@ -82,7 +86,7 @@ const instanceMessage = v.variant('type', [
     signal: v.exactOptional(signal),
   }),
   v.object({ type: v.literal('close'), ...stamp, code: closeCode, reason }),
-  v.object({ type: v.literal('authorize'), ...stamp, hello }),
+  v.object({ type: v.literal('authorize'), ...stamp, request }),
 ]);
 
 /** Any message between instances. */

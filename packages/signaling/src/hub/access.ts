@@ -1,11 +1,14 @@
-import { FUNCTION, formatValue, OBJECT, type Rules } from '@doyen/core/internal';
-import { type IceServer, iceServers, isIceServers } from '../protocol/protocol.ts';
+import { FUNCTION, formatDuration, OBJECT, type Rules } from '@doyen/core/internal';
+import type { AccessMessage } from '../protocol/client-messages.ts';
+import { type IceGrant, type IceServer, iceServers, isIceServers } from '../protocol/protocol.ts';
 import { read } from '../protocol/schema.ts';
 import type { Verdict } from './effect.ts';
 import type { Origins } from './gate.ts';
 import type { SignalingLimits } from './limits.ts';
 import type { LogEvent } from './log-event.ts';
 import { type Permission, readPermission } from './permission.ts';
+import { issueCredentials, type TurnOptions } from './turn.ts';
+import { TIMED_OUT, within } from './within.ts';
 
 /** Describes a client that is asking to join a room. */
 export interface AuthorizeRequest {
@@ -21,7 +24,7 @@ export interface AuthorizeRequest {
  * The source of an error passed to `onError`.
  *
  * - `authorize`: the hook threw or returned an invalid value, so the client was not admitted.
- * - `iceServers`: the hook threw or returned an invalid value, so the client got no ICE servers.
+ * - `iceServers`: the hook threw, timed out or returned an invalid value. The client will ask again.
  * - `address`: the hook threw, so the socket's own address was used.
  * - `log`: the hook threw, so the event was dropped.
  * - `server`: accepting a connection failed. Check the file descriptor limit.
@@ -45,9 +48,14 @@ export interface AccessOptions {
   readonly origins?: Origins;
   /** Overrides for `DEFAULT_LIMITS`. */
   readonly limits?: Partial<SignalingLimits>;
+  /** Issues each admitted client expiring credentials for this TURN server, besides `iceServers`. */
+  readonly turn?: TurnOptions;
   /**
-   * STUN and TURN servers to send to clients, or a function that is called for each admitted
-   * client.
+   * STUN and TURN servers to send to clients, or a function that is called whenever a client joins or
+   * renews its credentials. If it throws or takes over 1.5 s, the client joins anyway and asks again.
+   * An empty list turns STUN off.
+   *
+   * @defaultValue none, so unless `turn` is set, clients use the default of `webrtc()`
    */
   readonly iceServers?:
     | readonly IceServer[]
@@ -73,6 +81,8 @@ export const ACCESS: Rules<AccessOptions> = {
   },
   // `resolveLimits` checks each limit.
   limits: OBJECT,
+  // `checkTurn` checks each field.
+  turn: { ...OBJECT, isSecret: true },
   iceServers: {
     expected: 'an array of { urls } or a function',
     isMet: (servers) => typeof servers === 'function' || isIceServers(servers),
@@ -81,12 +91,25 @@ export const ACCESS: Rules<AccessOptions> = {
   onError: FUNCTION,
 };
 
+/** TURN traffic costs its operator money, and `origins` keeps out only other sites' pages. */
+export function warnIfTurnIsOpen({ authorize, turn, iceServers: source }: AccessOptions): void {
+  const hasCredentials =
+    turn || typeof source === 'function' || source?.some(({ credential }) => credential);
+  if (authorize || !hasCredentials) return;
+  console.warn(
+    'doyen-signaling: warning: without authorize, anyone who can reach this server gets the TURN credentials that it issues, and can relay traffic at your expense. See "Authorize users" in the deployment guide.',
+  );
+}
+
 /** Runs the application's `authorize` and `iceServers` hooks for a client. */
 export async function authorizeClient(
   options: AccessOptions,
-  request: AuthorizeRequest,
-  { isReturning } = { isReturning: false },
+  client: Omit<AuthorizeRequest, 'token'>,
+  message: AccessMessage,
 ): Promise<Verdict> {
+  const request = { ...client, token: message.token };
+  const isRenewal = message.type === 'renew';
+  const isReturning = isRenewal || message.resume !== undefined;
   let permission: Permission | undefined;
   try {
     permission = await permissionOf(options, request);
@@ -96,34 +119,38 @@ export async function authorizeClient(
   }
   if (permission === undefined) return { isAllowed: false };
   const { user, expiresAt } = permission;
-  const servers = await iceServersFor(options, request);
+  const ice = await grantIce(options, request, isRenewal ? RENEWAL_WAIT_MS : JOIN_WAIT_MS);
   const validMs = expiresAt === undefined ? undefined : expiresAt - Date.now();
   if (validMs !== undefined && validMs <= 0) return { isAllowed: false };
   return {
     isAllowed: true,
     ...(user !== undefined && { user }),
     ...(validMs !== undefined && { validMs }),
-    ...(servers && { iceServers: servers }),
+    ...ice,
   };
 }
 
-async function iceServersFor(
+async function grantIce(
   options: AccessOptions,
   request: AuthorizeRequest,
-): Promise<readonly IceServer[] | undefined> {
-  const { iceServers: source } = options;
+  timeoutMs: number,
+): Promise<IceGrant> {
+  const { iceServers: source, turn } = options;
+  if (!source && !turn) return {};
+  const issued = turn ? [await issueCredentials(turn)] : [];
   try {
-    const given = typeof source === 'function' ? await source(request) : source;
-    const servers = read(iceServers, given);
-    if (given && !servers)
-      throw new TypeError(
-        `iceServers() must return an array of { urls }, got ${formatValue(given)}`,
-      );
-    return servers;
+    const given =
+      typeof source === 'function' ? await within(timeoutMs, source(request)) : (source ?? []);
+    if (given === TIMED_OUT)
+      throw new Error(`iceServers() timed out after ${formatDuration(timeoutMs)}`);
+    const servers = Array.isArray(given) && read(iceServers, [...given, ...issued]);
+    // Quoting the value could put credentials in the log.
+    if (!servers) throw new TypeError('iceServers() must return an array of { urls }');
+    return { iceServers: servers };
   } catch (error) {
     // Admit the client anyway: it can still reach peers on its own network.
     report(options, error, 'iceServers');
-    return undefined;
+    return { iceServers: issued, hasIceFailed: true };
   }
 }
 
@@ -168,3 +195,8 @@ export function report({ onError }: AccessOptions, error: unknown, where: ErrorS
   if (onError !== undefined) onError(error, where);
   else console.error(`doyen-signaling: ${where} failed:`, error);
 }
+
+/** A node that has not met the others within 3 s elects itself, so a join cannot wait that long. */
+const JOIN_WAIT_MS = 1_500;
+/** Nothing waits for a renewal, so even a slow provider eventually gets through. */
+const RENEWAL_WAIT_MS = 8_000;

@@ -1,6 +1,6 @@
-import type { HelloMessage } from '../protocol/client-messages.ts';
+import type { AccessMessage } from '../protocol/client-messages.ts';
 import type { Closing } from '../protocol/closing.ts';
-import type { IceServer } from '../protocol/protocol.ts';
+import type { IceGrant } from '../protocol/protocol.ts';
 
 /** An action for the host to execute, in order. `C` is the host's socket handle. */
 export type Effect<C> =
@@ -12,7 +12,7 @@ export type Effect<C> =
       readonly signal?: SignalOrigin;
     }
   | ({ readonly type: 'close'; readonly socket: C } & Closing)
-  | { readonly type: 'authorize'; readonly socket: C; readonly hello: HelloMessage };
+  | { readonly type: 'authorize'; readonly socket: C; readonly request: AccessMessage };
 
 /** The sender and correlation id of a signal. */
 export interface SignalOrigin {
@@ -30,9 +30,8 @@ export type Verdict =
     };
 
 /** A verdict that admits the client. */
-export interface AllowedVerdict {
+export interface AllowedVerdict extends IceGrant {
   readonly isAllowed: true;
-  readonly iceServers?: readonly IceServer[];
   /** The application's user id. Per-address limits also apply per user. */
   readonly user?: string;
   /** Milliseconds until the client must reauthorize. By default the permission never expires. */

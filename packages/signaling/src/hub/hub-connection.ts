@@ -25,6 +25,8 @@ type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 export interface Connection<C> extends Writable<ConnectionState<C>> {
   readonly traffic: Traffic;
   hello: HelloMessage | undefined;
+  /** When the client last asked for fresh ICE servers, if it has. */
+  renewedAt?: number;
   /** Removals requested while authorization was pending, which the verdict may not reflect. */
   removals: readonly Removal[];
   member: Member<C> | undefined;
@@ -52,7 +54,7 @@ export function newConnection<C>(
 }
 
 export function stateOf<C>(connection: Connection<C>): ConnectionState<C> {
-  const { traffic, hello, removals, member, ...state } = connection;
+  const { traffic, hello, renewedAt, removals, member, ...state } = connection;
   return state;
 }
 

@@ -1,6 +1,7 @@
 // The signaling state machine. It is free of I/O, so that Node and Durable Objects can share it.
 import { byteLength } from '@doyen/core/internal';
 import {
+  type AccessMessage,
   type ClientMessage,
   type HelloMessage,
   parseClientMessage,
@@ -11,7 +12,8 @@ import { type Closing, closing, isRefusal } from '../protocol/closing.ts';
 import {
   CLOSE,
   type ErrorCode,
-  type IceServer,
+  type IceGrant,
+  MIN_RENEWAL_INTERVAL_MS,
   PING,
   PONG,
   type ServerMessage,
@@ -190,7 +192,9 @@ export class Hub<C> {
   /** Handles the result of an `authorize` effect. Ignored if the socket has closed. */
   authorized(socket: C, verdict: Verdict, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
-    if (connection?.phase !== 'authorizing') return [];
+    if (connection?.phase === 'joined' && connection.renewedAt !== undefined)
+      this.#send(socket, { type: 'renewed', ...iceGrantOf(verdict) });
+    if (connection?.phase !== 'authorizing') return this.#drain();
     if (verdict.isAllowed) this.#join(connection, verdict, now);
     else {
       this.#revision += 1;
@@ -361,6 +365,7 @@ export class Hub<C> {
     }
     if (message.type === 'ping') this.#effects.push({ type: 'send', socket, text: PONG });
     if (message.type === 'signal') this.#signal(member, message);
+    if (message.type === 'renew') this.#renew(connection, message, now);
   }
 
   #hello(connection: Connection<C>, hello: HelloMessage, now: number): void {
@@ -368,7 +373,16 @@ export class Hub<C> {
     connection.phase = 'authorizing';
     connection.deadline = now + this.#limits.helloTimeoutMs;
     connection.hello = hello;
-    this.#effects.push({ type: 'authorize', socket: connection.socket, hello });
+    this.#effects.push({ type: 'authorize', socket: connection.socket, request: hello });
+  }
+
+  /** Each request runs the application's hooks, which cost far more than relaying a signal. */
+  #renew(connection: Connection<C>, request: AccessMessage, now: number): void {
+    const { socket, renewedAt = -Infinity } = connection;
+    if (now < renewedAt + MIN_RENEWAL_INTERVAL_MS)
+      return this.#send(socket, { type: 'renewed', hasIceFailed: true });
+    connection.renewedAt = now;
+    this.#effects.push({ type: 'authorize', socket, request });
   }
 
   #signal(sender: Member<C>, { to, data, ref }: ClientMessage & { type: 'signal' }): void {
@@ -381,7 +395,7 @@ export class Hub<C> {
   }
 
   #join(connection: Connection<C>, verdict: AllowedVerdict, now: number): void {
-    const { user, validMs = FOREVER_MS, iceServers } = verdict;
+    const { user, validMs = FOREVER_MS } = verdict;
     if (user !== undefined && !this.#sockets.assign(connection, user, now)) {
       this.#disconnect(connection, closing('too many sockets of this user'), now);
       return;
@@ -404,18 +418,18 @@ export class Hub<C> {
     this.#evict(placed.replaced, closing(resumed ? 'replaced' : 'room full'));
     this.#revision += 1;
     this.#sockets.markJoined(connection, placed.member, now + validMs);
-    this.#ready(placed.member, { socket, isBack: resumed !== undefined, iceServers, now });
+    this.#ready(placed.member, { socket, isBack: resumed !== undefined, verdict, now });
     this.#emitLog('joined', connection);
   }
 
-  #ready(member: Member<C>, { socket, isBack, iceServers, now }: Admission<C>): void {
+  #ready(member: Member<C>, { socket, isBack, verdict, now }: Admission<C>): void {
     const { peer, seq, room } = member;
     const peers = room.viewOf(member);
     const resume = this.#presence.renewToken(member);
-    const servers = iceServers === undefined ? {} : { iceServers };
+    const ice = iceGrantOf(verdict);
     const warmupMs = Math.ceil((this.#warmupEndsAt?.() ?? now) - now);
     const warmup = warmupMs > 0 ? { warmupMs } : {};
-    this.#send(socket, { type: 'ready', peer, resume, peers, seq, ...servers, ...warmup });
+    this.#send(socket, { type: 'ready', peer, resume, peers, seq, ...ice, ...warmup });
     // Makes a resuming client replace any peer list that it kept while disconnected.
     if (isBack) this.#send(socket, { type: 'peers', peers, seq });
   }
@@ -498,10 +512,16 @@ export class Hub<C> {
   }
 }
 
+function iceGrantOf(verdict: Verdict): IceGrant {
+  if (!verdict.isAllowed) return { hasIceFailed: true };
+  const { iceServers, hasIceFailed } = verdict;
+  return { ...(iceServers && { iceServers }), ...(hasIceFailed && { hasIceFailed }) };
+}
+
 interface Admission<C> {
   readonly socket: C;
   readonly isBack: boolean;
-  readonly iceServers: readonly IceServer[] | undefined;
+  readonly verdict: AllowedVerdict;
   readonly now: number;
 }
 

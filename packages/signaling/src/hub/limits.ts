@@ -64,9 +64,9 @@ export const DEFAULT_LIMITS: SignalingLimits = Object.freeze({
   bytesPerSec: 64 * 1024,
   bytesBurst: 1024 * 1024,
   maxBadMessages: 3,
-  // Many users may share one address behind a NAT.
-  joinsPerIpPerMin: 120,
-  maxSocketsPerIp: 64,
+  // A school has one address: three classes can each open a room and a job, and reload a few times.
+  joinsPerIpPerMin: 1_024,
+  maxSocketsPerIp: 256,
   // About 0.8 GB, at 40 kB per socket including TLS and kernel buffers.
   maxSockets: 20_000,
   maxRooms: 20_000,

@@ -3,10 +3,11 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 /** The `doyen-signaling` command, which runs a standalone server. */
-import { formatValue } from '@doyen/core/internal';
+import { checkValue, formatValue } from '@doyen/core/internal';
 import { connectRedis } from '../cluster/redis-connection.ts';
 import { report } from '../hub/access.ts';
 import { pathOf } from '../hub/gate.ts';
+import { isStunUrl, TURN } from '../hub/turn.ts';
 import { boundedServer, startListening } from './connections.ts';
 import {
   createSignalingServer,
@@ -26,11 +27,19 @@ Options:
   --host <address>  Address to listen on (default: 127.0.0.1)
   --port <port>     Port to listen on, or 0 for any free port (default: 8787)
   --origins <list>  Comma-separated allowed origins, or * (default: same host and port)
+  --turn <list>     TURN server to issue credentials for, which needs TURN_SECRET: a host for
+                    both UDP and TCP, or comma-separated turn: and turns: URLs
+  --stun <url>      STUN server for clients, or none (default: the TURN server if there is
+                    one, and otherwise stun:stun.cloudflare.com:3478)
+  --max-sockets-per-ip <count>
+                    Connections allowed from one address (default: ${DEFAULT_LIMITS.maxSocketsPerIp})
   -v, --version     Print the version
   -h, --help        Print this help
 
 Environment variables:
-  HOST, PORT, ORIGINS  Used when the matching option is not given
+  HOST, PORT, ORIGINS, TURN, STUN, MAX_SOCKETS_PER_IP
+                       Used when the matching option is not given
+  TURN_SECRET          The TURN server's shared secret (coturn's static-auth-secret)
   TRUST_PROXY=1        Use the last X-Forwarded-For entry as the client address
   LOG=1                Log joins, disconnects and rejections as JSON lines
   REDIS_URL            Share rooms with other servers through this Redis instance
@@ -51,6 +60,9 @@ function parseFlags() {
     host: { type: 'string' },
     port: { type: 'string' },
     origins: { type: 'string' },
+    turn: { type: 'string', multiple: true },
+    stun: { type: 'string' },
+    'max-sockets-per-ip': { type: 'string' },
     version: { type: 'boolean', short: 'v' },
     help: { type: 'boolean', short: 'h' },
   } as const;
@@ -67,6 +79,36 @@ function originsFrom(text: string | undefined): { origins?: Origins } {
   if (text === undefined || text === '') return {};
   return { origins: text === '*' ? '*' : text.split(',').map((origin) => origin.trim()) };
 }
+
+function turnFrom(text: string | undefined): SignalingServerOptions {
+  if (text === undefined) return {};
+  const urls = text.split(',').map((url) => url.trim());
+  for (const url of urls) checkValue('--turn', url, TURN.urls);
+  const secret = variable('TURN_SECRET');
+  if (secret) return { turn: { urls, secret } };
+  throw new TypeError(`--turn needs the variable TURN_SECRET. Set it to ${TURN.secret.expected}.`);
+}
+
+function stunFrom(text: string | undefined): SignalingServerOptions {
+  if (text === undefined) return {};
+  if (text === 'none') return { iceServers: [] };
+  if (isStunUrl(text)) return { iceServers: [{ urls: text }] };
+  throw new RangeError('--stun must be a URL such as stun:stun.example:3478, or none');
+}
+
+function limitsFrom(text: string | undefined): SignalingServerOptions {
+  if (text === undefined) return {};
+  if (!/^[1-9]\d{0,8}$/.test(text))
+    throw new RangeError(`--max-sockets-per-ip must be 1 or more, got ${formatValue(text)}`);
+  const maxSocketsPerIp = Number(text);
+  // Otherwise the rate limit would refuse the additional clients instead.
+  const scale = Math.max(1, maxSocketsPerIp / DEFAULT_LIMITS.maxSocketsPerIp);
+  const joinsPerIpPerMin = Math.ceil(scale * DEFAULT_LIMITS.joinsPerIpPerMin);
+  return { limits: { maxSocketsPerIp, joinsPerIpPerMin } };
+}
+
+/** Compose files pass an unset variable on as an empty one. */
+const variable = (name: string): string | undefined => process.env[name] || undefined;
 
 function portFrom(name: string, text: string): number {
   const port = Number(text);
@@ -90,6 +132,9 @@ function readSettings(flags: Flags) {
   const { HOST, PORT, ORIGINS, TRUST_PROXY, LOG, METRICS_HOST, METRICS_PORT } = process.env;
   const options: SignalingServerOptions = {
     ...originsFrom(flags.origins ?? ORIGINS),
+    ...turnFrom(flags.turn?.join() ?? variable('TURN')),
+    ...stunFrom(flags.stun ?? variable('STUN')),
+    ...limitsFrom(flags['max-sockets-per-ip'] ?? variable('MAX_SOCKETS_PER_IP')),
     ...(TRUST_PROXY === '1' ? { address: forwardedAddress } : {}),
     ...(LOG === '1' ? { log } : {}),
   };

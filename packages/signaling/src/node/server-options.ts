@@ -12,6 +12,7 @@ import {
 import { type Backplane, NAMESPACE } from '../cluster/backplane.ts';
 import { ACCESS, type AccessOptions } from '../hub/access.ts';
 import { checkOrigins } from '../hub/gate.ts';
+import { checkTurn } from '../hub/turn.ts';
 
 /** Options for `createSignalingServer()`. */
 export interface SignalingServerOptions extends AccessOptions {
@@ -88,6 +89,7 @@ const CLOSING: Rules<CloseOptions> = { spreadMs: DURATION, waitMs: DURATION };
 export function checkServerOptions(given: SignalingServerOptions): void {
   checkOptions(SERVER, given, 'createSignalingServer()');
   checkOrigins(given.origins, 'createSignalingServer()');
+  checkTurn(given.turn, 'createSignalingServer()');
   const { expected, isMet: isNamespace } = NAMESPACE;
   const { backplane } = given;
   // Catches a raw broker client, whose methods have the same names but different parameters.

@@ -15,6 +15,7 @@ import {
   authorizeClient,
   emitLog,
   report,
+  warnIfTurnIsOpen,
 } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
 import { addressKey, earlyHelloOf, isOriginAllowed, pathOf, roomOf } from '../hub/gate.ts';
@@ -30,7 +31,7 @@ import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
 import { checkRemoval } from '../hub/permission.ts';
 import { spreadMsOf } from '../hub/spread.ts';
 import { within } from '../hub/within.ts';
-import type { HelloMessage } from '../protocol/client-messages.ts';
+import type { AccessMessage } from '../protocol/client-messages.ts';
 import { type Closing, closing } from '../protocol/closing.ts';
 import { SUBPROTOCOL, WARMUP_MS } from '../protocol/protocol.ts';
 import {
@@ -61,8 +62,10 @@ export type { Origins } from '../hub/gate.ts';
 export type { HubMetrics, LogEvent, Removal } from '../hub/hub.ts';
 export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
 export type { Permission } from '../hub/permission.ts';
+export type { TurnOptions } from '../hub/turn.ts';
 export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
 
+const PROXY_HEADERS = ['x-forwarded-for', 'x-real-ip', 'forwarded'];
 const SWEEP_MS = 1_000;
 // Signals are small, so legitimate clients send them in one frame and a few chunks.
 const MAX_FRAGMENTS = 64;
@@ -164,9 +167,11 @@ class NodeSignalingServer implements SignalingServer {
   #sweeper: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
   #warmupEndsAt = 0;
+  #hasWarnedOfProxy = false;
 
   constructor(options: SignalingServerOptions) {
     checkServerOptions(options);
+    warnIfTurnIsOpen(options);
     this.#options = options;
     this.#path = options.path ?? '/v1';
     this.#limits = resolveLimits(options.limits);
@@ -308,6 +313,7 @@ class NodeSignalingServer implements SignalingServer {
     // Register this first, because an unhandled error would crash the process.
     socket.on('error', (error) => refuse(frameRefusal(error)));
     socket.on('close', (code) => this.#apply(this.#hub.close(socket, code, now())));
+    this.#warnIfProxied(request);
     const { origin } = request.headers;
     const address = addressOf(this.#options, request, request.socket.remoteAddress ?? '');
     const client = { room, address: addressKey(address) };
@@ -326,6 +332,15 @@ class NodeSignalingServer implements SignalingServer {
     const earlyHello = earlyHelloOf(request);
     this.#apply(this.#hub.open(socket, { ...client, earlyHello, now: now() }));
     this.#keepSweeping();
+  }
+
+  #warnIfProxied({ headers }: IncomingMessage): void {
+    if (this.#options.address || this.#hasWarnedOfProxy) return;
+    if (!PROXY_HEADERS.some((name) => name in headers)) return;
+    this.#hasWarnedOfProxy = true;
+    console.warn(
+      `doyen-signaling: warning: a request came through a proxy, whose clients all share one limit of ${this.#limits.maxSocketsPerIp} sockets. If the proxy is yours, have it set X-Forwarded-For, and set TRUST_PROXY=1 or the address option.`,
+    );
   }
 
   #share(backplane: Backplane, hubOptions: HubOptions): SharedHub<WebSocket> {
@@ -357,7 +372,7 @@ class NodeSignalingServer implements SignalingServer {
       this.#metrics.count(effect);
       if (effect.type === 'send') this.#apply(this.#deliver(effect));
       else if (effect.type === 'close') socket.close(effect.code, effect.reason);
-      else void this.#authorize(socket, effect.hello);
+      else void this.#authorize(socket, effect.request);
     }
   }
 
@@ -366,15 +381,10 @@ class NodeSignalingServer implements SignalingServer {
     return deliver(this.#hub, effect.socket, effect, { maxBufferedBytes, now: now() });
   }
 
-  async #authorize(socket: WebSocket, hello: HelloMessage): Promise<void> {
+  async #authorize(socket: WebSocket, request: AccessMessage): Promise<void> {
     const known = this.#requests.get(socket);
     if (known === undefined) return;
-    const isReturning = hello.resume !== undefined;
-    const verdict = await authorizeClient(
-      this.#options,
-      { ...known, token: hello.token },
-      { isReturning },
-    );
+    const verdict = await authorizeClient(this.#options, known, request);
     if (!verdict.isAllowed && !verdict.isRetryable) this.#metrics.refuse('unauthorized');
     this.#apply(this.#hub.authorized(socket, verdict, now()));
   }

@@ -11,11 +11,13 @@ const shortMeta = v.pipe(
   v.check((value) => byteLength(JSON.stringify(value)) <= MAX_META_JSON_BYTES + '""'.length),
 );
 
+const token = v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_TOKEN_LENGTH)));
+
 // Only servers parse these messages, so a separate file keeps the schemas out of browser bundles.
 const clientMessage = v.variant('type', [
   v.object({
     type: v.literal('hello'),
-    token: v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_TOKEN_LENGTH))),
+    token,
     resume: v.exactOptional(id),
     meta: v.exactOptional(shortMeta),
   }),
@@ -25,6 +27,7 @@ const clientMessage = v.variant('type', [
     data: v.pipe(v.string(), v.maxBytes(MAX_DATA_BYTES)),
     ref: v.exactOptional(ref),
   }),
+  v.object({ type: v.literal('renew'), token }),
   v.object({ type: v.literal('bye') }),
   v.object({ type: v.literal('ping') }),
   v.object({ type: v.literal('pong') }),
@@ -36,6 +39,9 @@ export type ClientMessage = Readonly<v.InferOutput<typeof clientMessage>>;
 
 /** A request to join the room, sent exactly once: in the URL, or after the server's `welcome`. */
 export type HelloMessage = Extract<ClientMessage, { type: 'hello' }>;
+
+/** A request that `authorize` decides: to join, or to get fresh ICE servers. */
+export type AccessMessage = Extract<ClientMessage, { type: 'hello' | 'renew' }>;
 
 /** A valid message, or the error to respond with and the `ref` to echo. */
 export type ParsedClientMessage =

@@ -31,6 +31,9 @@ export const MAX_OUTAGE_RETRY_MS = 2_000;
 /** How long after a server starts its former clients may still be returning (S30). */
 export const WARMUP_MS = MAX_OUTAGE_RETRY_MS + 500;
 
+/** The server refuses a `renew` that follows the socket's previous one sooner than this (S32). */
+export const MIN_RENEWAL_INTERVAL_MS = 4_000;
+
 /** Close codes of the protocol. */
 export const CLOSE = Object.freeze({
   bye: 1000,
@@ -113,6 +116,17 @@ export const iceServers = v.pipe(v.array(iceServer), v.maxLength(MAX_ICE_SERVERS
 export const isIceServers = (value: unknown): value is readonly IceServer[] =>
   read(iceServers, value) !== undefined;
 
+/** The ICE servers for one client. Empty if the server has no source for them. */
+export interface IceGrant {
+  readonly iceServers?: readonly IceServer[];
+  /** The source failed, so the list is incomplete and the client should ask again. */
+  readonly hasIceFailed?: true;
+}
+export const iceGrant = {
+  iceServers: v.exactOptional(iceServers),
+  hasIceFailed: v.exactOptional(v.literal(true)),
+};
+
 const peerInfo = v.object({
   peer: id,
   meta: v.exactOptional(meta),
@@ -147,9 +161,10 @@ const serverMessage = v.variant('type', [
     resume: id,
     peers,
     seq: v.number(),
-    iceServers: v.exactOptional(iceServers),
+    ...iceGrant,
     warmupMs: v.exactOptional(v.number()),
   }),
+  v.object({ type: v.literal('renewed'), ...iceGrant }),
   v.object({ type: v.literal('peers'), peers, seq: v.number() }),
   v.object({ type: v.literal('joined'), peer: id, seq: v.number(), meta: v.exactOptional(meta) }),
   v.object({ type: v.literal('away'), peer: id, seq: v.number() }),

@@ -1,3 +1,4 @@
+import { createHmac } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { connectSignaling, roomIdOf, type SignalingClient } from '../../src/index.ts';
@@ -58,6 +59,49 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     raw.send({ type: 'hello', ...hello });
     return raw.closed;
   }
+
+  describe('TURN credentials', () => {
+    test('S31: they cover UDP and TCP, expire, and are signed as coturn expects', async () => {
+      const { open } = await start('turn');
+      const { iceServers } = await open().enter({ token: 'good' });
+      const [{ username }] = iceServers as [{ username: string }];
+      expect(iceServers).toEqual([
+        {
+          urls: ['turn:turn.example', 'turn:turn.example?transport=tcp', 'turns:turn.example:443'],
+          username,
+          credential: createHmac('sha1', 'secret').update(username).digest('base64'),
+        },
+      ]);
+      const hours = (1000 * Number.parseInt(username, 10) - Date.now()) / 3_600_000;
+      expect(hours).toBeCloseTo(24, 1);
+    });
+
+    test('S32: a renewal needs a valid token, is rate-limited, and is invisible to the room', async () => {
+      const { open } = await start('turn');
+      const [ada, eve] = [open(), open()];
+      const { iceServers } = await ada.enter({ token: 'good' });
+      await eve.enter({ token: 'good' });
+      ada.send({ type: 'renew', token: 'good' });
+      const renewed = await ada.waitFor('renewed');
+      expect(renewed['iceServers']).toHaveLength(1);
+      expect(renewed['iceServers']).not.toEqual(iceServers);
+
+      ada.received.length = 0;
+      ada.send({ type: 'renew', token: 'good' });
+      eve.send({ type: 'renew', token: 'bad' });
+      for (const raw of [ada, eve])
+        expect(await raw.waitFor('renewed')).toEqual({ type: 'renewed', hasIceFailed: true });
+      expect(eve.received.map(({ type }) => type)).toEqual(['welcome', 'ready', 'renewed']);
+    });
+
+    test('S32: a slow provider is reported, blocks no join, and gets through in a renewal', async () => {
+      const raw = (await start('iceSlow')).open();
+      expect(await raw.enter()).toMatchObject({ iceServers: [], hasIceFailed: true });
+      expect(await host.hookCalls()).toEqual(['Error: iceServers() timed out after 1.5 s']);
+      raw.send({ type: 'renew' });
+      expect((await raw.waitFor('renewed', 10_000))['iceServers']).toHaveLength(1);
+    });
+  });
 
   describe('input validation', () => {
     test('S8, S10: malformed messages get bad_message, and the third closes with 4400', async () => {
@@ -350,7 +394,10 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const { open } = await start('throwing');
       expect(await refusalOf(open(), { token: 'boom' })).toBe(4401);
       expect(await host.hookCalls()).toEqual([['authorize', true]]);
-      expect(await open().enter({ token: 'fine' })).not.toHaveProperty('iceServers');
+      expect(await open().enter({ token: 'fine' })).toMatchObject({
+        iceServers: [],
+        hasIceFailed: true,
+      });
       expect(await host.hookCalls()).toEqual([['iceServers', true]]);
     });
 

@@ -43,6 +43,14 @@ export const OPTIONS = {
   logged: { limits: { maxBadMessages: 1 }, log: (event) => void hookCalls.push(event) },
   iceListed: { iceServers },
   iceAsked: { iceServers: async () => iceServers },
+  iceSlow: {
+    iceServers: () => new Promise((resolve) => setTimeout(resolve, 2_000, iceServers)),
+    onError: (error) => void hookCalls.push(String(error)),
+  },
+  turn: {
+    authorize: isGood,
+    turn: { urls: ['turn.example', 'turns:turn.example:443'], secret: 'secret' },
+  },
 } as const satisfies Record<string, AccessOptions>;
 
 export type OptionsName = keyof typeof OPTIONS;
