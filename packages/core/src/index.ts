@@ -68,6 +68,7 @@ export type {
   Lifecycle,
   LinkDownReason,
   LinkInfo,
+  ListedPeer,
   SendResult,
   Transport,
   TransportHandler,

@@ -102,4 +102,13 @@ export class RoomStore<Room extends Source> {
 }
 
 const MAX_DRAIN_MS = 8000;
-const OBSERVED = ['value', 'preview', 'pending', 'status', 'progress', 'user', 'online'] as const;
+const OBSERVED = [
+  'value',
+  'preview',
+  'pending',
+  'status',
+  'progress',
+  'user',
+  'online',
+  'unreachable',
+] as const;

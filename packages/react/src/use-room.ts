@@ -9,7 +9,15 @@ import { type Pool, useJoined } from './use-joined.ts';
 export interface AnyRoom
   extends Pick<
     Replicated<unknown>,
-    'value' | 'preview' | 'pending' | 'status' | 'progress' | 'user' | 'online' | 'subscribe'
+    | 'value'
+    | 'preview'
+    | 'pending'
+    | 'status'
+    | 'progress'
+    | 'user'
+    | 'online'
+    | 'unreachable'
+    | 'subscribe'
   > {
   readonly actions: object;
   readonly node: DoyenNode;
@@ -40,6 +48,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
   readonly user: string;
   /** The users who have a responsive page. */
   readonly online: readonly string[];
+  /** How many members signaling lists that this page cannot reach. */
+  readonly unreachable: number;
   /** The room's actions. A failure sets `error`, so their promises can be ignored. */
   readonly actions: Room['actions'];
   /**

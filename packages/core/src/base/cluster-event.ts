@@ -21,6 +21,8 @@ export type ClusterEvent = Readonly<
   | { type: 'termend'; epoch: number; reason: TermEndReason }
   /** Another member's job status changed. */
   | { type: 'jobchange' }
+  /** The unreachable peers changed, or discovery completed for the first time. */
+  | { type: 'reachchange' }
   /** `epoch` is the sender's term, or 0 for an unstamped message. */
   | { type: 'message'; channel: string; from: Member; data: Uint8Array; epoch: number }
   /** `missed` messages from a member were lost. */

@@ -64,10 +64,10 @@
  * - `websocket-refused`: the other end refused the connection. Check its cluster name, `secret` and `maxLinks`.
  * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check the URL and
  *   the server's allowed origins.
- * - `signaling-refused`: the signaling server refused this node, which retries unless it was removed. Check the
- *   token and the room's size limit.
- * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. Check the `cause`, or add a TURN server.
- * - `ice-servers-failed`: the `iceServers` callback threw or returned an invalid list, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the list.
+ * - `signaling-refused`: the signaling server refused this node, which retries unless it was removed. The
+ *   message has the reason, such as its token, its origin or a limit.
+ * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. The message names the cause, such as a missing TURN server.
+ * - `ice-servers-failed`: the source of STUN and TURN servers failed and is retried, TURN rejected its credentials, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the list.
  * - `held-overflow`: in tests, a frozen fault-injecting transport lost messages. Thaw it sooner, or send less.
  *
  * Third-party transports prefix their own codes with their name, as in `mqtt:broker-unreachable`.

@@ -7,8 +7,17 @@ export type LinkDownReason = 'closed' | 'failed' | 'replaced';
  * - `gone`: it released its liveness lock, which proves that it is dead.
  * - `unreachable`: there is no network path to it, but it may be alive.
  * - `away`, `present`: whether it is connected to the signaling server. This proves nothing.
+ * - `silent`: it has stopped responding, although the signaling server has answered this node since.
  */
-export type Hint = 'gone' | 'unreachable' | 'away' | 'present';
+export type Hint = 'gone' | 'unreachable' | 'away' | 'present' | 'silent';
+
+/** A node that a server lists in the cluster, whether or not there is a link to it. */
+export interface ListedPeer {
+  readonly id: string;
+  readonly instance: string;
+  /** Whether it has lost its connection to the server, which still expects it back. */
+  readonly isAway: boolean;
+}
 
 /** A change in the page's lifecycle or connectivity. */
 export type Lifecycle =

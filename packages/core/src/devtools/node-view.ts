@@ -12,6 +12,7 @@ export class NodeView {
   readonly #hint = element('span', { class: 'quiet' });
   readonly #error = element('p', { class: 'error', 'aria-live': 'polite' });
   readonly #members = new Table('Members', ['Member', 'Location', 'Status']);
+  readonly #unreachable = new Table('Unreachable', ['Peer', 'Status']);
   readonly #services = new Table('Services', ['Service', 'Status']);
   readonly #replicas = new Table('Replicated states', ['State', 'Runs on', 'Actions']);
   readonly #calls = new Table('Pending calls', ['Call', 'Status', 'Age']);
@@ -28,6 +29,7 @@ export class NodeView {
     const title = titleOf(node.cluster);
     const tables = [
       this.#members,
+      this.#unreachable,
       this.#services,
       this.#replicas,
       this.#calls,
@@ -67,6 +69,10 @@ export class NodeView {
     // Unlike `disabled`, this keeps the keyboard focus on the button after a handover.
     this.#button.setAttribute('aria-disabled', String(obstacle !== undefined));
     this.#members.show(members.map((member) => this.#memberRow(member, member.id === leader?.id)));
+    this.#unreachable.show(
+      inspection.unreachable.map((id) => [this.#nameOf(id), 'listed by signaling, no route']),
+      MAX_ROWS,
+    );
     this.#services.show(
       services.map(({ name, status, error }) => [name, error ? `${status}: ${error}` : status]),
     );
@@ -117,7 +123,7 @@ export class NodeView {
     ];
     return [
       `${this.#nameOf(id)}${link === 'self' ? ' (this tab)' : ''}`,
-      page ?? (link === 'self' ? 'local' : `${link} link`),
+      page ?? describeRoute(member),
       traits.filter(Boolean).join(', '),
     ];
   }
@@ -148,6 +154,13 @@ export class NodeView {
       .catch((error: Error) => setText(this.#error, error.message));
     this.refresh();
   }
+}
+
+function describeRoute({ link, route, rttMs, status }: InspectedMember): string {
+  if (link === 'self') return 'local';
+  if (status === 'suspect') return 'no route';
+  const name = link === 'relayed' ? 'relayed by a member' : (route ?? 'direct link');
+  return rttMs === null ? name : `${name}, ${Math.round(rttMs)} ms`;
 }
 
 /** The next candidate by id, so that repeated handovers visit every member. */

@@ -48,6 +48,10 @@ export interface Engine {
   readonly resumedAt?: number;
   /** The URL path of a member's page. Present only among tabs. */
   pageOf?(memberId: string): string | undefined;
+  /** The transport's label for the link that is in use to a member. Absent among tabs. */
+  routeOf?(memberId: string): string | undefined;
+  /** The ids of the peers that a server lists, but that no route reaches. Absent among tabs. */
+  readonly unreachable?: readonly string[];
   /** What another member last published with `setJobStatus()`. */
   jobStatusOf(memberId: string): JobStatus | undefined;
   /** Round-trip time to a member in milliseconds, if measured. */

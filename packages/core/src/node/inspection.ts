@@ -13,6 +13,8 @@ export interface Inspection {
   readonly leader: InspectedMember | null;
   /** This node and every member it knows, sorted by id. */
   readonly members: readonly InspectedMember[];
+  /** The ids of the peers that signaling lists, but that this node cannot reach by any route. */
+  readonly unreachable: readonly string[];
   /** The services that this node or the leader defines, or that a call is waiting for. */
   readonly services: readonly InspectedService[];
   /** This node's unanswered calls and open streams, oldest first. */
@@ -35,6 +37,13 @@ export interface InspectedMember
    * also use over plain HTTP.
    */
   readonly page: string | null;
+  /**
+   * What carries a direct link: `WebRTC`, `TURN`, `WebSocket`, `BroadcastChannel`, or a custom
+   * transport's label. `null` without one, and on the tabs engine.
+   */
+  readonly route: string | null;
+  /** The round-trip time in milliseconds, or `null` if it has not been measured. */
+  readonly rttMs: number | null;
 }
 
 /** A service in an {@link Inspection}. */

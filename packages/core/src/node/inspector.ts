@@ -46,12 +46,13 @@ export class Inspector {
   }
 
   inspect(): Omit<Inspection, 'cluster' | 'id' | 'replicas' | keyof ServiceInspection> {
-    const { state, epoch, leader, members } = this.#engine;
+    const { state, epoch, leader, members, unreachable = [] } = this.#engine;
     return {
       state,
       epoch,
       leader: leader && this.#inspectMember(leader),
       members: members.map((member) => this.#inspectMember(member)),
+      unreachable: [...unreachable],
       changes: [...this.#changes],
       handovers: [...this.#handovers],
       faults: [...this.#faults],
@@ -59,7 +60,10 @@ export class Inspector {
   }
 
   #inspectMember({ id, status, link, visibility, candidate }: Member): InspectedMember {
-    return { id, page: this.#engine.pageOf?.(id) ?? null, status, link, visibility, candidate };
+    const page = this.#engine.pageOf?.(id) ?? null;
+    const route = this.#engine.routeOf?.(id) ?? null;
+    const rttMs = this.#engine.rtt(id) ?? null;
+    return { id, page, status, link, route, rttMs, visibility, candidate };
   }
 
   #describe(event: EngineEvent): string | undefined {

@@ -286,6 +286,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       case 'unreadable':
       case 'introduced':
       case 'jobchange':
+      case 'reachchange':
         return;
       case 'closing':
         return void this.leadership.retire();

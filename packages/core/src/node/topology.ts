@@ -35,10 +35,12 @@ export interface DevicesTopology {
    * Empty without a secret.
    */
   scope(): string;
-  /** Whether a member is a suspect that the signaling server has lost too (M17). No event reports a change. */
+  /** Whether a member is a suspect that has probably crashed (M17) or been suspended (M22). No event reports a change. */
   isLost(instance: string): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */
   isDiscovering(): boolean;
+  /** Whether the cluster may be continuing among peers that this node cannot reach (R24a). */
+  isCutOff(): boolean;
   /** Makes the node weigh each side of a partition by its devices instead of its members (M10, E16). */
   groupByDevice(deviceOf: (instance: string) => string): void;
 }

@@ -5,6 +5,7 @@ import type {
   Lifecycle,
   LinkDownReason,
   LinkInfo,
+  ListedPeer,
   SendResult,
   Transport,
   TransportHandler,
@@ -149,8 +150,8 @@ class Faulty implements FaultyTransport, TransportHandler {
     this.#report(() => this.#handler?.hint(peer, kind));
   }
 
-  discovery(pending: number): void {
-    this.#report(() => this.#handler?.discovery(pending));
+  discovery(pending: number, listed?: readonly ListedPeer[]): void {
+    this.#report(() => this.#handler?.discovery(pending, listed));
   }
 
   lifecycle(kind: Lifecycle): void {

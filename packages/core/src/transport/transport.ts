@@ -1,7 +1,14 @@
 import type { FaultCode } from '../base/fault.ts';
-import type { Hint, Lane, Lifecycle, LinkDownReason, SendResult } from '../base/link.ts';
+import type {
+  Hint,
+  Lane,
+  Lifecycle,
+  LinkDownReason,
+  ListedPeer,
+  SendResult,
+} from '../base/link.ts';
 
-export type { Hint, Lane, Lifecycle, LinkDownReason, SendResult };
+export type { Hint, Lane, Lifecycle, LinkDownReason, ListedPeer, SendResult };
 
 /**
  * Connects one node to its peers and carries all of its messages.
@@ -59,6 +66,8 @@ export interface LinkInfo {
    * with latency as the tiebreaker. @defaultValue 1
    */
   readonly cost?: number;
+  /** A label for `inspect()`, such as `TURN`. It is read each time, so it can be a getter. */
+  readonly route?: string;
 }
 
 /** Receives a transport's events. Doyen implements it, and no method throws. */
@@ -74,8 +83,11 @@ export interface TransportHandler {
    * Reports that discovery has completed and `pending` discovered peers are still connecting. Call
    * it again whenever the number changes. A node with no links and no pending peers knows it is
    * alone.
+   *
+   * @param listed - If a server lists the cluster's other nodes, all of them in order of arrival.
+   * Those that this node cannot reach count as `unreachable`. Also call it when this list changes.
    */
-  discovery(pending: number): void;
+  discovery(pending: number, listed?: readonly ListedPeer[]): void;
   /** Reports that this node's page or process is pausing or resuming. */
   lifecycle(kind: Lifecycle): void;
   /** Reports a problem that does not stop the node. `cause` is the underlying error, if there is one. */

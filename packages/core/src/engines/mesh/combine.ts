@@ -1,6 +1,7 @@
 import { checkValue, withMethods } from '../../base/validation.ts';
 import type {
   Lane,
+  ListedPeer,
   SendResult,
   Transport,
   TransportHandler,
@@ -47,6 +48,8 @@ class CombinedTransport implements Transport {
   readonly #end = new AbortController();
   /** Each transport's number of pending peers, or `null` until its discovery first reports. */
   readonly #pending: (number | null)[];
+  /** The peers that each transport's server lists. */
+  readonly #listed: (readonly ListedPeer[])[] = [];
   #reportedPending: number | null = null;
 
   constructor(transports: readonly Transport[]) {
@@ -95,22 +98,23 @@ class CombinedTransport implements Transport {
       hint: (peer, kind) => handler.hint(keyOf(peer), kind),
       lifecycle: (kind) => handler.lifecycle(kind),
       fault: (code, message, cause) => handler.fault(code, message, cause),
-      discovery: (pending) => {
+      discovery: (pending, listed) => {
         this.#pending[index] = pending;
-        this.#reportDiscovery(handler);
+        if (listed) this.#listed[index] = listed;
+        this.#reportDiscovery(handler, listed !== undefined);
       },
     };
   }
 
-  #reportDiscovery(handler: TransportHandler): void {
+  #reportDiscovery(handler: TransportHandler, hasNewList: boolean): void {
     let sum = 0;
     for (const pending of this.#pending) {
       if (pending === null) return;
       sum += pending;
     }
-    if (sum === this.#reportedPending) return;
+    if (sum === this.#reportedPending && !hasNewList) return;
     this.#reportedPending = sum;
-    handler.discovery(sum);
+    handler.discovery(sum, this.#listed.flat());
   }
 }
 

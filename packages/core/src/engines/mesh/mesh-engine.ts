@@ -187,6 +187,14 @@ export class MeshEngine implements Engine {
     return this.driver.machine.rtt(memberId);
   }
 
+  routeOf(memberId: string): string | undefined {
+    return this.driver.machine.linkTo(memberId)?.readRoute?.();
+  }
+
+  get unreachable(): readonly string[] {
+    return this.driver.machine.unreachable;
+  }
+
   responseTimeoutMs(memberId: string): number {
     return this.members.find(({ id }) => id === memberId)?.status === 'alive' ? Infinity : 0;
   }
@@ -196,11 +204,13 @@ export class MeshEngine implements Engine {
   }
 
   readonly #handler: TransportHandler = {
-    linkUp: (peer, info) => this.driver.input((machine) => machine.linkUp(peer, info?.cost)),
+    linkUp: (peer, info) =>
+      this.driver.input((machine) => machine.linkUp(peer, info?.cost, () => info?.route)),
     linkDown: (peer, why) => this.driver.input((machine) => machine.linkDown(peer, why)),
     message: (peer, bytes) => this.driver.input((machine) => machine.receive(peer, bytes)),
     hint: (peer, kind) => this.driver.input((machine) => machine.hint(peer, kind)),
-    discovery: (pending) => this.driver.input((machine) => machine.discovery(pending)),
+    discovery: (pending, listed) =>
+      this.driver.input((machine) => machine.discovery(pending, listed)),
     lifecycle: (kind) => {
       if (kind === 'pagehide') this.#listener({ type: 'closing' });
       this.driver.input((machine) => machine.lifecycle(kind));

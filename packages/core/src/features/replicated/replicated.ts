@@ -191,6 +191,14 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return this.isReady && !this.#driver.closed ? this.#driver.directory.online : NOBODY;
   }
 
+  /**
+   * How many members signaling lists that this one has failed to reach by any route, for example behind a
+   * firewall or on a locked phone. A newcomer gets 5 s to connect. It is 0 until the state is ready.
+   */
+  get unreachable(): number {
+    return this.isReady && !this.#driver.closed ? this.#driver.unreachableCount : 0;
+  }
+
   /** Whether `value` is the cluster's value rather than the local placeholder. */
   get isReady(): boolean {
     return this.#published.version >= this.#initial.version;
@@ -321,7 +329,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** `preview` is computed on demand, so the calls that it depends on stand in for it. */
   #onUpdate(): void {
     this.#resolveIfReady();
-    const { value, pending, status, progress, online, isReady, isOutdated } = this;
+    const { value, pending, status, progress, online, unreachable, isReady, isOutdated } = this;
     const { counters, replica } = this.#driver;
     const calls = pending > 0 ? [counters.callId, replica.client.settledId] : [];
     // The user is announced with readiness, so a new state does not fire an event just for that.
@@ -331,6 +339,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       status,
       progress,
       online,
+      unreachable,
       isReady,
       isOutdated,
       (isReady || pending > 0) && this.user,

@@ -126,8 +126,9 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
 /**
  * - `connecting`: the state is not ready, or no coordinator has a quorum, so calls wait.
  * - `connected`: calls commit. Only with `quorum()` or among tabs is their result final.
- * - `provisional`: calls commit, but at least as many devices are missing as are present, and they may be
- *   continuing elsewhere. This ends after a day, because they may also never return.
+ * - `provisional`: calls commit, but the room may be continuing elsewhere. This device has reached no
+ *   server, or none of the members that it lists, or nobody who has met the first of them. Or at least as
+ *   many devices are missing as are present, which stops counting after a day, because they may never return.
  */
 export type ReplicatedStatus = 'connecting' | 'connected' | 'provisional';
 
@@ -189,7 +190,7 @@ export interface RollbackEvent<State, A = unknown> extends Event {
 
 /** Events of a replicated state. */
 export interface ReplicatedEventMap<State, A = unknown> {
-  /** `value`, `preview`, `pending`, `status`, `progress`, `user` or `online` has changed, or the state has become ready. */
+  /** `value`, `preview`, `pending`, `status`, `progress`, `user`, `online` or `unreachable` has changed, or the state has become ready. */
   change: Event;
   /**
    * Never fires among tabs or with `quorum()`. Events wait for a listener, and are logged with

@@ -397,7 +397,14 @@ export class SimTransport implements Transport {
   }
 
   #reportDiscovery(): void {
-    this.host.arrive(() => this.#handler?.discovery(this.#pending.size));
+    this.host.arrive(() => {
+      const listed = [...this.#pending].map(({ id, instance }) => ({
+        id,
+        instance,
+        isAway: false,
+      }));
+      this.#handler?.discovery(listed.length, listed);
+    });
   }
 }
 

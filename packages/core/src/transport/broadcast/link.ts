@@ -114,7 +114,7 @@ export class Link {
     this.#sentBytes = this.#ackedBytes = this.#receivedBytes = this.#lastAckBytes = 0;
     this.#key = this.#host.bind(this);
     if (!isUp) this.#open();
-    handler.linkUp(this.#key, { id, cost: COST });
+    handler.linkUp(this.#key, { id, cost: COST, route: 'BroadcastChannel' });
     this.#host.changed(this);
   }
 

@@ -159,7 +159,7 @@ class SocketTransport implements WebSocketTransport {
       events: {
         up: (greeting) => {
           this.#hasReportedOutage = false;
-          handler.linkUp(key, { id: greeting.id, cost: COST });
+          handler.linkUp(key, { id: greeting.id, cost: COST, route: 'WebSocket' });
           this.#discovered();
         },
         message: (bytes) => handler.message(key, bytes),

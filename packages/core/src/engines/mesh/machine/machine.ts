@@ -1,4 +1,4 @@
-import type { Hint, Lifecycle, LinkDownReason } from '../../../base/link.ts';
+import type { Hint, Lifecycle, LinkDownReason, ListedPeer } from '../../../base/link.ts';
 import type { JobStatus, Member } from '../../../base/member.ts';
 import type { Failure, NodeState } from '../../../base/reasons.ts';
 import { emit, isDue, isPlausible, violation, wake } from './context.ts';
@@ -17,6 +17,7 @@ import {
 import { hasMetAll, pollHello, pollSelfUpdate } from './members/gossip.ts';
 import { handlePing, open } from './members/inbox.ts';
 import { beginLeave, pollLeave } from './members/leave.ts';
+import { isCutOff, pollListing, setListing, unreachablePeers } from './members/listing.ts';
 import { merge } from './members/merge.ts';
 import { pingNow, pollPing } from './members/pinger.ts';
 import type { Redeliver, Redelivery } from './members/redelivery.ts';
@@ -110,6 +111,7 @@ export class Machine {
     // Even an isolated node passes through `joined`, because the application waits for that state.
     const isIsolated = view.isIsolated && this.#state !== 'joining';
     if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
+    pollListing(view);
     this.election.poll(now);
     if (pollLeave(view)) this.#enter('left');
   }
@@ -176,7 +178,7 @@ export class Machine {
     }
   }
 
-  linkUp(peer: string, cost = 1): void {
+  linkUp(peer: string, cost = 1, readRoute?: Link['readRoute']): void {
     const view = this.#view;
     const { links, now, options } = view;
     if (links.size >= MAX_LINKS)
@@ -184,6 +186,7 @@ export class Machine {
     const link = createLink(peer, cost, now);
     // Add jitter so that links opened together are not pinged in lockstep.
     link.pingAt += options.random() * view.intervalMs;
+    link.readRoute = readRoute;
     closeLink(view, peer);
     links.set(peer, link);
     wake(view);
@@ -200,7 +203,8 @@ export class Machine {
   }
 
   /** Reports a discovery result. `pending` discovered peers are still connecting. */
-  discovery(pending: number): void {
+  discovery(pending: number, listed: readonly ListedPeer[] = []): void {
+    setListing(this.#view, listed);
     this.#view.isDiscovered = pending === 0;
     wake(this.#view);
   }
@@ -209,7 +213,16 @@ export class Machine {
     return this.#view.isDiscovered;
   }
 
-  /** Whether a member is a suspect that the signaling server has lost too (M17). */
+  /** The ids of the listed peers that no route reaches (R24a). */
+  get unreachable(): string[] {
+    return unreachablePeers(this.#view).map(({ id }) => id);
+  }
+
+  get isCutOff(): boolean {
+    return isCutOff(this.#view);
+  }
+
+  /** Whether a member is a suspect that has probably crashed (M17) or been suspended (M22). */
   isLost(instance: string): boolean {
     const entry = entryOf(this.#view, instance);
     return entry !== undefined && isLost(this.#view, entry);
@@ -311,10 +324,15 @@ export class Machine {
     return this.#view.alive.get(id)?.record;
   }
 
+  /** The direct link that carries messages to a member, if there is one. */
+  linkTo(id: string): Link | undefined {
+    const entry = this.#view.alive.get(id);
+    return entry && bestLink(this.#view, entry.instance);
+  }
+
   /** The round-trip time to a member in milliseconds, if measured. */
   rtt(id: string): number | undefined {
-    const entry = this.#view.alive.get(id);
-    return entry && (bestLink(this.#view, entry.instance)?.rttMs ?? entry.indirect.rttMs);
+    return this.linkTo(id)?.rttMs ?? this.#view.alive.get(id)?.indirect.rttMs;
   }
 
   get #hasEnded(): boolean {

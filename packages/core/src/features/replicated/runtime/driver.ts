@@ -212,6 +212,10 @@ export class ReplicaDriver implements Environment {
     return this.#transfers.progressOf('accept') ?? this.#transfers.progressOf('fetched');
   }
 
+  get unreachableCount(): number {
+    return this.#node.engine.unreachable?.length ?? 0;
+  }
+
   /** The members whose code is newer than this one's, newest first. */
   get upgradedMembers(): Member[] {
     const versionOf = ({ instance }: Member) => this.directory.profileOf(instance)?.version ?? -1;

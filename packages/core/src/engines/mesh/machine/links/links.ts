@@ -9,6 +9,8 @@ export interface Link extends Pings {
   peer: string;
   /** The router prefers the cheapest link to a node. An indirect route costs `Infinity`. */
   readonly cost: number;
+  /** Returns the transport's label for this link. Only the host calls it, for `inspect()`. */
+  readRoute?: (() => string | undefined) | undefined;
   /** The instance from the peer's first hello, or '' until then. */
   instance: string;
   /** Whether the peer has received this node's hello. */

@@ -30,7 +30,7 @@ export function pollDetector(view: View): void {
 }
 
 function isIsolated(view: View, entries: readonly Entry[]): boolean {
-  // A member that the signaling server has also lost does not suggest that this node is isolated.
+  // A member that has crashed or been suspended does not suggest that this node is isolated.
   const missing = entries.filter((entry) => isSuspect(entry) && !isLost(view, entry));
   if (missing.length === 0) return false;
   const deviceCount = countDevices(view, entries);
@@ -54,8 +54,17 @@ export function handleHint(view: View, peer: string, hint: Hint): void {
     hint === 'away' && lastPeer === peer && linksOf(view, instance).length === 0;
   const entry = entryOf(view, view.links.get(peer)?.instance) ?? others(view).find(isLate);
   if (!entry) return;
+  if (hint === 'silent') return noteSilence(entry);
   if (hint !== 'unreachable') entry.awayAt = hint === 'present' ? -Infinity : view.now;
   applyHint(view, entry, hint);
+}
+
+/**
+ * A phone suspends a page within seconds of hiding it, and keeps its sockets open, so nothing else
+ * reports it. A desktop tab that has long been hidden is more likely to be busy for a moment (M22).
+ */
+function noteSilence(entry: Entry): void {
+  entry.isSuspended = entry.heardAt < entry.hiddenAt + SUSPENSION_MS;
 }
 
 /** Whether a current or former member is lost, has left, or has been proven dead (M21). */
@@ -78,7 +87,7 @@ export function handleLost(view: View, instance: string, reporter: string): void
 }
 
 /** Only `gone` is proof (B1). Weaker signs of failure trigger an immediate probe (M17). */
-function applyHint(view: View, entry: Entry, hint: Hint | 'closed'): void {
+function applyHint(view: View, entry: Entry, hint: Exclude<Hint, 'silent'> | 'closed'): void {
   if (hint === 'gone') return removeMember(view, entry.record, hint);
   if (hint === entry.hint) return;
   if (hint !== 'unreachable') entry.hint = hint;
@@ -124,6 +133,7 @@ export function beginGracePeriod(view: View, gapMs: number): void {
     entry.heardAt += gapMs;
     entry.suspectedAt += gapMs;
     entry.awayAt += gapMs;
+    entry.hiddenAt += gapMs;
     if (entry.unheard) entry.unheard.since += gapMs;
   }
 }
@@ -201,6 +211,8 @@ export const accusationOf = (record: MemberRecord) => asMessage({ ...record, sta
 const QUIET_MS = 1500;
 /** The shorter limit for a member that the signaling server has lost (M17). */
 const AWAY_QUIET_MS = 1000;
+/** A page that falls silent this soon after it was hidden has probably been suspended (M22). */
+const SUSPENSION_MS = 30_000;
 /** A member that leaves closes all its links within this time. */
 const LEAVING_MS = 2000;
 /** With fewer peers, a node cannot distinguish its own isolation from their failure (M10). */

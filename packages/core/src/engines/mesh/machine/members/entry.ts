@@ -30,6 +30,10 @@ export interface Entry {
   hintUntil: number;
   /** When the member was reported away or gone, or `-Infinity` if it has returned since. */
   awayAt: number;
+  /** When the member's page went from visible to hidden, or `-Infinity` if this node saw no such change. */
+  hiddenAt: number;
+  /** Whether its current silence looks like that of a locked phone (M22). */
+  isSuspended: boolean;
   /** The key of the member's last link once that has ended, so that a late hint still applies. */
   lastPeer: string | null;
   /** When the member first and last reported that it does not hear this node. A reply clears it (M20). */
@@ -71,6 +75,8 @@ export function createEntry(
     hint: null,
     hintUntil: now,
     awayAt: -Infinity,
+    hiddenAt: -Infinity,
+    isSuspended: false,
     lastPeer: null,
     unheard: before?.unheard ?? null,
     rival: null,

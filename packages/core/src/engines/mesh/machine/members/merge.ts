@@ -103,6 +103,7 @@ function update(view: View, entry: Entry, record: MemberRecord, from: string): v
   if (isDisputed) return accuse(view, entry, record, from);
   roster.store(view, record);
   roster.markAlive(view, instance);
+  if (record.hidden !== before.hidden) entry.hiddenAt = record.hidden ? view.now : -Infinity;
   const isSeen = PUBLIC_FIELDS.some((field) => before[field] !== record[field]);
   if (isSeen) roster.announce(view, instance, 'memberupdate');
   if (before.hasJob !== record.hasJob || before.failedTurns !== record.failedTurns)

@@ -135,6 +135,7 @@ export function markAlive(view: View, instance: string): void {
   if (!entry || isDeaf(view, instance)) return;
   entry.heardAt = view.now;
   entry.overdueAt = null;
+  entry.isSuspended = false;
   if (entry.hint !== 'present' && view.now >= entry.hintUntil) entry.hint = null;
   entry.accusers.clear();
   if (!isSuspect(entry)) return;

@@ -4,10 +4,14 @@ import { type Entry, isAway, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import type { View } from './view.ts';
 
-/** Whether a member is a suspect that the signaling server has lost too, and so has probably crashed (M17). */
+/**
+ * Whether a member is a suspect that is not worth waiting for: the signaling server has lost it too
+ * (M17), or its device has suspended it (M22).
+ */
 export function isLost(view: View, entry: Entry): boolean {
   if (!isSuspect(entry)) return false;
-  return entry.hint === 'away' || isAway(entry) || (view.isDiscovered && isHearsay(view, entry));
+  if (entry.isSuspended || entry.hint === 'away' || isAway(entry)) return true;
+  return view.isDiscovered && isHearsay(view, entry);
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { ListedPeer } from '../../../../base/link.ts';
 import type { Member } from '../../../../base/member.ts';
 import { RateLimiter } from '../../../../base/rate-limiter.ts';
 import type { LeaveReason } from '../../../../base/reasons.ts';
@@ -47,6 +48,12 @@ export interface View extends Context, Links {
   /** Members on the same device fail together, so they count once (M10, E16). */
   deviceOf: (instance: string) => string;
 
+  // listing.ts
+  /** The peers that signaling lists, by instance and in order of arrival. `null` until discovery. */
+  listing: ReadonlyMap<string, Listed> | null;
+  /** How many of them were unreachable at the last poll. */
+  unreachableCount: number;
+
   // gossip.ts, leave.ts
   readonly reconciled: RateLimiter;
   /** The deadline, next retry and acknowledgments of a leave in progress (M7). */
@@ -69,6 +76,11 @@ export interface View extends Context, Links {
   isSettled: boolean;
   /** Foreign wire versions that have been reported. A version is one byte, which bounds the set. */
   readonly otherVersions: Set<number>;
+}
+
+export interface Listed extends ListedPeer {
+  /** When the peer appeared, or `-Infinity` if it was there before this node. */
+  readonly listedAt: number;
 }
 
 export function createView(options: NodeOptions): View {
@@ -97,6 +109,8 @@ export function createView(options: NodeOptions): View {
     lastIsolatedAt: -Infinity,
     isDiscovered: false,
     deviceOf: (instance) => instance,
+    listing: null,
+    unreachableCount: 0,
     reconciled: new RateLimiter(MAX_RECONCILED),
     leave: null,
     claims: [],

@@ -15,9 +15,10 @@ import {
 
 /** What the membership layer knows beyond the roster. */
 export interface Presence {
-  /** Whether a member is suspected, and the signaling server has lost it too. */
+  /** Whether a member is suspected, and has probably crashed or been suspended. */
   isLost(instance: string): boolean;
   isDiscovering(): boolean;
+  isCutOff(): boolean;
 }
 
 /**
@@ -53,6 +54,10 @@ export class DevicesMode implements Mode {
     if (from === this.#env.self) return true;
     const isSameSide = type !== 'prepare' || message.leader === leader;
     return isSameSide && leader !== null && from === this.#directory.chooseCoordinator(leader);
+  }
+
+  isCutOff(): boolean {
+    return this.#presence.isCutOff();
   }
 
   minTime(): number {
@@ -108,7 +113,7 @@ export class DevicesMode implements Mode {
     const missing = this.#directory.possibleReplicas.filter(
       ({ instance }) => !reported.includes(instance) && !this.#isGone(instance),
     );
-    // No event reports that the signaling server has lost a member that is already a suspect.
+    // No event reports that a member that is already a suspect now counts as lost.
     if (missing.some(({ status }) => status === 'suspect'))
       env.wakeAt(env.now() + PRESENCE_POLL_MS);
     const isAnswerExpected = missing.some(({ status }) => status === 'alive');

@@ -15,6 +15,7 @@ import {
 
 const NEVER_FORKS = {
   keepsLog: false,
+  isCutOff: () => false,
   isContender: () => false,
   shouldRecover: () => false,
   smallUpdateBytes: 0,

@@ -1,0 +1,60 @@
+// Compares the peers that signaling lists with those that this node can reach. Without this, a node
+// behind a firewall could not tell itself from the first to arrive (R24a).
+import type { ListedPeer } from '../../../../base/link.ts';
+import { emit } from '../context.ts';
+import { isAway, isSuspect } from './entry.ts';
+import { unsuspected } from './roster.ts';
+import { countDevices, type Listed, type View } from './view.ts';
+
+export function setListing(view: View, peers: readonly ListedPeer[]): void {
+  const { listing, now } = view;
+  const dated = peers.map((peer) => {
+    const listedAt = listing ? (listing.get(peer.instance)?.listedAt ?? now) : -Infinity;
+    return [peer.instance, { ...peer, listedAt }] as const;
+  });
+  view.listing = new Map(dated);
+  if (!listing) emit(view, { type: 'reachchange' });
+}
+
+export function pollListing(view: View): void {
+  const { length } = unreachablePeers(view);
+  if (length !== view.unreachableCount) emit(view, { type: 'reachchange' });
+  view.unreachableCount = length;
+}
+
+export function unreachablePeers(view: View): Listed[] {
+  // Until then, the peers that were there first still have time to connect.
+  if (!view.isSettled || !view.listing) return [];
+  return [...view.listing.values()].filter((peer) => isUnreachable(view, peer));
+}
+
+/** Whether the cluster may be continuing among peers that this node cannot reach. */
+export function isCutOff(view: View): boolean {
+  if (!view.listing) return isAlone(view);
+  const [first] = unreachablePeers(view);
+  if (!first) return false;
+  // Two guests who open an invitation while the host is in another app are not alone, but neither
+  // has the host's state.
+  const [eldest] = view.listing.values();
+  const isFounder = first === eldest && first.listedAt === -Infinity;
+  return isAlone(view) || (isFounder && !view.known.has(first.instance));
+}
+
+function isUnreachable(view: View, peer: Listed): boolean {
+  // By id, because a node that has restarted may still be listed as its previous instance.
+  const member = view.alive.get(peer.id);
+  if (member && !isSuspect(member)) return false;
+  const entry = view.known.get(peer.instance);
+  // A peer without a connection has usually crashed. But phones also close the sockets of a page in
+  // the background, so to a lone newcomer, it may be the host that sent the invitation.
+  if (peer.isAway) return !entry && peer.listedAt === -Infinity && isAlone(view);
+  // The server can learn of a leave or a crash a moment later than this node.
+  if (entry && (entry.record.status === 'left' || isAway(entry))) return false;
+  return view.now >= peer.listedAt + CONNECT_MS;
+}
+
+const isAlone = (view: View): boolean =>
+  countDevices(view, [view.self, ...unsuspected(view)]) === 1;
+
+/** How long a newcomer has to connect, so that an ordinary join never counts as unreachable. */
+const CONNECT_MS = 5000;
