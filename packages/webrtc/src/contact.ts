@@ -21,8 +21,10 @@ export interface ContactHost {
   readonly post: (route: string, signal: Signal) => void;
   /** A peer claiming this node id failed to prove that it knows the secret. */
   unauthenticated(id: string): void;
-  /** Checks that the signaling connection is alive, and reconnects if it is not. */
-  probeSignaling(): void;
+  /** Calls `onAnswer` if the signaling connection is alive, and reconnects if it is not. */
+  probeSignaling(onAnswer: () => void): void;
+  /** A link has stalled, or an attempt has found no network path. */
+  pathFailed(): void;
   /** A link opened or closed, or an attempt failed. */
   changed(): void;
 }
@@ -62,11 +64,15 @@ export class Contact {
   /** The attempt in progress. */
   #attempt: Attempt | null = null;
   #retry: Alarm | undefined;
-  /** Consecutive failed attempts. */
+  /** Runs from when the instance is found to have no link, until one opens. */
+  #deadline: Alarm | undefined;
+  #isOverdue = false;
+  /** Failed attempts since then. */
   #failures = 0;
+  /** The error that ended the last attempt, if any. */
   #failureCause: unknown;
-  /** Whether this end has called for an offer, and none has arrived since. */
-  #isCalling = false;
+  /** Why the last attempt found no network path, if the peer answered it. */
+  #diagnosis: string | undefined;
   /** When the other end last called for an offer while the link still looked healthy from here. */
   #declinedCallAtMs = -Infinity;
 
@@ -86,14 +92,15 @@ export class Contact {
     return !this.#open && this.#route !== undefined;
   }
 
-  /** The instance is in the room, but connecting to it keeps failing. */
-  get isUnreachable(): boolean {
-    return this.isPending && this.#failures >= UNREACHABLE_FAILURES;
-  }
-
-  /** Why the last attempt failed, or `undefined` if it found no network path. */
-  get failureCause(): unknown {
-    return this.#failureCause;
+  /** Why there is still no link to an instance in the room, once that is worth reporting (W12). */
+  get problem(): { readonly detail: string; readonly cause?: unknown } | undefined {
+    if (!this.isPending || !(this.#isOverdue || this.#failures >= UNREACHABLE_FAILURES))
+      return undefined;
+    const cause = this.#failureCause;
+    if (cause !== undefined) return { detail: `${String(cause)}. ${CHECK_OPTIONS}`, cause };
+    if (this.#diagnosis) return { detail: this.#diagnosis };
+    // A peer that stops answering after it has had a link is usually a locked phone, which is routine.
+    return this.#lastLink ? undefined : { detail: NO_ANSWER };
   }
 
   get isIdle(): boolean {
@@ -107,6 +114,7 @@ export class Contact {
   /** Adds a signaling id for the instance and starts connecting. */
   addRoute(route: string): void {
     this.#routes.add(route);
+    if (!this.#open && this.#routes.size === 1) this.#awaitLink();
     this.retryNow();
     if (this.#lastLink?.route === route) this.#reportPresent();
     else this.#followNewRoute();
@@ -116,6 +124,7 @@ export class Contact {
   removeRoute(route: string, isAway: boolean): void {
     this.#routes.delete(route);
     this.#newest.delete(route);
+    if (this.#routes.size === 0) this.#deadline?.cancel();
     if (isAway) return this.reportAway(route);
     this.routeFailed(route);
     this.#followNewRoute();
@@ -139,9 +148,14 @@ export class Contact {
     else this.#dialLater();
   }
 
-  /** Signaling has reconnected, so any signals sent to repair a stale link may have been lost. */
-  resumeRepair(): void {
-    if (this.#open?.link.isStale) this.#dial();
+  /**
+   * Starts over unless the link is healthy. The attempt in progress would otherwise run until its
+   * timeout, although its signals were lost with a socket, or it lacks ICE servers that have now arrived.
+   */
+  restart(): void {
+    this.#endAttempt();
+    this.#backoff.reset();
+    this.#dial();
   }
 
   send(bytes: Uint8Array, lane: Lane): SendResult {
@@ -162,8 +176,24 @@ export class Contact {
     this.#open = null;
     this.#routes.clear();
     this.#retry?.cancel();
+    this.#deadline?.cancel();
     this.#endAttempt();
     await open?.link.close(lingerMs);
+  }
+
+  /** An attempt takes 10 s to fail, but what it has gathered shows the cause much sooner. */
+  #awaitLink(): void {
+    this.#isOverdue = false;
+    this.#failures = 0;
+    this.#failureCause = undefined;
+    this.#diagnosis = undefined;
+    this.#deadline?.cancel();
+    this.#deadline = new Alarm(() => {
+      this.#isOverdue = true;
+      // A former peer may have woken just now, and an attempt that has barely started shows nothing.
+      if (!this.#lastLink) this.#diagnosis ??= this.#attempt?.link.diagnosis;
+      this.#host.changed();
+    }, OVERDUE_MS);
   }
 
   /** Links outlive a server restart, which changes every route. A crash would otherwise go unreported. */
@@ -196,11 +226,7 @@ export class Contact {
     this.#use(route);
     const { self } = this.#host;
     this.#host.post(route, { kind: 'call', attempt, from: self, to: this.instance, seq: 0 });
-    const wasIgnored = this.#isCalling;
-    this.#isCalling = !this.#open;
-    // Otherwise a newcomer would never report a frozen member, and would seem to be alone.
-    if (wasIgnored) this.#failed(new Error('the peer did not send an offer'));
-    else this.#dialLater();
+    this.#dialLater();
   }
 
   #dialLater(): void {
@@ -215,11 +241,15 @@ export class Contact {
    * Replaces the link only if it has stalled at both ends: one end calls, and the other offers.
    * A paused peer does neither, so it keeps its link and costs no connections (W10).
    */
-  #stalled(): void {
+  #stalled({ key, link }: Attempt): void {
+    this.#host.pathFailed();
     if (!this.#host.isInRoom || this.#route === undefined) return;
     // Not when the link opens: the node ignores hints until it knows the member behind a link.
     this.#reportPresent();
-    this.#host.probeSignaling();
+    // An answer shows that it is not this device that has lost its network (M22).
+    this.#host.probeSignaling(() => {
+      if (link.isStale && this.key === key) this.#host.handler.hint(key, 'silent');
+    });
     this.#backoff.reset();
     if (!this.#offers || performance.now() - this.#declinedCallAtMs < OFFER_MS) this.#dial();
   }
@@ -266,7 +296,6 @@ export class Contact {
       return undefined;
     }
     this.#use(route);
-    this.#isCalling = false;
     const { self, post } = host;
     const options = { id, route, isOffer: this.#offers, self, other: this.instance, post };
     const attempt: Attempt = new Attempt(options, (signal) =>
@@ -275,7 +304,7 @@ export class Contact {
         open: () => this.#opened(attempt),
         message: (bytes) => host.handler.message(attempt.key, bytes),
         unauthenticated: () => host.unauthenticated(this.id),
-        stalled: () => this.#stalled(),
+        stalled: () => this.#stalled(attempt),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
         down: (why, cause) =>
           this.#attempt === attempt ? this.#failed(cause) : this.#down(attempt, why),
@@ -297,8 +326,13 @@ export class Contact {
     this.#attempt = null;
     this.#open = attempt;
     this.#lastLink = { key: attempt.key, route: attempt.route };
-    this.#failures = 0;
-    this.#host.handler.linkUp(attempt.key, { id: this.id });
+    this.#deadline?.cancel();
+    this.#host.handler.linkUp(attempt.key, {
+      id: this.id,
+      get route() {
+        return attempt.link.route;
+      },
+    });
     if (replaced) {
       void replaced.link.close(0);
       this.#host.handler.linkDown(replaced.key, 'replaced');
@@ -311,6 +345,7 @@ export class Contact {
     const { key, endedAtMs } = open;
     if (performance.now() - endedAtMs > SETTLED_MS) this.#backoff.reset();
     this.#open = null;
+    if (this.isPending) this.#awaitLink();
     this.#host.handler.linkDown(key, why);
     this.#dialLater();
     this.#host.changed();
@@ -319,6 +354,8 @@ export class Contact {
   #failed(cause: unknown): void {
     this.#failureCause = cause;
     this.#failures += 1;
+    this.#diagnosis = this.#attempt?.link.diagnosis;
+    if (this.#diagnosis) this.#host.pathFailed();
     this.#endAttempt();
     this.#dialLater();
     this.#host.changed();
@@ -333,6 +370,12 @@ export class Contact {
 
 /** One failure may be packet loss; two suggest a network problem. */
 const UNREACHABLE_FAILURES = 2;
+/** Connecting takes under 2 s on most networks. */
+const OVERDUE_MS = 5_000;
+
+const NO_ANSWER =
+  'the peer did not answer. Its page may be in the background, or its device asleep';
+const CHECK_OPTIONS = 'Check that the peer is running, and the webrtc() options at both ends';
 
 /** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */
 const OFFER_MS = 2_000;

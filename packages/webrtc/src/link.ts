@@ -1,8 +1,10 @@
 import type { Lane, LinkDownReason, SendResult } from '@doyen/core';
 import { Alarm } from '@doyen/core/internal';
 import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
+import type { IceServer } from '@doyen/signaling';
 import SimplePeer, { type PeerSignal } from '../simple-peer/index.js';
 import type { Binding } from './binding.ts';
+import { diagnose, type IceReport, isRelayed } from './diagnosis.ts';
 import { Heartbeat, PING, PONG } from './heartbeat.ts';
 import { type RtcImplementation, withWorkarounds } from './rtc.ts';
 import { type Candidate, parseCandidate } from './signal.ts';
@@ -14,7 +16,9 @@ export type LinkSignal =
 
 export interface LinkOptions {
   readonly initiator: boolean;
-  readonly iceServers: () => Promise<readonly object[]>;
+  readonly iceServers: () => Promise<readonly IceServer[]>;
+  /** Called if a TURN server rejects its credentials. The link may still find a direct path. */
+  readonly onTurnRejected?: () => void;
   readonly iceTransportPolicy?: 'all' | 'relay';
   /** A WebRTC implementation, for platforms that lack one. */
   readonly rtc: RtcImplementation | undefined;
@@ -33,7 +37,7 @@ export interface LinkEvents {
   stalled(): void;
   /** ICE is disconnected but may still recover. */
   unreachable(): void;
-  /** Called once when the link is lost, but not after `close()`. `cause` is absent if the network is to blame. */
+  /** Called once when the link is lost, but not after `close()`. `cause` is absent if it timed out or found no path. */
   down(why: LinkDownReason, cause?: unknown): void;
 }
 
@@ -59,6 +63,8 @@ export class Link {
     idle: () => this.#sendByte(PING),
     stalled: () => this.#events.stalled(),
   });
+  readonly #report: IceReport = { servers: [], candidateTypes: new Set(), isTurnRejected: false };
+  #route = 'WebRTC';
   #timeout: Alarm;
   /** Resolves once the simple-peer instance has been created, or never will be. */
   readonly #connecting: Promise<void>;
@@ -71,13 +77,28 @@ export class Link {
     this.#events = events;
     this.#binding = options.binding;
     this.#lanes = new Lanes(this.#channel());
-    this.#timeout = new Alarm(() => this.#timedOut(), CONNECT_TIMEOUT_MS);
+    this.#timeout = new Alarm(() => this.#fail(), CONNECT_TIMEOUT_MS);
     this.#connecting = options.iceServers().then((servers) => this.#connect(options, servers));
   }
 
   /** Whether the link is silent or cut off, so that the other end may have lost it already. */
   get isStale(): boolean {
     return this.#ice === 'disconnected' || this.#heartbeat.isStalled;
+  }
+
+  /** Why the link has not opened so far, or `undefined` if the peer has yet to answer. */
+  get diagnosis(): string | undefined {
+    if (!this.#hasRemoteDescription && this.#ice !== 'failed') return undefined;
+    const hasPath = this.#ice === 'connected' || this.#ice === 'completed';
+    return hasPath
+      ? 'there is a route, but it is very slow or loses packets'
+      : diagnose(this.#report);
+  }
+
+  /** `WebRTC` or `TURN`. ICE can switch at any time, so each read refreshes it for the next. */
+  get route(): string {
+    void this.#refreshRoute();
+    return this.#route;
   }
 
   signal(signal: LinkSignal): void {
@@ -126,9 +147,10 @@ export class Link {
     timeout?.cancel();
   }
 
-  #connect(options: LinkOptions, iceServers: readonly object[]): void {
+  #connect(options: LinkOptions, iceServers: readonly IceServer[]): void {
     if (this.#state === 'closed') return;
     const { initiator, iceTransportPolicy = 'all', rtc } = options;
+    this.#report.servers = iceServers;
     try {
       const peer = new SingleChannelPeer({
         initiator,
@@ -137,10 +159,21 @@ export class Link {
       });
       this.#peer = peer;
       this.#listen(peer);
+      peer._pc?.addEventListener('icecandidateerror', ({ errorCode }) => {
+        if (errorCode !== TURN_UNAUTHORIZED) return;
+        this.#report.isTurnRejected = true;
+        options.onTurnRejected?.();
+      });
     } catch (error) {
       // The browser is out of connections or rejected the ICE servers.
       this.#fail(error);
     }
+  }
+
+  async #refreshRoute(): Promise<void> {
+    // It rejects if the connection has closed meanwhile, which `down` reports.
+    const stats = await this.#peer?._pc?.getStats().catch(() => undefined);
+    if (stats) this.#route = isRelayed(stats) ? 'TURN' : 'WebRTC';
   }
 
   #listen(peer: SimplePeer): void {
@@ -191,8 +224,10 @@ export class Link {
   #emitSignal({ type, sdp, candidate }: PeerSignal): void {
     if (this.#state !== 'connecting') return;
     const parsed = parseCandidate(candidate);
-    if (parsed) this.#events.signal({ type: 'candidate', candidate: parsed });
-    else if (sdp && type) {
+    if (parsed) {
+      this.#report.candidateTypes.add(/ typ (\w+)/.exec(parsed.candidate)?.[1] ?? '');
+      this.#events.signal({ type: 'candidate', candidate: parsed });
+    } else if (sdp && type) {
       this.#binding?.described('own', sdp);
       this.#events.signal({ type, sdp });
     }
@@ -210,6 +245,7 @@ export class Link {
     this.#heartbeat.received();
     this.#timeout.cancel();
     this.#events.open();
+    void this.#refreshRoute();
   }
 
   #receive(chunk: Uint8Array): void {
@@ -236,11 +272,6 @@ export class Link {
     if (this.#binding?.isProof(chunk)) return this.#open();
     this.#events.unauthenticated();
     this.#fail(new Error('the peer did not prove that it knows the secret'));
-  }
-
-  #timedOut(): void {
-    if (this.#hasRemoteDescription) this.#fail();
-    else this.#fail(new Error('the peer did not answer the offer'));
   }
 
   #fail(cause?: unknown): void {
@@ -296,6 +327,9 @@ const LOST_MS = 10_000;
 
 /** More than the data lane ever buffers. Bounds the replies to a peer that pings and never reads. */
 const MAX_PING_BACKLOG_BYTES = 256 * 1024;
+
+/** RFC 8489, section 14.8. Browsers do not report the challenge that precedes every allocation. */
+const TURN_UNAUTHORIZED = 401;
 
 const NETWORK_ERRORS = ['ERR_ICE_CONNECTION_FAILURE', 'ERR_CONNECTION_FAILURE'];
 const CLEAN_ERRORS = ['ERR_DATA_CHANNEL', 'ERR_ICE_CONNECTION_CLOSED'];

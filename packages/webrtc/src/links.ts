@@ -1,17 +1,16 @@
-import type { FaultCode, Lane, SendResult, TransportHandler } from '@doyen/core';
+import type { Lane, ListedPeer, SendResult, TransportHandler } from '@doyen/core';
 import { Alarm, RateLimiter } from '@doyen/core/internal';
-import {
-  type ClientErrorCode,
-  type IceServer,
-  isIceServers,
-  SignalingClient,
-} from '@doyen/signaling';
+import { type ClientErrorCode, SignalingClient } from '@doyen/signaling';
 import { Contact, type ContactHost } from './contact.ts';
+import { TURN_REJECTED } from './diagnosis.ts';
+import { Faults } from './faults.ts';
+import { IceSource } from './ice-source.ts';
 import { type Introduction, isOfferer, parseIntroduction } from './introduction.ts';
 import { Link, type LinkEvents } from './link.ts';
-import { type CheckedOptions, hasTurnServer } from './options.ts';
+import type { CheckedOptions } from './options.ts';
 import type { Room } from './room.ts';
 import { encodeSignal, parseSignal, type Signal } from './signal.ts';
+import { watchSignaling } from './signaling-faults.ts';
 
 /** Maintains a link to every other node in the cluster's signaling room. */
 export class Links implements ContactHost {
@@ -24,21 +23,21 @@ export class Links implements ContactHost {
   readonly #room: Room;
   readonly #node: Introduction;
   readonly #signaling: SignalingClient;
+  readonly #faults: Faults;
+  readonly #ice: IceSource;
+  /** Everyone on the server's list, by signaling id. `undefined` for an invalid introduction. */
+  #introductions = new Map<string, Introduction | undefined>();
   /** By instance and start time. An impostor that changed the time could otherwise swap a peer's role. */
   readonly #contacts = new Map<string, Contact>();
   /** By signaling id. */
   readonly #routes = new Map<string, Contact>();
   /** Rate-limits new connections, because peer churn could exhaust the browser's allowance. */
   readonly #connectLimiter: RateLimiter;
-  /** As last reported, or -1 until discovery has completed. */
-  #pending = -1;
+  /** The last discovery result as JSON, or empty until there is one. */
+  #reported = '';
   /** Delays the first discovery while a server that has just started awaits its former clients. */
   #warmup: Alarm | undefined;
   #isClosed = false;
-  /** Whether the latest connection had one. */
-  #hasTurnServer = false;
-  /** Ongoing faults. Each is reported once until it clears. */
-  readonly #activeFaults = new Set<FaultCode>();
 
   constructor(options: CheckedOptions, room: Room, node: Introduction, handler: TransportHandler) {
     this.#options = options;
@@ -50,6 +49,11 @@ export class Links implements ContactHost {
     const { signaling: url, token, WebSocket } = options;
     const meta = room.seal(JSON.stringify(node));
     this.#signaling = new SignalingClient({ url, room: room.id, meta, token, WebSocket });
+    this.#faults = new Faults(handler);
+    this.#ice = new IceSource(options, this.#signaling, this.#faults, () => {
+      for (const contact of this.#all) contact.restart();
+    });
+    watchSignaling(this.#signaling, url, this.#faults);
     this.#listen();
   }
 
@@ -84,6 +88,8 @@ export class Links implements ContactHost {
   /** Closes every link and leaves the room without emitting events. */
   async close(lingerMs: number): Promise<void> {
     this.#isClosed = true;
+    this.#faults.close();
+    this.#ice.close();
     this.#warmup?.cancel();
     this.#signaling.close();
     await Promise.all(this.#all.map((contact) => contact.close(lingerMs)));
@@ -94,59 +100,77 @@ export class Links implements ContactHost {
     const { maxLinks } = this.#options;
     const isFull = count >= maxLinks;
     if (isFull)
-      this.#reportFault(
+      this.#faults.report(
         'links-exhausted',
         `webrtc() reached its limit of ${maxLinks} links. Raise maxLinks to connect to more peers.`,
       );
-    else this.#activeFaults.delete('links-exhausted');
+    else this.#faults.clear('links-exhausted');
     return !isFull && this.#connectLimiter.take(performance.now(), CONNECT_WINDOW_MS);
   }
 
   connect(other: string, isOffer: boolean, events: LinkEvents): Link {
     const { rtc, iceTransportPolicy } = this.#options;
     const binding = this.#room.bind?.(this.self, other);
-    const iceServers = () => this.#iceServers();
-    return new Link({ initiator: isOffer, rtc, iceServers, iceTransportPolicy, binding }, events);
+    const iceServers = () => this.#ice.get();
+    // On the developer's own network the link opens anyway, and a wrong secret would go unnoticed.
+    const onTurnRejected = () => {
+      this.#ice.distrust();
+      this.#faults.report('ice-servers-failed', `webrtc(): ${TURN_REJECTED}.`, {
+        kind: 'rejected',
+      });
+    };
+    const ice = { iceServers, iceTransportPolicy, onTurnRejected };
+    return new Link({ initiator: isOffer, rtc, binding, ...ice }, events);
   }
 
-  probeSignaling(): void {
-    this.#signaling.probe(PROBE_TIMEOUT_MS);
+  probeSignaling(onAnswer: () => void): void {
+    this.#signaling.probe(PROBE_TIMEOUT_MS, onAnswer);
+  }
+
+  pathFailed(): void {
+    this.#ice.distrust();
   }
 
   unauthenticated(id: string): void {
     const message = `webrtc() rejected ${id}, which did not prove that it knows the secret.`;
-    this.#reportFault('peer-unauthenticated', message);
+    this.#faults.report('peer-unauthenticated', message);
   }
 
   changed(): void {
     if (this.#isClosed) return;
     for (const [key, { isIdle }] of this.#contacts) if (isIdle) this.#contacts.delete(key);
-    const unreachable = this.#all.find((contact) => contact.isUnreachable);
-    // Otherwise this node would seem to be alone.
-    if (unreachable) this.#reportUnreachable(unreachable);
-    else this.#activeFaults.delete('peer-unreachable');
+    this.#reportUnreachable();
     const pending = this.#all.filter((contact) => contact.isPending).length;
-    if (pending === this.#pending || this.#warmup) return;
-    this.#pending = pending;
-    this.handler.discovery(pending);
+    const listed = this.#listed;
+    const result = JSON.stringify([pending, listed]);
+    if (result === this.#reported || this.#warmup) return;
+    this.#reported = result;
+    this.handler.discovery(pending, listed);
+  }
+
+  get #listed(): ListedPeer[] {
+    return [...this.#introductions].flatMap(([route, peer]) =>
+      peer ? { id: peer.id, instance: peer.instance, isAway: !this.#routes.has(route) } : [],
+    );
   }
 
   #listen(): void {
     const signaling = this.#signaling;
-    signaling.addEventListener('statechange', () => this.#stateChanged());
     // A closing page may get its goodbye to the server but not to its peers. Must run before #update().
     signaling.addEventListener('left', ({ peer, reason }) => {
       if (reason === 'bye') this.#routes.get(peer)?.reportAway(peer);
     });
-    for (const type of ['ready', 'joined', 'away', 'back', 'left'] as const) {
+    for (const type of ['joined', 'away', 'back', 'left'] as const) {
       signaling.addEventListener(type, () => this.#update());
     }
     signaling.addEventListener('ready', () => {
-      for (const contact of this.#all) contact.resumeRepair();
+      const earlier = this.#all;
+      this.#awaitWarmup();
+      this.#update();
+      for (const contact of earlier) contact.restart();
     });
-    signaling.addEventListener('error', ({ code, ref, cause }) => {
-      if (ref === undefined) this.#refused(cause === undefined ? code : `${code} (${cause})`);
-      else if (UNDELIVERED.has(code)) this.#routes.get(ref)?.routeFailed(ref);
+    signaling.addEventListener('error', ({ code, ref }) => {
+      if (ref !== undefined && UNDELIVERED.has(code)) this.#routes.get(ref)?.routeFailed(ref);
     });
     signaling.addEventListener('signal', ({ from, data }) => {
       const contact = this.#routes.get(from);
@@ -161,8 +185,12 @@ export class Links implements ContactHost {
    */
   #update(): void {
     const { peers } = this.#signaling;
+    const known = this.#introductions;
+    this.#introductions = new Map();
     for (const { peer, meta, away } of peers.values()) {
-      if (!away && !this.#routes.has(peer) && meta !== undefined) this.#addPeer(peer, meta);
+      const introduction = known.has(peer) ? known.get(peer) : this.#readIntroduction(peer, meta);
+      this.#introductions.set(peer, introduction);
+      if (introduction && !away && !this.#routes.has(peer)) this.#addRoute(peer, introduction);
     }
     for (const [route, contact] of this.#routes) {
       const peer = peers.get(route);
@@ -173,70 +201,36 @@ export class Links implements ContactHost {
     this.changed();
   }
 
-  #stateChanged(): void {
-    const { state } = this.#signaling;
-    const { signaling: url } = this.#options;
-    if (state === 'ready') {
-      this.#activeFaults.delete('signaling-unreachable');
-      this.#activeFaults.delete('signaling-refused');
-      this.#awaitWarmup();
-    } else if (state === 'waiting' && !this.#activeFaults.has('signaling-refused')) {
-      // Browsers cannot distinguish a wrong path from a server that is down.
-      const hint = /\/v1\/*$/.test(new URL(url).pathname) ? '' : ' Is /v1 missing from the path?';
-      this.#reportFault('signaling-unreachable', `Cannot reach ${url}; retrying.${hint}`);
-    } else if (state === 'failed') {
-      this.#failed();
-    }
-  }
-
-  /**
-   * A token can be renewed and a server reconfigured. A node that gave up would stay `joined`, and lead
-   * alone for as long as it runs (W5h).
-   */
-  #failed(): void {
-    const { code, reason } = this.#signaling;
-    // The page blocks the socket, which cannot change. The `error` event that follows has the cause.
-    if (code === undefined) return;
-    const isFinal = reason === 'removed';
-    const hint = reason === 'origin not allowed' ? ORIGIN_HINT : '';
-    this.#refused(
-      `code ${code}${reason && ` (${reason})`}; ${isFinal ? 'not ' : ''}retrying${hint}`,
-    );
-    if (!isFinal) this.#signaling.retryRefusal();
-  }
-
   /** The room's leader may not be back yet, and this node would elect itself beside it (S30). */
   #awaitWarmup(): void {
     const { warmupMs } = this.#signaling;
-    if (this.#pending >= 0 || this.#warmup || warmupMs <= 0) return;
+    if (this.#reported || this.#warmup || warmupMs <= 0) return;
     this.#warmup = new Alarm(() => {
       this.#warmup = undefined;
       this.changed();
     }, warmupMs);
   }
 
-  #reportUnreachable({ id, failureCause }: Contact): void {
-    const remedy = this.#hasTurnServer
-      ? "Check the TURN server's address, credentials and open ports"
-      : 'Some networks need a TURN server: see iceServers';
-    const detail =
-      failureCause === undefined
-        ? `no network path was found. ${remedy}`
-        : `${String(failureCause)}. Check that the peer is running, and the webrtc() options at both ends`;
-    const message = `webrtc() cannot connect to ${id} and will keep retrying: ${detail}.`;
-    this.#reportFault('peer-unreachable', message, failureCause);
+  #reportUnreachable(): void {
+    const problems = this.#all.flatMap(({ id, problem }) => (problem ? { id, ...problem } : []));
+    if (problems.length === 0) this.#faults.clear('peer-unreachable');
+    for (const { id, detail, cause } of problems) {
+      const message = `webrtc() cannot connect to ${id} and will keep retrying: ${detail}.`;
+      this.#faults.report('peer-unreachable', message, cause ? { cause } : { kind: detail });
+    }
   }
 
-  #refused(why: string): void {
-    this.#reportFault('signaling-refused', `${this.#options.signaling}: ${why}.`);
-  }
-
-  #addPeer(route: string, meta: string): void {
+  #readIntroduction(route: string, meta: string | undefined): Introduction | undefined {
+    if (meta === undefined) return undefined;
     const text = this.#room.unseal(meta);
-    if (text === null) return this.unauthenticated(`peer ${route}`);
+    if (text === null) return void this.unauthenticated(`peer ${route}`);
     const introduction = parseIntroduction(text);
     // Skip this node's own previous session, which the server may not have expired yet.
-    if (this.#isClosed || !introduction || introduction.instance === this.self) return;
+    return introduction?.instance === this.self ? undefined : introduction;
+  }
+
+  #addRoute(route: string, introduction: Introduction): void {
+    if (this.#isClosed) return;
     const key = `${introduction.startedAt} ${introduction.instance}`;
     const contact =
       this.#contacts.get(key) ??
@@ -245,37 +239,7 @@ export class Links implements ContactHost {
     this.#routes.set(route, contact);
     contact.addRoute(route);
   }
-
-  async #iceServers(): Promise<readonly IceServer[]> {
-    const servers = await this.#loadIceServers();
-    this.#hasTurnServer = hasTurnServer(servers);
-    if (this.#options.iceTransportPolicy === 'relay' && !this.#hasTurnServer)
-      this.#reportFault('ice-servers-failed', NO_TURN_SERVER);
-    return servers;
-  }
-
-  async #loadIceServers(): Promise<readonly IceServer[]> {
-    const { iceServers } = this.#options;
-    if (typeof iceServers !== 'function') return iceServers ?? this.#signaling.iceServers ?? [];
-    try {
-      const servers: unknown = await iceServers();
-      if (isIceServers(servers)) return servers;
-      throw new TypeError('it must return an array of { urls }');
-    } catch (error) {
-      this.#reportFault('ice-servers-failed', `iceServers() failed: ${String(error)}`);
-    }
-    return [];
-  }
-
-  #reportFault(code: FaultCode, message: string, cause?: unknown): void {
-    if (this.#isClosed || this.#activeFaults.has(code)) return;
-    this.#activeFaults.add(code);
-    this.handler.fault(code, message, cause);
-  }
 }
-
-const NO_TURN_SERVER =
-  "webrtc() cannot connect to any peer: iceTransportPolicy is 'relay', but it received no TURN server. Add one to iceServers, here or on the signaling server.";
 
 /** A node may start up to `2 * maxLinks` connections in this window. */
 const CONNECT_WINDOW_MS = 10_000;
@@ -285,6 +249,3 @@ const PROBE_TIMEOUT_MS = 2_000;
 
 /** Error codes that mean a signal was not delivered. */
 const UNDELIVERED: ReadonlySet<ClientErrorCode> = new Set(['no_such_peer', 'rate_limited']);
-
-const ORIGIN_HINT =
-  ". Until the server's --origins lists this page's exact origin, this node elects itself";

@@ -21,14 +21,15 @@ export interface WebRtcOptions {
    * @defaultValue none, so anyone who knows the cluster name can join
    */
   readonly secret?: string;
-  /** Returns an access token. Called before every connection to the signaling server. */
+  /** Returns an access token. Called before connecting to the signaling server or renewing TURN credentials. */
   readonly token?: () => string | Promise<string>;
   /**
-   * STUN and TURN servers, or a function that returns them. The function is called for every
-   * connection, so it can return short-lived credentials. If it fails, the node emits an
-   * `ice-servers-failed` fault.
+   * STUN and TURN servers, or a function that returns them. An empty list means none. The function is
+   * called before new connections, so it can return short-lived credentials. If it throws or takes over
+   * 2 s, the node emits an `ice-servers-failed` fault, continues with the previous list, and retries.
    *
-   * @defaultValue those from the signaling server; without any, peers must be on the same network
+   * @defaultValue those from the signaling server. If it has none configured, this is
+   * `stun:stun.cloudflare.com:3478`, except with a loopback `signaling` URL or the `'relay'` policy.
    */
   readonly iceServers?:
     | readonly IceServer[]

@@ -248,7 +248,7 @@ describe('links', () => {
       return 'token';
     };
     const [a, b] = await room.pair({ token });
-    expect(a.faults.toSorted()).toEqual(['signaling-refused', 'signaling-unreachable']);
+    expect(a.faults).toEqual(['signaling-refused']);
     const { message } =
       a.recorder.of('fault').find(({ code }) => code === 'signaling-refused') ?? {};
     expect(message).toContain('signed out');
@@ -374,12 +374,12 @@ describe('links', () => {
     await expect.poll(() => recorder.of('fault'), { timeout: 20_000 }).toHaveLength(1);
     expect(recorder.of('fault')[0]).toMatchObject({
       code: 'peer-unreachable',
-      message: expect.stringContaining('did not send an offer'),
+      message: expect.stringContaining('did not answer'),
     });
   });
 
   it.each([
-    ['using', [], 'need a TURN server'],
+    ['using', [], 'no STUN or TURN server is configured'],
     ['checking', [{ urls: 'turn:127.0.0.1:9', username: 'a', credential: 'b' }], "TURN server's"],
   ])('W12: an ICE failure suggests %s a TURN server', async (_, iceServers, advice) => {
     const { rtc, setIceState } = scriptedRtc();

@@ -1,0 +1,150 @@
+import { Alarm, Backoff } from '@doyen/core/internal';
+import { type IceServer, isIceServers, type SignalingClient } from '@doyen/signaling';
+import type { Faults } from './faults.ts';
+import { type CheckedOptions, hasTurnServer } from './options.ts';
+
+type Servers = readonly IceServer[];
+
+/**
+ * Provides the STUN and TURN servers for new connections: from the `iceServers` option, or else from the
+ * signaling server, or else the default (W15). Keeps their credentials fresh (W16).
+ */
+export class IceSource {
+  readonly #options: CheckedOptions;
+  readonly #signaling: SignalingClient;
+  readonly #faults: Faults;
+  readonly #onRecovery: () => void;
+  readonly #backoff = new Backoff({ baseMs: MIN_AGE_MS, maxMs: 30_000 });
+  /** The last list that arrived. While the source fails, it may well still work. */
+  #servers: Servers;
+  /** A wall-clock time, because credentials also age while the device sleeps. */
+  #loadedAt = 0;
+  #maxAgeMs = FRESH_MS;
+  #loading: Promise<void> | undefined;
+  /** Set from a failure until the source recovers. */
+  #retry: Alarm | undefined;
+  #timeout: Alarm | undefined;
+  #isClosed = false;
+
+  /** @param onRecovery - Called when a list arrives that earlier connections had to do without. */
+  constructor(
+    options: CheckedOptions,
+    signaling: SignalingClient,
+    faults: Faults,
+    onRecovery: () => void,
+  ) {
+    this.#options = options;
+    this.#signaling = signaling;
+    this.#faults = faults;
+    this.#onRecovery = onRecovery;
+    const { iceServers } = options;
+    this.#servers = typeof iceServers === 'object' ? iceServers : [];
+    if (!iceServers) signaling.addEventListener('ready', () => this.#takeFromServer());
+  }
+
+  /** Never rejects, and waits at most `WAIT_MS`, so that peers on one network always connect. */
+  async get(): Promise<Servers> {
+    if (!this.#retry && this.#isStale) await this.#refresh();
+    if (this.#options.iceTransportPolicy === 'relay' && !hasTurnServer(this.#servers))
+      this.#faults.report('ice-servers-failed', NO_TURN_SERVER);
+    return this.#servers;
+  }
+
+  /** A network path has failed. The credentials' lifetime is unknown, so they may have expired. */
+  distrust(): void {
+    this.#maxAgeMs = MIN_AGE_MS;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#retry?.cancel();
+    this.#timeout?.cancel();
+  }
+
+  get #isStale(): boolean {
+    const { iceServers } = this.#options;
+    if (iceServers) return typeof iceServers === 'function';
+    return hasTurnServer(this.#servers) && Date.now() - this.#loadedAt >= this.#maxAgeMs;
+  }
+
+  /** An answer that misses the timeout still counts. A source that is always slow would otherwise never work. */
+  #refresh(): Promise<void> {
+    this.#loading ??= new Promise<void>((resolve, reject) => {
+      this.#timeout = new Alarm(() => reject(new Error('timed out after 2 s')), WAIT_MS);
+      this.#load().then(resolve, reject);
+    })
+      .catch((error) => {
+        const source = this.#options.iceServers ? 'iceServers()' : 'Renewing the TURN credentials';
+        this.#fail(`${source} failed: ${String(error)}`);
+      })
+      .finally(() => {
+        this.#timeout?.cancel();
+        this.#loading = undefined;
+      });
+    return this.#loading;
+  }
+
+  async #load(): Promise<void> {
+    const { iceServers } = this.#options;
+    if (typeof iceServers === 'function') {
+      const servers: unknown = await iceServers();
+      if (!isIceServers(servers)) throw new TypeError('it must return an array of { urls }');
+      return this.#accept(servers);
+    }
+    await this.#signaling.renewIceServers();
+    // Otherwise the next `ready` brings a list.
+    if (this.#signaling.state === 'ready') this.#takeFromServer();
+  }
+
+  #takeFromServer(): void {
+    const { iceServers, hasIceFailed } = this.#signaling;
+    if (!hasIceFailed) return this.#accept(iceServers ?? defaultServers(this.#options));
+    if (iceServers?.length) this.#servers = iceServers;
+    this.#fail(SERVER_FAILED);
+  }
+
+  #accept(servers: Servers): void {
+    const hadNone = this.#servers.length === 0;
+    this.#servers = servers;
+    this.#loadedAt = Date.now();
+    this.#maxAgeMs = FRESH_MS;
+    if (!this.#retry) return;
+    this.#retry.cancel();
+    this.#retry = undefined;
+    this.#backoff.reset();
+    this.#faults.clear('ice-servers-failed');
+    if (hadNone) this.#onRecovery();
+  }
+
+  #fail(message: string): void {
+    if (this.#isClosed) return;
+    // A newcomer without any servers may be unable to connect until this retry.
+    const isUrgent = !this.#retry && this.#servers.length === 0;
+    const delayMs = isUrgent ? FIRST_RETRY_MS : MIN_AGE_MS + this.#backoff.nextDelayMs();
+    this.#retry?.cancel();
+    this.#retry = new Alarm(() => void this.#refresh(), delayMs);
+    this.#faults.report('ice-servers-failed', message);
+  }
+}
+
+/** Neither local development nor a node that hides its address should contact a third party. */
+function defaultServers({ signaling, iceTransportPolicy }: CheckedOptions): Servers {
+  const isLocal = LOOPBACK.test(new URL(signaling).hostname);
+  return isLocal || iceTransportPolicy === 'relay' ? [] : [{ urls: DEFAULT_STUN_URL }];
+}
+
+const DEFAULT_STUN_URL = 'stun:stun.cloudflare.com:3478';
+/** Includes the wildcard addresses, which a server prints when it listens on them. */
+const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
+
+const WAIT_MS = 2_000;
+const FIRST_RETRY_MS = 500;
+/** Credentials are reused this long, or each newcomer would cost one request per member. */
+const FRESH_MS = 5 * 60_000;
+/** The server accepts one renewal every 4 s (S32). */
+const MIN_AGE_MS = 5_000;
+
+const SERVER_FAILED =
+  "The signaling server could not issue STUN or TURN servers, so peers on other networks may be unreachable; retrying. Check the server's log, and that the token is still valid.";
+const NO_TURN_SERVER =
+  "webrtc() cannot connect to any peer: iceTransportPolicy is 'relay', but it received no TURN server. Add one to iceServers, here or on the signaling server.";

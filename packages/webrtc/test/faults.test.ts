@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { FakeSocket } from '../../signaling/test/fake-socket.ts';
+import { diagnose } from '../src/diagnosis.ts';
+import { run, startScripted } from './scripted-server.ts';
+
+/** Closes the socket, and waits for the next one. */
+async function drop(code: number, reason?: string): Promise<void> {
+  const socket = FakeSocket.last;
+  socket.end(code, reason);
+  for (let tick = 0; tick < 600 && FakeSocket.last === socket; tick += 1) await run(100);
+}
+
+test('W5g: an unlock and a token renewal are silent, but an outage is reported', async () => {
+  const { faults } = await startScripted({ signaling: 'wss://ada:pw@signal.example/v1?key=pw' });
+  FakeSocket.last.admit();
+  await drop(4408, 'permission expired');
+  FakeSocket.last.admit();
+  for (const code of [1006, 1006, 1006]) await drop(code);
+  expect(faults()).toEqual([]);
+  await drop(1006);
+  expect(faults()).toEqual([
+    'signaling-unreachable: Cannot reach wss://signal.example/v1; retrying.',
+  ]);
+});
+
+test.each([
+  [4429, 'too many sockets of this address'],
+  [1013, 'authorization timed out'],
+  [4503, 'room full'],
+  [4401, 'unauthorized'],
+])('W5h: a refusal with %i says "%s", and not that the server is down', async (code, reason) => {
+  const { faults } = await startScripted();
+  await drop(code, reason);
+  await drop(code, reason);
+  expect(faults()).toEqual([expect.stringMatching(`^signaling-refused: .*${reason}`)]);
+  expect(FakeSocket.made).toHaveLength(3);
+});
+
+test('W12: a peer that does not answer is reported after 5 s', async () => {
+  const { faults, addPeer } = await startScripted();
+  FakeSocket.last.admit();
+  await addPeer('ada');
+  await run(4_900);
+  expect(faults()).toEqual([]);
+  await run(100);
+  expect(faults()).toEqual([expect.stringMatching(/^peer-unreachable: .* ada .*did not answer/)]);
+});
+
+test.each([
+  [[], ['host'], false, 'no STUN or TURN server is configured'],
+  [['stun:s'], ['host'], false, 'the STUN server did not answer'],
+  [['stun:s'], ['host', 'srflx'], false, 'no direct route'],
+  [['turn:t'], ['host', 'srflx'], true, 'rejected the credentials'],
+  [['turn:t'], ['host'], false, 'provided no relay'],
+  [['turn:t'], ['host', 'relay'], false, 'relays nothing'],
+])('W12: explains %j with the candidates %j', (list, types, isTurnRejected, expected) => {
+  const servers = list.map((urls) => ({ urls }));
+  expect(diagnose({ servers, candidateTypes: new Set(types), isTurnRejected })).toContain(expected);
+});
