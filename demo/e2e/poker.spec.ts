@@ -91,3 +91,20 @@ test('a player is shown a call that a merge has rejected', async ({ browser, dem
   await expect(bob.getByRole('alert')).toContainText('was undone in a merge');
   for (const context of contexts) await context.close();
 });
+
+test('a guest is told to wait while the host is suspended', async ({ browser, demo, room }) => {
+  const [host, guest] = [await browser.newPage(), await browser.newPage()];
+  await host.goto(`http://localhost:${demo.port}/poker.html#${room}`);
+  await submit(host, 'Your name', 'Ada');
+  await saved(host);
+  const session = await host.context().newCDPSession(host);
+  await session.send('Debugger.enable');
+  await session.send('Debugger.pause');
+  await guest.goto(host.url());
+  await expect(guest.getByText('Waiting for the host…')).toBeVisible({ timeout: 30_000 });
+  await session.send('Debugger.disable');
+  await expect(guest.getByText('Connected', { exact: true })).toBeVisible();
+  await submit(guest, 'Your name', 'Bob');
+  await expect(players(guest)).toHaveText(['Ada', 'Bob']);
+  await Promise.all([host.close(), guest.close()]);
+});

@@ -34,11 +34,18 @@ const STATUSES = {
   provisional: 'Continuing without some players',
 };
 
-function Status({ status, pending, error }: Poker) {
+function describeStatus({ status, unreachable, preview, user }: Poker): string {
+  if (unreachable === 0 || status === 'connecting') return STATUSES[status];
+  if (status === 'provisional' && !preview.players[user]) return 'Waiting for the host…';
+  return `Cannot reach ${unreachable} ${unreachable === 1 ? 'player' : 'players'}`;
+}
+
+function Status(poker: Poker) {
+  const { status, pending, error } = poker;
   return (
     <>
       <p className="status quiet" data-status={status}>
-        <span role="status">{STATUSES[status]}</span>
+        <span role="status">{describeStatus(poker)}</span>
         <span>{pending > 0 ? `Saving ${pending}…` : 'Nothing pending'}</span>
       </p>
       <p className="error" role="alert">
