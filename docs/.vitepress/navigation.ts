@@ -45,7 +45,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     group('Build a room', 'guide', {
       coordinator: 'Multiplayer coordinator',
       yjs: 'Yjs',
-      signaling: 'Signaling and TURN',
+      signaling: 'Deploy rooms and devices',
     }),
     group('In your app', 'guide', {
       'choosing-an-api': 'Choosing an API',
