@@ -47,10 +47,13 @@ it.each([
   await sim.run(20_000);
   for (const seen of views) expect(seen).toEqual(['provisional 1']);
   expect(sim.node('a').inspect().unreachable).toEqual(['n1']);
+  const list = listOn(sim, 'a');
+  const connectedValues = new Set<string>();
+  list.subscribe((value) => list.status === 'connected' && connectedValues.add(value.join()));
   sim.resume('n1');
   await heal(sim);
   for (const seen of views) expect(seen.at(-1)).toBe('connected 0');
-  expect(listOn(sim, 'a').value).toEqual(['sold']);
+  expect([...connectedValues]).toEqual(['sold']);
 });
 
 it.each([false, true])('R24a: an ordinary join does not flicker (relayed: %s)', async (isCut) => {

@@ -251,6 +251,8 @@ export class SimTransport implements Transport {
   readonly #links = new Map<string, LinkEnd>();
   /** The far end of the latest link to each node, by id, even if that link has ended. */
   readonly #lastRemotes = new Map<string, LinkEnd>();
+  /** Nodes that were discovered and are still running. */
+  readonly #listed = new Set<SimTransport>();
   /** Nodes that were discovered and to which there is no link yet. */
   readonly #pending = new Set<SimTransport>();
   #handler: TransportHandler | null = null;
@@ -330,6 +332,7 @@ export class SimTransport implements Transport {
   discovered(others: readonly SimTransport[]): void {
     if (!this.#isRunning()) return;
     for (const other of others) {
+      this.#listed.add(other);
       if (!this.#isLinkedTo(other)) this.#pending.add(other);
     }
     this.#reportDiscovery();
@@ -341,7 +344,8 @@ export class SimTransport implements Transport {
   }
 
   giveUp(other: SimTransport): void {
-    if (this.#pending.delete(other)) this.#reportDiscovery();
+    this.#pending.delete(other);
+    if (this.#listed.delete(other)) this.#reportDiscovery();
   }
 
   open(link: LinkEnd): void {
@@ -398,12 +402,12 @@ export class SimTransport implements Transport {
 
   #reportDiscovery(): void {
     this.host.arrive(() => {
-      const listed = [...this.#pending].map(({ id, instance }) => ({
+      const listed = [...this.#listed].map(({ id, instance }) => ({
         id,
         instance,
         isAway: false,
       }));
-      this.#handler?.discovery(listed.length, listed);
+      this.#handler?.discovery(this.#pending.size, listed);
     });
   }
 }

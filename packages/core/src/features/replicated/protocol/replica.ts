@@ -93,7 +93,7 @@ export class Replica {
       current.ballot === this.#acceptor.promised &&
       this.#mode.hasQuorum(current.voters, replicas);
     if (!isServed) return 'connecting';
-    return current.provisional || this.#mode.isCutOff() ? 'provisional' : 'connected';
+    return this.#mode.isCutOff(current.voters) || current.provisional ? 'provisional' : 'connected';
   }
 
   /** The value, or until it is ready `initialValue`, with the backlog and the pending calls applied (R22). */

@@ -36,6 +36,7 @@ export class DevicesMode implements Mode {
   readonly #env: Environment;
   readonly #directory: ReplicaDirectory;
   readonly #presence: Presence;
+  #wasCutOff = false;
 
   constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
     this.#env = env;
@@ -56,8 +57,16 @@ export class DevicesMode implements Mode {
     return isSameSide && leader !== null && from === this.#directory.chooseCoordinator(leader);
   }
 
-  isCutOff(): boolean {
-    return this.#presence.isCutOff();
+  /**
+   * This lasts until the members that have been reached vote on the same state. A guest would otherwise be
+   * `connected` to its own empty room from the moment that a link opens until the merge.
+   */
+  isCutOff(voters: readonly VoterSet[]): boolean {
+    const isApart = ({ instance, status }: Member) =>
+      status === 'alive' && !hasVoter(voters, instance);
+    const isMerging = this.#wasCutOff && this.#directory.possibleReplicas.some(isApart);
+    this.#wasCutOff = isMerging || this.#presence.isCutOff();
+    return this.#wasCutOff;
   }
 
   minTime(): number {

@@ -42,7 +42,7 @@ export interface Mode {
   /** Whether a member that follows `leader` acts on a message, rather than ignoring it. */
   admits(from: string, message: Message, leader: string | null): boolean;
   /** Whether the state may be continuing among members that this one cannot reach (R24a). */
-  isCutOff(): boolean;
+  isCutOff(voters: readonly VoterSet[]): boolean;
   /** What the state's clock must at least read now (R10). */
   minTime(): number;
 
