@@ -4,6 +4,7 @@ import {
   checkSecret,
   FUNCTION,
   hasMethods,
+  isWebSocketUrl,
   type Rules,
 } from '@doyen/core/internal';
 import { type IceServer, isIceServers, type WebSocketConstructor } from '@doyen/signaling';
@@ -100,7 +101,7 @@ const RULES: Rules<WebRtcOptions> = {
   signaling: {
     type: 'string',
     expected: 'a ws: or wss: address',
-    isMet: (value) => typeof value === 'string' && URL.canParse(value) && /^wss?:/i.test(value),
+    isMet: isWebSocketUrl,
   },
   secret: ANYTHING,
   token: FUNCTION,

@@ -21,7 +21,7 @@ import { openRoom } from './room.ts';
  * When a network path fails, its link is replaced in about 3 to 5 s, provided that both peers can
  * reach the signaling server. A peer that is only paused keeps its link.
  *
- * Requires a page in Chrome 120, Firefox 115 or Safari 17, or the `rtc` option. Plain HTTP works.
+ * Requires a page in Chrome 100, Firefox 104 or Safari 16.4, or the `rtc` option. Plain HTTP works.
  *
  * @param options - The signaling URL, and optionally a secret, a token and ICE servers.
  * @returns A transport for `join()`. Joining fails with the {@link DoyenError} code `unsupported`

@@ -99,6 +99,16 @@ export function isName(value: unknown): value is string {
   );
 }
 
+/** Whether `value` is a valid `ws:` or `wss:` URL. */
+export function isWebSocketUrl(value: unknown): value is string {
+  try {
+    return typeof value === 'string' && /^wss?:/i.test(value) && Boolean(new URL(value));
+  } catch {
+    // The URL is malformed. `URL.canParse()` would not throw, but it needs Safari 17.
+    return false;
+  }
+}
+
 /** The length of a string in UTF-8. */
 export function byteLength(text: string): number {
   return new TextEncoder().encode(text).length;

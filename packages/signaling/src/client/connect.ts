@@ -2,6 +2,7 @@ import {
   byteLength,
   checkRequired,
   FUNCTION,
+  isWebSocketUrl,
   type Rules,
   SIGNAL,
   TEXT,
@@ -19,7 +20,7 @@ const RULES: Rules<SignalingOptions> = {
   url: {
     type: 'string',
     expected: 'a ws: or wss: address',
-    isMet: (url) => typeof url === 'string' && URL.canParse(url) && /^wss?:/i.test(url),
+    isMet: isWebSocketUrl,
   },
   room: {
     type: 'string',

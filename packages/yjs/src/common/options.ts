@@ -1,5 +1,12 @@
 import type { DoyenNode } from '@doyen/core';
-import { BOOLEAN, byteLength, hasMethods, isName, type Rules } from '@doyen/core/internal';
+import {
+  BOOLEAN,
+  byteLength,
+  hasMethods,
+  isName,
+  isWebSocketUrl,
+  type Rules,
+} from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 
 /** A `WebSocket` class. */
@@ -64,7 +71,7 @@ export const PROVIDER_RULES: Rules<ProviderOptions> = {
 };
 
 function isServerUrl(value: unknown): boolean {
-  return typeof value === 'string' && /^wss?:[^?#]*$/i.test(value) && URL.canParse(value);
+  return isWebSocketUrl(value) && !/[?#]/.test(value);
 }
 
 export function isParams(value: unknown): value is Params {
