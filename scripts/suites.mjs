@@ -37,16 +37,16 @@ export const PROJECTS = [
   },
   {
     // The Yjs tests replace the clock before libraries capture it, hub-evicted re-imports other test
-    // files, and the bundler is a native addon.
+    // files, the bundler is a native addon, and the type checker needs a lot of memory.
     name: 'isolated',
     description: 'unit tests that need a process of their own',
-    seconds: 50,
+    seconds: 60,
     isRandomized: true,
     isDefault: true,
     include: [
       'packages/yjs/test/**/*.test.ts',
       'packages/signaling/test/**/hub-evicted.test.ts',
-      'scripts/test/{bundle-size,lazy-imports}.test.ts',
+      'scripts/test/{browser-support,bundle-size,lazy-imports}.test.ts',
     ],
   },
   {
