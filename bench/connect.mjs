@@ -98,7 +98,8 @@ async function startServers(network) {
     response.setHeader('content-type', `text/${isScript ? 'javascript' : 'html'}; charset=utf-8`);
     response.end(isScript ? outputFiles[0].text : '<script src="/page.js"></script>');
   });
-  createSignalingServer({ limits: { joinsPerIpPerMin: 100_000 } }).attachAtNewAddress(site);
+  const limits = { joinsPerIpPerMin: 100_000 };
+  createSignalingServer({ limits, iceServers: [] }).attachAtNewAddress(site);
   const peerServer = createServer();
   // It starts when mounted in an Express app. Only its WebSocket endpoint is needed, so a stub will do.
   ExpressPeerServer(peerServer).emit('mount', {

@@ -26,13 +26,16 @@ const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
 
 /**
  * Serves the built pages, or their sources with `dev`. Uses the first free port starting at `port`;
- * 0 picks any port.
+ * 0 picks any port. Pages on a LAN address use the public STUN server only with `hasStun`.
  *
- * @param {{ port?: number, dev?: boolean }} [options]
+ * @param {{ port?: number, dev?: boolean, hasStun?: boolean }} [options]
  * @returns {Promise<DemoServer>}
  */
-export async function startDemo({ port = 5173, dev = false } = {}) {
-  const signaling = new SwitchableSignaling();
+export async function startDemo({ port = 5173, dev = false, hasStun = false } = {}) {
+  const signaling = new SwitchableSignaling({
+    limits: LIMITS,
+    ...(!hasStun && { iceServers: [] }),
+  });
   const site = dev ? await developmentSite(port) : await builtSite(port);
   if (!site.httpServer) throw new Error('Cannot start the demo: Vite created no HTTP server.');
   const sync = new SyncServer();
@@ -97,7 +100,14 @@ async function developmentSite(port) {
 class SwitchableSignaling {
   /** @type {import('node:http').Server | null} */
   #server = null;
-  #signaling = createSignalingServer({ limits: LIMITS });
+  #options;
+  #signaling;
+
+  /** @param {import('@doyen/signaling/node').SignalingServerOptions} options */
+  constructor(options) {
+    this.#options = options;
+    this.#signaling = createSignalingServer(options);
+  }
 
   /** @param {import('node:http').Server} server */
   attach(server) {
@@ -114,7 +124,7 @@ class SwitchableSignaling {
   }
 
   start() {
-    this.#signaling = createSignalingServer({ limits: LIMITS });
+    this.#signaling = createSignalingServer(this.#options);
     if (this.#server) this.#signaling.attach(this.#server);
   }
 

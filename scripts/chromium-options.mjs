@@ -3,6 +3,14 @@ import path from 'node:path';
 import { chromium } from 'playwright-core';
 
 /**
+ * Matches the host of the default STUN server, which tests and benchmarks must never contact or look
+ * up. WebRTC appends a dot to the name, so a rule without the wildcard would have no effect.
+ */
+export const PUBLIC_STUN_HOST = 'stun.cloudflare.com*';
+
+const RESOLVER_RULES = '--host-resolver-rules=';
+
+/**
  * Chromium honors only the last `--disable-features` flag, so this list repeats what Playwright
  * disables. The spare renderer and the omnibox popups are disabled because they cost as much CPU as
  * a tab.
@@ -41,7 +49,10 @@ const FLAGS = [
 export function chromiumOptions(...flags) {
   const places = [process.env['DOYEN_CHROMIUM'], '/usr/bin/chromium'];
   const found = places.find((place) => place !== undefined && existsSync(place));
-  return { executablePath: found ?? chromium.executablePath(), args: [...FLAGS, ...flags] };
+  return {
+    executablePath: found ?? chromium.executablePath(),
+    args: [...FLAGS, ...withoutPublicStun(flags)],
+  };
 }
 
 /**
@@ -53,4 +64,19 @@ export function headlessOptions(...flags) {
   const options = chromiumOptions(...flags);
   const shell = path.join(path.dirname(options.executablePath), 'chromium-headless-shell');
   return existsSync(shell) ? { ...options, executablePath: shell } : options;
+}
+
+/**
+ * Resolves the public STUN host to loopback, unless `flags` map it elsewhere. Chromium honors only
+ * the last `--host-resolver-rules` flag, and the first rule in it that matches.
+ *
+ * @param {string[]} flags
+ */
+function withoutPublicStun(flags) {
+  const given = flags.filter((flag) => flag.startsWith(RESOLVER_RULES));
+  const rules = given.map((flag) => flag.slice(RESOLVER_RULES.length));
+  return [
+    ...flags.filter((flag) => !given.includes(flag)),
+    RESOLVER_RULES + [...rules, `MAP ${PUBLIC_STUN_HOST} 127.0.0.1`].join(', '),
+  ];
 }

@@ -63,7 +63,8 @@ export class Site {
 
   startSignaling(options?: Parameters<typeof createSignalingServer>[0]): void {
     const isRestart = this.#signaling !== undefined;
-    this.#signaling = createSignalingServer(options);
+    // Without a list, a page that is not on loopback would use the public STUN server.
+    this.#signaling = createSignalingServer({ iceServers: [], ...options });
     if (isRestart) this.#signaling.attach(this.#server);
     else this.#signaling.attachAtNewAddress(this.#server);
   }
