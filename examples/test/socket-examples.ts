@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { RequestListener, Server } from 'node:http';
 import { WebSocketServer } from 'ws';
-import { readSnippet } from '../../test-support/snippet.ts';
+import { readSnippet } from '../../test-support/snippet.mjs';
 import type { ChatRoom } from '../chat-room.ts';
 import { createBackend as eventSource } from '../event-source/server.ts';
 import { createBackend as graphql } from '../graphql/server.ts';

@@ -13,7 +13,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { launchHeadless } from '../../test-support/browsers/chromium-fixture.ts';
 import { Site } from '../../test-support/site.ts';
-import { readSnippet } from '../../test-support/snippet.ts';
+import { readSnippet } from '../../test-support/snippet.mjs';
 import { command } from '../command.mjs';
 import { pnpm, root, tool } from '../workspace.mjs';
 

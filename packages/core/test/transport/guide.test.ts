@@ -5,7 +5,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readSnippet } from '../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
 
 const GUIDE = 'docs/guide/custom-transport.md';
 const LIMIT_MS = 60_000;

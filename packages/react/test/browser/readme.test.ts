@@ -11,7 +11,7 @@ import {
   hang,
   setUpChromium,
 } from '../../../../test-support/browsers/chromium-fixture.ts';
-import { readSnippet } from '../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
 import type { App } from './app/blank.ts';
 
 declare const app: App;

@@ -7,7 +7,7 @@ import {
   setUpChromium,
   setUpSignaling,
 } from '../../../../test-support/browsers/chromium-fixture.ts';
-import { readSnippet } from '../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
 import type { App } from './app/blank.ts';
 
 declare const app: App;

@@ -8,7 +8,7 @@ import {
   setUpSignaling,
 } from '../../../../test-support/browsers/chromium-fixture.ts';
 import { openSite } from '../../../../test-support/site.ts';
-import { readSnippet } from '../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
 
 const signalingUrl = setUpSignaling();
 

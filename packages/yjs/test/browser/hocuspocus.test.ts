@@ -5,7 +5,7 @@ import {
   hang,
   setUpChromium,
 } from '../../../../test-support/browsers/chromium-fixture.ts';
-import { readSnippet } from '../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
 import type { DoyenProvider } from '../../src/index.ts';
 import { HocuspocusServer } from '../hocuspocus-server.ts';
 

@@ -6,7 +6,7 @@ import {
   setUpChromium,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
 import { Site } from '../../../../../test-support/site.ts';
-import { readSnippet } from '../../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../../test-support/snippet.mjs';
 
 const openTab = setUpChromium(new URL('guide-app.ts', import.meta.url));
 const guide = (marker: string) => readSnippet('docs/guide/coordinator.md', marker);

@@ -6,7 +6,7 @@ import {
   setUpChromium,
   setUpSignaling,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
-import { readSnippet } from '../../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../../test-support/snippet.mjs';
 import type { DoyenNode } from '../../../src/index.ts';
 import type { App } from './readme-app.ts';
 

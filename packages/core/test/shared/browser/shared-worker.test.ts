@@ -10,7 +10,7 @@ import type { TestBrowser, TestTab } from '../../../../../test-support/browsers/
 import * as chromium from '../../../../../test-support/browsers/chromium.ts';
 import * as firefox from '../../../../../test-support/browsers/firefox.ts';
 import type { Tab } from '../../../../../test-support/browsers/lifecycle-chromium.ts';
-import { readSnippet } from '../../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../../test-support/snippet.mjs';
 import { withResolvers } from '../../../src/base/promise.ts';
 import type { Shared } from '../../../src/features/shared/index.ts';
 

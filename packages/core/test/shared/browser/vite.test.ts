@@ -13,7 +13,7 @@ import {
   ChromiumFixture,
   EVENTUALLY,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
-import { readSnippet } from '../../../../../test-support/snippet.ts';
+import { readSnippet } from '../../../../../test-support/snippet.mjs';
 
 /** What the page last passed to `render()`. */
 declare const rendered: unknown;

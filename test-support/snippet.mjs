@@ -2,8 +2,13 @@ import { readFileSync } from 'node:fs';
 
 const ROOT = new URL('../', import.meta.url);
 
-/** Returns the first code block in a Markdown file that contains `marker`. Skips embedded copies. */
-export function readSnippet(file: string, marker: string): string {
+/**
+ * Returns the first code block in a Markdown file that contains `marker`. Skips embedded copies.
+ *
+ * @param {string} file
+ * @param {string} marker
+ */
+export function readSnippet(file, marker) {
   const blocks = readFileSync(new URL(file, ROOT), 'utf8').matchAll(/^```tsx?\n(.*?)^```/gms);
   const snippet = [...blocks].map(([, code]) => code).find((code) => code?.includes(marker));
   if (snippet === undefined) throw new Error(`No code block in ${file} contains ${marker}`);
