@@ -1,7 +1,8 @@
 // A private internet made of Linux network namespaces, for tests and benchmarks. It has no route to the real one.
+// Its public addresses are in 198.18.0.0/15, which is reserved for testing, because TURN refuses private ones.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -10,7 +11,7 @@ import { headlessOptions } from './chromium-options.mjs';
 import { coturn, iproute2, nftables, python } from './network-programs.mjs';
 
 /** The address of all servers. They run in the `hub` namespace, which routes between the others. */
-export const SERVER_ADDRESS = '10.23.0.1';
+export const SERVER_ADDRESS = '198.18.0.1';
 export const TURN_SERVER = { urls: `turn:${SERVER_ADDRESS}`, username: 'test', credential: 'test' };
 
 /** A Chromium flag. mDNS names do not resolve across subnets, so hosts must publish their addresses. */
@@ -22,9 +23,11 @@ const NAT_RULES = `table ip nat {
   chain through { type filter hook forward priority 0; iifname "eth0" ct state new drop; }
 }`;
 
+const DOCKER = new URL('../packages/signaling/docker/', import.meta.url);
 const ROUTER = fileURLToPath(new URL('router.py', import.meta.url));
 
-const addressOf = (host) => `10.23.${host}.2`;
+/** Returns the public address of a host, or of its NAT. */
+export const addressOf = (host) => `198.18.${host}.2`;
 const pathOf = (program) => process.env[program.variable] ?? program.name;
 const ip = (args, input) => execFileSync(pathOf(iproute2), args, { input, encoding: 'utf8' });
 
@@ -32,6 +35,7 @@ const ip = (args, input) => execFileSync(pathOf(iproute2), args, { input, encodi
 export class Network {
   #folder = mkdtempSync(path.join(tmpdir(), 'doyen-net-'));
   #names = [];
+  #children = [];
   #lastOctet = 2;
   #router;
   #routerLines;
@@ -44,7 +48,7 @@ export class Network {
 
   /** Adds a host with a public address. */
   addHost(host) {
-    this.#attach(`host${host}`, 'hub', `10.23.${host}`);
+    this.#attach(`host${host}`, 'hub', `198.18.${host}`);
   }
 
   /** Adds hosts with public addresses, whose packets are subject to `setConditions()`. Call it once. */
@@ -64,15 +68,30 @@ export class Network {
         `link set host${host} netns ${this.#namespace(`host${host}`)} name eth0`,
         `route add ${addressOf(host)} dev router src ${SERVER_ADDRESS}`,
       );
-      this.#bringUp(`host${host}`, `10.23.${host}`);
+      this.#bringUp(`host${host}`, `198.18.${host}`);
     }
   }
 
   /** Adds a host behind its own symmetric NAT. Two such hosts can only connect through TURN. */
   addHostBehindNat(host) {
-    this.#attach(`nat${host}`, 'hub', `10.23.${host}`);
+    this.#attach(`nat${host}`, 'hub', `198.18.${host}`);
     this.#attach(`host${host}`, `nat${host}`, `192.168.${host}`);
     this.#setRules(`nat${host}`, NAT_RULES);
+  }
+
+  /** Adds a cloud VM, which has only a private address. A 1:1 NAT without hairpinning maps its public one. */
+  addCloudHost(host) {
+    this.#attach(`nat${host}`, 'hub', `198.18.${host}`);
+    this.#attach(`host${host}`, `nat${host}`, `10.0.${host}`);
+    // Lets a TURN server allocate IPv6 relays. Nothing routes to them.
+    this.#configure(`host${host}`, `addr add 2001:db8::${host}/64 dev eth0 nodad`);
+    this.#setRules(
+      `nat${host}`,
+      `table ip nat {
+        chain in { type nat hook prerouting priority -100; iifname "eth0" dnat to 10.0.${host}.2; }
+        chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade; }
+      }`,
+    );
   }
 
   /** Moves the host's NAT to a new public address, which drops its mappings without notifying the host. */
@@ -80,8 +99,8 @@ export class Network {
     this.#configure(
       `nat${host}`,
       'addr flush dev eth0',
-      `addr add 10.23.${host}.${++this.#lastOctet}/24 dev eth0`,
-      `route add default via 10.23.${host}.1`,
+      `addr add 198.18.${host}.${++this.#lastOctet}/24 dev eth0`,
+      `route add default via 198.18.${host}.1`,
     );
   }
 
@@ -139,18 +158,45 @@ export class Network {
       ...['-n', '--no-cli', '--no-tls', '--no-dtls', '--log-file=stdout'],
       ...['--lt-cred-mech', '--realm=test', '--user=test:test'],
       ...[`--listening-ip=${SERVER_ADDRESS}`, `--relay-ip=${SERVER_ADDRESS}`],
-      ...[`--pidfile=${this.#folder}/turn.pid`, `--userdb=${this.#folder}/turn.db`],
     ];
-    return coturn.start(args, [pathOf(iproute2), ...this.#inside('hub')]);
+    return this.#startCoturn('hub', args);
+  }
+
+  /** Starts coturn on a cloud host, with the configuration and the arguments of the Compose file. */
+  startComposeTurn(host, secret) {
+    const variables = {
+      TURN_SECRET: secret,
+      EXTERNAL_IP: `${addressOf(host)}/10.0.${host}.2`,
+    };
+    const args = readFileSync(new URL('compose.yaml', DOCKER), 'utf8')
+      .match(/(?<=^ +- )--.+/gm)
+      .map((arg) => arg.replace(/\$\{(\w+).*}/, (_, name) => variables[name]));
+    const configuration = fileURLToPath(new URL('turnserver.conf', DOCKER));
+    return this.#startCoturn(`host${host}`, ['-c', configuration, ...args]);
+  }
+
+  /** Runs a command on a host until it exits or the network closes. */
+  spawn(host, command, variables = {}) {
+    const env = { PATH: process.env.PATH, ...variables };
+    const child = spawn(pathOf(iproute2), [...this.#inside(`host${host}`), ...command], { env });
+    this.#children.push(child);
+    return child;
   }
 
   /** Removes the namespaces, along with their devices and rules. */
   close = () => {
     process.off('exit', this.close);
     this.#router?.kill();
+    for (const child of this.#children) child.kill('SIGKILL');
     for (const name of this.#names.splice(0)) ip(['netns', 'delete', this.#namespace(name)]);
     rmSync(this.#folder, { recursive: true, force: true });
   };
+
+  #startCoturn(name, args) {
+    const file = path.join(this.#folder, `turn-${name}`);
+    const files = [`--pidfile=${file}.pid`, `--userdb=${file}.db`];
+    return coturn.start([...args, ...files], [pathOf(iproute2), ...this.#inside(name)]);
+  }
 
   #create(name) {
     ip(['netns', 'add', this.#namespace(name)]);

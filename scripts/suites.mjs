@@ -159,6 +159,7 @@ export const PROJECTS = [
     programs: [chromium, coturn, iproute2, nftables],
     needsRoot: true,
     include: [
+      'packages/signaling/test/coturn.test.ts',
       'packages/webrtc/test/browser/nat.test.ts',
       'packages/webrtc/test/native/turn.test.ts',
     ],

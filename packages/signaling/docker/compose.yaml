@@ -1,5 +1,12 @@
-# Two signaling servers that share their rooms through Redis, at wss://DOMAIN/v1:
-# DOMAIN=signaling.example ORIGINS=https://app.example docker compose up --detach
+# Two signaling servers that share their rooms through Redis, at wss://DOMAIN/v1, and a TURN server.
+# Put these in a file named .env, and run `docker compose up --detach` on a Linux machine:
+#
+#   DOMAIN=signaling.example
+#   ORIGINS=https://app.example
+#   TURN_SECRET=<the output of `openssl rand -hex 32`>
+#   EXTERNAL_IP=203.0.113.7
+#
+# If `ip address` shows only a private address, as on most cloud VMs, give both: EXTERNAL_IP=203.0.113.7/10.0.0.5
 services:
   proxy:
     image: caddy:2-alpine
@@ -13,6 +20,8 @@ services:
     environment:
       ORIGINS: ${ORIGINS:?pages that may connect}
       TRUST_PROXY: "1"
+      TURN: ${DOMAIN}
+      TURN_SECRET: ${TURN_SECRET:?random secret shared with coturn}
       REDIS_URL: redis://redis
       METRICS_HOST: 0.0.0.0
       METRICS_PORT: "9100"
@@ -20,6 +29,15 @@ services:
   signaling-2: *signaling
   redis:
     image: redis:8-alpine
+    restart: always
+  turn:
+    image: coturn/coturn:4-alpine
+    # Docker is slow to publish thousands of relay ports.
+    network_mode: host
+    volumes: ["./turnserver.conf:/etc/coturn/turnserver.conf:ro"]
+    command:
+      - --static-auth-secret=${TURN_SECRET}
+      - --external-ip=${EXTERNAL_IP:?public IPv4 address of this machine}
     restart: always
 volumes:
   certificates:

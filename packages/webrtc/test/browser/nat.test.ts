@@ -82,7 +82,7 @@ describe.runIf(canCreateNamespaces)('two browsers behind symmetric NATs, with co
 });
 
 describe.runIf(canCreateNamespaces)('two browsers with public addresses, with coturn', () => {
-  const GUEST_ADDRESS = `10.23.${GUEST}.2`;
+  const GUEST_ADDRESS = `198.18.${GUEST}.2`;
   const browsers: Browser[] = [];
   let network: Network;
   let site: Site;
