@@ -17,10 +17,23 @@ export const TURN_SERVER = { urls: `turn:${SERVER_ADDRESS}`, username: 'test', c
 /** A Chromium flag. mDNS names do not resolve across subnets, so hosts must publish their addresses. */
 export const NO_MDNS = '--disable-features=WebRtcHideLocalIpsWithMdns';
 
-const NAT_RULES = `table ip nat {
-  chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade fully-random; }
+/**
+ * Every NAT admits only replies. A `home` keeps a socket's port, so STUN is enough. A `symmetric` one picks a
+ * port for each destination, and an `office` blocks UDP, so both need TURN. A `dead` one forwards nothing.
+ *
+ * @typedef {keyof typeof NATS} Nat
+ */
+const NATS = {
+  home: {},
+  symmetric: { ports: 'fully-random' },
+  office: { filter: 'meta l4proto udp drop;' },
+  dead: { filter: 'drop;' },
+};
+
+const natRules = ({ ports = '', filter = '' }) => `table ip nat {
+  chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade ${ports}; }
   chain in { type filter hook input priority 0; iifname "eth0" drop; }
-  chain through { type filter hook forward priority 0; iifname "eth0" ct state new drop; }
+  chain through { type filter hook forward priority 0; iifname "eth0" ct state new drop; ${filter} }
 }`;
 
 const DOCKER = new URL('../packages/signaling/docker/', import.meta.url);
@@ -43,7 +56,8 @@ export class Network {
   constructor() {
     process.once('exit', this.close);
     this.#create('hub');
-    this.#configure('hub', `addr add ${SERVER_ADDRESS}/32 dev lo`);
+    // As on the internet, a packet to an unknown address is lost without an ICMP error.
+    this.#configure('hub', `addr add ${SERVER_ADDRESS}/32 dev lo`, 'route add blackhole default');
   }
 
   /** Adds a host with a public address. */
@@ -72,11 +86,32 @@ export class Network {
     }
   }
 
-  /** Adds a host behind its own symmetric NAT. Two such hosts can only connect through TURN. */
-  addHostBehindNat(host) {
+  /**
+   * Adds a host behind its own NAT.
+   *
+   * @param {number} host
+   * @param {Nat} nat
+   */
+  addHostBehindNat(host, nat = 'symmetric') {
     this.#attach(`nat${host}`, 'hub', `198.18.${host}`);
     this.#attach(`host${host}`, `nat${host}`, `192.168.${host}`);
-    this.#setRules(`nat${host}`, NAT_RULES);
+    this.setNat(host, nat);
+  }
+
+  /**
+   * @param {number} host
+   * @param {Nat} nat
+   */
+  setNat(host, nat) {
+    this.#setRules(`nat${host}`, natRules(NATS[nat]));
+  }
+
+  /** Moves a host behind a NAT to another home. It gets a new interface, and new private and public addresses. */
+  moveHost(host) {
+    this.#configure(`host${host}`, 'link delete eth0');
+    this.changeNatAddress(host);
+    this.setNat(host, 'home');
+    this.#connect(`host${host}`, `nat${host}`, `172.16.${this.#lastOctet}`);
   }
 
   /** Adds a cloud VM, which has only a private address. A 1:1 NAT without hairpinning maps its public one. */
@@ -130,7 +165,16 @@ export class Network {
 
   /** Returns launch options that start Chromium on a host. */
   chromiumOptions(host, ...flags) {
-    const options = headlessOptions('--no-proxy-server', ...flags);
+    return this.launchOptions(host, headlessOptions('--no-proxy-server', ...flags));
+  }
+
+  /**
+   * Adapts a browser's launch options so that it starts on a host.
+   *
+   * @param {number} host
+   * @param {{ executablePath: string, args: string[] }} options
+   */
+  launchOptions(host, options) {
     const words = [pathOf(iproute2), ...this.#inside(`host${host}`), options.executablePath];
     const executablePath = path.join(this.#folder, `chromium-${host}`);
     writeFileSync(executablePath, `#!/bin/sh\nexec '${words.join("' '")}' "$@"\n`, { mode: 0o755 });
@@ -207,6 +251,10 @@ export class Network {
 
   #attach(name, gateway, subnet) {
     this.#create(name);
+    this.#connect(name, gateway, subnet);
+  }
+
+  #connect(name, gateway, subnet) {
     this.#configure(
       gateway,
       `link add ${name} type veth peer name eth0 netns ${this.#namespace(name)}`,

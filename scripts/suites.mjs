@@ -154,13 +154,13 @@ export const PROJECTS = [
   {
     name: 'nat',
     description: 'WebRTC through NATs and TURN, as root on Linux',
-    seconds: 45,
+    seconds: 190,
     isRealTime: true,
     programs: [chromium, coturn, iproute2, nftables],
     needsRoot: true,
     include: [
       'packages/signaling/test/coturn.test.ts',
-      'packages/webrtc/test/browser/nat.test.ts',
+      'packages/webrtc/test/browser/{deployment,nat}.test.ts',
       'packages/webrtc/test/native/turn.test.ts',
     ],
   },

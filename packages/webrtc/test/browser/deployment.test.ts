@@ -1,0 +1,184 @@
+// The simulator tests the exact timings. The limits here only rule out waiting for a long timeout.
+import { setTimeout } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { addressOf, type Nat } from '../../../../scripts/network.mjs';
+import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
+import {
+  Deployment,
+  TURN_ADDRESS,
+  TURN_SECRET,
+} from '../../../../test-support/deployment/deployment.mjs';
+import type { Device } from '../../../../test-support/deployment/device.mjs';
+import { Site } from '../../../../test-support/site.ts';
+
+const EVENTUALLY = { timeout: 30_000 };
+const TOGETHER = { status: 'connected', online: 2, unreachable: 0 };
+const WAITING = { status: 'provisional', online: 1, unreachable: 1 };
+
+const viewOf = (device: Device) =>
+  device.evaluate(
+    '({ status: room.status, online: room.online.length, unreachable: room.unreachable })',
+  );
+const routesOf = (device: Device) =>
+  device.evaluate('room.node.inspect().members.flatMap(({ route }) => route ?? [])');
+
+/** The guest can only know that the seat is taken if it has reached the host. */
+async function meet(host: Device, guest: Device): Promise<void> {
+  expect(await host.joinRoom()).toBe('bought');
+  expect(await guest.joinRoom()).toBe('Seat taken');
+  await expectTogether(host, guest);
+}
+
+async function expectTogether(...devices: Device[]): Promise<void> {
+  for (const device of devices)
+    await expect.poll(() => viewOf(device), EVENTUALLY).toEqual(TOGETHER);
+}
+
+describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 120_000 }, () => {
+  let deployment: Deployment;
+
+  beforeEach(async () => {
+    deployment = new Deployment();
+    await deployment.start();
+  });
+
+  afterEach(() => deployment.close());
+
+  const addDevices = (host: Nat, guest: Nat) =>
+    Promise.all([deployment.addDevice(host), deployment.addDevice(guest)]);
+
+  describe('between two homes', () => {
+    let host: Device;
+    let guest: Device;
+
+    beforeEach(async () => {
+      [[host, guest]] = await Promise.all([
+        addDevices('home', 'home'),
+        deployment.startSignaling(),
+      ]);
+    });
+
+    it('W15: a seat is sold once and the job runs once, through the default STUN server', async () => {
+      await meet(host, guest);
+      await expect.poll(() => routesOf(guest), EVENTUALLY).toEqual(['WebRTC']);
+      expect(await guest.evaluate('[...statuses]')).toEqual(['connected']);
+
+      await host.startJob();
+      await host.until('hasCheckedMail');
+      await guest.startJob();
+      expect(await guest.evaluate('leadership.isSelf || hasCheckedMail')).toBe(false);
+      expect([...host.log, ...guest.log]).toEqual([]);
+    });
+
+    it.each(['frozen', 'suspended'] as const)(
+      'M22, W5g: the guest carries on while the host is %s, and nothing is logged',
+      async (how) => {
+        await meet(host, guest);
+        await guest.evaluate('startBuying()');
+        const unlock = await host.lock(how);
+        const [longestMs] = await Promise.all([guest.evaluate('stopBuying()'), setTimeout(8_000)]);
+        // Waiting for a paused leader would take 14 s.
+        expect(longestMs).toBeLessThan(8_000);
+
+        await unlock();
+        await guest.timePurchaseSeenBy(host);
+        await expectTogether(host, guest);
+        expect([...host.log, ...guest.log]).toEqual([]);
+      },
+    );
+
+    it('W17: a guest that leaves a dead network is back without waiting for a timeout', async () => {
+      await meet(host, guest);
+      await guest.move(6_000);
+      // Waiting for the connection attempt on the old network would take 9 s.
+      const backMs = await host.timePurchaseSeenBy(guest);
+      expect(backMs).toBeLessThan(6_000);
+      await expectTogether(host, guest);
+    });
+
+    it('R24: a guest who opens an invitation is provisional until the host returns', async () => {
+      await host.joinRoom();
+      const unlock = await host.lock('suspended');
+      await guest.joinRoom();
+      expect(await viewOf(guest)).toEqual(WAITING);
+      expect(await guest.evaluate('[...statuses]')).not.toContain('connected');
+
+      await unlock();
+      await expectTogether(host, guest);
+      await expect
+        .poll(() => guest.evaluate('alerts'), EVENTUALLY)
+        .toEqual(['Seat A1 went to someone else.']);
+    });
+  });
+
+  it('W15: an unreachable STUN server does not delay peers behind one NAT', async () => {
+    await deployment.startSignaling(['--stun', `stun:${addressOf(254)}`]);
+    const host = await deployment.addDevice();
+    const guest = await deployment.addBrowser(host.host);
+    await host.joinRoom();
+    const startMs = performance.now();
+    expect(await guest.joinRoom()).toBe('Seat taken');
+    // Chromium keeps asking a STUN server for 40 s.
+    expect(performance.now() - startMs).toBeLessThan(5_000);
+    expect([...host.log, ...guest.log]).toEqual([]);
+  });
+
+  it('S31: with --turn, a symmetric NAT reaches an office that blocks UDP', async () => {
+    await deployment.startSignaling(['--turn', TURN_ADDRESS], { TURN_SECRET });
+    const [host, guest] = await addDevices('symmetric', 'office');
+    await meet(host, guest);
+    for (const device of [host, guest])
+      await expect.poll(() => routesOf(device), EVENTUALLY).toEqual(['TURN']);
+    await guest.until('room.node.inspect().members.some(({ rttMs }) => rttMs > 0)');
+    expect([...host.log, ...guest.log]).toEqual([]);
+  });
+
+  it('R24, W12: without TURN, guests who need it are provisional and learn why', async () => {
+    await deployment.startSignaling();
+    const host = await deployment.addDevice();
+    const [symmetric, office] = await addDevices('symmetric', 'office');
+    await host.joinRoom();
+    await Promise.all([symmetric.joinRoom(), office.joinRoom()]);
+    for (const guest of [symmetric, office]) {
+      await expect.poll(() => viewOf(guest), EVENTUALLY).toEqual({ ...WAITING, unreachable: 2 });
+      expect(await guest.evaluate('[...statuses]')).not.toContain('connected');
+    }
+    expect(symmetric.log).toContainEqual(
+      expect.stringMatching(/peer-unreachable.*no direct route.*--turn/),
+    );
+    expect(office.log).toContainEqual(
+      expect.stringMatching(/peer-unreachable.*STUN server did not answer/),
+    );
+  });
+
+  it('W12: rejected TURN credentials are reported', async () => {
+    await deployment.startSignaling(['--turn', TURN_ADDRESS], {
+      TURN_SECRET: 'not-what-coturn-has',
+    });
+    const [host, guest] = await addDevices('home', 'symmetric');
+    await host.joinRoom();
+    await guest.evaluate(`void import('/room.js')`);
+    await expect
+      .poll(() => guest.log.join(), { timeout: 10_000 })
+      .toMatch(/ice-servers-failed.*credentials/);
+    // A credential is an HMAC-SHA1 in base64.
+    expect(guest.log.join()).not.toMatch(/[\w+/]{27}=/);
+  });
+
+  it('W16: a link is repaired after its TURN credentials have expired', async () => {
+    // The command has no flag for the lifetime.
+    const turn = { urls: [`turn:${TURN_ADDRESS}`], secret: TURN_SECRET, lifetimeMs: 6_000 };
+    const site = await Site.listen(undefined, deployment.network);
+    onTestFinished(() => site.close());
+    site.startSignaling({ origins: '*', turn });
+    deployment.signaling = site.signaling;
+    const [host, guest] = await addDevices('symmetric', 'symmetric');
+    await meet(host, guest);
+    await setTimeout(turn.lifetimeMs + 2_000);
+
+    // This breaks the link but not signaling, where reconnecting would bring new credentials anyway.
+    await deployment.restartTurn();
+    await host.timePurchaseSeenBy(guest);
+    await expectTogether(host, guest);
+  });
+});
