@@ -322,10 +322,15 @@ export const SUITES = [
   },
   {
     name: 'bench',
-    description: 'a smoke run of each benchmark (connect only as root)',
-    seconds: 165,
+    description: 'a smoke run of each benchmark (connect and networks only as root)',
+    seconds: 185,
     isRealTime: true,
-    programs: [chromium, redis, nats, ...(canCreateNamespaces ? [iproute2, python] : [])],
+    programs: [
+      chromium,
+      redis,
+      nats,
+      ...(canCreateNamespaces ? [coturn, iproute2, nftables, python] : []),
+    ],
     // It mixes simulations with deadlines, so it runs alone.
     workers: Infinity,
     script: ['bench', '--', '--smoke'],
