@@ -21,6 +21,7 @@ const PARTS = [
   'calls',
   'shared',
   'idle',
+  'idle-room',
   'pglite',
   'streams',
   'replicated',

@@ -44,6 +44,14 @@ class Browser {
     return tab;
   }
 
+  /** Opens a visible page that shares no storage, locks or channels with the others. */
+  async openDevice(url) {
+    const context = await this.#browser.createBrowserContext();
+    const page = await context.newPage();
+    await page.goto(url, { timeout: LIMIT_MS });
+    return new Tab(page);
+  }
+
   /** Opens tabs concurrently, like a session restore. */
   openAll(url, { count, report }) {
     return Promise.all(Array.from({ length: count }, () => this.open(url, report)));

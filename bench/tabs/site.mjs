@@ -17,6 +17,7 @@ const PAGES = [
   'resource',
   'events',
   'idle',
+  'idle-room',
   'streams',
   'pglite',
 ];
