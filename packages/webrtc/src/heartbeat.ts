@@ -1,4 +1,4 @@
-import { Alarm } from '@doyen/core/internal';
+import { Deadlines } from './deadlines.ts';
 
 /** One-byte frames that a link handles itself. No message frame starts with these bytes. */
 export const PING = 4;
@@ -19,7 +19,7 @@ export class Heartbeat {
   readonly #events: HeartbeatEvents;
   #state: 'alive' | 'pinged' | 'stalled' = 'alive';
   #receivedAtMs = 0;
-  #timer: Alarm | undefined;
+  #isStopped = false;
 
   constructor(events: HeartbeatEvents) {
     this.#events = events;
@@ -37,32 +37,32 @@ export class Heartbeat {
   received(): void {
     this.#state = 'alive';
     this.#receivedAtMs = performance.now();
-    if (!this.#timer) this.#checkAfter(IDLE_MS);
+    this.#checkAt(this.#receivedAtMs + IDLE_MS);
   }
 
   stop(): void {
-    this.#timer?.cancel();
+    this.#isStopped = true;
+    deadlines.delete(this.#check);
   }
 
-  #check(): void {
-    const remainingMs = this.#receivedAtMs + IDLE_MS - performance.now();
-    if (remainingMs > 0) {
-      this.#checkAfter(remainingMs);
-    } else if (this.#state === 'alive') {
+  readonly #check = (): void => {
+    if (this.#state === 'alive') {
       this.#state = 'pinged';
-      this.#checkAfter(PONG_TIMEOUT_MS);
+      this.#checkAt(performance.now() + PONG_TIMEOUT_MS);
       this.#events.idle();
     } else {
       this.#state = 'stalled';
-      this.#timer = undefined;
       this.#events.stalled();
     }
-  }
+  };
 
-  #checkAfter(delayMs: number): void {
-    this.#timer = new Alarm(() => this.#check(), delayMs);
+  #checkAt(atMs: number): void {
+    if (!this.#isStopped) deadlines.set(this.#check, atMs);
   }
 }
+
+/** A timer for each link would wake the page about once per link and second, only to find it alive. */
+const deadlines = new Deadlines();
 
 /** Longer than the core's default heartbeat interval, so most links never need a ping. */
 const IDLE_MS = 1_500;
