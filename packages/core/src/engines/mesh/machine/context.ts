@@ -7,6 +7,11 @@ export interface Context {
   readonly options: NodeOptions;
   /** `detection.heartbeatIntervalMs`, the unit of most timeouts. */
   readonly intervalMs: number;
+  /**
+   * Routine pings leave at this time and every `intervalMs` after it (M13b). It is random, so that
+   * nodes that start together do not all ping the leader at the same moment.
+   */
+  readonly firstTickAt: number;
   /** The host executes these in order after the current input. */
   readonly effects: Effect[];
   /** Time of the current input. */

@@ -184,7 +184,7 @@ export class Machine {
     if (links.size >= MAX_LINKS)
       return violation(view, peer, 'M11', `more than ${MAX_LINKS} links`);
     const link = createLink(peer, cost, now);
-    // Add jitter so that links opened together are not pinged in lockstep.
+    // Spread out the first pings of links that open together. Later ones share a tick (M13b).
     link.pingAt += options.random() * view.intervalMs;
     link.readRoute = readRoute;
     closeLink(view, peer);

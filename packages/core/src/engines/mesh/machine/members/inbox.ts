@@ -7,6 +7,7 @@ import { decode, type Message } from '../wire/message.ts';
 import { noteHeard, noteUnheard } from './deafness.ts';
 import { confirmSuspicion, isKnownLost } from './detector.ts';
 import { handleHello, reconcile } from './gossip.ts';
+import { alignPing } from './pinger.ts';
 import { announce, digestOf, entryOf, markAlive } from './roster.ts';
 import { forward, isNew, post, send } from './router.ts';
 import { claimHashOf, type View } from './view.ts';
@@ -45,6 +46,7 @@ export function handlePing(
     const entry = entryOf(view, link.instance);
     if (entry && message.claim === claim) entry.alliedUntil = Infinity;
     notePong(link, sequence, view.now);
+    alignPing(view, link);
     announce(view, link.instance);
   }
   if (!isIndirect(link)) reconcile(view, digest, link);

@@ -24,6 +24,21 @@ export function pollPing(view: View, link: Link): void {
   wake(view, dueAtOf(link));
 }
 
+/**
+ * Moves an answered link's next ping up to the tick before it, so that one wake-up serves every link
+ * (M13b). Rounding to a later tick would delay detection. Unanswered pings keep their own schedule,
+ * because retries that are closer together would mistake a short outage for a failure.
+ */
+export function alignPing(view: View, link: Link): void {
+  if (link.pending) return;
+  const { firstTickAt, intervalMs } = view;
+  const tickAt = firstTickAt + Math.floor((link.pingAt - firstTickAt) / intervalMs) * intervalMs;
+  // A member that is probed several times per tick (M17) would otherwise be pinged without a pause.
+  if (tickAt <= link.answeredAt) return;
+  expedite(link, tickAt);
+  wake(view, tickAt);
+}
+
 /** Pings a member through others once its direct links start failing, like SWIM's ping-req. */
 export function pollIndirectProbe(view: View, { instance, indirect }: Entry): void {
   const isAnswered = linksOf(view, instance).some(({ misses }) => misses < INDIRECT_PROBE_MISSES);

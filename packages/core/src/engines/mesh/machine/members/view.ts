@@ -89,6 +89,7 @@ export function createView(options: NodeOptions): View {
   return {
     options,
     intervalMs: detection.heartbeatIntervalMs,
+    firstTickAt: Math.floor(now + options.random() * detection.heartbeatIntervalMs),
     effects: [],
     now,
     dueAt: now,
