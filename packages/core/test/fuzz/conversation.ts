@@ -64,6 +64,7 @@ export class Conversation {
     fenced: () => ({ epoch: this.#epoch(), backoffMs: this.#dice.below(5_000) }),
     ballot: () => ({ payload: this.#dice.bytes(this.#dice.below(50)) }),
     unheard: () => this.#ping(),
+    beat: () => this.#ping(),
     lost: () => ({ instance: this.#anyName() }),
   };
 

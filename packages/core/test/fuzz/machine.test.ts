@@ -12,6 +12,7 @@ import { Conversation } from './conversation.ts';
 const PEERS = 8;
 const [VERSION] = encode({ type: 'transfer', epoch: 1 });
 /** The codec's type codes. */
+const BEAT = 11;
 const PING = 1;
 const RECORDS = 3;
 /** All peers together send 500 messages per second. */
@@ -85,7 +86,7 @@ class MachineTarget implements Target<Message> {
       if (effect.type !== 'send') continue;
       const { peer, bytes } = effect;
       if (bytes[1] === RECORDS && isRefusal(bytes)) this.#refused.add(Number(peer));
-      if (bytes[1] !== PING) continue;
+      if (bytes[1] !== PING && bytes[1] !== BEAT) continue;
       const pong = encode({ ...(decode(bytes) as Message<'ping'>), type: 'pong', claim: 0 });
       this.#machine.input(this.#now, (it) => it.receive(peer, pong));
     }

@@ -166,7 +166,7 @@ export class Machine {
     // A non-member can only ping, or join by sending its record (M8).
     const sender = entryOf(view, from);
     if (type === 'records') merge(view, message.records, from, link);
-    else if (type === 'ping' || type === 'unheard' || type === 'pong') {
+    else if (type === 'ping' || type === 'unheard' || type === 'beat' || type === 'pong') {
       if (type === 'pong' && sender) this.#redelivery?.answered(message.sequence, sender);
       if (link.instance === from) handlePing(view, message, link);
     } else if (type === 'hello' || type === 'relay') {

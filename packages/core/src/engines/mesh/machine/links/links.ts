@@ -58,6 +58,7 @@ export function createLink(peer: string, cost: number, now: number, instance = '
     pingAt: now,
     pending: null,
     sent: [],
+    beatAt: null,
   };
 }
 

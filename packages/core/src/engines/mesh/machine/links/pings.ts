@@ -1,5 +1,7 @@
 /** Consecutive missed pings that make a link unusable (M5). */
 export const MAX_MISSES = 3;
+/** Delivery probes (M14) are numbered from here, beyond the reach of heartbeats, which start at 1. */
+export const MIN_PROBE_SEQUENCE = 2 ** 40;
 /** Replies to older pings are ignored, because they say little about the link's current state. */
 const MAX_AWAITED = 8;
 /** With a shorter timeout, a busy event loop would look like packet loss. */
@@ -24,6 +26,8 @@ export interface Pings {
   pending: Ping | null;
   /** Unanswered pings. A late reply still counts and updates the round-trip time. */
   sent: Ping[];
+  /** When the peer's next `beat` is due, while beats replace this node's pings. Otherwise `null` (M13c). */
+  beatAt: number | null;
 }
 
 type Ping = { readonly sequence: number; readonly at: number };
@@ -37,15 +41,17 @@ export function dueAtOf(pings: Pings): number {
 export function isPingDue(pings: Pings, now: number): boolean {
   if (pings.pending && now >= dueAtOf(pings)) {
     pings.pending = null;
+    pings.beatAt = null;
     // Retry sooner after a miss, to distinguish loss from failure in one second instead of three.
-    const spacingMs = Math.max(MIN_BURST_SPACING_MS, timeoutOf(pings) / 2);
-    if (++pings.misses < MAX_MISSES) expedite(pings, now + spacingMs);
+    if (++pings.misses < MAX_MISSES) expedite(pings, now + spacingOf(pings));
   }
+  if (pings.beatAt !== null && now >= pings.beatAt + timeoutOf(pings)) missBeat(pings, now);
   return now >= dueAtOf(pings);
 }
 
 export function notePing(pings: Pings, ping: Ping, intervalMs: number): void {
   pings.pending = ping;
+  pings.beatAt = null;
   if (pings.sent.push(ping) > MAX_AWAITED) pings.sent.shift();
   pings.pingAt = ping.at + intervalMs;
 }
@@ -62,9 +68,27 @@ export function notePong(pings: Pings, sequence: number, now: number): void {
   if (pings.pending === ping) pings.pending = null;
 }
 
+/**
+ * Lets the beat that is due `at` stand in for this node's next ping. If it does not come, this node
+ * pings just when it would have retried its own, so a dead link takes no longer to detect.
+ */
+export function awaitBeat(pings: Pings, at: number): void {
+  pings.beatAt = at;
+  pings.pingAt = at + timeoutOf(pings) + spacingOf(pings);
+}
+
+/** Counts an awaited beat as one missed ping, and resumes this node's own pings. */
+export function missBeat(pings: Pings, now: number): void {
+  if (pings.beatAt === null) return;
+  pings.beatAt = null;
+  pings.misses++;
+  expedite(pings, now);
+}
+
 /** Clears misses and outstanding pings, and schedules a ping immediately. */
 export function restartPings(pings: Pings, now: number): void {
   pings.pending = null;
+  pings.beatAt = null;
   pings.sent = [];
   pings.misses = 0;
   pings.pingAt = now;
@@ -78,4 +102,9 @@ export function expedite(pings: Pings, at: number): void {
 /** The ping timeout: three round trips, clamped. */
 export function timeoutOf({ rttMs = RTT_INITIAL_MS }: Pings): number {
   return Math.min(Math.max(3 * rttMs, MIN_TIMEOUT_MS), MAX_TIMEOUT_MS);
+}
+
+/** The pause between a miss and the retry. */
+function spacingOf(pings: Pings): number {
+  return Math.max(MIN_BURST_SPACING_MS, timeoutOf(pings) / 2);
 }

@@ -4,6 +4,7 @@ import { isAccepted, isIndirect, type Link } from '../links/links.ts';
 import { notePong } from '../links/pings.ts';
 import { type CodecError, VersionError } from '../wire/fields.ts';
 import { decode, type Message } from '../wire/message.ts';
+import { notePeerPing } from './beats.ts';
 import { noteHeard, noteUnheard } from './deafness.ts';
 import { confirmSuspicion, isKnownLost } from './detector.ts';
 import { handleHello, reconcile } from './gossip.ts';
@@ -31,7 +32,7 @@ export function open(view: View, bytes: Uint8Array, link: Link): Arrival | undef
 
 export function handlePing(
   view: View,
-  message: Message<'ping' | 'unheard' | 'pong'>,
+  message: Message<'ping' | 'unheard' | 'beat' | 'pong'>,
   link: Link,
 ): void {
   const { type, sequence, digest } = message;
@@ -39,8 +40,10 @@ export function handlePing(
   const isLed = entryOf(view, view.claim?.instance)?.suspectedAt === Infinity;
   const claim = isLed ? claimHashOf(view) : 0;
   if (type === 'unheard') noteUnheard(view, link.instance);
-  if (type !== 'pong') send(view, link, { type: 'pong', sequence, digest: digestOf(view), claim });
-  else {
+  if (type !== 'pong') {
+    send(view, link, { type: 'pong', sequence, digest: digestOf(view), claim });
+    notePeerPing(view, message, link);
+  } else {
     noteHeard(view, link.instance);
     markAlive(view, link.instance);
     const entry = entryOf(view, link.instance);

@@ -3,6 +3,7 @@
 import { wake } from '../context.ts';
 import { isAccepted, type Link, linksOf } from '../links/links.ts';
 import { dueAtOf, expedite, isPingDue, notePing, restartPings } from '../links/pings.ts';
+import { sendsBeats } from './beats.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { announce, digestOf, entryOf, others } from './roster.ts';
 import { send } from './router.ts';
@@ -16,7 +17,7 @@ export function pollPing(view: View, link: Link): void {
       const sequence = ++view.sequence;
       const entry = entryOf(view, link.instance);
       notePing(link, { sequence, at: view.now }, intervalOf(view, entry));
-      const type = entry && !isSuspect(entry) ? 'ping' : 'unheard';
+      const type = pingTypeOf(view, link, entry);
       send(view, link, { type, sequence, digest: digestOf(view) });
     }
     announce(view, link.instance);
@@ -30,7 +31,7 @@ export function pollPing(view: View, link: Link): void {
  * because retries that are closer together would mistake a short outage for a failure.
  */
 export function alignPing(view: View, link: Link): void {
-  if (link.pending) return;
+  if (link.pending || link.beatAt !== null) return;
   const { firstTickAt, intervalMs } = view;
   const tickAt = firstTickAt + Math.floor((link.pingAt - firstTickAt) / intervalMs) * intervalMs;
   // A member that is probed several times per tick (M17) would otherwise be pinged without a pause.
@@ -65,6 +66,12 @@ export function routesTo(view: View, { instance, indirect }: Entry): Link[] {
 export function watches(view: View, entry: Entry): boolean {
   const isLeader = entry.instance === view.claim?.instance;
   return others(view).indexOf(entry) < (isLeader ? MAX_LEADER_WATCHERS : MAX_WATCHERS);
+}
+
+function pingTypeOf(view: View, link: Link, entry: Entry | undefined) {
+  if (!entry || isSuspect(entry)) return 'unheard';
+  const isWatchedByAll = others(view).length <= MAX_WATCHERS;
+  return isWatchedByAll && sendsBeats(view, link, entry) ? 'beat' : 'ping';
 }
 
 function intervalOf(view: View, entry: Entry | undefined): number {

@@ -1,6 +1,6 @@
 import { wake } from '../context.ts';
 import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
-import { expedite, MAX_MISSES, timeoutOf } from '../links/pings.ts';
+import { expedite, MAX_MISSES, MIN_PROBE_SEQUENCE, timeoutOf } from '../links/pings.ts';
 import { encode, MAX_DATA_BYTES } from '../wire/message.ts';
 import type { Entry } from './entry.ts';
 import { digestOf, entryOf } from './roster.ts';
@@ -33,7 +33,7 @@ export class Redelivery {
   readonly #view: View;
   readonly #backlogs = new Map<Entry, Backlog>();
   /** Shared by all backlogs, so that a late pong never acknowledges a newer message. */
-  #count = MIN_SEQUENCE;
+  #count = MIN_PROBE_SEQUENCE;
 
   constructor(view: View) {
     this.#view = view;
@@ -67,7 +67,7 @@ export class Redelivery {
   /** Handles a pong. Replies to ordinary heartbeats are ignored. */
   answered(sequence: number, entry: Entry): void {
     const backlog = this.#backlogs.get(entry);
-    if (!backlog || sequence < MIN_SEQUENCE) return;
+    if (!backlog || sequence < MIN_PROBE_SEQUENCE) return;
     backlog.awaitedSince = Infinity;
     backlog.messages = backlog.messages.filter(({ number }) => number > sequence);
     backlog.sizeBytes = backlog.messages.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -140,8 +140,6 @@ function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
   for (const { bytes } of backlog.messages) sendVia(view, bytes, to, links, 'data');
 }
 
-/** Probe sequence numbers start here, beyond the reach of heartbeats, which start at 1. */
-const MIN_SEQUENCE = 2 ** 40;
 /** Probes are sent only while a backlog exists. */
 const PROBE_INTERVAL_MS = 100;
 /** Per member. Fits the largest message with its header, as an idle link does. */

@@ -18,7 +18,7 @@ export const MAX_STARTED_AT = 8.64e15;
 /** The maximum backoff after a fence rejects a leader (X4). */
 export const MAX_FENCE_BACKOFF_MS = 160_000;
 /** Increment for every change that older nodes cannot decode. */
-const VERSION = 3;
+const VERSION = 4;
 
 export const name = field.text(MAX_NAME_BYTES, Boolean);
 const count = field.uint();
@@ -86,6 +86,8 @@ const KINDS = {
   unheard: { sequence: count, digest: count },
   /** Answers a relay to `instance`, which the sender knows to be lost (M21). */
   lost: { instance: name },
+  /** A ping that follows an answered one and promises another, so the receiver can skip its own (M13c). */
+  beat: { sequence: count, digest: count },
 };
 type Kinds = typeof KINDS;
 
