@@ -53,6 +53,7 @@ export function createLink(peer: string, cost: number, now: number, instance = '
     recordsAt: now,
     mismatches: 0,
     misses: 0,
+    missedAt: -Infinity,
     answeredAt: -Infinity,
     rttMs: undefined,
     pingAt: now,

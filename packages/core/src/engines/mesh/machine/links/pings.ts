@@ -12,11 +12,15 @@ export const MAX_TIMEOUT_MS = 1500;
 const RTT_INITIAL_MS = 250;
 /** Pings sent closer together would be lost in the same burst. */
 const MIN_BURST_SPACING_MS = 200;
+/** Long enough that a lossy link rarely goes without a miss. */
+const STEADY_AFTER_MS = 10_000;
 
 /** The ping schedule and statistics of one link. */
 export interface Pings {
   /** Consecutive missed replies. */
   misses: number;
+  /** When a reply was last missed. */
+  missedAt: number;
   /** Send time of the last ping that was answered. */
   answeredAt: number;
   /** Smoothed round-trip time, or `undefined` before the first reply. */
@@ -42,6 +46,7 @@ export function isPingDue(pings: Pings, now: number): boolean {
   if (pings.pending && now >= dueAtOf(pings)) {
     pings.pending = null;
     pings.beatAt = null;
+    pings.missedAt = now;
     // Retry sooner after a miss, to distinguish loss from failure in one second instead of three.
     if (++pings.misses < MAX_MISSES) expedite(pings, now + spacingOf(pings));
   }
@@ -97,6 +102,11 @@ export function restartPings(pings: Pings, now: number): void {
 /** Moves the next ping up to `at`. A pending ping must still be answered or time out first. */
 export function expedite(pings: Pings, at: number): void {
   pings.pingAt = Math.min(pings.pingAt, at);
+}
+
+/** Whether all recent pings were answered in time. */
+export function isSteady({ misses, missedAt }: Pings, now: number): boolean {
+  return misses === 0 && now >= missedAt + STEADY_AFTER_MS;
 }
 
 /** The ping timeout: three round trips, clamped. */

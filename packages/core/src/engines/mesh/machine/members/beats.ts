@@ -4,7 +4,14 @@
 // other end that both directions work, which is what that end's own ping would have shown.
 import { wake } from '../context.ts';
 import { isIndirect, type Link } from '../links/links.ts';
-import { awaitBeat, dueAtOf, expedite, MIN_PROBE_SEQUENCE, missBeat } from '../links/pings.ts';
+import {
+  awaitBeat,
+  dueAtOf,
+  expedite,
+  isSteady,
+  MIN_PROBE_SEQUENCE,
+  missBeat,
+} from '../links/pings.ts';
 import type { Message } from '../wire/message.ts';
 import { type Entry, isAlly, isSuspect } from './entry.ts';
 import { digestOf, entryOf, others } from './roster.ts';
@@ -45,7 +52,7 @@ function canSkipPing(view: View, link: Link, digest: number): boolean {
 function isCalm(view: View, link: Link, entry: Entry): boolean {
   const leader = entryOf(view, view.claim?.instance);
   if (!leader || isSuspect(leader) || leader === entry || leader === view.self) return false;
-  return !isIndirect(link) && link.misses === 0 && isAlly(entry) && entry.hint !== 'away';
+  return !isIndirect(link) && isSteady(link, view.now) && isAlly(entry) && entry.hint !== 'away';
 }
 
 /**

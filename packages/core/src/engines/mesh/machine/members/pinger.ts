@@ -2,7 +2,7 @@
 // each member has a fixed set of watchers on a ring.
 import { wake } from '../context.ts';
 import { isAccepted, type Link, linksOf } from '../links/links.ts';
-import { dueAtOf, expedite, isPingDue, notePing, restartPings } from '../links/pings.ts';
+import { dueAtOf, expedite, isPingDue, isSteady, notePing, restartPings } from '../links/pings.ts';
 import { sendsBeats } from './beats.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { announce, digestOf, entryOf, others } from './roster.ts';
@@ -32,6 +32,11 @@ export function pollPing(view: View, link: Link): void {
  */
 export function alignPing(view: View, link: Link): void {
   if (link.pending || link.beatAt !== null) return;
+  // Every retry leaves the tick, and returning to it each time would add pings to a lossy link.
+  if (!isSteady(link, view.now)) return;
+  // A leader's term is valid for a while after its latest reply, and its stalls are measured from its
+  // latest input (E8). With its pings bunched together, shorter pauses would cost it leadership.
+  if (view.claim?.instance === view.self.instance) return;
   const { firstTickAt, intervalMs } = view;
   const tickAt = firstTickAt + Math.floor((link.pingAt - firstTickAt) / intervalMs) * intervalMs;
   // A member that is probed several times per tick (M17) would otherwise be pinged without a pause.
