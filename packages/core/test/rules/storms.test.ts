@@ -55,6 +55,19 @@ describe('flapping', () => {
     expect(follows(sim, 'n2')).toBe(true);
   });
 
+  it('E8: nobody returns to a leader that resumes only to step down', async () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const sim = await settled({ nodes: 4, seed });
+      const at = sim.now;
+      sim.pause('n1');
+      await sim.runUntil(() => sim.ids.some((id) => id !== 'n1' && follows(sim, null, [id])));
+      sim.resume('n1');
+      await sim.runUntil(() => follows(sim, 'n2'));
+      const changes = sim.ids.flatMap((id) => eventsOf(sim, id, 'change', at));
+      expect(changes.filter(({ leader }) => leader === 'n1')).toEqual([]);
+    }
+  });
+
   it('E8: a leader that stalls repeatedly hands over once', async () => {
     const sim = await settled({ nodes: 4 });
     const at = sim.now;

@@ -83,6 +83,9 @@ export class Machine {
     this.election.stalled(gapMs);
     // Other members may have evicted this node, so rejoin with a new incarnation (M8).
     if (gapMs > view.options.detection.suspicionMs) changeSelf(view, {});
+    // A leader that has just stepped down says so before it answers any queued ping. Members that
+    // had abandoned it would otherwise follow it again until its record arrives (E8).
+    pollSelfUpdate(view);
   }
 
   /** Passes new claims and roster changes to the election. */
@@ -156,8 +159,8 @@ export class Machine {
   receive(peer: string, bytes: Uint8Array): void {
     const link = this.#view.links.get(peer);
     const arrival = link && open(this.#view, bytes, link);
-    // The sender may be a lapsed leader that has just recovered.
-    this.#report();
+    // The sender may be a lapsed leader that has just recovered, unless its record says otherwise.
+    if (arrival?.[0].type !== 'records') this.#report();
     if (arrival) this.#dispatch(this.#view, ...arrival);
   }
 
