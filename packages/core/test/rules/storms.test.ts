@@ -55,6 +55,19 @@ describe('flapping', () => {
     expect(follows(sim, 'n2')).toBe(true);
   });
 
+  it('M16a: a leader survives an outage of 3 s, whenever it starts', async () => {
+    for (let seed = 1; seed <= 40; seed++) {
+      const sim = await settled({ seed });
+      await sim.run(25 * seed);
+      const at = sim.now;
+      sim.net.partition([['n1']]);
+      await sim.run(3000);
+      sim.net.heal();
+      await sim.run(2000);
+      expect(sim.ids.flatMap((id) => eventsOf(sim, id, 'change', at))).toEqual([]);
+    }
+  });
+
   it('E8: nobody returns to a leader that resumes only to step down', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const sim = await settled({ nodes: 4, seed });

@@ -3,6 +3,7 @@ import type { ChangeReason, LeaveReason, TermEndReason } from '../../../../base/
 import { emit } from '../context.ts';
 import { isVerdictDue } from '../members/detector.ts';
 import { type Entry, isSuspect } from '../members/entry.ts';
+import { pingBefore } from '../members/pinger.ts';
 import { changeSelf, entryOf, setClaim } from '../members/roster.ts';
 import { leaderLapsesAt } from '../members/suspicion.ts';
 import { epochOf, observeEpoch, type View } from '../members/view.ts';
@@ -64,6 +65,8 @@ export class CurrentClaim {
     const { leader } = this;
     if (!leader || !isSuspect(leader)) return false;
     const lapsesAt = leaderLapsesAt(this.#view, leader);
+    // An outage may have ended since the last ping, and the next one could come too late (M16a).
+    pingBefore(this.#view, leader, lapsesAt);
     if (isVerdictDue(this.#view, leader, Math.max(lapsesAt, this.awaitedUntil)))
       this.lapse('silent');
     return this.#isLapsed;

@@ -1,8 +1,16 @@
 // Probes members directly and indirectly (SWIM, section 3.1). Instead of SWIM's random targets,
 // each member has a fixed set of watchers on a ring.
-import { wake } from '../context.ts';
+import { isDue, wake } from '../context.ts';
 import { isAccepted, type Link, linksOf } from '../links/links.ts';
-import { dueAtOf, expedite, isPingDue, isSteady, notePing, restartPings } from '../links/pings.ts';
+import {
+  dueAtOf,
+  expedite,
+  isPingDue,
+  isSteady,
+  notePing,
+  restartPings,
+  timeoutOf,
+} from '../links/pings.ts';
 import { sendsBeats } from './beats.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { announce, digestOf, entryOf, others } from './roster.ts';
@@ -56,6 +64,14 @@ export function pollIndirectProbe(view: View, { instance, indirect }: Entry): vo
 export function pingNow(view: View, entry?: Entry): void {
   for (const link of entry ? routesTo(view, entry) : view.links.values()) expedite(link, view.now);
   wake(view);
+}
+
+/** Schedules a ping on each link to `entry`, just in time for its reply to arrive by `deadline`. */
+export function pingBefore(view: View, entry: Entry, deadline: number): void {
+  for (const link of linksOf(view, entry.instance)) {
+    const at = deadline - timeoutOf(link);
+    if (!isDue(view, at)) expedite(link, at);
+  }
 }
 
 /** The send time of the latest ping that a member answered, over any route. */
