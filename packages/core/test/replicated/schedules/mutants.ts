@@ -49,13 +49,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R1: a term has only one ballot',
     profile: 'devices-minority',
-    seed: 2,
+    seed: 1,
     edits: [[REPLICA, ' || this.#coordinator.end', '']],
   },
   {
     name: 'R2: promises do not bind',
     profile: 'quorum-lying',
-    seed: 7,
+    seed: 8,
     edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
   },
   {
@@ -109,7 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R3: a recovered snapshot counts as committed',
     profile: 'quorum-lying',
-    seed: 3,
+    seed: 2,
     edits: [
       [
         PROPOSER,
@@ -127,7 +127,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R4: a step is visible before its commit',
     profile: 'quorum',
-    seed: 4,
+    seed: 6,
     edits: [[REPLICA, ' && each.step <= committed', '']],
   },
   {
@@ -154,7 +154,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R6: a wiped voter keeps its identity',
     profile: 'quorum-wipe',
-    seed: 1,
+    seed: 3,
     edits: [[DRIVER, 'createVoter: () => `', 'createVoter: () => this.#node.id ?? `']],
   },
   {
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R7: a call can overtake a lost one',
     profile: 'quorum-impatient',
-    seed: 15,
+    seed: 1,
     edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
   },
   {
@@ -193,7 +193,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
-    seed: 22,
+    seed: 30,
     edits: [[CALLERS, 'Math.max(table.horizon, oldest.index)', '0']],
   },
   {
@@ -217,7 +217,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R10: each coordinator uses its own clock',
     profile: 'devices',
-    seed: 1,
+    seed: 2,
     edits: [[PROPOSER, 'env.now() + this.#clockOffset', 'env.wallNow()']],
   },
   {
@@ -229,13 +229,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 4,
+    seed: 16,
     edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
   },
   {
     name: 'R11: a newcomer does not wait for the state',
     profile: 'devices',
-    seed: 16,
+    seed: 17,
     edits: [
       [
         DEVICES,
@@ -247,7 +247,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
-    seed: 4,
+    seed: 1,
     edits: [[FORKS, 'a.stake - b.stake ||', 'compareStamps(a, b) ||']],
   },
   {
@@ -307,13 +307,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a new call overtakes the backlog',
     profile: 'rooms-backlogs',
-    seed: 7,
+    seed: 16,
     edits: [[CLIENT, 'return this.backlog.send(', 'this.backlog.send(']],
   },
   {
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
-    seed: 2,
+    seed: 21,
     edits: [
       [EXECUTOR, 'containsCall(snapshot, call) !== false', 'containsCall(snapshot, call) === null'],
     ],
@@ -351,7 +351,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R23: every user is told of a rejection',
     profile: 'rooms-merges',
-    seed: 27,
+    seed: 24,
     edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
@@ -381,7 +381,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R14: new code sees an older state',
     profile: 'quorum-versions',
-    seed: 2,
+    seed: 4,
     edits: [
       [REPLICA, 'snapshot.version < this.#definition.version', 'false'],
       ['replicated.ts', 'published.version >= this.#initial.version', 'published.version >= 0'],
@@ -408,7 +408,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 3,
+    seed: 7,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
@@ -444,7 +444,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R21: a running page ignores a tab that has stopped',
     profile: 'rooms-frozen',
-    seed: 4,
+    seed: 6,
     edits: [
       [DRIVER, 'if (this.#isStarted)', 'if (false)'],
       ['runtime/copies/copies.ts', 'this.#offerStrangers(journal);', ''],
