@@ -31,7 +31,8 @@ describe.each(ENGINES)('%s', (engine) => {
         const run = (ms: number) => sim.sleep(ms).then(() => answer);
         return { run, retried: run };
       },
-      { retry: ['retried'] },
+      // If the caller became the leader, its retry would be local and could not be intercepted.
+      { retry: ['retried'], nodes: ['n1', 'n2', { id: 'n3', candidate: false }] },
     );
     await sim.run(5000);
     const packets = intercept(sim, 'n3');
