@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { termOf } from '../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, room } from './room.ts';
 import { healTo, leaderOf, watchRollbacks } from './story.ts';
@@ -79,3 +80,21 @@ it.each([
   await healTo(sim, []);
   expect([leaderOf(sim, 'n2'), sim.node('n2').leadership.epoch]).toEqual(['n1', epoch]);
 });
+
+it.each([2, 3, 4])(
+  'E8: a long-hidden leader of %i keeps its job through stalls of 2 s',
+  async (nodes) => {
+    const sim = await roomOf(nodes);
+    const term = await termOf(sim, 'n1');
+    sim.hide('n1');
+    await sim.run(60_000);
+    for (let round = 0; round < 10; round += 1) {
+      sim.pause('n1');
+      await sim.run(2000);
+      sim.hint('n1', 'silent');
+      sim.resume('n1');
+      await sim.run(5000 + 110 * round);
+    }
+    expect(term.signal.aborted).toBe(false);
+  },
+);

@@ -109,9 +109,11 @@ export class RankElection extends Election {
   stalled(gapMs: number): void {
     const { view, ineligibility, isInTerm } = this;
     if (isInTerm) this.#unconfirmedSince = view.now;
+    // The gap includes up to a heartbeat in which this node was merely idle. Counting that would cost a
+    // leader its job for a stall that the others were still waiting out.
+    const isLong = gapMs - view.intervalMs > view.options.detection.minLeaderSuspicionMs;
     // Without a possible successor, stepping down would only restart the same work on this node.
-    if (gapMs <= view.options.detection.minLeaderSuspicionMs || !others(view).some(isEligible))
-      return;
+    if (!isLong || !others(view).some(isEligible)) return;
     // Each further stall restarts the wait. A page that keeps blocking would otherwise become
     // eligible again after a fixed time, and cause another failover once elected (E8a).
     if (isInTerm || ineligibility.has('stalled'))
