@@ -153,7 +153,7 @@ export class Contact {
    * timeout, although its signals were lost with a socket, or it lacks ICE servers that have now arrived.
    */
   restart(): void {
-    this.#endAttempt();
+    if (!this.#attempt?.link.hasPath) this.#endAttempt();
     this.#backoff.reset();
     this.#dial();
   }

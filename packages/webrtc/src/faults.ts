@@ -19,7 +19,8 @@ export class Faults {
     const kinds = this.#active.get(code) ?? new Set();
     if (kinds.has(kind)) return;
     this.#active.set(code, kinds.add(kind));
-    this.#handler?.fault(code, message, cause);
+    // An error from `iceServers()` or `token()` may quote a URL that has an API key in its query.
+    this.#handler?.fault(code, message.replace(/\?[\w-]+=\S*/g, ''), cause);
   }
 
   clear(code: FaultCode): void {

@@ -19,7 +19,7 @@ export class IceSource {
   #servers: Servers;
   /** A wall-clock time, because credentials also age while the device sleeps. */
   #loadedAt = 0;
-  #maxAgeMs = FRESH_MS;
+  #maxAgeMs = 0;
   #loading: Promise<void> | undefined;
   /** Set from a failure until the source recovers. */
   #retry: Alarm | undefined;
@@ -52,7 +52,7 @@ export class IceSource {
 
   /** A network path has failed. The credentials' lifetime is unknown, so they may have expired. */
   distrust(): void {
-    this.#maxAgeMs = MIN_AGE_MS;
+    this.#maxAgeMs = Math.min(this.#maxAgeMs, MIN_AGE_MS);
   }
 
   close(): void {
@@ -63,8 +63,8 @@ export class IceSource {
 
   get #isStale(): boolean {
     const { iceServers } = this.#options;
-    if (iceServers) return typeof iceServers === 'function';
-    return hasTurnServer(this.#servers) && Date.now() - this.#loadedAt >= this.#maxAgeMs;
+    const canExpire = iceServers ? typeof iceServers === 'function' : hasTurnServer(this.#servers);
+    return canExpire && Date.now() - this.#loadedAt >= this.#maxAgeMs;
   }
 
   /** An answer that misses the timeout still counts. A source that is always slow would otherwise never work. */
@@ -104,16 +104,17 @@ export class IceSource {
   }
 
   #accept(servers: Servers): void {
-    const hadNone = this.#servers.length === 0;
     this.#servers = servers;
     this.#loadedAt = Date.now();
-    this.#maxAgeMs = FRESH_MS;
+    this.#maxAgeMs = this.#options.iceServers ? 0 : FRESH_MS;
     if (!this.#retry) return;
     this.#retry.cancel();
     this.#retry = undefined;
     this.#backoff.reset();
     this.#faults.clear('ice-servers-failed');
-    if (hadNone) this.#onRecovery();
+    // Otherwise the connections that now restart would wait for a slow source all over again.
+    this.#maxAgeMs = Math.max(this.#maxAgeMs, MIN_AGE_MS);
+    this.#onRecovery();
   }
 
   #fail(message: string): void {

@@ -86,11 +86,15 @@ export class Link {
     return this.#ice === 'disconnected' || this.#heartbeat.isStalled;
   }
 
+  /** Whether ICE has connected, after which the link needs no more signals. */
+  get hasPath(): boolean {
+    return this.#ice === 'connected' || this.#ice === 'completed';
+  }
+
   /** Why the link has not opened so far, or `undefined` if the peer has yet to answer. */
   get diagnosis(): string | undefined {
     if (!this.#hasRemoteDescription && this.#ice !== 'failed') return undefined;
-    const hasPath = this.#ice === 'connected' || this.#ice === 'completed';
-    return hasPath
+    return this.hasPath
       ? 'there is a route, but it is very slow or loses packets'
       : diagnose(this.#report);
   }

@@ -66,8 +66,27 @@ test('W16: connects without a slow iceServers(), and uses its answer when that c
   await run(2_000);
   expect(lists).toEqual([[]]);
   expect(faults()).toEqual([expect.stringContaining('iceServers() failed: Error: timed out')]);
-  await run(3_000);
+  await run(1_000);
   expect(lists).toEqual([[], OWN]);
+});
+
+test('W16: redials when a slow renewal replaces the credentials of an attempt', async () => {
+  const { lists, addPeer } = await startScripted();
+  FakeSocket.last.admit({ iceServers: turn('1') });
+  vi.setSystemTime(Date.now() + 3_600_000);
+  await addPeer();
+  await run(2_200);
+  FakeSocket.last.receive({ type: 'renewed', iceServers: turn('2') });
+  await run();
+  expect(lists).toEqual([turn('1'), turn('2')]);
+});
+
+test("W16: keeps the query of a provider's URL out of the fault", async () => {
+  const iceServers = () => Promise.reject(new Error('GET https://t.example/?apiKey=hunter2 503'));
+  const { faults, addPeer } = await startScripted({ iceServers });
+  FakeSocket.last.admit();
+  await addPeer();
+  expect(faults()).toEqual([expect.stringMatching(/GET https:\/\/t.example\/ 503$/)]);
 });
 
 test('W16: stops retrying once closed', async () => {
