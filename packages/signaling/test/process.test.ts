@@ -366,7 +366,7 @@ test(
   async () => {
     const app = createServer(({ url, headers }, response) => {
       const isKnown = url === '/session' && headers.authorization === 'Bearer good';
-      response.writeHead(isKnown ? 200 : 401).end();
+      response.writeHead(isKnown ? 200 : 401).end('{"user":"ada"}');
     });
     await new Promise<void>((resolve) => app.listen(0, '127.0.0.1', resolve));
     const APP = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
