@@ -109,9 +109,10 @@ export class RankElection extends Election {
   stalled(gapMs: number): void {
     const { view, ineligibility, isInTerm } = this;
     if (isInTerm) this.#unconfirmedSince = view.now;
-    // The gap includes up to a heartbeat in which this node was merely idle. Counting that would cost a
-    // leader its job for a stall that the others were still waiting out.
-    const isLong = gapMs - view.intervalMs > view.options.detection.minLeaderSuspicionMs;
+    // The gap includes up to a heartbeat of idle time. Hidden pages run at a low priority and often
+    // stall briefly, so counting that against them would keep moving their jobs.
+    const idleMs = view.self.record.hidden ? view.intervalMs : 0;
+    const isLong = gapMs - idleMs > view.options.detection.minLeaderSuspicionMs;
     // Without a possible successor, stepping down would only restart the same work on this node.
     if (!isLong || !others(view).some(isEligible)) return;
     // Each further stall restarts the wait. A page that keeps blocking would otherwise become
