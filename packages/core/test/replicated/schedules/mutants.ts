@@ -55,7 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R2: promises do not bind',
     profile: 'quorum-lying',
-    seed: 8,
+    seed: 6,
     edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
   },
   {
@@ -139,7 +139,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R5: a delta names only a step',
     profile: 'quorum-lying',
-    seed: 1,
+    seed: 2,
     edits: [
       [HISTORY, 'isSameStamp(delta.base, result.head)', 'delta.base.step === result.head.step'],
       [HISTORY, 'isSameStamp(delta.base, base)', 'delta.base.step === base.step'],
