@@ -83,3 +83,13 @@ it('R24b: a lone newcomer counts a member that the server expects back', async (
   await list([]);
   expect(seen).toEqual(['provisional 0', 'provisional 1', 'connected 0']);
 });
+
+it('R24b: a peer that returns to the server has time to connect again', async () => {
+  const { sim, list, seen } = await loneNode();
+  await list([]);
+  await list(['phone'], true);
+  await sim.run(10_000);
+  await list(['phone']);
+  await sim.run(4000);
+  expect(seen).toEqual(['provisional 0', 'connected 0']);
+});

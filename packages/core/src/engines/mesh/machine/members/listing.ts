@@ -8,8 +8,12 @@ import { countDevices, type Listed, type View } from './view.ts';
 
 export function setListing(view: View, peers: readonly ListedPeer[]): void {
   const { listing, now } = view;
+  const arrivedAt = listing ? now : -Infinity;
   const dated = peers.map((peer) => {
-    const listedAt = listing ? (listing.get(peer.instance)?.listedAt ?? now) : -Infinity;
+    const before = listing?.get(peer.instance);
+    // A phone that wakes must connect again, and would otherwise count as unreachable meanwhile.
+    const isNew = !before || (before.isAway && !peer.isAway && !isUnreachable(view, before));
+    const listedAt = isNew ? arrivedAt : before.listedAt;
     return [peer.instance, { ...peer, listedAt }] as const;
   });
   view.listing = new Map(dated);
