@@ -19,8 +19,7 @@ export class Faults {
     const kinds = this.#active.get(code) ?? new Set();
     if (kinds.has(kind)) return;
     this.#active.set(code, kinds.add(kind));
-    // An error from `iceServers()` or `token()` may quote a URL that has an API key in its query.
-    this.#handler?.fault(code, message.replace(/\?[\w-]+=\S*/g, ''), cause);
+    this.#handler?.fault(code, withoutCredentials(message), cause);
   }
 
   clear(code: FaultCode): void {
@@ -30,4 +29,9 @@ export class Faults {
   close(): void {
     this.#handler = null;
   }
+}
+
+/** An error from `iceServers()` or `token()` may quote a URL that has a password or an API key. */
+function withoutCredentials(message: string): string {
+  return message.replace(/\/\/[^\s/]*@/g, '//').replace(/\?[\w-]+=\S*/g, '');
 }

@@ -33,7 +33,8 @@ export function watchSignaling(client: SignalingClient, url: string, faults: Fau
     if (ref !== undefined || code === 'unauthorized') return;
     if (code === 'token_failed' && allowance >= 0) return;
     const detail = cause === undefined ? '' : ` (${cause})`;
-    faults.report('signaling-refused', `${server}: ${code}${detail}.`);
+    const kind = code === 'token_failed' ? code : '';
+    faults.report('signaling-refused', `${server}: ${code}${detail}.`, { kind });
   });
 }
 

@@ -57,3 +57,26 @@ test.each([
   const servers = list.map((urls) => ({ urls }));
   expect(diagnose({ servers, candidateTypes: new Set(types), isTurnRejected })).toContain(expected);
 });
+
+test('W5h: a token() that hangs is named, and does not hide a later refusal', async () => {
+  let calls = 0;
+  const token = () => (calls++ === 0 ? new Promise<string>(() => undefined) : 'stale');
+  const { faults } = await startScripted({ token });
+  await run(12_000);
+  await drop(4401, 'unauthorized');
+  expect(faults()).toEqual([
+    expect.stringContaining('token() timed out'),
+    expect.stringContaining('unauthorized'),
+  ]);
+});
+
+test('S28a: permissions that expire quickly do not run up the backoff', async () => {
+  await startScripted();
+  const startMs = Date.now();
+  for (let count = 0; count < 10; count += 1) {
+    FakeSocket.last.admit();
+    await run(2_000);
+    await drop(4408, 'permission expired');
+  }
+  expect(Date.now() - startMs).toBeLessThanOrEqual(10 * 3_000);
+});

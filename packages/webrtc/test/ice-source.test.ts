@@ -81,8 +81,9 @@ test('W16: redials when a slow renewal replaces the credentials of an attempt', 
   expect(lists).toEqual([turn('1'), turn('2')]);
 });
 
-test("W16: keeps the query of a provider's URL out of the fault", async () => {
-  const iceServers = () => Promise.reject(new Error('GET https://t.example/?apiKey=hunter2 503'));
+test("W16: keeps the credentials in a provider's URL out of the fault", async () => {
+  const iceServers = () =>
+    Promise.reject(new Error('GET https://ada:pw@t.example/?apiKey=hunter2 503'));
   const { faults, addPeer } = await startScripted({ iceServers });
   FakeSocket.last.admit();
   await addPeer();

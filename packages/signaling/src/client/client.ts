@@ -41,9 +41,9 @@ const PONG_TIMEOUT_MS = 10_000;
 // Connecting is not enough to reset the backoff: an overloaded server may drop the client right
 // away.
 const UPTIME_RESET_MS = 10_000;
-// A room migration does not indicate overload, and a flapping broker causes one every few seconds
-// (S5).
-const DRAINED_UPTIME_RESET_MS = 2_000;
+// Neither an expired permission nor a room migration indicates overload, and a flapping broker causes
+// a migration every few seconds (S5).
+const PLANNED_UPTIME_RESET_MS = 2_000;
 const BACKOFF = { baseMs: 1_000, maxMs: 30_000 };
 // About ten minutes' worth. A page that is offline all day must not poll this fast throughout.
 const MAX_OUTAGE_RETRIES = 400;
@@ -260,17 +260,25 @@ export class SignalingClient extends SignalingEventTarget {
     if (this.#hurriedAttemptsLeft > 0) {
       this.#hurriedAttemptsLeft -= 1;
       this.#after(HURRIED_CONNECT_TIMEOUT_MS, () => void this.#connect());
-    } else this.#after(CONNECT_TIMEOUT_MS, () => this.#retryUnanswered());
+    } else this.#after(CONNECT_TIMEOUT_MS, () => this.#connectTimedOut());
     this.#setState('connecting');
     try {
       const token = await this.#readToken();
       if (attempt === this.#attempt) this.#open(token);
     } catch (cause) {
-      if (attempt !== this.#attempt) return;
-      this.hasTokenFailed = true;
-      this.#retry();
-      this.dispatchEvent(new SignalingErrorEvent('token_failed', { cause }));
+      if (attempt === this.#attempt) this.#tokenFailed(cause);
     }
+  }
+
+  #connectTimedOut(): void {
+    if (this.#socket) this.#retryUnanswered();
+    else this.#tokenFailed(new Error('token() timed out after 10 s'));
+  }
+
+  #tokenFailed(cause: unknown): void {
+    this.hasTokenFailed = true;
+    this.#retry();
+    this.dispatchEvent(new SignalingErrorEvent('token_failed', { cause }));
   }
 
   async #readToken(): Promise<string | undefined> {
@@ -431,7 +439,8 @@ export class SignalingClient extends SignalingEventTarget {
 
   /** Drops the socket and schedules another attempt. */
   #retry(maxDelayMs = Infinity): void {
-    const resetMs = this.#spreadMs === undefined ? UPTIME_RESET_MS : DRAINED_UPTIME_RESET_MS;
+    const isPlanned = this.#spreadMs !== undefined || this.#reason === 'permission expired';
+    const resetMs = isPlanned ? PLANNED_UPTIME_RESET_MS : UPTIME_RESET_MS;
     const isSettled = performance.now() - this.#readyAtMs >= resetMs;
     if (this.#state === 'ready' && isSettled) this.#backoff.reset();
     this.#disconnect();
