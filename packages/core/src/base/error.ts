@@ -40,8 +40,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  *
  * Replicated states:
  * - `async-action`: an action returned a promise. Await first, and pass the result as its input.
- * - `invalid-value`: a state, input or result is not JSON, or a thrown value cannot be sent. Convert
- *   the part that the message names.
+ * - `invalid-value`: a state, input or result is not JSON, an action used an inherited key or an invalid
+ *   index, or a thrown value cannot be sent. Convert or validate the part that the message names.
  * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
  * - `conflict`: a replay would have overwritten or deleted other values than its first run, so it changed
  *   nothing. Let the user redo it, or list the action in `overwrite`.

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Editable, edit, maxSizeOf, seal } from '../../src/features/replicated/value/draft.ts';
+import { runGuarded } from '../../src/features/replicated/value/guard.ts';
 import { type Json, sizeOf, toJson } from '../../src/features/replicated/value/json.ts';
 
 type Container = Record<string, unknown>;
@@ -53,6 +54,18 @@ const OPERATIONS = {
   wrap(target: Container, name: string) {
     if (target[name] !== undefined) target[name] = { a: target[name] };
   },
+  takeOutAndEdit(target: Container, name: string) {
+    const item = Array.isArray(target) ? target.shift() : target[name];
+    if (item === undefined) return;
+    if (Array.isArray(target)) target.push(item);
+    else Object.assign(target, { [name]: 0, b: item });
+    if (typeof item === 'object') OPERATIONS.set(item, 'a', 7);
+  },
+  copy(target: Container, name: string) {
+    const old = target[name];
+    if (Array.isArray(old)) target[name] = old.filter((item) => item !== old[0]);
+    else if (typeof old === 'object') target[name] = { ...old };
+  },
   fail() {
     throw new Error('refused');
   },
@@ -94,7 +107,7 @@ test('R9: edits that are sealed together behave as if each were copied and valid
         expected = toJson(copy, limits);
       });
       const actualFailure = failureOf(() => {
-        actual = edit(actual, apply, limits).value;
+        actual = edit(actual, (draft) => runGuarded(draft, 'test()', apply), limits).value;
       });
       expect(actualFailure === null).toBe(failure === null);
       expect(maxSizeOf(actual)).toBeGreaterThanOrEqual(sizeOf(expected));

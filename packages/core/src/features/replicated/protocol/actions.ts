@@ -5,6 +5,7 @@ import { serializeThrown } from '../../../base/thrown.ts';
 import { checkValue, formatValue, hasMethods, type Rule } from '../../../base/validation.ts';
 import type { ActionContext } from '../types.ts';
 import { type Edit, edit, maxSizeOf, seal } from '../value/draft.ts';
+import { runGuarded } from '../value/guard.ts';
 import { shortHash } from '../value/hash.ts';
 import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
 import type { Definition } from './definition.ts';
@@ -64,7 +65,9 @@ export function runAction(
     const recipe = (draft: unknown): void => {
       // The result or error may contain drafts, which are revoked when this callback returns.
       try {
-        const result = action.call(definition.actions, draft, mutableCopy(invocation.input), call);
+        const result = runGuarded(draft, operation, (guarded) =>
+          action.call(definition.actions, guarded, mutableCopy(invocation.input), call),
+        );
         rejectPromise(result, operation);
         const limits = { operation, label: 'result', maxBytes: MAX_ACTION_BYTES };
         if (result !== undefined) outcome = { result: toJson(result, limits) };

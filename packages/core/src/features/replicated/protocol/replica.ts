@@ -1,5 +1,6 @@
 import { isPlausibleEpoch } from '../../../base/epoch.ts';
 import { DoyenError } from '../../../base/error.ts';
+import type { ChangeReason } from '../../../base/reasons.ts';
 import type { ReplicatedStatus } from '../types.ts';
 import type { Json } from '../value/json.ts';
 import { type AcceptorState, emptyAcceptor, replyTo } from './acceptor.ts';
@@ -173,7 +174,8 @@ export class Replica {
     else if (published) this.client.publish(published);
   }
 
-  onLeaderChange(leader: string | null): void {
+  onLeaderChange(leader: string | null, reason: ChangeReason): void {
+    if (this.#leader && this.#leader !== leader) this.client.onLeaderLost(this.#leader, reason);
     this.#leader = leader;
     this.#coordinator = null;
     this.#nackRetry = new Retry(this.#env);

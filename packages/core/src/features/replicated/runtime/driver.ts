@@ -108,7 +108,7 @@ export class ReplicaDriver implements Environment {
       onProgress: (peer, incoming) => this.replica.onProgress(peer, incoming),
     });
     this.replica = new Replica(this, this.directory, mode, definition);
-    this.replica.onLeaderChange(leader?.instance ?? null);
+    this.replica.onLeaderChange(leader?.instance ?? null, 'elected');
     this.loop = new Loop(host, () => {
       const isEmpty = !this.replica.client.published;
       this.#inheritCopies((page) => isEmpty || this.#findMember(page)?.status !== 'alive');

@@ -105,7 +105,7 @@ class Registry implements Feature {
       const { loop, replica } = driver;
       if (isLoss || isPromotion) driver.reloadCopies();
       if (event.type !== 'change') loop.schedule();
-      else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null));
+      else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null, event.reason));
     }
   }
 

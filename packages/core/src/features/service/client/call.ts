@@ -1,4 +1,5 @@
 import { DoyenError } from '../../../base/error.ts';
+import { isPoison, MAX_LOST_LEADERS } from '../../../base/poison.ts';
 import { describeThrown } from '../../../base/thrown.ts';
 import { formatDuration } from '../../../base/validation.ts';
 import type { InspectedCall } from '../../../node/inspection.ts';
@@ -281,8 +282,7 @@ export class Call {
     // behind the real culprit, and would otherwise be rejected along with it.
     if (this.#strikes > 0 && status === 'sent') return false;
     const { outcome, options } = this.init;
-    if (!outcome.isStream)
-      return ++this.#strikes >= (loss === 'hung' ? MAX_HUNG_LEADERS : MAX_LOST_LEADERS);
+    if (!outcome.isStream) return isPoison(++this.#strikes, loss === 'hung');
     // A subscription that stays open for days sees many leaders go, and would reach any fixed
     // limit. So only consecutive losses right after its start count. Items prove progress only with
     // `resume`: a stream that starts over can deliver the same items and crash again.
@@ -424,7 +424,5 @@ function callbackError(operation: string, option: string, cause: unknown): Doyen
 
 const TIMEOUT_MS = 30_000;
 const WAKE_UP_MS = 100;
-const MAX_HUNG_LEADERS = 2;
-const MAX_LOST_LEADERS = 3;
 /** A leader that still answers this long after a stream was sent has not been taken down by it. */
 const STREAM_PROBATION_MS = 400;

@@ -1,4 +1,6 @@
 import { DoyenError } from '../../../../base/error.ts';
+import { isPoison } from '../../../../base/poison.ts';
+import type { ChangeReason } from '../../../../base/reasons.ts';
 import { deserializeThrown, type Thrown } from '../../../../base/thrown.ts';
 import type { RolledBackCall } from '../../types.ts';
 import { type Json, mutableCopy, sizeOf } from '../../value/json.ts';
@@ -33,6 +35,12 @@ interface PendingCall extends Waiter {
   sentAfterIndex: number | null;
   /** The first ballot that the call was sent to, and the earliest time at which any can have run it. */
   firstSend?: Pick<Snapshot, 'ballot' | 'time'>;
+  /** The coordinator that the call was last sent to. */
+  sentTo?: string;
+  /** The leaders that failed while they had the call. One that is suspected repeatedly counts once. */
+  lostLeaders?: Set<string>;
+  /** Whether the call has probably caused those failures, so that no other member may get it. */
+  isPoison?: boolean;
 }
 
 /**
@@ -127,6 +135,8 @@ export class ActionClient {
     if (previous && previous.fork !== snapshot.fork) this.#translateIndexes(snapshot);
     const revision = this.backlog.reconcile(snapshot);
     const settlements = this.#collectOutcomes(snapshot);
+    // Only now, because a successor that has recovered a call's outcome can still report it.
+    if (isNewBallot) this.#rejectPoison(ownerOf(snapshot.ballot));
     this.#unsavedCount += settlements.length;
     this.#env.save({ snapshot, backlog: this.backlog.calls }, () => {
       this.#unsavedCount -= settlements.length;
@@ -154,6 +164,7 @@ export class ActionClient {
     const calls: Call[] = [];
     for (const pending of window.slice(start)) {
       if (this.#userOf(pending) !== user) break;
+      pending.sentTo = coordinator;
       pending.sentAfterIndex ??= seenIndex;
       const { firstSend = { ballot, time } } = pending;
       pending.firstSend = { ...firstSend, time: Math.min(firstSend.time, time) };
@@ -169,6 +180,17 @@ export class ActionClient {
       this.#upload = null;
       this.#retry.restart();
     });
+  }
+
+  /** Counts a lost leader against its calls. An action that loops would otherwise hang every member (R7a). */
+  onLeaderLost(leader: string, reason: ChangeReason): void {
+    if (PLANNED_CHANGES.includes(reason)) return;
+    const hasCrashed = reason === 'gone' || reason === 'replaced';
+    for (const pending of this.#pending) {
+      if (pending.sentTo !== leader) continue;
+      pending.lostLeaders ??= new Set();
+      pending.isPoison = isPoison(pending.lostLeaders.add(leader).size, !hasCrashed);
+    }
   }
 
   onProgress(): void {
@@ -278,6 +300,14 @@ export class ActionClient {
     return settlements;
   }
 
+  #rejectPoison(coordinator: string): void {
+    for (const pending of this.#pending) {
+      if (!pending.isPoison || pending.sentTo === coordinator) continue;
+      const message = `${this.#describe(pending.call)} was not sent again, because ${pending.lostLeaders?.size} hosts hung or crashed while it was pending. It may have run. Check whether an action loops or runs out of memory.`;
+      this.#remove(pending).reject(new DoyenError('leader-lost', message));
+    }
+  }
+
   #reportRevision({ calls: revised, isTruncated }: Revision, previous: Json): void {
     const calls = revised.map(
       (call): RolledBackCall => ({
@@ -328,6 +358,14 @@ export class ActionClient {
   }
 }
 
+const PLANNED_CHANGES: readonly ChangeReason[] = [
+  'leave',
+  'resigned',
+  'vacated',
+  'transferred',
+  'preempted',
+  'merged',
+];
 /** Longer than the time between two polls, even in a hidden tab. */
 const PAUSE_THRESHOLD_MS = 2000;
 /** A member whose link can never keep up is always in the middle of a transfer. */

@@ -1,0 +1,199 @@
+// Actions use what people type as keys and indexes. Mutative has no hook for either, so an action sees
+// its draft through a second proxy. This is not a sandbox: the action's own code is trusted.
+import { isDraft, original } from 'mutative';
+import { DoyenError } from '../../../base/error.ts';
+import { formatValue } from '../../../base/validation.ts';
+import { saveBuiltIns } from './built-ins.ts';
+
+type Key = string | symbol;
+type Container = Record<Key, unknown>;
+
+/** One run of an action. */
+interface Run {
+  readonly operation: string;
+  /** The objects and arrays that the action has stored in its draft. */
+  readonly assigned: object[];
+  /** Set once the action has read an inherited function. */
+  exposure?: { readonly key: Key; readonly restore: () => boolean };
+}
+
+/**
+ * Runs an action so that no key leaves a built-in modified (R9a), and no index makes an array huge (R9b).
+ *
+ * @throws what the action throws, or DoyenError `invalid-value`.
+ */
+export function runGuarded<T>(draft: unknown, operation: string, action: (draft: unknown) => T): T {
+  const run: Run = { operation, assigned: [] };
+  let result: T;
+  try {
+    result = action(guard(original(draft as Container), () => draft, run));
+  } finally {
+    checkBuiltIns(run);
+  }
+  checkAssigned(run);
+  return result;
+}
+
+/** The target is a placeholder, because a proxy must report a frozen target's values as they are. */
+function guard(source: object, open: () => unknown, run: Run): object {
+  const target = Array.isArray(source) ? ARRAY_TARGET : OBJECT_TARGET;
+  return new Proxy(target, new Guard(source as Container, open, run));
+}
+
+/** Guards one object or array of the state. */
+class Guard implements ProxyHandler<object> {
+  /**
+   * What reads go to: the old value until a key is written, and then its draft. Otherwise a search
+   * would create two proxies for every item.
+   */
+  #source: Container;
+  readonly #open: () => unknown;
+  #opened: unknown;
+  readonly #run: Run;
+  /** What each key has returned or been assigned. A new proxy for every read would break `===`. */
+  #children: Container | undefined;
+  /** Whether the action has just read a method that creates an array. */
+  #isCopying = false;
+
+  constructor(source: Container, open: () => unknown, run: Run) {
+    this.#source = source;
+    this.#open = open;
+    this.#run = run;
+  }
+
+  get #draft(): Container {
+    this.#opened ??= this.#open();
+    return this.#opened as Container;
+  }
+
+  get(_: object, key: Key): unknown {
+    if (key === '__proto__') throw keyError(this.#run, key);
+    // Mutative recognizes drafts by a symbol, so it takes this proxy for the draft itself.
+    if (typeof key === 'symbol') return this.#draft[key];
+    const source = this.#source;
+    const value = source[key];
+    if (typeof value === 'function') return this.#readFunction(key, value);
+    if (typeof value !== 'object' || value === null) return value;
+    const open = () => (source === this.#draft ? value : this.#draft[key]);
+    this.#children ??= Object.create(null) as Container;
+    this.#children[key] ??= guard(value, open, this.#run);
+    return this.#children[key];
+  }
+
+  set(target: object, key: Key, value: unknown): boolean {
+    if (key === '__proto__') throw keyError(this.#run, key);
+    if (target === ARRAY_TARGET) this.#checkIndex(key === 'length' ? value : key);
+    this.#startWriting()[key] = value;
+    if (typeof value !== 'object' || value === null) return true;
+    this.#children ??= Object.create(null) as Container;
+    this.#children[key] = value;
+    this.#run.assigned.push(value);
+    return true;
+  }
+
+  deleteProperty(target: object, key: Key): boolean {
+    // Mutative would extend an array up to a missing index, and count an inherited key as a change.
+    if (!Object.hasOwn(this.#source, key)) return true;
+    if (target === ARRAY_TARGET) this.#checkIndex(key);
+    return delete this.#startWriting()[key];
+  }
+
+  has(_: object, key: Key): boolean {
+    return key in this.#source;
+  }
+
+  ownKeys(): Key[] {
+    return Reflect.ownKeys(this.#source);
+  }
+
+  getOwnPropertyDescriptor(_: object, key: Key): PropertyDescriptor | undefined {
+    return Reflect.getOwnPropertyDescriptor(this.#draft, key);
+  }
+
+  // A draft supports none of these, and without a trap they would modify the shared targets.
+
+  defineProperty(): boolean {
+    return false;
+  }
+
+  setPrototypeOf(): boolean {
+    return false;
+  }
+
+  preventExtensions(): boolean {
+    return false;
+  }
+
+  #startWriting(): Container {
+    // A child finds its draft by its key, which the write may give to another value. This opens them all.
+    if (this.#source !== this.#draft) Object.values(this.#children ?? {}).forEach(isDraft);
+    this.#source = this.#draft;
+    return this.#source;
+  }
+
+  /**
+   * Actions call `hasOwnProperty()`, and libraries compare `constructor` with `Object`, so these must be
+   * the real functions. Whatever an action writes to them is undone before any other code runs.
+   */
+  #readFunction(key: Key, value: unknown): unknown {
+    const wasCopying = this.#isCopying;
+    this.#isCopying = COPYING_METHODS.has(key);
+    // Saving the built-ins would slow down every `filter()`, which without a constructor uses `Array`.
+    if (wasCopying && key === 'constructor') return undefined;
+    if (key in OBJECT_TARGET) this.#run.exposure ??= { key, restore: saveBuiltIns() };
+    return value;
+  }
+
+  #checkIndex(given: unknown): void {
+    const index = Number(given) >>> 0;
+    const isNear =
+      index <= MAX_ARRAY_GAP || index <= Number(this.#source['length']) + MAX_ARRAY_GAP;
+    if (!isNear || String(index) !== String(given)) throw indexError(this.#run, given);
+  }
+}
+
+function checkBuiltIns(run: Run): void {
+  if (run.exposure?.restore()) throw keyError(run, run.exposure.key);
+}
+
+/** A new array has no proxy, as in `(draft.rows[name] ??= [])[index] = 1`. Mutative would visit every hole. */
+function checkAssigned(run: Run): void {
+  const seen = new Set<object>();
+  for (const value of run.assigned) {
+    if (isDraft(value) || seen.has(value)) continue;
+    seen.add(value);
+    const children = Object.values(value);
+    if (Array.isArray(value) && value.length - children.length > MAX_ARRAY_GAP)
+      throw indexError(run, value.length - 1);
+    for (const child of children) if (typeof child === 'object' && child) run.assigned.push(child);
+  }
+}
+
+function keyError({ operation }: Run, key: Key): DoyenError {
+  return new DoyenError(
+    'invalid-value',
+    `${operation} used ${formatValue(key)} as a key, which every object inherits. Check keys from an input with Object.hasOwn().`,
+  );
+}
+
+function indexError({ operation }: Run, index: unknown): DoyenError {
+  return new DoyenError(
+    'invalid-value',
+    `${operation} used ${formatValue(index)} as an array's index or length. Check that a number from an input is an integer within the array.`,
+  );
+}
+
+const OBJECT_TARGET = {};
+const ARRAY_TARGET: unknown[] = [];
+/** These read their array's `constructor` (ECMA-262, ArraySpeciesCreate). */
+const COPYING_METHODS = new Set<Key>([
+  'concat',
+  'filter',
+  'flat',
+  'flatMap',
+  'map',
+  'slice',
+  'splice',
+]);
+/** `unshift()` and `splice()` leave holes for a moment. Smaller gaps that remain are rejected as not JSON. */
+const MAX_ARRAY_GAP = 100_000;
