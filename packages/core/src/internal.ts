@@ -8,6 +8,7 @@
 export { MAX_TIMER_MS } from './base/clock.ts';
 export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
+export { redactUrls } from './base/redact.ts';
 export * from './base/validation.ts';
 export { handOverService } from './features/service/hand-over.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';

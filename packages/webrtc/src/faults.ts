@@ -1,4 +1,5 @@
 import type { FaultCode, TransportHandler } from '@doyen/core';
+import { redactUrls } from '@doyen/core/internal';
 
 interface Details {
   readonly cause?: unknown;
@@ -19,7 +20,7 @@ export class Faults {
     const kinds = this.#active.get(code) ?? new Set();
     if (kinds.has(kind)) return;
     this.#active.set(code, kinds.add(kind));
-    this.#handler?.fault(code, withoutCredentials(message), cause);
+    this.#handler?.fault(code, redactUrls(message), cause);
   }
 
   clear(code: FaultCode): void {
@@ -29,9 +30,4 @@ export class Faults {
   close(): void {
     this.#handler = null;
   }
-}
-
-/** An error from `iceServers()` or `token()` may quote a URL that has a password or an API key. */
-function withoutCredentials(message: string): string {
-  return message.replace(/\/\/[^\s/]*@/g, '//').replace(/\?[\w-]+=\S*/g, '');
 }

@@ -4,6 +4,7 @@ import { DoyenError } from '../base/error.ts';
 import type { Member } from '../base/member.ts';
 import { abortable, withResolvers } from '../base/promise.ts';
 import type { NodeState } from '../base/reasons.ts';
+import { redactUrls } from '../base/redact.ts';
 import { checkOptions, SIGNAL } from '../base/validation.ts';
 import { type Channel, Channels, isReserved } from './channel.ts';
 import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
@@ -269,7 +270,9 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     return this.leave();
   }
 
-  readonly #fault: ReportFault = (code, message, cause) => {
+  readonly #fault: ReportFault = (code, text, cause) => {
+    // The text can quote the application's own errors, such as that of a request with a token.
+    const message = redactUrls(text);
     this.dispatchEvent(new ReportEvent({ type: 'fault', code, message, cause }));
   };
 
@@ -288,6 +291,8 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       case 'jobchange':
       case 'reachchange':
         return;
+      case 'fault':
+        return this.#fault(event.code, event.message, event.cause);
       case 'closing':
         return void this.leadership.retire();
       case 'statechange':

@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import { redactUrls } from '../../base/redact.ts';
 import { checkValue, hasMethods, type Rule } from '../../base/validation.ts';
 import { Backoff } from '../../platform/backoff.ts';
 import { WorkerTimer } from '../../platform/worker-timer.ts';
@@ -200,8 +201,9 @@ class SocketTransport implements WebSocketTransport {
     const fault =
       code >= 4000 && code !== CLOSE.silent ? 'websocket-refused' : 'websocket-unreachable';
     const why = reason === '' ? code : `${code}, ${reason}`;
-    const message = `websocket(): cannot connect to ${this.#options.url} (${why}). Retrying.`;
-    this.#start?.handler.fault(fault, message);
+    const url = this.#options.url?.replaceAll(' ', '%20');
+    const message = `websocket(): cannot connect to ${url} (${why}). Retrying.`;
+    this.#start?.handler.fault(fault, redactUrls(message));
   }
 
   #discovered(): void {
