@@ -108,7 +108,7 @@ export const PROJECTS = [
       'packages/core/test/replicated/{file-copies,file-store}.test.ts',
       'packages/core/test/service/websocket.test.ts',
       'packages/signaling/test/hosts/{durable-room,node}.test.ts',
-      'packages/webrtc/test/native/{links,repair}.test.ts',
+      'packages/webrtc/test/native/{access,links,repair}.test.ts',
       'packages/yjs/test/hocuspocus.test.ts',
       'scripts/test/run-suite.test.ts',
     ],
@@ -167,7 +167,7 @@ export const PROJECTS = [
   {
     name: 'redis',
     description: 'fencing and signaling with Redis',
-    seconds: 75,
+    seconds: 110,
     isRealTime: true,
     programs: [redis],
     include: [
@@ -175,6 +175,7 @@ export const PROJECTS = [
       'packages/signaling/test/hosts/redis.test.ts',
       'packages/signaling/test/cluster/silent-redis.test.ts',
       'packages/signaling/test/process.test.ts',
+      'packages/webrtc/test/native/access-redis.test.ts',
     ],
   },
   {
@@ -217,11 +218,12 @@ export const PROJECTS = [
   {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
-    seconds: 30,
+    seconds: 65,
     isRealTime: true,
     include: [
       'packages/core/test/runtimes/*.test.ts',
       'packages/signaling/test/hosts/workerd.test.ts',
+      'packages/webrtc/test/native/access-workerd.test.ts',
     ],
   },
   {

@@ -47,6 +47,27 @@ describe('an expired permission', () => {
   });
 });
 
+test('S12a: a member is denied immediately, and a client with a made-up resume token is not', () => {
+  const driver = new HubDriver();
+  const { resume } = driver.enter('first');
+  driver.drop('first');
+  driver.verdict = { isAllowed: false };
+  for (const [socket, token] of Object.entries({ stranger: 'guess', member: resume })) {
+    driver.open(socket);
+    driver.send(socket, { type: 'hello', resume: token });
+  }
+  expect([driver.closed.get('stranger'), driver.closed.get('member')]).toEqual([undefined, 4401]);
+});
+
+test('S32: a renewal for which authorize throws keeps the session', () => {
+  const driver = new HubDriver();
+  driver.enter('ada');
+  driver.verdict = { isAllowed: false, isRetryable: true };
+  driver.send('ada', { type: 'renew' });
+  expect(driver.last('ada')).toEqual({ type: 'renewed', hasIceFailed: true });
+  expect(driver.closed.size).toBe(0);
+});
+
 describe('removed members', () => {
   test('S28: are closed with 4401, announced as left, and cannot resume', () => {
     const driver = new HubDriver();

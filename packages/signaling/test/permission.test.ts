@@ -25,9 +25,9 @@ test.each<[unknown, string]>([
   [{ user: 'x'.repeat(257) }, `user must be 1 to 256 characters, got "${'x'.repeat(64)}"`],
   [{ name: 'alice' }, 'unknown option "name"'],
   [{ expiresAt: 1_800_000_000 }, 'expiresAt must be a time in ms since 1970, got 1800000000'],
-])('S28: denies access and reports an error when authorize returns %o', async (value, message) => {
+])('S28: admits nobody and reports an error when authorize returns %o', async (value, message) => {
   expect(await verdictOn(value)).toEqual({
-    verdict: { isAllowed: false },
+    verdict: { isAllowed: false, isRetryable: true },
     errors: [expect.stringContaining(message)],
   });
 });

@@ -135,6 +135,15 @@ export class Contact {
     if (this.#lastLink?.route === route) this.#host.handler.hint(this.#lastLink.key, 'away');
   }
 
+  /** The server has removed `route`. Going by instance would let an impostor's removal cut off its victim. */
+  expel(route: string): void {
+    const open = this.#open;
+    this.reportAway(route);
+    if (!open || this.#lastLink?.route !== route) return;
+    void open.link.close(0);
+    this.#down(open, 'closed');
+  }
+
   /** Handles an undeliverable signal on this route. */
   routeFailed(route: string): void {
     if (this.#attempt?.route !== route) return;

@@ -1,6 +1,7 @@
 import type { Lane, ListedPeer, SendResult, TransportHandler } from '@doyen/core';
 import { Alarm, RateLimiter } from '@doyen/core/internal';
 import { type ClientErrorCode, SignalingClient } from '@doyen/signaling';
+import { type AccessListener, watchAccess } from './access.ts';
 import { Contact, type ContactHost } from './contact.ts';
 import { TURN_REJECTED } from './diagnosis.ts';
 import { Faults } from './faults.ts';
@@ -13,7 +14,7 @@ import { encodeSignal, parseSignal, type Signal } from './signal.ts';
 import { watchSignaling } from './signaling-faults.ts';
 
 /** Maintains a link to every other node in the cluster's signaling room. */
-export class Links implements ContactHost {
+export class Links implements ContactHost, AccessListener {
   readonly self: string;
   readonly handler: TransportHandler;
   readonly post = (route: string, signal: Signal): void => {
@@ -53,6 +54,9 @@ export class Links implements ContactHost {
     this.#ice = new IceSource(options, this.#signaling, this.#faults, () => {
       for (const contact of this.#all) contact.restart();
     });
+    // A secret alone means that the server is not trusted, so it must be unable to break links. This
+    // listens first, because `watchSignaling()` turns a refusal into another attempt.
+    if (token || !this.isPrivate) watchAccess(this.#signaling, this);
     watchSignaling(this.#signaling, url, this.#faults);
     this.#listen();
   }
@@ -134,6 +138,26 @@ export class Links implements ContactHost {
   unauthenticated(id: string): void {
     const message = `webrtc() rejected ${id}, which did not prove that it knows the secret.`;
     this.#faults.report('peer-unauthenticated', message);
+  }
+
+  onRemoved(): void {
+    // Unlike a failure, a fault is logged if the application does not listen for it.
+    this.#faults.report('signaling-refused', REMOVED, { kind: 'removed' });
+    this.handler.fail('removed', REMOVED);
+  }
+
+  onPeerRemoved(route: string): void {
+    for (const contact of this.#all) contact.expel(route);
+  }
+
+  /** The peers stay listed, so they count as unreachable. The next `ready` connects to them again. */
+  onDenied(): void {
+    const { keys } = this;
+    for (const contact of this.#all) void contact.close(0);
+    this.#contacts.clear();
+    this.#routes.clear();
+    for (const key of keys) this.handler.linkDown(key, 'closed');
+    this.#faults.report('signaling-refused', DENIED, { kind: 'denied' });
   }
 
   changed(): void {
@@ -240,6 +264,10 @@ export class Links implements ContactHost {
     contact.addRoute(route);
   }
 }
+
+const REMOVED = 'The signaling server removed this member from its room.';
+const DENIED =
+  'The signaling server denied a fresh token too (unauthorized), so this member is offline until it is admitted again. Ask the user to sign in.';
 
 /** A node may start up to `2 * maxLinks` connections in this window. */
 const CONNECT_WINDOW_MS = 10_000;

@@ -22,7 +22,11 @@ export interface WebRtcOptions {
    * @defaultValue none, so anyone who knows the cluster name can join
    */
   readonly secret?: string;
-  /** Returns an access token. Called before connecting to the signaling server or renewing TURN credentials. */
+  /**
+   * Returns an access token. Called before connecting to the signaling server or renewing TURN credentials.
+   * If the server denies two in a row, the node closes its WebRTC links until it is admitted again. If
+   * you cannot get a token, throw, which closes nothing.
+   */
   readonly token?: () => string | Promise<string>;
   /**
    * STUN and TURN servers, or a function that returns them. An empty list means none. The function is

@@ -18,7 +18,10 @@ export function watchSignaling(client: SignalingClient, url: string, faults: Fau
     } else if (isRefused) {
       const isFinal = reason === 'removed';
       const why = `code ${code}${reason && ` (${reason})`}; ${isFinal ? 'not ' : ''}retrying.`;
-      faults.report('signaling-refused', `${server}: ${why}${REMEDIES.get(reason) ?? ''}`);
+      const kind = reason === 'unauthorized' || isFinal ? reason : '';
+      faults.report('signaling-refused', `${server}: ${why}${REMEDIES.get(reason) ?? ''}`, {
+        kind,
+      });
       // A token can be renewed and a server reconfigured. A node that gave up would stay `joined`,
       // and lead alone for as long as it runs (W5h).
       if (!isFinal) client.retryRefusal();

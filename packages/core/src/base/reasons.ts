@@ -58,12 +58,14 @@ export type TermEndReason =
  * Why a node's `state` became `failed`.
  *
  * - `duplicate-id`: another node uses this id. Join again with a unique one.
+ * - `removed`: the application's server removed this member. Tell the user, and call `forget()` on a room.
  * - `storage-cleared`: site data was cleared, so newer tabs cannot see this one. Reload the page.
  * - `storage-corrupt`: a stored record is unreadable, and was left untouched. Inspect it, then replace the store.
  * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
  */
 export type FailureCode =
   | 'duplicate-id'
+  | 'removed'
   | 'storage-cleared'
   | 'storage-corrupt'
   | 'storage-conflict';

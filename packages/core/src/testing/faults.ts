@@ -1,4 +1,5 @@
 import type { FaultCode } from '../base/fault.ts';
+import type { FailureCode } from '../base/reasons.ts';
 import type {
   Hint,
   Lane,
@@ -160,6 +161,10 @@ class Faulty implements FaultyTransport, TransportHandler {
 
   fault(code: FaultCode, message: string, cause?: unknown): void {
     this.#report(() => this.#handler?.fault(code, message, cause));
+  }
+
+  fail(code: FailureCode, message: string): void {
+    this.#report(() => this.#handler?.fail(code, message));
   }
 
   #report(report: () => void): void {

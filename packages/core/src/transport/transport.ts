@@ -7,6 +7,7 @@ import type {
   ListedPeer,
   SendResult,
 } from '../base/link.ts';
+import type { FailureCode } from '../base/reasons.ts';
 
 export type { Hint, Lane, Lifecycle, LinkDownReason, ListedPeer, SendResult };
 
@@ -92,4 +93,6 @@ export interface TransportHandler {
   lifecycle(kind: Lifecycle): void;
   /** Reports a problem that does not stop the node. `cause` is the underlying error, if there is one. */
   fault(code: FaultCode, message: string, cause?: unknown): void;
+  /** Ends the node, whose `state` becomes `failed`. The node then closes its transport. */
+  fail(code: FailureCode, message: string): void;
 }

@@ -236,7 +236,7 @@ export class SignalingClient extends SignalingEventTarget {
   retryRefusal(): void {
     if (this.#state !== 'failed') return;
     // After 4409, another socket has the session. Resuming it would throw that one out in turn.
-    this.#resume = undefined;
+    if (this.#code === CLOSE.replaced) this.#resume = undefined;
     this.#retry();
   }
 

@@ -68,8 +68,8 @@ export async function handleSignaling(request: Request, rooms: RoomNamespace): P
 }
 
 /**
- * Removes members from a room immediately. Their clients do not reconnect automatically; use
- * `authorize` to keep them from joining again.
+ * Removes members from a room immediately: their nodes fail with `removed`, and their peers close the
+ * links to them, except in a private room without tokens. Deny them in `authorize` first, or they can join again.
  *
  * @param rooms - The namespace bound to the class from {@link signalingRoom}.
  * @param who - Selects the members that match every given property.

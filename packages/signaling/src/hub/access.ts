@@ -38,8 +38,8 @@ export interface AccessOptions {
    * Decides whether a client may join a room. Without it, anyone who knows a room id can join. With
    * it, clients that send no `Origin` header must send a token.
    *
-   * If it throws, a new client is rejected permanently, while one that is reconnecting or renewing
-   * its permission retries with backoff.
+   * Return `false` only to deny access, which also cuts a member off from its peers. If the check
+   * itself fails, throw: that admits nobody, but members keep their links. Either way, `webrtc()` retries.
    */
   readonly authorize?: (
     request: AuthorizeRequest,
@@ -109,13 +109,13 @@ export async function authorizeClient(
 ): Promise<Verdict> {
   const request = { ...client, token: message.token };
   const isRenewal = message.type === 'renew';
-  const isReturning = isRenewal || message.resume !== undefined;
   let permission: Permission | undefined;
   try {
     permission = await permissionOf(options, request);
   } catch (error) {
     report(options, error, 'authorize');
-    if (isReturning) return { isAllowed: false, isRetryable: true };
+    // A denial would make members close their links whenever the login server is down (S28d).
+    return { isAllowed: false, isRetryable: true };
   }
   if (permission === undefined) return { isAllowed: false };
   const { user, expiresAt } = permission;

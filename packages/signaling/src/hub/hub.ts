@@ -192,15 +192,13 @@ export class Hub<C> {
   /** Handles the result of an `authorize` effect. Ignored if the socket has closed. */
   authorized(socket: C, verdict: Verdict, now: number): Effect<C>[] {
     const connection = this.#sockets.get(socket);
-    if (connection?.phase === 'joined' && connection.renewedAt !== undefined)
-      this.#send(socket, { type: 'renewed', ...iceGrantOf(verdict) });
-    if (connection?.phase !== 'authorizing') return this.#drain();
-    if (verdict.isAllowed) this.#join(connection, verdict, now);
-    else {
-      this.#revision += 1;
-      // Both are delayed alike, because `authorize` may also throw for a guessed token.
-      connection.phase = verdict.isRetryable ? 'deferred' : 'refused';
-      connection.deadline = now + this.#sockets.refused(connection.address, now);
+    if (connection?.phase === 'authorizing') {
+      if (verdict.isAllowed) this.#join(connection, verdict, now);
+      else this.#reject(connection, verdict.isRetryable ? 'deferred' : 'refused', now);
+    } else if (connection?.phase === 'joined' && connection.renewedAt !== undefined) {
+      const isDenied = !verdict.isAllowed && !verdict.isRetryable;
+      if (isDenied) this.#disconnect(connection, closing('unauthorized'), now);
+      else this.#send(socket, { type: 'renewed', ...iceGrantOf(verdict) });
     }
     return this.#drain();
   }
@@ -232,7 +230,7 @@ export class Hub<C> {
   remove(who: Removal): Effect<C>[] {
     for (const member of this.#presence.find(who)) {
       this.#evict(member.socket, closing('removed'));
-      this.#presence.leave(member, 'bye');
+      this.#presence.leave(member, 'removed');
       this.#revision += 1;
     }
     for (const connection of this.#sockets.all)
@@ -392,6 +390,20 @@ export class Hub<C> {
     if (target !== undefined)
       this.#send(target, { type: 'signal', from: peer, data }, { from: peer, ...known });
     else if (socket !== undefined) this.#error(socket, 'no_such_peer', known);
+  }
+
+  /** Both kinds of rejection are delayed alike, because `authorize` may also throw for a guessed token. */
+  #reject(connection: Connection<C>, phase: 'deferred' | 'refused', now: number): void {
+    // A member keeps its links until it hears of a denial, and other people's failures at its address
+    // would otherwise extend its access by up to a minute.
+    if (
+      phase === 'refused' &&
+      this.#presence.canResume(connection.roomId, connection.hello?.resume)
+    )
+      return this.#disconnect(connection, closing('unauthorized'), now);
+    this.#revision += 1;
+    connection.phase = phase;
+    connection.deadline = now + this.#sockets.refused(connection.address, now);
   }
 
   #join(connection: Connection<C>, verdict: AllowedVerdict, now: number): void {

@@ -88,6 +88,11 @@ export class Presence<C> {
     return { member, replaced };
   }
 
+  /** Whether a resume token belongs to a member of the room. */
+  canResume(roomId: string, token: string | undefined): boolean {
+    return Boolean(token && this.#rooms.get(roomId)?.memberWithToken(this.#digest(token)));
+  }
+
   /** Moves an existing member to a new socket, even if the old one still looks open. */
   resume(
     roomId: string,

@@ -136,7 +136,7 @@ const peerInfo = v.object({
 export type PeerInfo = Readonly<v.InferOutput<typeof peerInfo>>;
 const peers = v.pipe(v.array(peerInfo), v.maxLength(MAX_VIEW_PEERS), v.readonly());
 
-const leftReason = v.picklist(['bye', 'timeout', 'replaced']);
+const leftReason = v.picklist(['bye', 'removed', 'timeout', 'replaced']);
 /** Why a peer left its room. */
 export type LeftReason = v.InferOutput<typeof leftReason>;
 

@@ -88,10 +88,10 @@ export function signalingContract(startHost: () => Promise<Host>): void {
 
       ada.received.length = 0;
       ada.send({ type: 'renew', token: 'good' });
+      expect(await ada.waitFor('renewed')).toEqual({ type: 'renewed', hasIceFailed: true });
       eve.send({ type: 'renew', token: 'bad' });
-      for (const raw of [ada, eve])
-        expect(await raw.waitFor('renewed')).toEqual({ type: 'renewed', hasIceFailed: true });
-      expect(eve.received.map(({ type }) => type)).toEqual(['welcome', 'ready', 'renewed']);
+      expect(await eve.closed).toBe(4401);
+      expect(eve.received.map(({ type }) => type)).toEqual(['welcome', 'ready', 'error']);
     });
 
     test('S32: a slow provider is reported, blocks no join, and gets through in a renewal', async () => {
@@ -392,7 +392,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
 
     test('S8, S12: a throwing hook rejects the client and is reported without crashing the server', async () => {
       const { open } = await start('throwing');
-      expect(await refusalOf(open(), { token: 'boom' })).toBe(4401);
+      expect(await refusalOf(open(), { token: 'boom' })).toBe(1013);
       expect(await host.hookCalls()).toEqual([['authorize', true]]);
       expect(await open().enter({ token: 'fine' })).toMatchObject({
         iceServers: [],
@@ -425,7 +425,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       await second.enter({ token: 'mallory' });
       await host.remove(url, { room, user: 'mallory' });
       expect(await Promise.all([first.closed, second.closed])).toEqual([4401, 4401]);
-      expect(await watcher.waitFor('left')).toMatchObject({ peer, reason: 'bye' });
+      expect(await watcher.waitFor('left')).toMatchObject({ peer, reason: 'removed' });
       const again = await open().enter({ token: 'mallory', resume: String(resume) });
       expect(again['peer']).not.toBe(peer);
       await expectAlive(watcher);

@@ -40,6 +40,16 @@ export const OPTIONS = {
       return { user, expiresAt: Date.now() + Number(validMs) };
     },
   },
+  /** The token names a user whose permission lasts 2.5 s, or says how the login server responds. */
+  login: {
+    limits: { helloTimeoutMs: 2_000, maxAuthDelayMs: 100 },
+    authorize: ({ token: user = '' }) => {
+      if (user === 'throw') throw new Error('The login server is down');
+      if (user === 'hang') return new Promise(() => undefined);
+      return user !== 'stale' && { user, expiresAt: Date.now() + 2_500 };
+    },
+    onError: () => undefined,
+  },
   logged: { limits: { maxBadMessages: 1 }, log: (event) => void hookCalls.push(event) },
   iceListed: { iceServers },
   iceAsked: { iceServers: async () => iceServers },

@@ -98,6 +98,7 @@ class CombinedTransport implements Transport {
       hint: (peer, kind) => handler.hint(keyOf(peer), kind),
       lifecycle: (kind) => handler.lifecycle(kind),
       fault: (code, message, cause) => handler.fault(code, message, cause),
+      fail: (code, message) => handler.fail(code, message),
       discovery: (pending, listed) => {
         this.#pending[index] = pending;
         if (listed) this.#listed[index] = listed;

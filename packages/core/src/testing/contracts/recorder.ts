@@ -13,7 +13,8 @@ export type Report =
   | { readonly type: 'hint'; readonly peer: string; readonly kind: Hint }
   | { readonly type: 'discovery'; readonly pending: number }
   | { readonly type: 'lifecycle'; readonly kind: Lifecycle }
-  | { readonly type: 'fault'; readonly code: string; readonly message: string };
+  | { readonly type: 'fault'; readonly code: string; readonly message: string }
+  | { readonly type: 'fail'; readonly code: string; readonly message: string };
 
 /** A transport handler that records its calls and lets a test wait for them. */
 export class Recorder implements TransportHandler {
@@ -46,6 +47,10 @@ export class Recorder implements TransportHandler {
 
   fault(code: string, message: string): void {
     this.#record({ type: 'fault', code, message });
+  }
+
+  fail(code: string, message: string): void {
+    this.#record({ type: 'fail', code, message });
   }
 
   /** Keys of the links that are up now, oldest first. */
