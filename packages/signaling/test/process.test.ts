@@ -364,9 +364,12 @@ test(
   'S23: the server in docs/guide/signaling.md checks tokens and issues TURN credentials',
   LIMIT,
   async () => {
+    // The token says how the application responds. A redirect leads to a valid session.
     const app = createServer(({ url, headers }, response) => {
-      const isKnown = url === '/session' && headers.authorization === 'Bearer good';
-      response.writeHead(isKnown ? 200 : 401).end('{"user":"ada"}');
+      const token = url === '/session' ? headers.authorization?.slice('Bearer '.length) : 'good';
+      if (token === 'hang') return;
+      const body = { html: '<!doctype html>', empty: '{}' }[`${token}`] ?? '{"user":"ada"}';
+      response.writeHead(Number(token) || 200, { location: '/login' }).end(body);
     });
     await new Promise<void>((resolve) => app.listen(0, '127.0.0.1', resolve));
     const APP = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
@@ -383,10 +386,18 @@ test(
     const { iceServers } = await new RawSocket(url, { headers }).enter({ token: 'good' });
     const credential = expect.stringMatching(/^[\w+/]{27}=$/);
     expect(iceServers).toEqual([{ urls: [TURN], username: expect.any(String), credential }]);
-    const outsider = new RawSocket(url, { headers });
-    await outsider.waitFor('welcome');
-    outsider.send({ type: 'hello', token: 'bad' });
-    expect(await outsider.closed).toBe(4401);
+    const tokens = ['401', '403', '302', 'html', 'empty', '500', 'hang'];
+    const closeCodes = tokens.map(async (token, at) => {
+      const outsider = new RawSocket(url, {
+        headers: { ...headers, 'x-forwarded-for': `192.0.2.1${at}` },
+      });
+      await outsider.waitFor('welcome');
+      outsider.send({ type: 'hello', token });
+      const code = await outsider.closed;
+      expect(outsider.received.map(({ type }) => type)).not.toContain('ready');
+      return code;
+    });
+    expect(await Promise.all(closeCodes)).toEqual([4401, 4401, 1013, 1013, 1013, 1013, 1013]);
     child.kill('SIGTERM');
     expect(await exited).toBe(0);
     app.closeAllConnections();
