@@ -31,7 +31,7 @@ export class Device {
     this.#page.on('console', (message) => {
       if (message.text().includes('[doyen]')) this.log.push(message.text());
     });
-    await this.#page.goto(this.#url);
+    await this.#page.goto(`${this.#url}/#${INVITATION}`);
   }
 
   /** Leaves the room and loads the page again, with empty storage. */
@@ -106,3 +106,6 @@ export class Device {
     process.kill(-this.#browser.process().pid, name);
   }
 }
+
+/** Every device opens the same link. */
+const INVITATION = 'q3Jx8vTn0LbYw5KdR2mHc7ZsUe9AaFg4PiVo1NtXjBk';

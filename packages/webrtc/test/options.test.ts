@@ -48,7 +48,7 @@ describe('options', () => {
     [
       { signaling, secret: 'hunter2' },
       RangeError,
-      `${SECRET}, got a malformed string of 7 characters`,
+      `${SECRET}, got a malformed string of 7 characters. If it came from a link, the link was truncated: ask for it again.`,
     ],
     [{ signaling, secret: PHRASE }, RangeError, `${SECRET}, got a guessable string`],
     [

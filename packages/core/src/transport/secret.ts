@@ -30,8 +30,13 @@ export function checkSecret(secret: unknown, operation: string): void {
   const expected = `${operation}: secret must be 32 random bytes from createSecret()`;
   if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${formatValue(secret)}`);
   if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret))
-    throw new RangeError(`${expected}, got a malformed string of ${secret.length} characters`);
+    throw new RangeError(`${expected}, got ${describeMalformed(secret)}`);
   if (!isRandom(secret)) throw new RangeError(`${expected}, got a guessable string`);
+}
+
+function describeMalformed({ length }: string): string {
+  const damage = length < SECRET_LENGTH ? 'truncated' : 'altered';
+  return `a malformed string of ${length} characters. If it came from a link, the link was ${damage}: ask for it again.`;
 }
 
 /** Fewer than one in 10^9 results of `createSecret()` fail this check. */

@@ -73,7 +73,7 @@ test.each(PLACES)(
 /** Lets the test open each page after the previous one has found its leader. */
 const READY = 'void leadership.waitForLeader().then(() => (app.hasLeader = true));\n$&';
 
-test("the README's room keeps its seat after its host closes and after everyone reloads", async () => {
+test("the README's room is private to its link, and keeps its seat through a close and a reload", async () => {
   const site = await openSite(new URL('readme-app.ts', import.meta.url));
   onTestFinished(() => site.close());
   const browser = await ChromiumFixture.launch(site.origin, 'app');
@@ -92,9 +92,26 @@ test("the README's room keeps its seat after its host closes and after everyone 
     browser.pageErrors.length = 0;
     expect(await rendered(device)).toEqual(seats);
   };
+  const invitation = host.url();
   const guest = await browser.openDevice();
+  await browser.load(guest, invitation.slice(0, -5));
+  await guest.addScriptTag({ content, type: 'module' });
+  await expect
+    .poll(() => browser.pageErrors, EVENTUALLY)
+    .toEqual([expect.stringContaining('link was truncated')]);
+  browser.pageErrors.length = 0;
+  await Promise.all([
+    guest.waitForEvent('load'),
+    guest.evaluate(`location.href = '${invitation}'`),
+  ]);
   await expectTaken(guest);
+
+  const stranger = await browser.openDevice();
+  await stranger.addScriptTag({ content, type: 'module' });
+  await expect.poll(() => workOn(stranger), EVENTUALLY).toEqual(['bought']);
+  expect(await rendered(stranger)).not.toEqual(seats);
+
   await host.close();
-  await browser.load(guest);
+  await guest.reload();
   await expectTaken(guest);
 }, 120_000);

@@ -7,9 +7,12 @@ import {
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
 import { Site } from '../../../../../test-support/site.ts';
 import { readSnippet } from '../../../../../test-support/snippet.mjs';
+import { createSecret } from '../../../src/transport/secret.ts';
 
 const openTab = setUpChromium(new URL('guide-app.ts', import.meta.url));
 const guide = (marker: string) => readSnippet('docs/guide/coordinator.md', marker);
+
+const INVITATION = createSecret();
 
 let server: Site;
 beforeEach(async () => {
@@ -25,6 +28,7 @@ async function runIn(tab: Page, ...snippets: string[]): Promise<Page> {
     .replace(/^import .*|^export /gm, '')
     .replaceAll('ws://127.0.0.1:8787/v1', server.signaling);
   const { code } = await transform(source, { loader: 'ts' });
+  await tab.evaluate(`history.replaceState(null, '', '#${INVITATION}')`);
   await tab.evaluate(`(async () => { ${code} })()`);
   return tab;
 }
