@@ -4,19 +4,25 @@ import { withOfflineSwitch } from './offline-switch.ts';
 import { joinSeats } from './seats.ts';
 import { showNotice, showRoom, showSeats } from './view.ts';
 
+// Each tab is a customer, which needs HTTPS or localhost. This key must not be the room's `user`:
+// every user has a separate saved copy, so the bookings would be gone once the tabs had closed.
+const tab = isSecureContext ? await tabKey() : null;
+
 export const seats = await joinSeats({
   signaling: `${location.origin.replace('http', 'ws')}/v1`,
-  // By default a browser is one user. Here each tab is a customer, which needs HTTPS or localhost.
-  ...(isSecureContext && { user: await tabKey() }),
   wrapTransport: withOfflineSwitch,
 });
+export const customer = tab ?? seats.user;
 
 seats.addEventListener('rollback', ({ calls }) => {
-  for (const { name, input, fate } of calls) if (name === 'buy') showNotice(input, fate);
+  for (const { name, input, fate } of calls)
+    if (name === 'buy' && input.customer === customer) showNotice(input.seat, fate);
 });
 
 showRoom(seats.node);
 addFaultButtons(seats.node);
-showSeats(seats, (seat) =>
-  seats.preview[seat] ? seats.actions.buy(seat) : seats.actions.hold(seat),
+showSeats(seats, customer, (seat) =>
+  seats.preview[seat]
+    ? seats.actions.buy({ seat, customer })
+    : seats.actions.hold({ seat, customer }),
 );

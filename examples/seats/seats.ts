@@ -6,13 +6,17 @@ export interface Booking {
   heldUntil: number | null;
 }
 
+/** Names its customer, because the tabs of a browser are one `user` but shop separately. */
+export interface Order {
+  seat: string;
+  customer: string;
+}
+
 const HOLD_MS = 10_000;
 
 type Seats = Record<string, Booking>;
 
-export function joinSeats(
-  options: Pick<RoomOptions<Seats, never>, 'signaling' | 'user' | 'wrapTransport'>,
-) {
+export function joinSeats(options: Pick<RoomOptions<Seats, never>, 'signaling' | 'wrapTransport'>) {
   return joinRoom({
     ...options,
     cluster: 'seats',
@@ -20,14 +24,14 @@ export function joinSeats(
     // A replayed hold has a later deadline, which buy() then overwrites. It checks the owner itself.
     overwrite: ['buy'],
     actions: {
-      hold(seats, seat: string, call) {
+      hold(seats, { seat, customer }: Order, call) {
         if (seats[seat]) throw new Error(`Seat ${seat} is taken.`);
-        seats[seat] = { owner: call.from.user, heldUntil: call.now + HOLD_MS };
+        seats[seat] = { owner: customer, heldUntil: call.now + HOLD_MS };
         call.after(HOLD_MS, 'expire', seat);
       },
-      buy(seats, seat: string, call) {
+      buy(seats, { seat, customer }: Order, call) {
         const booking = seats[seat];
-        if (booking?.owner !== call.from.user) throw new Error(`You do not hold seat ${seat}.`);
+        if (booking?.owner !== customer) throw new Error(`You do not hold seat ${seat}.`);
         booking.heldUntil = null;
         call.cancel('expire', seat);
       },

@@ -23,9 +23,9 @@ export function showRoom(node: DoyenNode): void {
 
 export function showSeats(
   seats: Replicated<Record<string, Booking>>,
+  self: string,
   onPick: (seat: string) => Promise<void>,
 ): void {
-  const self = seats.user;
   const buttons = new Map(SEATS.map((seat) => [seat, document.createElement('button')]));
   const describe = (seat: string): [state: string, label: string] => {
     const booking = seats.preview[seat];

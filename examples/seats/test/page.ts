@@ -1,6 +1,6 @@
 // The example's page, plus a customer that reports to the test.
 import { identifyDevice } from '../../../packages/core/src/features/replicated/runtime/device.ts';
-import { seats } from '../main.ts';
+import { customer as owner, seats } from '../main.ts';
 
 export type Report =
   | { type: 'bought'; owner: string; seat: string }
@@ -9,12 +9,12 @@ export type Report =
 
 declare const report: (entry: Report) => void;
 
-const { node, user: owner } = seats;
+const { node } = seats;
 let shopping: Promise<void> | null = null;
 
 async function buy(seat: string): Promise<void> {
-  await seats.actions.hold(seat, { timeoutMs: 60_000 });
-  await seats.actions.buy(seat, { timeoutMs: 60_000 });
+  await seats.actions.hold({ seat, customer: owner }, { timeoutMs: 60_000 });
+  await seats.actions.buy({ seat, customer: owner }, { timeoutMs: 60_000 });
   report({ type: 'bought', owner, seat });
 }
 
@@ -33,9 +33,9 @@ async function shop(): Promise<void> {
 
 seats.addEventListener('rollback', ({ calls }) => {
   const bought = (wanted: string) =>
-    calls
-      .filter(({ name, fate }) => name === 'buy' && fate === wanted)
-      .map(({ input }) => String(input));
+    calls.flatMap(({ name, input, fate }) =>
+      name === 'buy' && fate === wanted ? [input.seat] : [],
+    );
   report({ type: 'rollback', owner, rejected: bought('rejected'), restored: bought('restored') });
 });
 node.addEventListener('violation', (event) =>

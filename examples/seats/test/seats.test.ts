@@ -56,4 +56,13 @@ describe('seat booking in the tabs of one browser', () => {
     await killed.click('a');
     await expect.poll(() => killed.getAttribute('#A1', 'class'), PATIENTLY).toBe('yours');
   });
+
+  it('keeps the seats after every tab has closed', async () => {
+    const [buyer] = await tabs.trio();
+    await buy(buyer, 'B6');
+    for (const page of buyer.context().pages())
+      if (page.url() !== 'about:blank') await page.close();
+    const [visitor] = await tabs.trio();
+    await visitor.waitForSelector('#B6.sold');
+  });
 });
