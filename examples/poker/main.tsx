@@ -5,7 +5,10 @@ import { withOfflineSwitch } from '../seats/offline-switch.ts';
 import { App } from './app.tsx';
 import './poker.css';
 
-/** Renders the app. A browser is one player, unless `?player=` makes this tab another. */
+/**
+ * Renders the app. A browser is one player, unless `?player=` makes this tab another. That player has a
+ * separate saved copy, which the same URL finds again.
+ */
 export function mount(element: Element, room: { cluster: string; signaling: string }): void {
   const url = new URL(location.href);
   const user = url.searchParams.get('player');

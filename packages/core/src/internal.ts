@@ -10,6 +10,7 @@ export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export { redactUrls } from './base/redact.ts';
 export * from './base/validation.ts';
+export { shortHash } from './features/replicated/value/hash.ts';
 export { handOverService } from './features/service/hand-over.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';
 export type { Advisor, Proposal } from './node/feature.ts';

@@ -18,6 +18,7 @@ import {
   OBJECT,
   type Rules,
   SIGNAL,
+  shortHash,
 } from '@doyen/core/internal';
 import {
   type Actions,
@@ -72,6 +73,8 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * Each device saves the state, so the room outlives its host and its pages. It stays available in a
  * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
  * rejected, so listen for `rollback`. Only `quorum()` makes a result final.
+ *
+ * Pages with different `user`s share no saved copies, and meet only over WebRTC, even in one browser.
  *
  * Outside browsers there is no `tabs()`, and the state is saved only in a `store`. Without one, it logs
  * a warning unless `persist` is `false`.
@@ -135,11 +138,19 @@ async function whenReady(
 function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
   const remote = webrtc(pick(options, WEBRTC_RULES));
   // A server has no other tabs, and `tabs()` would advise it to use HTTPS to get Web Locks.
-  const transport = isBrowser() ? combine(tabs(), remote) : combine(remote);
+  const transport = isBrowser() ? combine(tabsOf(options.user), remote) : combine(remote);
   return join({
     ...pick(options, JOIN_RULES),
     transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
   });
+}
+
+/**
+ * No server checks a link between tabs, so a tab that one user has left open would relay for the next,
+ * even if their token is refused (R27b). The hash fits any user into the characters that a name allows.
+ */
+function tabsOf(user: string | undefined): Transport {
+  return tabs(user === undefined ? {} : { name: `doyen.${shortHash(JSON.stringify(user))}` });
 }
 
 /** Includes workers, which have no `document`. */

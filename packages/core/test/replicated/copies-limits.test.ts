@@ -37,7 +37,11 @@ async function device(seed = 1) {
   const faults: string[] = [];
   const listener = { onFailure: (code: string) => faults.push(code), onLoaded: () => undefined };
   const open = async (instance: string) => {
-    const copies = openCopies({ ...featureHost, instance }, 'state', listener) as Copies;
+    const copies = openCopies(
+      { ...featureHost, instance },
+      { name: 'state', user: undefined },
+      listener,
+    ) as Copies;
     await drive(sim, copies.load());
     return copies;
   };

@@ -117,13 +117,13 @@ describe.each(MODES)('%s', (mode) => {
     expect(announced).toEqual(online.filter((each) => mode === 'tabs' || each !== user));
   });
 
-  test('R25: the user option names the caller, and can change', async () => {
+  test('R25: the user option names the caller, and can change unless it has a copy', async () => {
     const sim = simulateMode(mode);
     const actions = {
       look: (_: object, __: undefined, { from, online }: ActionContext) => [from.user, online],
     };
     const open = (id: string, user: string) =>
-      replicated(sim.node(id), 'app', {}, { actions, user });
+      replicated(sim.node(id), 'app', {}, { actions, user, persist: mode !== 'devices' });
     const [first, second] = [open('n1', 'bo'), open('n2', 'al'), open('n3', 'bo')];
     expect(first.user).toBe('bo');
     await sim.run(8000);
@@ -141,7 +141,12 @@ describe.each(MODES)('%s', (mode) => {
       },
     };
     const open = (id: string, user: string) =>
-      replicated(sim.node(id), 'app', { users: [] as string[] }, { actions, user });
+      replicated(
+        sim.node(id),
+        'app',
+        { users: [] as string[] },
+        { actions, user, persist: mode !== 'devices' },
+      );
     const [, state] = [open('n1', 'bo'), open('n2', 'al'), open('n3', 'bo')];
     await sim.run(8000);
     const before = state.actions.sign();

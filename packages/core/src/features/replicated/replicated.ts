@@ -54,7 +54,8 @@ import type { Json } from './value/json.ts';
  * @param options - See {@link ReplicatedOptions}.
  * @returns The same object for the same node and name. The latest options apply, so hot reloading
  * works. If that raises `version`, the state is not ready until it has been migrated.
- * @throws TypeError or RangeError for an invalid argument.
+ * @throws TypeError or RangeError for an invalid argument, which includes a different `user` for an
+ * open state that saves a copy on this device.
  * @throws {@link DoyenError} `invalid-value` or `too-large` for the initial value, or `unsupported`
  * if a voter's store has no journal or `persist: false` is not possible.
  * @example

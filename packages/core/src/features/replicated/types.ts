@@ -112,6 +112,9 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
   /**
    * Identifies this member's user in `user`, `online` and `call.from.user`: 1 to 128 bytes of UTF-8.
    * It is not authenticated.
+   *
+   * Among devices, each user has separate saved copies, and `joinRoom()` links only the tabs of one user.
+   * Pass a stable id, such as an account's: a page with a new one does not find what was saved.
    * @defaultValue a random id that is the same for every page of one browser in one cluster
    */
   readonly user?: string;

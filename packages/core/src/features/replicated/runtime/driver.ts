@@ -87,7 +87,7 @@ export class ReplicaDriver implements Environment {
     this.#definition = definition;
     this.#copies =
       topology.kind === 'devices'
-        ? openCopies(node, this.name, {
+        ? openCopies(node, definition, {
             onFailure: (code, cause) => this.#reportCopyError(code, cause),
             onLoaded: () => this.loop.schedule(),
           })
@@ -141,7 +141,14 @@ export class ReplicaDriver implements Environment {
         `replicated(): ${formatValue(this.name)} is already open with persist: ${this.#definition.persist}. Call forget() before you change that.`,
       );
     }
-    if (definition.user !== this.#definition.user) this.loop.schedule();
+    const isNewUser = definition.user !== this.#definition.user;
+    // The new user would see the old one's copy, and add calls to it that the old one later replays.
+    if (isNewUser && this.#savedCopies) {
+      throw new RangeError(
+        `replicated(): ${formatValue(this.name)} is already open for another user, whose copy it saves. Leave and join again to change the user.`,
+      );
+    }
+    if (isNewUser) this.loop.schedule();
     this.#definition = definition;
     this.loop.defer(() => this.replica.redefine(definition));
   }

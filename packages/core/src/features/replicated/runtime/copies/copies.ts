@@ -7,7 +7,7 @@ import type { Saved } from '../../protocol/snapshot.ts';
 import { CopiesJournal, type Copy, type Device, isCorruption } from './journal.ts';
 import { CopiesIndex } from './journal-index.ts';
 import { Offers } from './offers.ts';
-import { Scope } from './scope.ts';
+import { type Owner, Scope } from './scope.ts';
 import { Turns, WAIT_SECONDS, within } from './turns.ts';
 import { Upkeep } from './upkeep.ts';
 
@@ -43,7 +43,7 @@ export interface CopiesListener {
 /** Returns `null` if the node has nowhere to save. */
 export function openCopies(
   node: FeatureHost,
-  name: string,
+  owner: Owner,
   listener: CopiesListener,
 ): Copies | null {
   const { topology, host } = node.engine;
@@ -51,7 +51,7 @@ export function openCopies(
   const open = topology.journal ?? ('indexedDB' in globalThis ? openInBrowser : null);
   if (!open) return null;
   const device = { open, wallNow: () => host.wallNow() };
-  return new DeviceCopies(node, device, new Scope(node, topology, name), listener);
+  return new DeviceCopies(node, device, new Scope(node, topology, owner), listener);
 }
 
 /** A copy is not a vote, so it need not wait for a flush. It still survives a killed browser. */

@@ -2,27 +2,32 @@ import { pause } from '../../../../base/promise.ts';
 import { hasEnded } from '../../../../node/engine.ts';
 import type { FeatureHost } from '../../../../node/feature.ts';
 import type { DevicesTopology } from '../../../../node/topology.ts';
+import type { Definition } from '../../protocol/definition.ts';
 import { shortHash } from '../../value/hash.ts';
 
-/** Decides which journal holds a state's copies. That depends on the secrets of the node's transports (R27). */
+/** A state's name, and the user that the application has set for it, if any. */
+export type Owner = Pick<Definition, 'name' | 'user'>;
+
+/** Decides which journal holds a state's copies. That depends on its user and on the node's secrets (R27). */
 export class Scope {
   /** Set once a copy has been taken or saved. The state then belongs to this scope permanently. */
   isBound = false;
   readonly #node: FeatureHost;
   readonly #topology: DevicesTopology;
-  readonly #name: string;
+  readonly #owner: Owner;
   #value: string | null = null;
 
-  constructor(node: FeatureHost, topology: DevicesTopology, name: string) {
+  constructor(node: FeatureHost, topology: DevicesTopology, owner: Owner) {
     this.#node = node;
     this.#topology = topology;
-    this.#name = name;
+    this.#owner = owner;
   }
 
   /** The journal's key. It is hashed, so that a listing of the storage names neither the room nor its scope. */
   get key(): string {
     const scope = (this.isBound ? this.#value : null) ?? this.#topology.scope();
-    return `copies\n${shortHash(JSON.stringify([this.#node.cluster, this.#name, scope]))}`;
+    const { name, user = null } = this.#owner;
+    return `copies\n${shortHash(JSON.stringify([this.#node.cluster, name, user, scope]))}`;
   }
 
   /**
