@@ -1,5 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
-import { useCallback, useSyncExternalStore } from 'react';
+import { useCallback, useState, useSyncExternalStore } from 'react';
 
 /** The nodes or the rooms that components are using. */
 export interface Pool<Joined> {
@@ -8,7 +8,7 @@ export interface Pool<Joined> {
   /** By cluster name. Empty on a server, which renders for many users and must not share them. */
   readonly entries: Map<string, Entry<Joined>>;
   readonly nodeOf: (joined: Joined) => DoyenNode;
-  /** Whether a new join function is called with the previous result, to update its code. */
+  /** Whether a remount joins again with the previous result, to update its code or its user. */
   readonly canReload?: boolean;
   /** Waits for work that leaving would cut short. Never rejects. */
   readonly drain?: (joined: Joined) => Promise<void>;
@@ -20,12 +20,19 @@ type JoinFunction<Joined> = (options: {
   readonly previous?: Joined;
 }) => Promise<Joined>;
 
+interface JoinRequest<Joined> {
+  /** Identifies a mounted component. It survives StrictMode's second subscription and a hot reload. */
+  readonly component: object;
+  readonly join: JoinFunction<Joined>;
+}
+
 /** Returns what `join` resolved with, or `null` until then. Throws the error that ended it. */
 export function useJoined<Joined>(
   pool: Pool<Joined>,
   cluster: string,
   join: JoinFunction<Joined>,
 ): Joined | null {
+  const [component] = useState(() => ({}));
   // Do not rejoin when `join` changes: most callers create a new function on every render. A hot
   // reload ignores the dependencies, and so subscribes again with the new code.
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
@@ -33,13 +40,13 @@ export function useJoined<Joined>(
     (changed: () => void) => {
       const entry = find(pool, cluster) ?? new Entry(pool, cluster);
       pool.entries.set(cluster, entry);
-      return entry.use(join, changed);
+      return entry.use({ component, join }, changed);
     },
     [cluster],
   );
   const outcome = useSyncExternalStore(
     subscribe,
-    () => find(pool, cluster)?.outcome ?? null,
+    () => find(pool, cluster)?.outcomeFor(component) ?? null,
     () => null,
   );
   if (outcome instanceof Error) throw outcome;
@@ -57,9 +64,12 @@ class Entry<Joined> {
   outcome: Joined | Error | null = null;
   readonly #pool: Pool<Joined>;
   readonly #cluster: string;
-  readonly #users = new Set<() => void>();
+  /** The component behind each subscription. */
+  readonly #users = new Map<() => void, object>();
+  /** The components that have been subscribed while no join was under way. */
+  readonly #admitted = new WeakSet<object>();
   readonly #end = new AbortController();
-  #latestJoin: JoinFunction<Joined> | null = null;
+  #latest: JoinRequest<Joined> | null = null;
   #isJoining = false;
   #unmountCount = 0;
 
@@ -75,16 +85,29 @@ class Entry<Joined> {
     return outcome instanceof Error || this.#pool.nodeOf(outcome).state === 'left';
   }
 
-  use(join: JoinFunction<Joined>, changed: () => void): () => void {
+  /**
+   * A component that replaces the others may be there for another user, which only its join function
+   * can reveal. Without this wait, it would first render the previous user's room (R27c).
+   */
+  outcomeFor(component: object): Joined | Error | null {
+    const mustWait = this.#pool.canReload && !this.#admitted.has(component);
+    return mustWait && !(this.outcome instanceof Error) ? null : this.outcome;
+  }
+
+  use(request: JoinRequest<Joined>, changed: () => void): () => void {
+    const { component, join } = request;
+    // The same function can join as another user, if it reads the session from outside React.
+    const isNew = join !== this.#latest?.join || component !== this.#latest.component;
     // In a hot reload, all the components unsubscribe before the first one subscribes again.
-    const isReload = this.#pool.canReload && this.#users.size === 0 && join !== this.#latestJoin;
-    if (isReload || !this.#latestJoin) {
-      this.#latestJoin = join;
-      if (!this.#isJoining) void this.#join(join);
+    const isReload = this.#pool.canReload && this.#users.size === 0 && isNew;
+    if (isReload || !this.#latest) {
+      this.#latest = request;
+      if (!this.#isJoining) void this.#join(request);
     }
     // Wrap the callback, because React may pass the same one twice.
     const user = () => changed();
-    this.#users.add(user);
+    this.#users.set(user, component);
+    if (!this.#isJoining) this.#admit(component, user);
     return () => {
       this.#users.delete(user);
       const unmount = ++this.#unmountCount;
@@ -93,7 +116,8 @@ class Entry<Joined> {
     };
   }
 
-  async #join(join: JoinFunction<Joined>): Promise<void> {
+  async #join(request: JoinRequest<Joined>): Promise<void> {
+    const { join } = request;
     const { signal } = this.#end;
     const previous = this.outcome instanceof Error ? null : this.outcome;
     this.#isJoining = true;
@@ -111,8 +135,14 @@ class Entry<Joined> {
       if (!signal.aborted) this.#publish(error instanceof Error ? error : new Error(String(error)));
     }
     this.#isJoining = false;
-    const latest = this.#latestJoin;
-    if (latest && latest !== join && !signal.aborted) await this.#join(latest);
+    const latest = this.#latest;
+    if (latest && latest !== request && !signal.aborted) return this.#join(latest);
+    for (const [changed, component] of this.#users) this.#admit(component, changed);
+  }
+
+  #admit(component: object, changed: () => void): void {
+    this.#admitted.add(component);
+    changed();
   }
 
   async #watch(node: DoyenNode): Promise<void> {
@@ -127,7 +157,7 @@ class Entry<Joined> {
 
   #publish(outcome: Joined | Error): void {
     this.outcome = outcome;
-    for (const changed of this.#users) changed();
+    for (const changed of this.#users.keys()) changed();
   }
 
   async #leaveIfUnused(unmount: number): Promise<void> {

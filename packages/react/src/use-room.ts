@@ -66,11 +66,11 @@ export interface RoomSnapshot<Room extends AnyRoom> {
  * leaves when the last of them unmounts, after waiting up to 8 s for pending calls. A hot reload replaces the actions without leaving.
  *
  * @param cluster - The cluster name. It alone identifies the room, so give rooms with different
- * secrets or users different names.
+ * secrets different names. To change the user, remount all of the room's components, as `key={user}` does.
  * @param join - Calls `joinRoom()` with the options that it receives. It may be inline. Only the
  * first component's function is used.
- * @returns A {@link RoomSnapshot}, or `null` until the room is ready, after `forget()` and during
- * server rendering.
+ * @returns A {@link RoomSnapshot}, or `null` in a component's first render, until the room is ready,
+ * after `forget()` and during server rendering.
  * @throws To the nearest error boundary if `join` rejects, or if the node fails later.
  * @example
  * const counter = useRoom('counter', (options) =>

@@ -206,6 +206,32 @@ test('new code that drops `previous` replaces the node instead of leaking it', a
   expect(await act(() => after.latest().actions.add(1))).toBe(11);
 });
 
+test.each([
+  ['an inline join function', true, true],
+  ['a constant join function', false, true],
+  ['a join that is still under way', true, false],
+])(
+  "R27c: a remount for another user never renders the last one's room, with %s",
+  async (_, isInline, isJoined) => {
+    let current = 'ada';
+    const join = (options: RoomJoinOptions) =>
+      joinRoom({ ...options, ...settings(), user: current, initial: {}, actions: {} });
+    const seen = new Set<string>();
+    const { rerender } = renderHook(
+      () => {
+        const room = useRoom(cluster, isInline ? (options) => join(options) : join);
+        if (room) seen.add(`${current} sees ${room.user}`);
+      },
+      { wrapper: ({ children }) => createElement('div', { key: current }, children) },
+    );
+    if (isJoined) await waitFor(() => expect(seen).toContain('ada sees ada'));
+    current = 'eve';
+    rerender();
+    await waitFor(() => expect(seen).toContain('eve sees eve'));
+    expect(seen).not.toContain('eve sees ada');
+  },
+);
+
 function Counter({ join }: { join: ReturnType<typeof counterOf> }) {
   const counter = useRoom(cluster, join);
   return `${counter} at ${useNow(counter?.room)}`;
