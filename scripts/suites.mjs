@@ -64,7 +64,7 @@ export const PROJECTS = [
       'packages/core/test/sim/{random-faults*,regressions}.test.ts',
       'packages/core/test/rules/{busy-work,forgotten,large-clusters,storms}.test.ts',
       'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks}.test.ts',
-      'packages/core/test/replicated/{limits,log,network,versions}.test.ts',
+      'packages/core/test/replicated/{forget-all,limits,log,network,versions}.test.ts',
       'packages/core/test/service/{forged,merge}.test.ts',
       'packages/core/test/shared/{events-failover,random-events}.test.ts',
       'packages/signaling/test/hub-properties.test.ts',
@@ -116,7 +116,7 @@ export const PROJECTS = [
   {
     name: 'browser',
     description: 'the remaining Chromium tests: storage, WebRTC, Yjs and React',
-    seconds: 410,
+    seconds: 450,
     workers: 2,
     isRealTime: true,
     programs: [chromium],

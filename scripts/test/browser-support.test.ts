@@ -11,7 +11,8 @@ const OLDEST = { chrome: 100, firefox: 104, safari: 16.4, safari_ios: 16.4 };
 
 /** Newer APIs, each with the one file that may use it. */
 const OPTIONAL: Record<string, string> = {
-  // These two are checked before use.
+  // These three are checked before use.
+  'IDBFactory.databases': 'packages/core/src/features/replicated/runtime/copies/browser.ts',
   FileSystemFileHandle: 'packages/core/src/features/shared/worker/guard-files.ts',
   'IDBTransaction.durability': 'packages/core/src/store/indexed-db-store.ts',
   // Without it, the method gets a key that nothing calls.

@@ -75,6 +75,7 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * rejected, so listen for `rollback`. Only `quorum()` makes a result final.
  *
  * Pages with different `user`s share no saved copies, and meet only over WebRTC, even in one browser.
+ * At logout, call `forgetAll()` from `@doyen/core/replicated`.
  *
  * Outside browsers there is no `tabs()`, and the state is saved only in a `store`. Without one, it logs
  * a warning unless `persist` is `false`.

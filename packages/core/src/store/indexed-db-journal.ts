@@ -16,7 +16,7 @@ export interface IndexedDbJournalOptions {
  */
 export function indexedDbJournal(key: string, options?: IndexedDbJournalOptions): Journal {
   return new IndexedDbJournal(key, {
-    prefix: 'doyen-journal',
+    prefix: DEFAULT_PREFIX,
     getFactory: () => indexedDB,
     durability: 'strict',
     ...options,
@@ -163,4 +163,5 @@ function entriesOf(rows: readonly unknown[]): string[] {
   return entries;
 }
 
+export const DEFAULT_PREFIX = 'doyen-journal';
 const ENTRIES = 'entries';

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export { forgetAll } from './forget-all.ts';
 export { type Replicated, replicated } from './replicated.ts';
 export type {
   ActionCaller,

@@ -248,8 +248,9 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   };
 
   /**
-   * Closes the state and deletes what this device has stored of it, as a logout should. Pending and later
+   * Closes the state and deletes what this device has stored of it. Pending and later
    * calls reject with `left`. Other members keep the state, and other tabs that have it open save it again.
+   * To delete every room at logout, use {@link forgetAll}.
    *
    * @throws {@link DoyenError} `storage-failed` if it could not be deleted. Call it again.
    */

@@ -126,6 +126,19 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       expect(await faultsIn(sibling)).toEqual([]);
     });
 
+    it('R26a: after forgetAll(), only a room that is opened later saves', async () => {
+      const logout = await browsers[name].open(site.origin);
+      const tab = await browsers[name].open(site.origin);
+      await join(tab, { cluster });
+      await add(tab, 'a');
+      await logout.evaluate(() => page.forgetAll());
+      await add(tab, 'b');
+      await expect.poll(() => databasesIn(tab), EVENTUALLY).toEqual(['doyen-journal/copies']);
+      expect(await reload(tab, { cluster })).toEqual([]);
+      await add(tab, 'c');
+      expect(await reload(tab, { cluster })).toEqual(['c']);
+    });
+
     it('R21: loses nothing when the browser is killed under load', async () => {
       const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));
       onTestFinished(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));

@@ -1,5 +1,5 @@
 import { combine, join } from '@doyen/core';
-import { replicated } from '@doyen/core/replicated';
+import { forgetAll, replicated } from '@doyen/core/replicated';
 import { tabs } from '@doyen/core/tabs';
 import { webrtc } from '../../../src/index.ts';
 
@@ -55,6 +55,7 @@ const page = {
   add: (item: string) => room.actions.add(item),
   value: () => room.value,
   forget: () => room.forget(),
+  forgetAll,
   faults: () => faults,
   async databases(): Promise<string[]> {
     const names = (await indexedDB.databases()).map(({ name = '' }) => name);

@@ -1,3 +1,5 @@
+import { forgetAll } from '@doyen/core/replicated';
+import { indexedDbStore } from '@doyen/core/store';
 import { joinRoom } from '../../../src/join-room.ts';
 
 export interface Visit {
@@ -5,12 +7,14 @@ export interface Visit {
   readonly user?: string;
   readonly token?: string;
   readonly secret?: string;
+  readonly hasStore?: boolean;
 }
 
-const open = ({ token = 'valid', ...visit }: Visit) =>
+const open = ({ token = 'valid', hasStore, ...visit }: Visit) =>
   joinRoom({
     cluster: 'room',
     ...visit,
+    ...(hasStore && { id: 'kiosk', store: indexedDbStore() }),
     token: () => token,
     signaling: `ws://${location.host}/v1`,
     initial: [] as string[],
@@ -19,7 +23,21 @@ const open = ({ token = 'valid', ...visit }: Visit) =>
 
 let room: Awaited<ReturnType<typeof open>>;
 
+const faults: string[] = [];
+console.warn = (...parts) => /storage|copy/.test(parts.join()) && faults.push(parts.join());
+addEventListener('unhandledrejection', ({ reason }) => faults.push(String(reason)));
+
 const page = {
+  faults,
+  forgetAll,
+  /** The names of the databases that hold copies. */
+  async databases(): Promise<string[]> {
+    const names = (await indexedDB.databases()).map(({ name = '' }) => name);
+    return names.filter((name) => name.includes('/copies/'));
+  },
+  async keepAdding(): Promise<never> {
+    for (;;) await room.actions.add('busy');
+  },
   async join(visit: Visit): Promise<readonly string[]> {
     room = await open(visit);
     return room.value;

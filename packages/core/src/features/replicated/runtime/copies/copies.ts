@@ -1,14 +1,14 @@
 import { DoyenError } from '../../../../base/error.ts';
-import type { Journal } from '../../../../base/journal.ts';
 import type { FeatureHost } from '../../../../node/feature.ts';
 import { EvictionError } from '../../../../store/eviction-error.ts';
-import { indexedDbJournal } from '../../../../store/indexed-db-journal.ts';
 import type { Saved } from '../../protocol/snapshot.ts';
+import { browserJournals } from './browser.ts';
+import { fenced, hasStartedBetween, journalKey } from './generation.ts';
 import { CopiesJournal, type Copy, type Device, isCorruption } from './journal.ts';
 import { CopiesIndex } from './journal-index.ts';
 import { Offers } from './offers.ts';
 import { type Owner, Scope } from './scope.ts';
-import { Turns, WAIT_SECONDS, within } from './turns.ts';
+import { FORGET_SECONDS, Turns, WAIT_SECONDS, within } from './turns.ts';
 import { Upkeep } from './upkeep.ts';
 
 /**
@@ -48,14 +48,11 @@ export function openCopies(
 ): Copies | null {
   const { topology, host } = node.engine;
   if (topology.kind !== 'devices') return null;
-  const open = topology.journal ?? ('indexedDB' in globalThis ? openInBrowser : null);
+  const open = topology.journal ?? ('indexedDB' in globalThis ? browserJournals() : null);
   if (!open) return null;
-  const device = { open, wallNow: () => host.wallNow() };
+  const device = { open, clock: host };
   return new DeviceCopies(node, device, new Scope(node, topology, owner), listener);
 }
-
-/** A copy is not a vote, so it need not wait for a flush. It still survives a killed browser. */
-const openInBrowser = (key: string): Journal => indexedDbJournal(key, { durability: 'relaxed' });
 
 /** The requests that one turn at the journal serves. */
 interface Work {
@@ -73,7 +70,12 @@ class DeviceCopies implements Copies {
   readonly #turns: Turns<Work>;
   readonly #upkeep: Upkeep;
   readonly #offers = new Offers();
+  readonly #openedAt: number;
+  /** The generation that this page saves in, once it has been read. */
+  #generation: number | undefined;
   #journal: CopiesJournal | null = null;
+  /** Changes whenever the turn that is under way loses its right to the journal. */
+  #closeCount = 0;
   #lastWrite: Work['write'];
   #sequence = 0;
   /** When the copies of unknown pages may next be offered. */
@@ -81,7 +83,9 @@ class DeviceCopies implements Copies {
 
   constructor(node: FeatureHost, device: Device, scope: Scope, listener: CopiesListener) {
     this.#node = node;
-    this.#device = device;
+    const open = (key: string) => fenced(device.open(key), () => this.#index.add(key));
+    this.#device = { ...device, open };
+    this.#openedAt = device.clock.wallNow();
     this.#scope = scope;
     this.#listener = listener;
     this.#index = new CopiesIndex(device, this.#onDamage);
@@ -142,7 +146,7 @@ class DeviceCopies implements Copies {
   async #delete(): Promise<void> {
     await this.#scope.settle(WAIT_SECONDS * 1000);
     await this.#turns.running;
-    await this.#index.delete(this.#scope.key);
+    await this.#index.delete(journalKey(await this.#index.generation(), this.#scope.id));
   }
 
   /** Follows a change of the node's secrets. Returns `false` if that has ended saving. */
@@ -164,7 +168,8 @@ class DeviceCopies implements Copies {
   /** A handle also fails when another tab calls `forget()`, which is no fault if a new one works. */
   async #serveOrReopen(work: Work, release?: () => void): Promise<void> {
     if (!this.#followScope()) return;
-    const journal = this.#openJournal();
+    const journal = this.#journal ?? (await this.#openJournal());
+    if (!journal) return;
     try {
       await this.#serve(journal, work, release);
     } catch (error) {
@@ -177,7 +182,8 @@ class DeviceCopies implements Copies {
         this.#onDamage(error);
         await this.#index.delete(journal.key);
       }
-      await this.#serve(this.#openJournal(), work, release);
+      const reopened = await this.#openJournal();
+      if (reopened) await this.#serve(reopened, work, release);
     }
   }
 
@@ -191,8 +197,8 @@ class DeviceCopies implements Copies {
       if (!isClosed && (isFailing || !release)) this.#listener.onLoaded();
     }
     if (write) {
-      // A copy that the index does not list would never expire.
-      if (isRenewal || !journal.copies.has(instance)) await this.#index.add(journal.key);
+      // The index can lose a key, and a copy that it does not list would never expire.
+      if (isRenewal) await this.#index.add(journal.key);
       await journal.write({ ...write, page: instance, nextSequence: this.#nextSequence });
       this.#offerStrangers(journal);
     }
@@ -229,14 +235,42 @@ class DeviceCopies implements Copies {
     });
   }
 
-  #openJournal(): CopiesJournal {
-    this.#journal ??= new CopiesJournal(this.#device, this.#scope.key, this.#onDamage);
+  /** Returns `null` if the turn was abandoned meanwhile, or if forgetAll() has ended saving. */
+  async #openJournal(): Promise<CopiesJournal | null> {
+    const closeCount = this.#closeCount;
+    const generation = await this.#index.generation();
+    if (closeCount !== this.#closeCount) return null;
+    if (this.#isForgotten(generation)) {
+      this.#turns.discard();
+      this.close();
+      // This page may have written while the journal was being erased.
+      if (this.#generation !== undefined)
+        this.#index.discard(journalKey(this.#generation, this.#scope.id));
+      return null;
+    }
+    this.#generation = generation;
+    this.#journal ??= new CopiesJournal(
+      this.#device,
+      journalKey(generation, this.#scope.id),
+      this.#onDamage,
+    );
     return this.#journal;
+  }
+
+  #isForgotten(generation: number): boolean {
+    // An older generation means that the storage was evicted, after which the page saves again (R29).
+    if (this.#generation !== undefined) return generation > this.#generation;
+    // A page that froze before its first read would otherwise get the state from a peer, and save it.
+    return hasStartedBetween(generation, {
+      from: this.#openedAt,
+      to: this.#device.clock.wallNow(),
+    });
   }
 
   #closeJournal(): void {
     this.#journal?.close();
     this.#journal = null;
+    this.#closeCount += 1;
   }
 
   readonly #onDamage = (cause: unknown): void => {
@@ -245,6 +279,5 @@ class DeviceCopies implements Copies {
   };
 }
 
-const FORGET_SECONDS = 10;
 const MAX_SKEW_ERROR_MS = 2000;
 const STRANGERS_MS = 1000;

@@ -1,15 +1,25 @@
 import * as v from 'valibot';
 import type { Journal } from '../../../../base/journal.ts';
-import { CopiesJournal, corruption, type Device, EXPIRY_MS, isCorruption } from './journal.ts';
+import { generationOf, nextGeneration } from './generation.ts';
+import {
+  CLEARING_ENTRY,
+  CopiesJournal,
+  corruption,
+  type Device,
+  EXPIRY_MS,
+  isCorruption,
+} from './journal.ts';
+import { FORGET_SECONDS, WAIT_SECONDS, within } from './turns.ts';
 
-/** For each journal's key, a time that none of its copies is older than. */
+/** For each journal's key, a time that none of its copies is older than, or `CLEARED`. It also holds `GENERATION`. */
 type Listing = Map<string, number>;
 /** Sets the time of a key or, with `null`, removes the key. An entry is an array of changes. */
 type Change = [key: string, since: number | null];
 
 /**
  * Lists the journals of copies on a device, so that they expire even if their room is never opened
- * again. A store cannot list its journals, so the index is one itself. It exists only while others do.
+ * again. A store cannot list its journals, so the index is one itself. It exists only while others do,
+ * until `forgetAll()` gives it a generation to remember.
  */
 export class CopiesIndex {
   readonly #device: Device;
@@ -20,8 +30,26 @@ export class CopiesIndex {
     this.#onDamage = onDamage;
   }
 
+  /**
+   * Lists a journal, or rejects if its generation has ended. Appends have one order, so either a
+   * concurrent `forgetAll()` finds the key, or this finds the new generation.
+   */
   async add(key: string): Promise<void> {
-    await this.#update((listing) => (listing.has(key) ? null : [key, this.#device.wallNow()]));
+    const now = this.#device.clock.wallNow();
+    const listing = await this.#update((known) => (known.has(key) ? null : [key, now]));
+    if (generationIn(listing) !== generationOf(key))
+      throw new Error('the copies have been deleted');
+  }
+
+  /** Starts a generation, and erases the journals of earlier ones that are listed or among `knownKeys`. */
+  forgetAll(knownKeys: readonly string[]): Promise<void> {
+    return twice(() => within(this.#device.clock, FORGET_SECONDS, this.#forgetAll(knownKeys)));
+  }
+
+  /** Erases a journal whose generation has ended, in the background. */
+  discard(key: string): void {
+    // No page reads it anymore, and the next sweep tries again.
+    this.#erase(key).catch(() => undefined);
   }
 
   /** Deletes a journal, and then its listing. */
@@ -33,11 +61,51 @@ export class CopiesIndex {
   /** Deletes the expired copies of every state but one, whose page does that itself. */
   async sweep(ownKey: string): Promise<void> {
     const errors: unknown[] = [];
-    for (const [key, since] of await this.#update(() => null)) {
-      if (key === ownKey || this.#device.wallNow() - since < EXPIRY_MS) continue;
-      await twice(() => this.#expire(key)).catch((error: unknown) => errors.push(error));
+    const listing = await this.#update(() => null);
+    for (const [key, since] of listing) {
+      if (key === ownKey || key === GENERATION) continue;
+      // This completes a forgetAll() whose page closed too early.
+      if (generationOf(key) < generationIn(listing)) this.discard(key);
+      else if (this.#device.clock.wallNow() - since >= EXPIRY_MS)
+        await twice(() => this.#expire(key)).catch((error: unknown) => errors.push(error));
     }
     if (errors.length > 0) throw errors[0];
+  }
+
+  async generation(): Promise<number> {
+    return generationIn(await this.#update(() => null));
+  }
+
+  async #forgetAll(knownKeys: readonly string[]): Promise<void> {
+    const { clock } = this.#device;
+    let listing: Listing = new Map();
+    const started = this.#update((current) => {
+      listing = current;
+      return [GENERATION, nextGeneration(generationIn(current), clock.wallNow())];
+    });
+    // Erase even if that fails. Full storage has room for the generation only in the second attempt.
+    await Promise.allSettled([within(clock, WAIT_SECONDS, started)]);
+    const generation = listing.get(GENERATION) ?? Infinity;
+    const erasures = [...new Set([...knownKeys, ...listing.keys()])]
+      .filter((key) => key !== GENERATION && generationOf(key) < generation)
+      .map((key) => this.#erase(key, listing.get(key) === CLEARED));
+    await Promise.allSettled(erasures);
+    await Promise.all([started, ...erasures]);
+    // A page that had just removed the last key may have deleted the index, and the generation with it.
+    if ((await this.generation()) < generation) throw new Error('another page deleted the index');
+  }
+
+  /** A frozen tab blocks the deletion of a database that it has open, but not a write that clears it. */
+  async #erase(key: string, isCleared = false): Promise<void> {
+    try {
+      if (!isCleared) await this.#use(key, clear);
+      // Opening it would wait behind the blocked deletion, so the next forgetAll() must know not to.
+      await this.#update(() => [key, CLEARED]);
+    } catch {
+      return this.delete(key);
+    }
+    // It is empty, and stays listed until the deletion has gone through.
+    await within(this.#device.clock, BLOCKED_SECONDS, this.delete(key)).catch(() => undefined);
   }
 
   async #expire(key: string): Promise<void> {
@@ -49,7 +117,7 @@ export class CopiesIndex {
       if (journal.isExpired) return await this.delete(key);
       await journal.tidy();
       const times = [...journal.copies.values()].map(({ savedAt }) => savedAt);
-      await this.#update(() => [key, Math.min(this.#device.wallNow(), ...times)]);
+      await this.#update(() => [key, Math.min(this.#device.clock.wallNow(), ...times)]);
     } catch (error) {
       if (!isCorruption(error)) throw error;
       this.#onDamage(error);
@@ -81,6 +149,14 @@ export class CopiesIndex {
   }
 }
 
+async function clear(journal: Journal): Promise<void> {
+  // Appending would create a journal that is already gone.
+  if ((await journal.read()).length === 0) return;
+  await journal.append(CLEARING_ENTRY);
+  await journal.compact(CLEARING_ENTRY);
+}
+
+/** Applies a change, and any that other pages have made meanwhile, to the listing that `decide` was given. */
 async function update(
   journal: Journal,
   decide: (listing: Listing) => Change | null,
@@ -100,7 +176,8 @@ function replay(listing: Listing, texts: readonly string[]): Listing {
   try {
     for (const [key, since] of texts.flatMap((text) => v.parse(entrySchema, JSON.parse(text)))) {
       if (since === null) listing.delete(key);
-      else listing.set(key, since);
+      // Of two concurrent calls of forgetAll(), the earlier one can be the last to append.
+      else listing.set(key, key === GENERATION ? Math.max(since, generationIn(listing)) : since);
     }
     return listing;
   } catch (cause) {
@@ -108,8 +185,13 @@ function replay(listing: Listing, texts: readonly string[]): Listing {
   }
 }
 
+const generationIn = (listing: Listing): number => listing.get(GENERATION) ?? 0;
+
 /** The first attempt fails if another page deletes the journal meanwhile, which is no fault. */
 const twice = <T>(attempt: () => Promise<T>): Promise<T> => attempt().catch(attempt);
 
 const entrySchema = v.array(v.tuple([v.string(), v.nullable(v.number())]));
 const INDEX_KEY = 'copies';
+const GENERATION = 'generation';
+const CLEARED = -1;
+const BLOCKED_SECONDS = 1;

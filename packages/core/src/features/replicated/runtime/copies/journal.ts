@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { Clock } from '../../../../base/clock.ts';
 import { DoyenError } from '../../../../base/error.ts';
 import type { Journal } from '../../../../base/journal.ts';
 import { MAX_ENTRY_LENGTH } from '../../../../store/checked-journal.ts';
@@ -7,10 +8,10 @@ import type { Saved } from '../../protocol/snapshot.ts';
 import { diff } from '../../value/diff.ts';
 import { applyPatch, type Patch } from '../../value/patch.ts';
 
-/** A device's storage and wall clock. */
+/** A device's storage and clock. */
 export interface Device {
   open(key: string): Journal;
-  wallNow(): number;
+  readonly clock: Clock & { wallNow(): number };
 }
 
 /** Identifies one version of a page's copy. */
@@ -75,7 +76,7 @@ export class CopiesJournal {
   async write({ page, saved, replaces: copies, nextSequence }: Write): Promise<void> {
     const replaces = copies.map(versionOf);
     for (let base = this.copies.get(page); ; base = undefined) {
-      const stamp = { page, sequence: nextSequence(), savedAt: this.#device.wallNow() };
+      const stamp = { page, sequence: nextSequence(), savedAt: this.#device.clock.wallNow() };
       const copy = { ...stamp, saved };
       const entry: Entry = base
         ? { type: 'patch', ...stamp, base: base.sequence, patch: diff(base.saved, saved), replaces }
@@ -132,7 +133,7 @@ export class CopiesJournal {
   }
 
   #isExpired({ savedAt }: Copy): boolean {
-    return this.#device.wallNow() - savedAt >= EXPIRY_MS;
+    return this.#device.clock.wallNow() - savedAt >= EXPIRY_MS;
   }
 
   /** Appends an entry, and replays those that came before it. */
@@ -273,6 +274,8 @@ const entrySchema = v.variant('type', [
   v.object({ type: v.literal('parts'), prefix: v.string() }),
 ]);
 
+export const NO_OP_ENTRY = JSON.stringify({ type: 'remove', replaces: [] } satisfies Entry);
+export const CLEARING_ENTRY = JSON.stringify({ type: 'checkpoint', copies: [] } satisfies Entry);
 export const EXPIRY_MS = 30 * 24 * 60 * 60 * 1000;
 const MAX_COPIES = 32;
 const MIN_COMPACTION_LENGTH = 64 * 1024;

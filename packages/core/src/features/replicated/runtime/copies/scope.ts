@@ -23,11 +23,11 @@ export class Scope {
     this.#owner = owner;
   }
 
-  /** The journal's key. It is hashed, so that a listing of the storage names neither the room nor its scope. */
-  get key(): string {
+  /** Part of the journal's key. It is hashed, so that a listing of the storage names neither the room nor its scope. */
+  get id(): string {
     const scope = (this.isBound ? this.#value : null) ?? this.#topology.scope();
     const { name, user = null } = this.#owner;
-    return `copies\n${shortHash(JSON.stringify([this.#node.cluster, name, user, scope]))}`;
+    return shortHash(JSON.stringify([this.#node.cluster, name, user, scope]));
   }
 
   /**

@@ -126,7 +126,7 @@ export class Turns<Work extends object> {
 }
 
 /** Rejects if `promise` takes too long. */
-export function within(clock: Clock, seconds: number, promise: Promise<void>): Promise<void> {
+export function within<T>(clock: Clock, seconds: number, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancel = afterSeconds(clock, seconds, () => reject(timeoutAfter(seconds)));
     promise.finally(cancel).then(resolve, reject);
@@ -148,6 +148,7 @@ function afterSeconds(clock: Clock, seconds: number, callback: () => void): () =
 const timeoutAfter = (seconds: number) => new Error(`storage did not answer within ${seconds} s`);
 
 export const WAIT_SECONDS = 3;
+export const FORGET_SECONDS = 10;
 /** An operation that takes this long may never finish, so the next attempt uses a new handle. */
 const ABANDON_SECONDS = 20;
 const MAX_RETRY_MS = 4000;
