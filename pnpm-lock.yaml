@@ -530,9 +530,6 @@ importers:
       '@noble/ciphers':
         specifier: ^2.5.0
         version: 2.5.0
-      simple-peer:
-        specifier: ^9.11.1
-        version: 9.11.1
       valibot:
         specifier: ^1.5.0
         version: 1.5.0(typescript@7.1.2)
@@ -543,6 +540,9 @@ importers:
       eventemitter3:
         specifier: 5.0.4
         version: 5.0.4
+      simple-peer:
+        specifier: 9.11.1
+        version: 9.11.1
 
   packages/yjs:
     dependencies:

@@ -52,7 +52,7 @@ it('is a pnpm workspace built on simple-peer, Yjs, y-websocket, Vite, Vitest and
       readFileSync(new URL(`../../../../${folder}/package.json`, import.meta.url), 'utf8'),
     );
   expect(manifest('.').packageManager).toMatch(/^pnpm@/);
-  expect(manifest('packages/webrtc').dependencies).toHaveProperty('simple-peer');
+  expect(manifest('packages/webrtc').devDependencies).toHaveProperty('simple-peer');
   expect(manifest('packages/yjs').dependencies).toHaveProperty('y-websocket');
   expect(manifest('packages/yjs').peerDependencies).toHaveProperty('yjs');
   for (const tool of ['vite', 'vitest', '@playwright/test']) {
