@@ -100,6 +100,9 @@ importers:
       ws:
         specifier: 8.23.3
         version: 8.23.3
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   bench:
     dependencies:

@@ -14,8 +14,9 @@ import { Sandbox } from './sandbox.mjs';
 exitOnSignal();
 assert.ok(await install(), 'The dependencies could not be installed.');
 assert.ok((await findMissing([chromium])).length === 0, 'Install Chromium, or set DOYEN_CHROMIUM.');
-// Imported lazily, because its dependencies may have just been installed.
+// Imported lazily, because the dependencies may have just been installed.
 const { followGuide } = await import('./getting-started.mjs');
+const { parse } = await import('yaml');
 
 const clone = new Sandbox();
 const registry = await startRegistry();
@@ -38,9 +39,11 @@ async function prepare() {
   console.log('Preparing a release in a fresh clone');
   await clone.run('git init -b main && git pull --depth 1 "$SOURCE" HEAD', { SOURCE: root });
   await clone.run('git config user.name Rehearsal && git config user.email rehearsal@example.com');
-  await clone.run('git config commit.gpgSign false && git config tag.gpgSign false');
+  await clone.run('git config commit.gpgSign false');
+  // This installs the tools that the next command needs.
   await clone.run('npm run pack');
   await clone.run('npm run release:version && git commit --all --allow-empty -m Release');
+  await clone.run('npm run pack');
 }
 
 async function publish() {
@@ -57,13 +60,16 @@ async function publish() {
   for (const { publishConfig = {} } of manifests)
     assert.doesNotMatch(JSON.stringify(publishConfig), /registry/);
 
-  await clone.run(`npm run release -- --registry ${url}`, publisher);
-  const tags = (await clone.run('git tag')).split('\n');
+  const { steps } = parse(read('.github/workflows/release.yml')).jobs.publish;
+  clone.write('publish.sh', steps.find(({ id }) => id === 'publish').run);
+  // The second run stands for a retry, which must skip what is already published.
+  await clone.run('sh -e publish.sh && sh -e publish.sh', { ...publisher, REGISTRY: url });
+  const tags = read('tags.txt').split('\n');
   for (const { name, version } of manifests) {
     const published = await (await fetch(`${url}${name}/latest`)).json();
     assert.equal(published.version, version);
     assert.doesNotMatch(JSON.stringify(published), /"workspace:/);
-    assert.ok(tags.includes(`${name}@${version}`), `${name}@${version} was not tagged.`);
+    assert.ok(tags.includes(`${name}@${version}`), `${name}@${version} would not be tagged.`);
     console.log(`  Published ${name}@${version}`);
   }
 }
