@@ -229,13 +229,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 16,
+    seed: 7,
     edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
   },
   {
     name: 'R11: a newcomer does not wait for the state',
     profile: 'devices',
-    seed: 17,
+    seed: 42,
     edits: [
       [
         DEVICES,
@@ -247,7 +247,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
-    seed: 1,
+    seed: 3,
     edits: [[FORKS, 'a.stake - b.stake ||', 'compareStamps(a, b) ||']],
   },
   {
@@ -313,7 +313,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
-    seed: 21,
+    seed: 1,
     edits: [
       [EXECUTOR, 'containsCall(snapshot, call) !== false', 'containsCall(snapshot, call) === null'],
     ],
@@ -321,7 +321,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a forgotten caller is replayed',
     profile: 'rooms-merges',
-    seed: 2,
+    seed: 6,
     edits: [[CALLERS, 'time) ? 0 : null', 'time) ? 0 : 0']],
   },
   {
@@ -351,13 +351,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R23: every user is told of a rejection',
     profile: 'rooms-merges',
-    seed: 24,
+    seed: 1,
     edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
     name: 'R23: a short log loses calls silently',
     profile: 'rooms-overflow',
-    seed: 4,
+    seed: 6,
     edits: [[BACKLOG, '      hasGap ||\n', '']],
   },
   {
@@ -432,7 +432,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R21: the backlog is not saved',
     profile: 'rooms-backlogs',
-    seed: 1,
+    seed: 3,
     edits: [[CLIENT, 'backlog: this.backlog.calls }', 'backlog: [] }']],
   },
   {
@@ -444,7 +444,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R21: a running page ignores a tab that has stopped',
     profile: 'rooms-frozen',
-    seed: 6,
+    seed: 2,
     edits: [
       [DRIVER, 'if (this.#isStarted)', 'if (false)'],
       ['runtime/copies/copies.ts', 'this.#offerStrangers(journal);', ''],
