@@ -43,8 +43,9 @@ export const joinPoker = (options: PokerOptions) =>
   joinRoom({
     ...options,
     initial,
-    // These replace a round that timers and other votes keep changing, so they check for conflicts themselves.
-    overwrite: ['start', 'reveal', 'accept'],
+    // The first three replace a round that timers and other votes keep changing, so they check for conflicts
+    // themselves. The others are idempotent: it is no conflict if the other side has done the same.
+    overwrite: ['start', 'reveal', 'accept', 'sit', 'moveToTop'],
     actions: {
       sit(poker, name: string, call) {
         poker.players[call.from.user] = name;

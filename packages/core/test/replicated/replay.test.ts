@@ -162,8 +162,9 @@ describe('a replay', () => {
         call.after(1000, 'release');
       },
       release: (holds) => void holds.pop(),
-      roll(_, __, call: ActionContext) {
+      roll(holds, _, call: ActionContext) {
         if (call.isReplay) throw 'too late';
+        holds.push('six');
       },
       read: () => undefined,
     });

@@ -14,6 +14,8 @@ function visits() {
         act: (replays, _: undefined, call: ActionContext) =>
           void (call.isReplay && replays.push(call.from.id)),
       },
+      // Its first run changes nothing, so a merge would otherwise skip it (R34b).
+      overwrite: ['act'],
     });
   return {
     sim,

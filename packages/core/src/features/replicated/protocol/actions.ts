@@ -5,6 +5,7 @@ import { serializeThrown } from '../../../base/thrown.ts';
 import { checkValue, formatValue, hasMethods, type Rule } from '../../../base/validation.ts';
 import type { ActionContext } from '../types.ts';
 import { type Edit, edit, maxSizeOf, seal } from '../value/draft.ts';
+import { NO_CHANGE } from '../value/fingerprint.ts';
 import { runGuarded } from '../value/guard.ts';
 import { shortHash } from '../value/hash.ts';
 import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
@@ -28,6 +29,8 @@ export interface Execution {
   readonly thrown?: unknown;
   /** Absent if the action failed, or may overwrite anything in a replay. */
   readonly fingerprint?: Edit['fingerprint'];
+  /** Present if the call was skipped. Finds the result that its caller may still await, if it can (R34b). */
+  readonly recoverOutcome?: () => Execution['outcome'] | undefined;
 }
 
 /** The part of an action's context that depends on why it runs. */
@@ -77,12 +80,16 @@ export function runAction(
         throw thrown;
       }
     };
-    let { value, fingerprint } = edit(snapshot.value, recipe, stateLimits(operation));
+    const edited = edit(snapshot.value, recipe, stateLimits(operation));
+    let { value } = edited;
     const { timers } = schedule;
     if (maxSizeOf(value) + sizeOf(timers) > MAX_STATE_BYTES) {
       value = seal(value);
       checkTotalSize(value, timers, operation);
     }
+    const fingerprint = () =>
+      edited.fingerprint() ??
+      (timers !== snapshot.timers || edited.hasChanged() ? undefined : NO_CHANGE);
     const isChecked = !definition.overwrite.includes(invocation.name);
     return { snapshot: { ...snapshot, value, timers }, outcome, ...(isChecked && { fingerprint }) };
   } catch (cause) {
@@ -95,7 +102,7 @@ export function runAction(
   }
 }
 
-/** Runs a call from another fork, unless it has failed there or would now destroy other values (R34). */
+/** Runs a call from another fork, unless it has failed there or would now have another effect (R34). */
 export function replayAction(
   before: OpenSnapshot,
   definition: Definition,
@@ -105,7 +112,17 @@ export function replayAction(
   // A call that has failed must not succeed behind its caller's back.
   if (call.error !== undefined) return skipAction(before, call.error);
   const replay = { ...origin, isReplay: true, firstRunAt: call.time };
-  const execution = runAction(before, definition, call, replay);
+  const run = () => runAction(before, definition, call, replay);
+  // Nor must one that has declined by returning early, such as a purchase that returned `false`.
+  if (call.fingerprint === NO_CHANGE && !definition.overwrite.includes(call.name)) {
+    const recoverOutcome = () => {
+      // The log has no results. A run that changes something would report an effect that is discarded.
+      const { outcome, fingerprint } = run();
+      return fingerprint?.() === NO_CHANGE ? outcome : undefined;
+    };
+    return { snapshot: advanceIndex(before), outcome: {}, recoverOutcome };
+  }
+  const execution = run();
   if (!execution.fingerprint || execution.fingerprint() === call.fingerprint) return execution;
   const operation = `${definition.name}.${call.name}()`;
   const message = `${operation} was undone in a merge, because the values that it affects are no longer the same.`;

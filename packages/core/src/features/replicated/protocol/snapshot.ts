@@ -104,7 +104,7 @@ export type LoggedCall<From = Caller> = Call & {
   readonly time: number;
   /** The caller's call that ran before this one, or 0. Left out if that is `id - 1`. */
   readonly previousId?: number;
-  /** Summarizes the values that its first run overwrote or deleted, if there were any (R34). */
+  /** Summarizes the existing values that its first run affected, if any, or is `NO_CHANGE` (R34). */
   readonly fingerprint?: string;
   /** The serialized error, if the action threw. */
   readonly error?: Json;

@@ -2,7 +2,7 @@
 // wide one. So an edit checks only what it has assigned, and leaves the rest to one `toJson()` after
 // a series of edits. Each edit has its own draft, which is what makes it atomic.
 import { create, type Patches } from 'mutative';
-import { fingerprintOf, type Path } from './fingerprint.ts';
+import { fingerprintOf, hasChanged, type Path } from './fingerprint.ts';
 import {
   isObject,
   type Json,
@@ -31,6 +31,8 @@ export interface Edit {
   readonly value: Editable;
   /** See {@link fingerprintOf}. It costs nothing unless it is called. */
   fingerprint(): string | undefined;
+  /** Assigning an equal value, such as a filtered list that has lost nothing, is not a change. */
+  hasChanged(): boolean;
 }
 
 /**
@@ -43,14 +45,18 @@ export function edit(value: Editable, recipe: (draft: unknown) => void, limits: 
   const before = rootOf(value);
   const oldBytes = maxSizeOf(value);
   const [edited, patches] = create(before as object, recipe, { enablePatches: true, mark });
-  if (edited === before) return { value, fingerprint: () => undefined };
+  if (edited === before) return { value, fingerprint: () => undefined, hasChanged: () => false };
   const changes = isObject(edited) ? findChanges(before, edited, patches) : null;
   const bytes = changes ? oldBytes + convertAssigned(changes, limits) : Infinity;
   // In doubt, convert everything, which finds the exact size and words any error.
   const next =
     bytes > limits.maxBytes ? toJson(edited, limits, baseOf(before)) : new Unsealed(edited, bytes);
   const paths = () => changes?.map(({ path }) => path) ?? [[]];
-  return { value: next, fingerprint: () => fingerprintOf(before, rootOf(next), paths()) };
+  return {
+    value: next,
+    fingerprint: () => fingerprintOf(before, rootOf(next), paths()),
+    hasChanged: () => hasChanged(before, rootOf(next), paths()),
+  };
 }
 
 /** Freezes the result of a series of edits that started from `base`, which only makes it faster. */

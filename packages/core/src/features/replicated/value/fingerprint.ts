@@ -4,12 +4,15 @@
 //
 // Two runs of one call must agree if they destroy the same values, whatever else differs. So a summary
 // leaves out added values, new values, array positions and the order of keys.
+import { isEqual } from './compare.ts';
 import { findChangedRange, isArray, isObject, type Json, type JsonObject } from './json.ts';
 
 /** The keys that lead to a part of a value. It never leads into an array. */
 export type Path = readonly string[];
 
 export const FINGERPRINT_LENGTH = 6;
+/** The fingerprint of a run that has changed neither the value nor the timers. No hash looks like it. */
+export const NO_CHANGE = '------';
 
 /**
  * Returns `undefined` if the edit has only added or moved values.
@@ -26,6 +29,10 @@ export function fingerprintOf(
   );
   const text = joinUnordered(losses);
   return text ? hash(text) : undefined;
+}
+
+export function hasChanged(before: Json, after: Json, paths: readonly Path[]): boolean {
+  return paths.some((path) => !isEqual(valueAt(before, path), valueAt(after, path)));
 }
 
 /** Describes the parts of `before` that `after` lacks, or returns `''` if there are none. */

@@ -234,13 +234,15 @@ export class Executor {
     const origin = { id: `${from.instance}/${id}`, from, online: directory.online };
     const run = isReplay ? replayAction : runAction;
     const execution = run(before, this.#context.definition(), call, origin);
-    const { snapshot, outcome } = execution;
+    const { snapshot, outcome, recoverOutcome } = execution;
     const failure = 'error' in outcome ? outcome : null;
     const old = findCaller(snapshot, from.instance);
     const previousId = old?.id ?? 0;
     const skippedId = isReplay && previousIdOf(call) > previousId ? previousIdOf(call) : undefined;
     const undoneId = isReplay && failure && call.error === undefined ? id : skippedId;
-    const outcomes = !isReplay || this.#mayAwait(call, old) ? [{ id, ...outcome }] : [];
+    const isAwaited = !isReplay || this.#mayAwait(call, old);
+    const reply = isAwaited && (recoverOutcome ? recoverOutcome() : outcome);
+    const outcomes = reply ? [{ id, ...reply }] : [];
     const record: CallerRecord = {
       ...old,
       instance: from.instance,
