@@ -43,8 +43,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `invalid-value`: a state, input or result is not JSON, an action used an inherited key or an invalid
  *   index, or a thrown value cannot be sent. Convert or validate the part that the message names.
  * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
- * - `conflict`: a replay would have overwritten or deleted other values than its first run, so it changed
- *   nothing. Let the user redo it, or list the action in `overwrite`.
+ * - `conflict`: a replay would have affected other values than its first run, or none at all, so the call
+ *   was undone. Let the user redo it, or list the action in `overwrite`.
  * - `storage-failed`: an action exceeded the storage quota, and changed nothing. Free some space.
  * - `migration-failed`: `migrate()` threw or returned an invalid state. Fix the `cause`.
  * - `outdated-version`: the state is newer than the code of every candidate. Reload or upgrade.

@@ -62,7 +62,7 @@ function describe(state: string, { calls, isTruncated }: Rollback): string {
     'Listen for the "rollback" event to tell the user.',
     ...(hasConflict
       ? [
-          'If an action may overwrite newer values, as a counter may, list it in the overwrite option. Take new ids from call.id, because random ones differ in a replay.',
+          'If an action is idempotent or may overwrite newer values, as a counter may, list it in the overwrite option. Take new ids from call.id, because random ones differ in a replay.',
         ]
       : []),
   ].join('\n');

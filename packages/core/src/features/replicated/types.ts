@@ -91,9 +91,10 @@ export interface Actions<State> {
 export interface ReplicatedOptions<State, A extends Actions<State>> {
   readonly actions: A;
   /**
-   * The actions that may be replayed on whatever they find, such as counters. The replay then wins, even
-   * over a newer change. A replay of any other action is rejected with `conflict` if it would overwrite or delete
-   * other values than its first run did. Tabs and `quorum()` never replay.
+   * The actions that may be replayed on whatever they find, such as counters and idempotent actions. The
+   * replay then wins, even over a newer change. A replay of any other action is rejected with `conflict` if it
+   * would affect other values or array items than its first run did, or no longer change anything. It is
+   * skipped if its first run changed nothing. Tabs and `quorum()` never replay.
    * @defaultValue none
    */
   readonly overwrite?: readonly NoInfer<keyof A & string>[];

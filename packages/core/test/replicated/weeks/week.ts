@@ -5,7 +5,7 @@ import { type Simulation, simulate } from '../../../src/testing/index.ts';
 import { between, seededRandom } from '../../../src/testing/simulator/sim-random.ts';
 import { drive } from '../room.ts';
 import type { Build } from '../schedules/build.ts';
-import { type App, actionsOf, type Input, type List } from './apps.ts';
+import { APPS, type App, actionsOf, type Input, type Item, type List, SLOTS } from './apps.ts';
 
 type Actions = ReturnType<typeof actionsOf>;
 
@@ -13,8 +13,8 @@ type Actions = ReturnType<typeof actionsOf>;
 interface Intent {
   readonly tag: string;
   readonly name: keyof Actions;
-  /** The texts of the items that it was aimed at. */
-  readonly texts: readonly string[];
+  /** The items that it was aimed at, as its author saw them. */
+  readonly targets: readonly Item[];
   isRejected: boolean;
 }
 
@@ -64,27 +64,33 @@ class Week {
 
   async judge(): Promise<Verdict> {
     const [room] = await this.#open(PEOPLE);
-    const { items, likes } = (room as Room).value;
+    const list = (room as Room).value as List;
+    const items = APPS[this.#app].read(list);
     const all = [...this.#intents.values()];
     const check = (isRight: boolean, violation: string) =>
       isRight || this.#violations.push(violation);
     for (const { tag, name, isRejected } of all) {
-      const isHarmless = name === 'like' || (name === 'add' && this.#app !== 'counter ids');
+      const isHarmless = name === 'like' || (name === 'add' && !APPS[this.#app].isContended);
       check(!isHarmless || !isRejected, `needless-rejection: ${tag}`);
       if (name !== 'add') continue;
       const item = items.find(({ text }) => text === tag);
-      const aimed = all.filter(({ texts }) => texts.includes(tag));
+      const aimed = all.filter(({ targets }) => targets.some(({ text }) => text === tag));
       const applied = aimed.filter((intent) => !intent.isRejected);
       const isDeleted = isRejected || applied.some((intent) => intent.name !== 'toggle');
       check(item !== undefined || isDeleted, `vanished: ${tag}`);
       check(item === undefined || !isDeleted, `returned: ${tag}`);
       check(!item || isDeleted || item.isDone === (applied.length % 2 === 1), `toggled: ${tag}`);
+      // Whoever deleted it must have seen it as the accepted toggles left it.
+      const deletion = applied.find((intent) => intent.name !== 'toggle');
+      const seen = deletion?.targets.find(({ text }) => text === tag);
+      const toggleCount = applied.filter((intent) => intent.name === 'toggle').length;
+      check(!seen || seen.isDone === (toggleCount % 2 === 1), `erased: ${tag}`);
       // Items move all the time, which must not matter if only one call was ever aimed at this one.
       const [only] = aimed;
       if (this.#app === 'ids from call.id' && aimed.length === 1 && only?.name !== 'reset')
         check(applied.length === 1, `needless-rejection: ${only?.tag}`);
     }
-    check(likes === all.filter(({ name }) => name === 'like').length, 'lost-like');
+    check(list.likes === all.filter(({ name }) => name === 'like').length, 'lost-like');
     const rejectedCount = all.filter(({ isRejected }) => isRejected).length;
     return { violations: this.#violations, callCount: all.length, rejectedCount };
   }
@@ -94,7 +100,7 @@ class Week {
     const sim = this.#sim;
     const rooms = people.map((person) => {
       const node = sim.add(`${person}-${sim.ids.length}`, { device: person });
-      const initial: List = { nextId: 1, likes: 0, items: [] };
+      const initial: List = { nextId: 1, likes: 0, items: APPS[this.#app].empty() };
       const actions = actionsOf(this.#app, this.#random);
       const room = this.#build.replicated(node, 'list', initial, { actions, overwrite: ['like'] });
       room.addEventListener('rollback', ({ calls, isTruncated }) => {
@@ -111,20 +117,17 @@ class Week {
   }
 
   async #act(room: Room): Promise<void> {
-    const { items } = room.value;
+    const { read, names = NAMES } = APPS[this.#app];
+    const items = read(room.value as List);
     const index = this.#between(0, Math.max(0, items.length - 1));
     const item = items[index];
-    const name = !item ? 'add' : this.#random() < 0.04 ? 'reset' : this.#pick(NAMES);
+    const name = !item ? 'add' : this.#random() < 0.04 ? 'reset' : this.#pick(names);
     const tag = `${name} ${this.#intents.size}`;
     const isAimed = item && (name === 'toggle' || name === 'remove');
     const targets = name === 'reset' ? items : isAimed ? [item] : [];
-    const input: Input = { tag, ...(isAimed && { target: item.id ?? index }) };
-    this.#intents.set(tag, {
-      tag,
-      name,
-      texts: targets.map(({ text }) => text),
-      isRejected: false,
-    });
+    const target = isAimed ? (item.id ?? index) : findFreeSlot(items, this.#intents.size);
+    const input: Input = { tag, target };
+    this.#intents.set(tag, { tag, name, targets, isRejected: false });
     await drive(this.#sim, room.actions[name](input));
     await this.#sim.run(300);
   }
@@ -140,6 +143,14 @@ class Week {
   #maybe<T>(list: readonly T[]): T[] {
     return this.#random() < 0.5 ? [this.#pick(list)] : [];
   }
+}
+
+/** The search starts at one of a few slots, so that people who are apart sometimes choose the same. */
+function findFreeSlot(items: readonly Item[], callCount: number): number {
+  const slots = Array.from({ length: SLOTS }, (_, at) => (4 * callCount + at) % SLOTS);
+  const slot = slots.find((each) => items.every(({ id }) => id !== each));
+  if (slot === undefined) throw new Error('The list is full. Raise SLOTS.');
+  return slot;
 }
 
 type Room = Replicated<List, Actions>;

@@ -1,11 +1,27 @@
-// Summarizes the values that an edit has overwritten or deleted, so that a replay can be compared with
-// its first run (R34). This is Bayou's dependency check (Terry et al. 1995, section 4.2), derived from
-// the edit instead of written by the application.
+// Summarizes the existing values that an edit has affected, so that a replay can be compared with its
+// first run. This is Bayou's dependency check (Terry et al. 1995, section 4.2), derived from the edit
+// instead of written by the application.
 //
-// Two runs of one call must agree if they destroy the same values, whatever else differs. So a summary
-// leaves out added values, new values, array positions and the order of keys.
-import { isEqual } from './compare.ts';
-import { findChangedRange, isArray, isObject, type Json, type JsonObject } from './json.ts';
+// - A summary has the values that were overwritten or deleted, and never the new ones (R34).
+// - It names each array item that was edited or moved: by its unique id, or else by the parts that the
+//   edit left alone (R34c).
+// - It has positions only where contents cannot tell items apart, as on a board (R34d).
+//
+// Whatever a summary includes can cause a needless conflict, and whatever it omits a silent change. In
+// doubt, include it.
+import { digest, hashText, isContainer, isEqual, keysOf } from './compare.ts';
+import {
+  findChangedPositions,
+  findMove,
+  hasNeighbor,
+  type Items,
+  identityOf,
+  isBoard,
+  isGrid,
+  matchItems,
+  uniqueIdOf,
+} from './items.ts';
+import { isArray, isObject, type Json, type JsonObject, WIDE_OBJECT_KEYS } from './json.ts';
 
 /** The keys that lead to a part of a value. It never leads into an array. */
 export type Path = readonly string[];
@@ -15,7 +31,7 @@ export const FINGERPRINT_LENGTH = 6;
 export const NO_CHANGE = '------';
 
 /**
- * Returns `undefined` if the edit has only added or moved values.
+ * Returns `undefined` if the edit has affected no existing value or item.
  *
  * @param paths - Where the values differ. Searching a wide record for that would be slow.
  */
@@ -35,111 +51,139 @@ export function hasChanged(before: Json, after: Json, paths: readonly Path[]): b
   return paths.some((path) => !isEqual(valueAt(before, path), valueAt(after, path)));
 }
 
-/** Describes the parts of `before` that `after` lacks, or returns `''` if there are none. */
+/** Describes the parts of `before` that `after` lacks and the items that it has changed, or returns `''`. */
 function describeLoss(before: Json | undefined, after: Json | undefined): string {
   if (before === after || before === undefined) return '';
-  if (isArray(before) && isArray(after)) return describeLostItems(before, after);
-  if (!isObject(before) || !isObject(after)) return canonicalize(before);
-  const losses = Object.keys(before)
+  if (isArray(before) && isArray(after)) return describeItems(before, after);
+  if (!isObject(before) || !isObject(after)) return String(digest(before));
+  const losses = keysOf(before)
     .filter((key) => before[key] !== after[key])
     .map((key) => labeled(JSON.stringify(key), describeLoss(before[key], valueAt(after, [key]))));
   return joinUnordered(losses);
 }
 
+function describeItems(before: Items, after: Items): string {
+  if (before.length !== after.length) return describeList(before, after);
+  const changed = findChangedPositions(before, after);
+  if (changed.length === 0) return '';
+  if (isGrid(before))
+    return describeCells(before, changed, (at) => describeRow(before[at] as Json, after[at]));
+  if (isBoard(before, after, changed))
+    return describeCells(before, changed, (at) => describeEdit(before, at, after[at]));
+  const moved = findMove(before, after, changed);
+  if (moved) return `moved ${moved.map((at) => identityOf(before[at] as Json))}`;
+  // The most common edit by far needs no matching.
+  const [at = 0] = changed;
+  return changed.length === 1 ? describeEdit(before, at, after[at]) : describeList(before, after);
+}
+
+/** Without positions, clearing a board would destroy the same pieces wherever they had moved. */
+function describeCells(
+  before: Items,
+  changed: readonly number[],
+  describe: (at: number) => string,
+): string {
+  return changed.map((at) => labeled(positionOf(before, at), describe(at))).join();
+}
+
+/** A row of a board is not identified by its other cells, so that two people can each fill one. */
+function describeRow(row: Json, next: Json | undefined): string {
+  if (!isArray(row) || !isArray(next) || next.length !== row.length) return String(digest(row));
+  const changed = findChangedPositions(row, next);
+  return describeCells(row, changed, (at) => describeEdit(row, at, next[at]));
+}
+
+function describeList(before: Items, after: Items): string {
+  const { edited, deleted } = matchItems(before, after);
+  const edits = edited.map(([at, next]) => describeEdit(before, at, next));
+  const losses = deleted.map((at) => describeEdit(before, at, undefined));
+  // Empty cells or rows suggest `board = []`, and then only their order shows that a piece has moved.
+  const isOrdered = deleted.some((at) => !before[at] || isArray(before[at]));
+  return joinUnordered(edits.concat(isOrdered ? losses.join() : losses));
+}
+
+/** Describes an item that has become `next`. Even one that has lost nothing may be the wrong item. */
+function describeEdit(items: Items, at: number, next: Json | undefined): string {
+  const old = items[at] as Json;
+  const isSameKind = isArray(old) ? isArray(next) : isObject(old) && isObject(next);
+  if (!next || !isSameKind || uniqueIdOf(old) !== uniqueIdOf(next)) return String(digest(old));
+  const loss = describeLoss(old, next);
+  return `${identify(items, at, next, loss)}(${loss})`;
+}
+
 /**
- * An edited item looks like one that was removed and another that was added. Pairing them up again
- * keeps an addition inside an item, such as a card in a column, from counting as a loss of the item.
+ * What tells an edited item from its neighbors. Without it, a replay of `todos[0].done = true` could
+ * check off another item unnoticed.
  */
-function describeLostItems(before: readonly Json[], after: readonly Json[]): string {
-  const { start, oldEnd, newEnd } = findChangedRange(before, after);
-  const [olds, news] = [sliceOf(before, start, oldEnd), sliceOf(after, start, newEnd)];
-  if (before.length === after.length && isGrid(before))
-    return describeEdits(olds.map((cell, at) => [cell, news[at]]));
-  const moves = pairUp(olds, news, (item) => item);
-  const containers = (items: Json[]) => items.filter((item) => !isPrimitive(item));
-  const edits = pairUp(containers(moves.removed), containers(moves.added), (item) =>
-    isArray(item) ? canonicalize(item) : identify(item),
-  );
-  // What remains has changed its identity, so only the order can tell which item became which.
-  const rest = edits.removed.map((item, at) => [item, edits.added[at]] as const);
-  const deleted = moves.removed.filter(isPrimitive).map((item) => [item, undefined] as const);
-  return describeEdits([...edits.pairs, ...rest, ...deleted]);
+function identify(items: Items, at: number, next: Json, loss: string): string {
+  const old = items[at] as JsonObject;
+  const id = uniqueIdOf(old);
+  if (id) return JSON.stringify(id);
+  const rest = findRest(old, next);
+  if (!rest.hasCollection || isDistinctive(rest, items, at)) return describeRest(rest);
+  // Lists without a name can be meant only by position, and both sides must be able to add to them.
+  const isBareAddition = !loss && rest.parts.length === 0;
+  return `${positionOf(items, at)} ${isBareAddition ? '' : digest(old)}`;
 }
 
-function describeEdits(pairs: readonly (readonly [Json, Json | undefined])[]): string {
-  const losses = pairs.map(([old, next]) => {
-    const loss = describeLoss(old, next);
-    return loss && labeled(identify(old), loss);
-  });
-  return joinUnordered(losses);
+/** What an edit has left alone in an item. */
+interface Rest {
+  readonly parts: [parentKeys: readonly string[], key: string, part: Json][];
+  /**
+   * Whether the edit has changed a list or a record, such as a column's cards or a poll's votes.
+   * Their other entries are not among the parts, or any two edits of them would conflict.
+   */
+  hasCollection: boolean;
 }
 
-/**
- * A list rarely repeats a value, but a board has many empty cells. On a board, a move overwrites cells.
- * If it counted as reordering, resetting a game of chess would destroy nothing.
- */
-function isGrid(items: readonly Json[]): boolean {
-  const seen = new Set<Json>();
-  for (const item of items) {
-    if (!isPrimitive(item)) continue;
-    if (seen.has(item)) return true;
-    seen.add(item);
-  }
-  return false;
-}
-
-/**
- * What tells an array item from its neighbors. Without it, a replay of `todos[0].done = true` could
- * check off another item unnoticed. A short `id` may come from a counter, and then both sides of a merge
- * have given it to different items.
- */
-function identify(item: Json): string {
-  if (!isObject(item)) return '';
-  const { id } = item;
-  if (typeof id === 'string' && id.length >= UNIQUE_ID_LENGTH) return JSON.stringify(id);
-  return canonicalize(Object.fromEntries(Object.entries(item).filter(([, x]) => isPrimitive(x))));
-}
-
-/** Pairs the items that have the same key, in order, and returns the others too. */
-function pairUp(before: Json[], after: Json[], keyOf: (item: Json) => unknown) {
-  const positions = new Map<unknown, number[]>();
-  for (let at = after.length - 1; at >= 0; at -= 1) {
-    const key = keyOf(after[at] as Json);
-    if (!positions.get(key)?.push(at)) positions.set(key, [at]);
-  }
-  const pairs: (readonly [Json, Json])[] = [];
-  const removed: Json[] = [];
-  const paired = new Set<number>();
-  for (const item of before) {
-    const at = positions.get(keyOf(item))?.pop();
-    if (at === undefined) removed.push(item);
-    else {
-      pairs.push([item, after[at] as Json]);
-      paired.add(at);
+function findRest(item: Json, edited: Json): Rest {
+  const isResized = isArray(item) && item.length !== (edited as Items).length;
+  const rest: Rest = { parts: [], hasCollection: isResized };
+  const visit = (old: JsonObject, next: JsonObject, keys: readonly string[]): void => {
+    for (const key of Object.keys(old)) {
+      const [was, is] = [old[key] as Json, next[key]];
+      if (isEqual(was, is)) rest.parts.push([keys, key, was]);
+      else if (isObject(was) && isObject(is) && !isRecord(was, is)) visit(was, is, [...keys, key]);
+      else if (isContainer(was) && isContainer(is)) rest.hasCollection = true;
     }
-  }
-  return { pairs, removed, added: after.filter((_, at) => !paired.has(at)) };
+  };
+  if (!isResized) visit(item as JsonObject, edited as JsonObject, []);
+  return rest;
 }
 
-/** JSON text with sorted keys. */
-function canonicalize(value: Json): string {
-  if (isArray(value)) return `[${value.map(canonicalize)}]`;
-  if (!isObject(value)) return JSON.stringify(value);
-  const entries = Object.entries(value).map(([key, x]) => JSON.stringify(key) + canonicalize(x));
-  return `{${entries.sort()}}`;
+/** Whether an object holds entries rather than fields: it is wide, has only nested data, or has only grown. */
+function isRecord(old: JsonObject, next: JsonObject): boolean {
+  const keys = keysOf(old);
+  return (
+    keys.length > WIDE_OBJECT_KEYS ||
+    keys.every((key) => isContainer(old[key])) ||
+    keys.every((key) => isEqual(old[key], next[key]))
+  );
 }
 
-/** FNV-1a. Members are trusted, and SHA-256 would take longer than most actions. */
+/** Flags and empty values name nothing, even in a list's only item, which may since have been replaced. */
+function isDistinctive({ parts }: Rest, items: Items, at: number): boolean {
+  const childOf = (value: Json | undefined, key: string) => (value as JsonObject | null)?.[key];
+  const isLookAlike = (other: Json) =>
+    parts.every(([keys, key, part]) => isEqual(part, childOf(keys.reduce(childOf, other), key)));
+  return parts.some(([, , part]) => part && part !== true) && !hasNeighbor(items, at, isLookAlike);
+}
+
+/** A sum does not depend on the order of keys. */
+function describeRest({ parts }: Rest): string {
+  let sum = 0;
+  for (const [keys, key, part] of parts) sum += keys.reduce(hashText, hashText(digest(part), key));
+  return String(sum);
+}
+
+/** The length reveals an insertion, after which the same index means another item. */
+const positionOf = (items: Items, at: number): string => `${at}/${items.length}`;
+
 function hash(text: string): string {
-  let state = 0x811c9dc5;
-  for (let at = 0; at < text.length; at += 1)
-    state = Math.imul(state ^ text.charCodeAt(at), 0x01000193);
-  return (state >>> 0).toString(36).padStart(FINGERPRINT_LENGTH, '0').slice(-FINGERPRINT_LENGTH);
-}
-
-/** `slice()` is many times slower on a frozen array. */
-function sliceOf(items: readonly Json[], start: number, end: number): Json[] {
-  return Array.from({ length: end - start }, (_, at) => items[start + at] as Json);
+  return (digest(text) >>> 0)
+    .toString(36)
+    .padStart(FINGERPRINT_LENGTH, '0')
+    .slice(-FINGERPRINT_LENGTH);
 }
 
 function valueAt(root: Json, path: Path): Json | undefined {
@@ -149,9 +193,5 @@ function valueAt(root: Json, path: Path): Json | undefined {
   return value;
 }
 
-const isPrimitive = (value: Json): boolean => typeof value !== 'object' || value === null;
 const labeled = (label: string, loss: string): string => loss && `${label}(${loss})`;
 const joinUnordered = (losses: readonly string[]): string => losses.filter(Boolean).sort().join();
-
-/** `call.id` and the usual random ids are at least this long. */
-const UNIQUE_ID_LENGTH = 12;

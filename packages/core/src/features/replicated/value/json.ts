@@ -264,7 +264,7 @@ function describe(value: unknown): string {
 const MEASUREMENTS = new WeakMap<object, Measurement>();
 const NO_ITEMS: readonly Json[] = [];
 const NO_PROPERTIES: JsonObject = {};
-const WIDE_OBJECT_KEYS = 128;
+export const WIDE_OBJECT_KEYS = 128;
 const UNESCAPED_ASCII = /^[ !#-[\]-~]*$/;
 /** Keeps recursion far from the stack limit, and catches cycles. */
 export const MAX_VALUE_DEPTH = 100;

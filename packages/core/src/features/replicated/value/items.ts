@@ -1,0 +1,133 @@
+// Works out from an array's contents what kind of array it is, and what an edit has done to its items.
+import { digest, isContainer, isEqual } from './compare.ts';
+import { findChangedRange, isArray, isObject, type Json } from './json.ts';
+
+export type Items = readonly Json[];
+
+/** A short `id` may come from a counter, and then both sides of a merge have given it to different items. */
+export function uniqueIdOf(item: Json | undefined): string | undefined {
+  if (!isObject(item)) return undefined;
+  const { id } = item;
+  return typeof id === 'string' && id.length >= UNIQUE_ID_LENGTH ? id : undefined;
+}
+
+/**
+ * Whether an array holds the rows of a board: one empty value occurs in every column. A list of tuples
+ * such as `['milk', 0]` has a column of names, which lacks it.
+ */
+export function isGrid(rows: Items): boolean {
+  const [first] = rows;
+  // A longer list of pairs holds points or entries, even if one of them is `[0, 0]`.
+  if (!isArray(first) || first.length < Math.min(rows.length, 3)) return false;
+  const emptyValues = new Set<Json | undefined>();
+  for (let at = 0; at < Math.min(rows.length, MAX_SAMPLES); at += 1) {
+    const row = rows[at];
+    if (!isArray(row) || row.length !== first.length) return false;
+    if (!row[0]) emptyValues.add(row[0]);
+  }
+  return [...emptyValues].some((empty) =>
+    first.every((_, at) => rows.some((row) => isArray(row) && row[at] === empty)),
+  );
+}
+
+/**
+ * Whether an array that has kept its length has empty or repeated items, which a list rarely does.
+ *
+ * @param changed - See {@link findChangedPositions}.
+ */
+export function isBoard(before: Items, after: Items, changed: readonly number[]): boolean {
+  const seen = new Set<Json>();
+  for (let at = 0; at < Math.min(before.length, MAX_SAMPLES); at += 1) {
+    const item = before[at] as Json;
+    if (typeof item === 'object' && item !== null) continue;
+    if (!item || seen.has(item)) return true;
+    seen.add(item);
+  }
+  const isRepeated = (items: Items, at: number) =>
+    !uniqueIdOf(items[at]) && hasNeighbor(items, at, (other) => isEqual(items[at], other));
+  // A full board shows what it is only once it has been cleared.
+  return changed
+    .slice(0, MAX_SEARCHES)
+    .some((at) => isRepeated(before, at) || isRepeated(after, at));
+}
+
+/** Looks only nearby, because comparing with every item of a long list would outweigh the action. */
+export function hasNeighbor(items: Items, at: number, isMatch: (item: Json) => boolean): boolean {
+  const end = Math.min(items.length, at + NEIGHBORHOOD + 1);
+  for (let other = Math.max(0, at - NEIGHBORHOOD); other < end; other += 1)
+    if (other !== at && isMatch(items[other] as Json)) return true;
+  return false;
+}
+
+/** Where two arrays of the same length differ. */
+export function findChangedPositions(before: Items, after: Items): number[] {
+  const { start, oldEnd } = findChangedRange(before, after);
+  return range(start, oldEnd).filter((at) => !isEqual(before[at], after[at]));
+}
+
+/**
+ * Returns the old positions if all that an edit has done is swap two items or move one. A sort or a
+ * shuffle is aimed at no item in particular, and must not conflict with every addition.
+ */
+export function findMove(before: Items, after: Items, changed: readonly number[]): number[] | null {
+  if (changed.length < 2) return null;
+  const [first, last] = [changed[0] as number, changed.at(-1) as number];
+  const hasMoved = (from: number, to: number) => isEqual(before[from], after[to]);
+  const [isDown, isUp] = [hasMoved(first, last), hasMoved(last, first)];
+  if (isDown && isUp && changed.length === 2) return [first, last];
+  if (isDown && range(first, last).every((at) => hasMoved(at + 1, at))) return [first];
+  if (isUp && range(first, last).every((at) => hasMoved(at, at + 1))) return [last];
+  return null;
+}
+
+/**
+ * Finds what has become of the items of a list, by old position. An edited item looks like one that was
+ * removed and another that was added. Unless they were paired up again, adding a card to a column
+ * would count as deleting the column with all of its cards.
+ */
+export function matchItems(before: Items, after: Items) {
+  const { start, oldEnd, newEnd } = findChangedRange(before, after);
+  let [olds, news] = [range(start, oldEnd), range(start, newEnd)];
+  const edited: [at: number, next: Json][] = [];
+  const pairBy = (keyOf: (item: Json) => unknown): void => {
+    if (olds.length === 0 || news.length === 0) return;
+    const positions = new Map<unknown, number[]>();
+    for (const at of [...news].reverse()) {
+      const key = keyOf(after[at] as Json);
+      if (!positions.get(key)?.push(at)) positions.set(key, [at]);
+    }
+    const paired = new Set<number>();
+    olds = olds.filter((at) => {
+      const to = positions.get(keyOf(before[at] as Json))?.pop();
+      if (to === undefined) return true;
+      paired.add(to);
+      if (!isEqual(before[at], after[to])) edited.push([at, after[to] as Json]);
+      return false;
+    });
+    news = news.filter((at) => !paired.has(at));
+  };
+  pairBy((item) => item);
+  // A single pair needs no search, which would hash a whole column for each card that it gains.
+  if (olds.length + news.length > 2) pairBy(identityOf);
+  // Without an id, only the order can tell which of the remaining objects and arrays became which.
+  pairBy((item) => uniqueIdOf(item) ?? (isContainer(item) ? ANY_CONTAINER : item));
+  return { edited, deleted: olds };
+}
+
+export const identityOf = (item: Json): string | number => uniqueIdOf(item) ?? digest(item);
+
+function range(start: number, end: number): number[] {
+  const positions: number[] = [];
+  for (let at = start; at < end; at += 1) positions.push(at);
+  return positions;
+}
+
+/** `call.id` and the usual random ids are at least this long. */
+const UNIQUE_ID_LENGTH = 12;
+/** How many items on each side count as neighbors. */
+const NEIGHBORHOOD = 8;
+/** How many changed items are compared with their neighbors. */
+const MAX_SEARCHES = 8;
+/** How many of an array's first items are searched for empty and repeated values. */
+const MAX_SAMPLES = 256;
+const ANY_CONTAINER = Symbol();
