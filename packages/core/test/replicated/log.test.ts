@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { NO_CHANGE } from '../../src/features/replicated/value/fingerprint.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, MODES, room } from './room.ts';
 import { addMany, heal, healTo, MiB, range, readMany, split, watchRollbacks } from './story.ts';
@@ -14,7 +15,13 @@ async function visit(sim: Simulation, wire: Wiretap, count: number): Promise<voi
     const time = listOn(sim, 'n1').now;
     const calls = range(Math.min(left, 256)).map((at) => {
       const id = `${time}/${at}`;
-      return { id: 1, name: 'read', time, from: { id, instance: id, user: id } };
+      return {
+        id: 1,
+        name: 'read',
+        fingerprint: NO_CHANGE,
+        time,
+        from: { id, instance: id, user: id },
+      };
     });
     wire.inject('n4', 'n1', { type: 'replay', ballot: wire.ballotOf('n4'), calls });
   }
