@@ -1,6 +1,6 @@
 // Actions use what people type as keys and indexes. Mutative has no hook for either, so an action sees
 // its draft through a second proxy. This is not a sandbox: the action's own code is trusted.
-import { isDraft, original } from 'mutative';
+import { original } from 'mutative';
 import { DoyenError } from '../../../base/error.ts';
 import { formatValue } from '../../../base/validation.ts';
 import { saveBuiltIns } from './built-ins.ts';
@@ -11,8 +11,8 @@ type Container = Record<Key, unknown>;
 /** One run of an action. */
 interface Run {
   readonly operation: string;
-  /** The objects and arrays that the action has stored in its draft. */
-  readonly assigned: object[];
+  /** The new objects and arrays that the action has stored in its draft. */
+  readonly assigned: Set<object>;
   /** Set once the action has read an inherited function. */
   exposure?: { readonly key: Key; readonly restore: () => boolean };
 }
@@ -23,14 +23,14 @@ interface Run {
  * @throws what the action throws, or DoyenError `invalid-value`.
  */
 export function runGuarded<T>(draft: unknown, operation: string, action: (draft: unknown) => T): T {
-  const run: Run = { operation, assigned: [] };
+  const run: Run = { operation, assigned: new Set() };
   let result: T;
   try {
     result = action(guard(original(draft as Container), () => draft, run));
   } finally {
     checkBuiltIns(run);
   }
-  checkAssigned(run);
+  finishAssigned(run);
   return result;
 }
 
@@ -66,9 +66,15 @@ class Guard implements ProxyHandler<object> {
     return this.#opened as Container;
   }
 
+  /** The draft, or the old value if the action has not needed one. */
+  get current(): unknown {
+    return this.#opened ?? this.#source;
+  }
+
   get(_: object, key: Key): unknown {
+    if (key === GUARD) return this;
     if (key === '__proto__') throw keyError(this.#run, key);
-    // Mutative recognizes drafts by a symbol, so it takes this proxy for the draft itself.
+    // Mutative recognizes drafts by a symbol, so an action can still call its `current()`.
     if (typeof key === 'symbol') return this.#draft[key];
     const source = this.#source;
     const value = source[key];
@@ -83,11 +89,12 @@ class Guard implements ProxyHandler<object> {
   set(target: object, key: Key, value: unknown): boolean {
     if (key === '__proto__') throw keyError(this.#run, key);
     if (target === ARRAY_TARGET) this.#checkIndex(key === 'length' ? value : key);
-    this.#startWriting()[key] = value;
+    const moved = guardOf(value);
+    this.#startWriting()[key] = moved ? moved.#draft : value;
     if (typeof value !== 'object' || value === null) return true;
     this.#children ??= Object.create(null) as Container;
     this.#children[key] = value;
-    this.#run.assigned.push(value);
+    if (!moved) this.#run.assigned.add(value);
     return true;
   }
 
@@ -125,8 +132,9 @@ class Guard implements ProxyHandler<object> {
   }
 
   #startWriting(): Container {
-    // A child finds its draft by its key, which the write may give to another value. This opens them all.
-    if (this.#source !== this.#draft) Object.values(this.#children ?? {}).forEach(isDraft);
+    if (this.#source === this.#draft) return this.#source;
+    // A child finds its draft by its key, which the write may give to another value.
+    for (const child of Object.values(this.#children ?? {})) void (guardOf(child) as Guard).#draft;
     this.#source = this.#draft;
     return this.#source;
   }
@@ -156,16 +164,21 @@ function checkBuiltIns(run: Run): void {
   if (run.exposure?.restore()) throw keyError(run, run.exposure.key);
 }
 
-/** A new array has no proxy, as in `(draft.rows[name] ??= [])[index] = 1`. Mutative would visit every hole. */
-function checkAssigned(run: Run): void {
-  const seen = new Set<object>();
-  for (const value of run.assigned) {
-    if (isDraft(value) || seen.has(value)) continue;
-    seen.add(value);
-    const children = Object.values(value);
-    if (Array.isArray(value) && value.length - children.length > MAX_ARRAY_GAP)
-      throw indexError(run, value.length - 1);
-    for (const child of children) if (typeof child === 'object' && child) run.assigned.push(child);
+const guardOf = (value: unknown) => (value as Container | null)?.[GUARD] as Guard | undefined;
+
+/** Checks the new objects and arrays, and replaces the proxies in them before Mutative looks for drafts. */
+function finishAssigned(run: Run): void {
+  for (const container of run.assigned) {
+    const keys = Object.keys(container);
+    // A new array has no guard, as in `(draft.rows[name] ??= [])[index] = 1`. Mutative would visit every hole.
+    if (Array.isArray(container) && container.length - keys.length > MAX_ARRAY_GAP)
+      throw indexError(run, container.length - 1);
+    for (const key of keys) {
+      const child = (container as Container)[key];
+      const guarded = guardOf(child);
+      if (guarded) Reflect.set(container, key, guarded.current);
+      else if (typeof child === 'object' && child) run.assigned.add(child);
+    }
   }
 }
 
@@ -183,6 +196,7 @@ function indexError({ operation }: Run, index: unknown): DoyenError {
   );
 }
 
+const GUARD = Symbol();
 const OBJECT_TARGET = {};
 const ARRAY_TARGET: unknown[] = [];
 /** These read their array's `constructor` (ECMA-262, ArraySpeciesCreate). */
