@@ -137,6 +137,21 @@ test.each<[string, object, object, Recipe]>([
   ['a game has gone on', grid('X__ ___ ___'), grid('X_O _X_ ___'), (rows) => (rows[0][1] = 'O')],
   ['the other cells are taken', [null, null, null], [null, 'X', 'O'], (row) => (row[0] = 'X')],
   ['another square is taken', squares('...'), squares('..O'), ([first]) => (first.piece = 'X')],
+  ['an item is moved one step, and then two', [...'ab'], [...'xab'], (l) => l.unshift(l.pop())],
+  ['a nearly sorted list has grown', [...'bac'], [...'bacA'], (list) => list.sort()],
+  ['another pixel is painted', grid('... ...'), grid('..b ...'), (rows) => (rows[0][0] = 'r')],
+  [
+    'another seat in the row is taken',
+    ['...', '...'].map(squares),
+    ['..b', '...'].map(squares),
+    (rows) => (rows[0][0].piece = 'a'),
+  ],
+  [
+    'a bare column has gained a card',
+    [[task], []],
+    [[task, { id: 'another-long-id' }], []],
+    (rows) => tickFirst(rows[0]),
+  ],
   ['a moved item passes more items', [...'abc'], [...'xabc'], (l) => l.unshift(l.pop())],
   ['deleted items have been reordered', [milk, rent], [rent, milk], (list) => list.splice(0)],
 ])('R34c, R34d: there is no conflict if %s', (_, first, second, recipe) => {
@@ -162,9 +177,6 @@ test.each<[string, object, object, Recipe]>([
   ['another column to add to', [column('a')], [column('b'), column('a')], addCard],
   ['another bare column to add to', grid('a'), grid('b a'), (rows) => rows[0].push('z')],
   ['another item to add a key to', [milk], [rent, milk], (list) => (list[0].by = 'ann')],
-  ['another item to move', [...'abc'], [...'xabc'], (list) => list.push(list.shift())],
-  ['other items to swap', [...'abc'], [...'xbc'], (l) => ([l[0], l[2]] = [l[2], l[0]])],
-  ['the items swapped already', [...'ab'], [...'ba'], (l) => ([l[0], l[1]] = [l[1], l[0]])],
 ])('R34c: there is a conflict if an index finds %s', (_, first, second, recipe) => {
   expect(fingerprintOf(second, recipe)).not.toBe(fingerprintOf(first, recipe));
 });

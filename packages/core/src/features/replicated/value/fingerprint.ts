@@ -3,7 +3,7 @@
 // instead of written by the application.
 //
 // - A summary has the values that were overwritten or deleted, and never the new ones (R34).
-// - It names each array item that was edited or moved: by its unique id, or else by the parts that the
+// - It names each array item that was edited: by its unique id, or else by the parts that the
 //   edit left alone (R34c).
 // - It has positions only where contents cannot tell items apart, as on a board (R34d).
 //
@@ -12,10 +12,8 @@
 import { digest, hashText, isContainer, isEqual, keysOf } from './compare.ts';
 import {
   findChangedPositions,
-  findMove,
   hasNeighbor,
   type Items,
-  identityOf,
   isBoard,
   isGrid,
   matchItems,
@@ -70,8 +68,6 @@ function describeItems(before: Items, after: Items): string {
     return describeCells(before, changed, (at) => describeRow(before[at] as Json, after[at]));
   if (isBoard(before, after, changed))
     return describeCells(before, changed, (at) => describeEdit(before, at, after[at]));
-  const moved = findMove(before, after, changed);
-  if (moved) return `moved ${moved.map((at) => identityOf(before[at] as Json))}`;
   // The most common edit by far needs no matching.
   const [at = 0] = changed;
   return changed.length === 1 ? describeEdit(before, at, after[at]) : describeList(before, after);
@@ -119,6 +115,8 @@ function identify(items: Items, at: number, next: Json, loss: string): string {
   const old = items[at] as JsonObject;
   const id = uniqueIdOf(old);
   if (id) return JSON.stringify(id);
+  // The loss already names the cards of such a column.
+  if (loss && isArray(old) && old.every(uniqueIdOf)) return '';
   const rest = findRest(old, next);
   if (!rest.hasCollection || isDistinctive(rest, items, at)) return describeRest(rest);
   // Lists without a name can be meant only by position, and both sides must be able to add to them.

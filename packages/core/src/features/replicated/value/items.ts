@@ -12,21 +12,23 @@ export function uniqueIdOf(item: Json | undefined): string | undefined {
 }
 
 /**
- * Whether an array holds the rows of a board: one empty value occurs in every column. A list of tuples
+ * Whether an array holds the rows of a board: one blank value occurs in every column. A list of tuples
  * such as `['milk', 0]` has a column of names, which lacks it.
  */
 export function isGrid(rows: Items): boolean {
   const [first] = rows;
   // A longer list of pairs holds points or entries, even if one of them is `[0, 0]`.
   if (!isArray(first) || first.length < Math.min(rows.length, 3)) return false;
-  const emptyValues = new Set<Json | undefined>();
+  const blanks = new Map<number, Json>();
   for (let at = 0; at < Math.min(rows.length, MAX_SAMPLES); at += 1) {
     const row = rows[at];
     if (!isArray(row) || row.length !== first.length) return false;
-    if (!row[0]) emptyValues.add(row[0]);
+    const [cell = null, next] = row;
+    // A blank can also be `'white'` or `{ owner: null }`. Equal numbers are too often a coincidence.
+    if (!cell || (typeof cell !== 'number' && isEqual(cell, next))) blanks.set(digest(cell), cell);
   }
-  return [...emptyValues].some((empty) =>
-    first.every((_, at) => rows.some((row) => isArray(row) && row[at] === empty)),
+  return [...blanks.values()].some((blank) =>
+    first.every((_, at) => rows.some((row) => isArray(row) && isEqual(row[at], blank))),
   );
 }
 
@@ -66,21 +68,6 @@ export function findChangedPositions(before: Items, after: Items): number[] {
 }
 
 /**
- * Returns the old positions if all that an edit has done is swap two items or move one. A sort or a
- * shuffle is aimed at no item in particular, and must not conflict with every addition.
- */
-export function findMove(before: Items, after: Items, changed: readonly number[]): number[] | null {
-  if (changed.length < 2) return null;
-  const [first, last] = [changed[0] as number, changed.at(-1) as number];
-  const hasMoved = (from: number, to: number) => isEqual(before[from], after[to]);
-  const [isDown, isUp] = [hasMoved(first, last), hasMoved(last, first)];
-  if (isDown && isUp && changed.length === 2) return [first, last];
-  if (isDown && range(first, last).every((at) => hasMoved(at + 1, at))) return [first];
-  if (isUp && range(first, last).every((at) => hasMoved(at, at + 1))) return [last];
-  return null;
-}
-
-/**
  * Finds what has become of the items of a list, by old position. An edited item looks like one that was
  * removed and another that was added. Unless they were paired up again, adding a card to a column
  * would count as deleting the column with all of its cards.
@@ -114,7 +101,7 @@ export function matchItems(before: Items, after: Items) {
   return { edited, deleted: olds };
 }
 
-export const identityOf = (item: Json): string | number => uniqueIdOf(item) ?? digest(item);
+const identityOf = (item: Json): string | number => uniqueIdOf(item) ?? digest(item);
 
 function range(start: number, end: number): number[] {
   const positions: number[] = [];
