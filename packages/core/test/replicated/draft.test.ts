@@ -107,7 +107,7 @@ test('R9: edits that are sealed together behave as if each were copied and valid
         expected = toJson(copy, limits);
       });
       const actualFailure = failureOf(() => {
-        actual = edit(actual, (draft) => runGuarded(draft, 'test()', apply), limits).value;
+        actual = edit(actual, (draft) => runGuarded(draft, limits, apply), limits).value;
       });
       expect(actualFailure === null).toBe(failure === null);
       expect(maxSizeOf(actual)).toBeGreaterThanOrEqual(sizeOf(expected));

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: these applications check nothing, which types would prevent
-import { isDeepStrictEqual } from 'node:util';
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
@@ -60,7 +60,7 @@ const actions = {
     board.slice().constructor === board.constructor,
     `${cards}` === '[object Object]',
     Object.values(cards).indexOf(cards.a) === 0,
-    isDeepStrictEqual(JSON.parse(JSON.stringify(cards)), INITIAL.cards),
+    inspect([cards, board]) === inspect([INITIAL.cards, INITIAL.board]),
   ],
 };
 
@@ -104,6 +104,7 @@ test.each([
   ['edit', ['constructor', '__proto__', null]],
   ['setPath', ['constructor', 'prototype', 'get']],
   ['setPath', ['valueOf', '__proto__', 'call']],
+  ['edit', ['constructor', 'name', 'x']],
   ['paint', ['constructor', 'isArray']],
   ['play', [1e9]],
   ['play', ['4294967294']],
@@ -164,7 +165,7 @@ test('R9a, R9b: no input to a naive application harms a member', async () => {
       const result = guest.actions[name](input);
       const { preview } = guest;
       await drive(sim, result).catch((error) => {
-        // A TypeError is the action's own, as when it assigns to a function's read-only name.
+        // A TypeError is the action's own, as when it sets a property of a string.
         expect(['invalid-value', 'TypeError']).toContain(error.code ?? error.name);
         expect(guest.value).toBe(before);
       });

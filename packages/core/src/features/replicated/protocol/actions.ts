@@ -68,7 +68,7 @@ export function runAction(
     const recipe = (draft: unknown): void => {
       // The result or error may contain drafts, which are revoked when this callback returns.
       try {
-        const result = runGuarded(draft, operation, (guarded) =>
+        const result = runGuarded(draft, { operation, input: invocation.input }, (guarded) =>
           action.call(definition.actions, guarded, mutableCopy(invocation.input), call),
         );
         rejectPromise(result, operation);

@@ -22,14 +22,23 @@ interface Run {
  *
  * @throws what the action throws, or DoyenError `invalid-value`.
  */
-export function runGuarded<T>(draft: unknown, operation: string, action: (draft: unknown) => T): T {
+export function runGuarded<T>(
+  draft: unknown,
+  { operation, input }: { operation: string; input?: unknown },
+  action: (draft: unknown) => T,
+): T {
   const run: Run = { operation, assigned: new Set() };
   let result: T;
   try {
     result = action(guard(original(draft as Container), () => draft, run));
-  } finally {
+  } catch (error) {
     checkBuiltIns(run);
+    // "push is not a function" would not tell anyone that the list named `constructor` was `Object`.
+    const { key } = run.exposure ?? {};
+    const isTyped = typeof key === 'string' && JSON.stringify([input]).includes(key);
+    throw isTyped && error instanceof TypeError ? keyError(run, key, { cause: error }) : error;
   }
+  checkBuiltIns(run);
   finishAssigned(run);
   return result;
 }
@@ -182,10 +191,11 @@ function finishAssigned(run: Run): void {
   }
 }
 
-function keyError({ operation }: Run, key: Key): DoyenError {
+function keyError({ operation }: Run, key: Key, options?: ErrorOptions): DoyenError {
   return new DoyenError(
     'invalid-value',
-    `${operation} used ${formatValue(key)} as a key, which every object inherits. Check keys from an input with Object.hasOwn().`,
+    `${operation} used ${formatValue(key)} as a key, which every object inherits. Refuse such an input, or give typed keys a prefix.`,
+    options,
   );
 }
 
@@ -197,8 +207,13 @@ function indexError({ operation }: Run, index: unknown): DoyenError {
 }
 
 const GUARD = Symbol();
-const OBJECT_TARGET = {};
-const ARRAY_TARGET: unknown[] = [];
+/** Node's `console.log()` looks at a proxy's target, and would show every draft as empty. */
+const OBJECT_TARGET = {
+  [Symbol.for('nodejs.util.inspect.custom')]() {
+    return JSON.parse(JSON.stringify(this));
+  },
+};
+const ARRAY_TARGET = Object.assign([], OBJECT_TARGET);
 /** These read their array's `constructor` (ECMA-262, ArraySpeciesCreate). */
 const COPYING_METHODS = new Set<Key>([
   'concat',
