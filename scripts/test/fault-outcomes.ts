@@ -153,6 +153,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'webrtc/test/native/links.test.ts',
     'W5: reports an unreachable server once and keeps retrying until it finds its peers',
   ),
+  'access-denied': recovers(
+    'webrtc/test/native/access.ts',
+    'W19b: a denied member is cut off, and its calls merge once it is admitted',
+  ),
   'signaling-refused': recovers(
     'webrtc/test/native/links.test.ts',
     'W5: a node that the server has refused joins once its token is accepted',

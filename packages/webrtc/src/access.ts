@@ -4,20 +4,19 @@ import type { SignalingClient } from '@doyen/signaling';
 export interface AccessListener {
   onRemoved(): void;
   onPeerRemoved(route: string): void;
-  /** This node was a member, and is denied even with a fresh token. It keeps retrying. */
+  /** This node is denied even with a fresh token. Called again for each retry that is denied. */
   onDenied(): void;
 }
 
 /** Tells the server's decisions from its outages, which must break no link (W19). */
 export function watchAccess(client: SignalingClient, listener: AccessListener): void {
-  // A node that has never been admitted has nothing to give up.
-  let denialsLeft = Infinity;
+  let denials = 0;
   client.addEventListener('statechange', () => {
     const { state, reason } = client;
-    if (state === 'ready') denialsLeft = DENIALS;
+    if (state === 'ready') denials = 0;
     if (state !== 'failed') return;
     if (reason === 'removed') listener.onRemoved();
-    else if (reason === 'unauthorized' && --denialsLeft === 0) listener.onDenied();
+    else if (reason === 'unauthorized' && ++denials >= DENIALS) listener.onDenied();
   });
   client.addEventListener('left', ({ peer, reason }) => {
     if (reason === 'removed') listener.onPeerRemoved(peer);

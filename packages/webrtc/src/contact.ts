@@ -138,8 +138,9 @@ export class Contact {
   /** The server has removed `route`. Going by instance would let an impostor's removal cut off its victim. */
   expel(route: string): void {
     const open = this.#open;
-    this.reportAway(route);
-    if (!open || this.#lastLink?.route !== route) return;
+    if (!open || this.#lastLink?.route !== route) return this.reportAway(route);
+    // A room of two would otherwise stay provisional for a day, waiting for this device.
+    this.#host.handler.hint(open.key, 'gone');
     void open.link.close(0);
     this.#down(open, 'closed');
   }

@@ -157,7 +157,8 @@ export class Links implements ContactHost, AccessListener {
     this.#contacts.clear();
     this.#routes.clear();
     for (const key of keys) this.handler.linkDown(key, 'closed');
-    this.#faults.report('signaling-refused', DENIED, { kind: 'denied' });
+    // Every time, because an application cannot listen until `joinRoom()` has resolved.
+    this.handler.fault('access-denied', DENIED);
   }
 
   changed(): void {

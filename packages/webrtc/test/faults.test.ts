@@ -32,7 +32,8 @@ test.each([
   const { faults } = await startScripted();
   await drop(code, reason);
   await drop(code, reason);
-  expect(faults()).toEqual([expect.stringMatching(`^signaling-refused: .*${reason}`)]);
+  const denial = code === 4401 ? [expect.stringMatching(/^access-denied/)] : [];
+  expect(faults()).toEqual([expect.stringMatching(`^signaling-refused: .*${reason}`), ...denial]);
   expect(FakeSocket.made).toHaveLength(3);
 });
 

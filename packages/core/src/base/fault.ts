@@ -66,6 +66,8 @@
  *   the server's allowed origins.
  * - `signaling-refused`: the signaling server refused this node, which retries unless it was removed. The
  *   message has the reason, such as its token, its origin or a limit.
+ * - `access-denied`: the server has denied two tokens in a row, so this node is offline. Ask the user to sign in.
+ *   The node keeps retrying, and emits this for each denial.
  * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. The message names the cause, such as a missing TURN server.
  * - `ice-servers-failed`: the source of STUN and TURN servers failed and is retried, TURN rejected its credentials, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the list.
  * - `held-overflow`: in tests, a frozen fault-injecting transport lost messages. Thaw it sooner, or send less.
@@ -108,6 +110,7 @@ export type FaultCode =
   | 'websocket-refused'
   | 'signaling-unreachable'
   | 'signaling-refused'
+  | 'access-denied'
   | 'peer-unreachable'
   | 'ice-servers-failed'
   | 'held-overflow'

@@ -394,13 +394,10 @@ export class Hub<C> {
 
   /** Both kinds of rejection are delayed alike, because `authorize` may also throw for a guessed token. */
   #reject(connection: Connection<C>, phase: 'deferred' | 'refused', now: number): void {
-    // A member keeps its links until it hears of a denial, and other people's failures at its address
-    // would otherwise extend its access by up to a minute.
-    if (
-      phase === 'refused' &&
-      this.#presence.canResume(connection.roomId, connection.hello?.resume)
-    )
-      return this.#disconnect(connection, closing('unauthorized'), now);
+    // A member keeps its links until it hears of a denial. Other people's failures at its address, or
+    // its own during an outage of the login server, would otherwise extend its access by up to a minute.
+    if (this.#presence.canResume(connection.roomId, connection.hello?.resume))
+      return this.#disconnect(connection, closing(EXPIRY[phase]), now);
     this.#revision += 1;
     connection.phase = phase;
     connection.deadline = now + this.#sockets.refused(connection.address, now);

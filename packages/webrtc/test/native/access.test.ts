@@ -37,6 +37,7 @@ test.each([{}, { secret: createSecret() }])(
     await ada.until('away', () => ada.recorder.of('hint').some(({ kind }) => kind === 'away'));
     await room.server.remove({ user: 'eve' });
     await Promise.all([ada.untilLinks(0), eve.untilLinks(0)]);
+    expect(ada.recorder.of('hint').at(-1)?.kind).toBe('gone');
     expect(ada.recorder.of('linkDown')).toMatchObject([{ why: 'closed' }]);
   },
 );
@@ -50,6 +51,14 @@ test("W19a: removing an impostor leaves its victim's link open", async () => {
   await eve.until('its removal', () => eve.recorder.of('fail').length > 0);
   await exchange(ada, bob);
   expect(ada.recorder.of('linkDown')).toEqual([]);
+});
+
+test('W19b: a node that was never admitted is told of each denial after the first', async () => {
+  const { room, door } = await openGuardedRoom();
+  door.isClosed = true;
+  const eve = room.start('eve', { token: () => 'eve' });
+  await eve.until('three faults', () => eve.faults.length === 3, 20_000);
+  expect(eve.faults).toEqual(['signaling-refused', 'access-denied', 'access-denied']);
 });
 
 test('W19d: without tokens, the server cannot break the links of a private room', async () => {

@@ -23,7 +23,7 @@ async function enter(signaling: string, cluster: string, user: string) {
     initial: [] as string[],
     actions: { add: (list, item: string) => void list.push(item) },
   });
-  room.node.addEventListener('fault', ({ message }) => login.faults.push(message));
+  room.node.addEventListener('fault', ({ code }) => login.faults.push(code));
   onTestFinished(() => room.node.leave());
   return Object.assign(room, { login, connections });
 }
@@ -54,6 +54,7 @@ export function accessContract(startHost: () => Promise<Host>): void {
     await remove('eve');
     await expect.poll(() => errors.at(-1)?.code, SOON).toBe('removed');
     await ada.actions.add('after', { timeoutMs: SOON.timeout });
+    await expect.poll(() => ada.status, SOON).toBe('connected');
     await expect(eve.actions.add('late')).rejects.toMatchObject({ code: 'removed' });
     expect([eve.node.state, eve.node.leadership.isSelf]).toEqual(['failed', false]);
     expect([eve.value, ada.value, ada.online]).toEqual([['before'], ['before', 'after'], ['ada']]);
@@ -62,7 +63,7 @@ export function accessContract(startHost: () => Promise<Host>): void {
   test('W19b: a denied member is cut off, and its calls merge once it is admitted', async () => {
     const { eve, ada } = await openRoom('login');
     eve.login.token = 'stale';
-    await expect.poll(() => eve.login.faults.join(), EVENTUALLY).toContain('is offline until');
+    await expect.poll(() => eve.login.faults, EVENTUALLY).toContain('access-denied');
     await Promise.all([ada.actions.add('ada'), eve.actions.add('eve')]);
     expect([`${ada.value}`, `${eve.value}`]).toEqual(['before,ada', 'before,eve']);
     expect(eve.status).toBe('provisional');
