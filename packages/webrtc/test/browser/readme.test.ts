@@ -93,6 +93,9 @@ test("the README's room is private to its link, and keeps its seat through a clo
     expect(await rendered(device)).toEqual(seats);
   };
   const invitation = host.url();
+  await host.evaluate("location.hash = 'faq'");
+  await expect.poll(() => host.evaluate('location.href'), EVENTUALLY).toBe(invitation);
+  expect(await rendered(host)).toEqual(seats);
   const guest = await browser.openDevice();
   await browser.load(guest, invitation.slice(0, -5));
   await guest.addScriptTag({ content, type: 'module' });
