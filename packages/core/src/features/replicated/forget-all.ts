@@ -17,7 +17,7 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
  * @throws {@link DoyenError} `storage-failed` if storage fails or does not answer. Call it again.
  * @example
  * await forgetAll();
- * location.assign('/login');
+ * location.replace('/login');
  */
 export async function forgetAll(): Promise<void> {
   if (!('indexedDB' in globalThis)) return;
