@@ -80,7 +80,7 @@ class Week {
       check(item !== undefined || isDeleted, `vanished: ${tag}`);
       check(item === undefined || !isDeleted, `returned: ${tag}`);
       check(!item || isDeleted || item.isDone === (applied.length % 2 === 1), `toggled: ${tag}`);
-      // Whoever deleted it must have seen it as the accepted toggles left it.
+      // A deletion must not erase an accepted toggle that its author has not seen.
       const deletion = applied.find((intent) => intent.name !== 'toggle');
       const seen = deletion?.targets.find(({ text }) => text === tag);
       const toggleCount = applied.filter((intent) => intent.name === 'toggle').length;
