@@ -70,7 +70,7 @@ class Guard implements ProxyHandler<object> {
     this.#run = run;
   }
 
-  get #draft(): Container {
+  #openDraft(): Container {
     this.#opened ??= this.#open();
     return this.#opened as Container;
   }
@@ -84,12 +84,12 @@ class Guard implements ProxyHandler<object> {
     if (key === GUARD) return this;
     if (key === '__proto__') throw keyError(this.#run, key);
     // Mutative recognizes drafts by a symbol, so an action can still call its `current()`.
-    if (typeof key === 'symbol') return this.#draft[key];
+    if (typeof key === 'symbol') return this.#openDraft()[key];
     const source = this.#source;
     const value = source[key];
     if (typeof value === 'function') return this.#readFunction(key, value);
     if (typeof value !== 'object' || value === null) return value;
-    const open = () => (source === this.#draft ? value : this.#draft[key]);
+    const open = () => (source === this.#openDraft() ? value : this.#openDraft()[key]);
     this.#children ??= Object.create(null) as Container;
     this.#children[key] ??= guard(value, open, this.#run);
     return this.#children[key];
@@ -99,7 +99,7 @@ class Guard implements ProxyHandler<object> {
     if (key === '__proto__') throw keyError(this.#run, key);
     if (target === ARRAY_TARGET) this.#checkIndex(key === 'length' ? value : key);
     const moved = guardOf(value);
-    this.#startWriting()[key] = moved ? moved.#draft : value;
+    this.#startWriting()[key] = moved ? moved.#openDraft() : value;
     if (typeof value !== 'object' || value === null) return true;
     this.#children ??= Object.create(null) as Container;
     this.#children[key] = value;
@@ -123,7 +123,7 @@ class Guard implements ProxyHandler<object> {
   }
 
   getOwnPropertyDescriptor(_: object, key: Key): PropertyDescriptor | undefined {
-    return Reflect.getOwnPropertyDescriptor(this.#draft, key);
+    return Reflect.getOwnPropertyDescriptor(this.#openDraft(), key);
   }
 
   // A draft supports none of these, and without a trap they would modify the shared targets.
@@ -141,10 +141,10 @@ class Guard implements ProxyHandler<object> {
   }
 
   #startWriting(): Container {
-    if (this.#source === this.#draft) return this.#source;
+    if (this.#source === this.#openDraft()) return this.#source;
     // A child finds its draft by its key, which the write may give to another value.
-    for (const child of Object.values(this.#children ?? {})) void (guardOf(child) as Guard).#draft;
-    this.#source = this.#draft;
+    for (const child of Object.values(this.#children ?? {})) (guardOf(child) as Guard).#openDraft();
+    this.#source = this.#openDraft();
     return this.#source;
   }
 
