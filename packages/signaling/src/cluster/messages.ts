@@ -37,7 +37,6 @@ const stamp = { from: id, generation: count, number: count, socket: count };
 const request = v.object({
   type: v.picklist(['hello', 'renew']),
   token: v.exactOptional(v.string()),
-  resume: v.exactOptional(id),
 });
 const signal = v.object({ from: id, ref: v.exactOptional(ref) });
 const who = v.custom<Removal>((value) => {
