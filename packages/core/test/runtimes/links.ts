@@ -15,11 +15,11 @@ export interface Server {
 
 /** Runs the transport contract over a runtime's sockets. */
 export function testLinks(
-  listen: (accept: WebSocketTransport['accept']) => Promise<Server> | Server,
+  listen: (accept: WebSocketTransport['accept'], handlers: object) => Promise<Server> | Server,
 ): Promise<Result[]> {
   const setup = async () => {
     const listener = websocket();
-    const server = await listen((socket) => listener.accept(socket));
+    const server = await listen((socket) => listener.accept(socket), listener.handlers);
     const { url, WebSocket } = server;
     const ends = [listener];
     const dialer = () => websocket({ url, ...(WebSocket && { WebSocket }) });

@@ -166,6 +166,33 @@ describe('WebSocket links', () => {
     expect(recorder.of('linkUp')).toEqual([]);
   });
 
+  it('W8f: replicas with one list skip themselves, and prefer one of their two links', async () => {
+    const other = await ListeningEndpoint.open();
+    ended.push(() => other.close());
+    const recorders = [endpoint, other].map(({ server }, index) => {
+      const transport = websocket({ url: [endpoint.url, other.url], WebSocket });
+      server.removeAllListeners('connection');
+      server.on('connection', (socket) => transport.accept(socket));
+      return start(transport, `replica ${index}`);
+    });
+    for (const recorder of recorders) {
+      await vi.waitUntil(() => recorder.links.length === 2 && recorder.of('discovery')[0], WITHIN);
+      expect(recorder.of('linkUp').map(({ info }) => info?.cost)).toEqual([2, 3]);
+      expect(recorder.of('fault')).toEqual([]);
+    }
+  });
+
+  it('W8f: discovery waits for the slowest URL', async () => {
+    const slow = await ListeningEndpoint.open();
+    ended.push(() => slow.close());
+    start(endpoint.listener, 'fast');
+    const dialer = start(websocket({ url: [endpoint.url, slow.url], WebSocket }), 'ada');
+    await dialer.until('a link', () => dialer.links.length === 1, 5000);
+    expect(dialer.of('discovery')).toEqual([]);
+    start(slow.listener, 'slow');
+    await dialer.until('discovery', () => dialer.of('discovery').length === 1, 5000);
+  });
+
   it('W8: sockets wait for the node to start and are closed once it leaves', async () => {
     const dialer = start(endpoint.dialer(), 'ada');
     await vi.waitUntil(() => endpoint.sockets.length === 1);
@@ -180,6 +207,10 @@ describe('WebSocket links', () => {
   it('W8: errors name the invalid option', () => {
     expect(() => websocket({ url: 'https://example.org' })).toThrow(
       'url must be a ws: or wss: URL',
+    );
+    expect(() => websocket({ url: [] })).toThrow('Pass the URL of every replica');
+    expect(() => websocket({ url: ['ws://a', 'b:80'] })).toThrow(
+      'url[1] must be a ws: or wss: URL',
     );
     expect(() => websocket({ maxLinks: 0 })).toThrow('maxLinks must be');
     expect(() => websocket({ address: 'ws://a' } as never)).toThrow('unknown option "address"');

@@ -1,9 +1,9 @@
 /**
- * A WebSocket transport, for networks and runtimes without WebRTC.
+ * A WebSocket transport, for servers and for networks that block WebRTC.
  *
  * @packageDocumentation
  */
 export { createSecret } from '../secret.ts';
 export type { WebSocketOptions } from './options.ts';
 export type { Socket, SocketClass } from './socket.ts';
-export { type WebSocketTransport, websocket } from './transport.ts';
+export { type WebSocketTransport, websocket } from './websocket.ts';

@@ -1,14 +1,22 @@
-import { ANYTHING, checkOptions, FUNCTION, integer, type Rules } from '../../base/validation.ts';
+import {
+  ANYTHING,
+  checkOptions,
+  checkValue,
+  FUNCTION,
+  integer,
+  type Rule,
+  type Rules,
+} from '../../base/validation.ts';
 import { checkSecret } from '../secret.ts';
 import type { SocketClass } from './socket.ts';
 
 /** Options for `websocket()`. */
 export interface WebSocketOptions {
   /**
-   * The `ws:` or `wss:` URL of a listening member. The node reconnects automatically. If omitted,
-   * the node only listens.
+   * The `ws:` or `wss:` URL of a listening member, or a list with one for each replica. The list may
+   * include this node. It reconnects automatically. If omitted, the node only listens.
    */
-  readonly url?: string;
+  readonly url?: string | readonly string[];
   /**
    * A secret from `createSecret()`, which both ends must prove they know. It protects only the
    * handshake: a TLS-terminating proxy can read and forge messages. An explicit `undefined` throws;
@@ -23,17 +31,28 @@ export interface WebSocketOptions {
   readonly WebSocket?: SocketClass;
 }
 
-export type CheckedOptions = WebSocketOptions & Required<Pick<WebSocketOptions, 'maxLinks'>>;
-
-/** Applies defaults. @throws TypeError or RangeError if an option is unknown or invalid. */
-export function resolveOptions(options: WebSocketOptions): CheckedOptions {
+/** Returns a copy. @throws TypeError or RangeError if an option is unknown or invalid. */
+export function resolveOptions(options: WebSocketOptions): WebSocketOptions {
   checkOptions(RULES, options, 'websocket()');
+  if (Array.isArray(options.url)) {
+    if (options.url.length === 0)
+      throw new RangeError(
+        'websocket(): url is an empty list. Pass the URL of every replica, or omit url to only listen.',
+      );
+    for (const [index, url] of options.url.entries())
+      checkValue(`url[${index}]`, url, ADDRESS, 'websocket()');
+  }
   if ('secret' in options) checkSecret(options.secret, 'websocket()');
-  return { ...options, maxLinks: options.maxLinks ?? MAX_LINKS };
+  return { ...options };
 }
 
+const ADDRESS: Rule = { type: 'string', expected: 'a ws: or wss: URL', isMet: isAddress };
 const RULES: Rules<WebSocketOptions> = {
-  url: { type: 'string', expected: 'a ws: or wss: URL', isMet: isAddress },
+  url: {
+    type: 'string',
+    expected: 'a ws: or wss: URL, or a list of them',
+    isMet: (url) => Array.isArray(url) || isAddress(url),
+  },
   secret: ANYTHING,
   protocols: {
     type: 'string',
@@ -52,6 +71,3 @@ function isAddress(value: unknown): boolean {
     return false;
   }
 }
-
-/** Relaying becomes the bottleneck well before this many sockets. */
-const MAX_LINKS = 256;

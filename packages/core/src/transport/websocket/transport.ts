@@ -1,7 +1,5 @@
-import { DoyenError } from '../../base/error.ts';
 import { redactUrls } from '../../base/redact.ts';
 import { checkValue, hasMethods, type Rule } from '../../base/validation.ts';
-import { Backoff } from '../../platform/backoff.ts';
 import { WorkerTimer } from '../../platform/worker-timer.ts';
 import { declareSecret } from '../declare-secret.ts';
 import type { SharedSecret } from '../proof.ts';
@@ -12,66 +10,39 @@ import type {
   TransportHandler,
   TransportStartOptions,
 } from '../transport.ts';
-import { type Ending, Link } from './link.ts';
-import { type CheckedOptions, resolveOptions, type WebSocketOptions } from './options.ts';
+import { Dialer, type Endpoint } from './dialer.ts';
+import { Link } from './link.ts';
+import type { WebSocketOptions } from './options.ts';
 import { CLOSE, refuse, type Socket } from './socket.ts';
 
-/** The transport returned by {@link websocket}. */
-export interface WebSocketTransport extends Transport {
-  /**
-   * Adopts a socket that your server has accepted. The remote node becomes a cluster member, so
-   * authenticate it and check its origin first.
-   *
-   * @param socket - Held until `join()` if the node has not started, and closed if it has left.
-   * @throws TypeError if `socket` does not implement the standard WebSocket interface.
-   */
-  accept(socket: Socket): void;
-}
+type Options = Pick<WebSocketOptions, 'secret' | 'maxLinks'>;
 
-/**
- * Creates a WebSocket transport for places without WebRTC: edge workers, Deno, Bun and networks
- * that block it. One member listens, and the others connect to it. The listener relays between
- * members that have no direct link.
- *
- * @param options - Set `url` to connect, or omit it and call `accept()` to listen.
- * @returns A transport for one node. Starting it throws DoyenError `unsupported` if `url` is set
- * and there is no `WebSocket` class.
- * @throws TypeError or RangeError if an option is unknown or invalid.
- * @example
- * const transport = websocket({ url: 'wss://hub.example', secret });
- * const node = await join({ cluster: 'orders', transport });
- */
-export function websocket(options: WebSocketOptions = {}): WebSocketTransport {
-  return new SocketTransport(resolveOptions(options));
-}
-
-class SocketTransport implements WebSocketTransport {
-  readonly #options: CheckedOptions;
+/** Runs links over the sockets that it dials and accepts. */
+export class SocketTransport implements Transport {
+  readonly #options: Options;
+  readonly #endpointsOf: (start: Start) => Endpoint[];
   readonly #end = new AbortController();
   readonly #timers: WorkerTimer;
   readonly #links = new Map<string, Link>();
-  readonly #backoff = new Backoff();
+  /** The remote instance and the cost of each link that is up. */
+  readonly #routes = new Map<string, { instance: string; cost: number }>();
   /** Sockets that the application handed over before the node started. */
   readonly #early = new Set<Socket>();
   #start: Start | null = null;
   #linkCount = 0;
-  /** Cancels the dialer's reconnect timer or the listener's discovery timer. */
-  #cancelNext: () => void = () => undefined;
+  #dialers: readonly Dialer[] = [];
+  #cancelDiscovery: () => void = () => undefined;
   #hasDiscovered = false;
-  #hasReportedOutage = false;
   #hasReportedAuthFailure = false;
 
-  constructor(options: CheckedOptions) {
+  /** @param endpointsOf - Returns what to dial. If there are any endpoints, they report discovery. */
+  constructor(options: Options, endpointsOf: (start: Start) => Endpoint[]) {
+    this.#endpointsOf = endpointsOf;
     this.#options = options;
     this.#timers = new WorkerTimer((why) => this.#start?.handler.fault('no-worker-timers', why));
   }
 
   start(handler: TransportHandler, own: TransportStartOptions): void {
-    const { url, WebSocket = globalThis.WebSocket } = this.#options;
-    if (url !== undefined && !WebSocket) {
-      const remedy = 'Pass a class as the WebSocket option, such as the one from ws';
-      throw new DoyenError('unsupported', `websocket(): this runtime has no WebSocket. ${remedy}.`);
-    }
     if (own.signal.aborted || this.#end.signal.aborted) return;
     own.signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     const { secret } = this.#options;
@@ -81,17 +52,30 @@ class SocketTransport implements WebSocketTransport {
 
   #begin(start: Start): void {
     this.#start = start;
-    if (this.#options.url !== undefined) this.#dial();
-    else this.#cancelNext = this.timer(() => this.#discovered(), LISTEN_MS);
+    this.#dialers = this.#endpointsOf(start).map(
+      (endpoint) =>
+        new Dialer(endpoint, {
+          link: (socket, dialer) => this.#link(socket, dialer),
+          timer: (callback, delayMs) => this.timer(callback, delayMs),
+          fault: (code, message) => start.handler.fault(code, redactUrls(message)),
+        }),
+    );
+    for (const dialer of this.#dialers) dialer.dial();
+    if (this.#dialers.length === 0)
+      this.#cancelDiscovery = this.timer(() => this.#discovered(), LISTEN_MS);
     for (const socket of this.#early) this.#link(socket);
     this.#early.clear();
   }
 
   accept(socket: Socket): void {
+    if (hasMethods(socket, 'cork', 'publish'))
+      throw new TypeError(
+        "accept(): Bun's sockets emit no events. Use Bun.serve({ websocket: transport.handlers }).",
+      );
     checkValue('socket', socket, SOCKET, 'accept()');
     const count = this.#links.size + this.#early.size;
     if (this.#end.signal.aborted) refuse(socket, CLOSE.left, 'left');
-    else if (count >= this.#options.maxLinks && !this.#makeRoom())
+    else if (count >= (this.#options.maxLinks ?? MAX_LINKS) && !this.#makeRoom())
       refuse(socket, CLOSE.full, 'full');
     else if (this.#start) this.#link(socket);
     else {
@@ -110,7 +94,8 @@ class SocketTransport implements WebSocketTransport {
     const links = [...this.#links.values()];
     this.#links.clear();
     this.#end.abort();
-    this.#cancelNext();
+    this.#cancelDiscovery();
+    for (const dialer of this.#dialers) dialer.stop();
     for (const socket of this.#early) refuse(socket, CLOSE.left, 'left');
     await Promise.all(links.map((link) => link.close(CLOSE.done)));
     this.#timers.close();
@@ -120,31 +105,7 @@ class SocketTransport implements WebSocketTransport {
     return this.#timers.set(callback, delayMs);
   }
 
-  #connect(): Socket {
-    const { url = '', protocols = [], WebSocket = globalThis.WebSocket } = this.#options;
-    return new WebSocket(url, [protocols].flat() as string[]) as Socket;
-  }
-
-  #dial(): void {
-    if (this.#end.signal.aborted) return;
-    const dialedAt = performance.now();
-    const ended = (ending: Ending): void => {
-      if (this.#end.signal.aborted) return;
-      const isSettled = performance.now() - dialedAt > SETTLED_MS;
-      if (isSettled || ending.isHalfOpen) this.#backoff.reset();
-      this.#reportOutage(ending);
-      this.#cancelNext = this.timer(() => this.#dial(), this.#backoff.nextDelayMs());
-    };
-    try {
-      this.#link(this.#connect(), ended);
-    } catch (error) {
-      // Browsers throw for `ws:` URLs on HTTPS pages.
-      ended({ why: 'failed', code: 1006, reason: String(error) });
-    }
-  }
-
-  /** Only the dialer passes `ended`, which reconnects after the link fails. */
-  #link(socket: Socket, ended?: (ending: Ending) => void): void {
+  #link(socket: Socket, dialer?: Dialer): void {
     if (!this.#start) return;
     const { handler, own, secret } = this.#start;
     const { cluster, id, instance } = own;
@@ -154,25 +115,38 @@ class SocketTransport implements WebSocketTransport {
       socket,
       own: { cluster, id, instance },
       secret,
-      isDialer: ended !== undefined,
-      connect: ended && (() => this.#connect()),
+      isDialer: dialer !== undefined,
+      connect: dialer && (() => dialer.endpoint.connect()),
       timer: (callback, delayMs) => this.timer(callback, delayMs),
       events: {
         up: (greeting) => {
-          this.#hasReportedOutage = false;
-          handler.linkUp(key, { id: greeting.id, cost: COST, route: 'WebSocket' });
-          this.#discovered();
+          const cost = this.#addRoute(key, greeting.instance);
+          handler.linkUp(key, { id: greeting.id, cost, route: 'WebSocket' });
+          dialer?.onUp(greeting);
+          if (this.#dialers.length === 0) this.#discovered();
         },
         message: (bytes) => handler.message(key, bytes),
         down: (ending) => {
           this.#links.delete(key);
+          this.#routes.delete(key);
           if (link.isUp) handler.linkDown(key, ending.why);
-          if (ended) ended(ending);
+          if (dialer) dialer.onDown(ending);
           else if (ending.code === CLOSE.unauthenticated) this.#reportAuthFailure();
         },
       },
     });
     this.#links.set(key, link);
+  }
+
+  /**
+   * Returns the cost of a new link. Replicas dial each other, so each pair has two. At equal costs,
+   * the node would keep switching to the faster one, and messages would overtake each other.
+   */
+  #addRoute(key: string, instance: string): number {
+    const older = [...this.#routes.values()].filter((route) => route.instance === instance);
+    const cost = Math.max(COST, ...older.map((route) => route.cost + 1));
+    this.#routes.set(key, { instance, cost });
+    return cost;
   }
 
   /**
@@ -195,17 +169,6 @@ class SocketTransport implements WebSocketTransport {
     this.#start?.handler.fault('peer-unauthenticated', message);
   }
 
-  #reportOutage({ code, reason }: Ending): void {
-    if (this.#hasReportedOutage || code === CLOSE.done) return;
-    this.#hasReportedOutage = true;
-    const fault =
-      code >= 4000 && code !== CLOSE.silent ? 'websocket-refused' : 'websocket-unreachable';
-    const why = reason === '' ? code : `${code}, ${reason}`;
-    const url = this.#options.url?.replaceAll(' ', '%20');
-    const message = `websocket(): cannot connect to ${url} (${why}). Retrying.`;
-    this.#start?.handler.fault(fault, redactUrls(message));
-  }
-
   #discovered(): void {
     if (this.#hasDiscovered || this.#end.signal.aborted) return;
     this.#hasDiscovered = true;
@@ -213,7 +176,7 @@ class SocketTransport implements WebSocketTransport {
   }
 }
 
-interface Start {
+export interface Start {
   readonly handler: TransportHandler;
   readonly own: TransportStartOptions;
   readonly secret?: SharedSecret;
@@ -227,5 +190,5 @@ const SOCKET: Rule = {
 const COST = 2;
 /** Gives members time to reconnect to a restarted listener before it concludes that it is alone. */
 const LISTEN_MS = 1000;
-/** A link that lasts this long resets the backoff. */
-const SETTLED_MS = 30_000;
+/** Relaying becomes the bottleneck well before this many sockets. */
+const MAX_LINKS = 256;

@@ -1,0 +1,86 @@
+import type { FaultCode } from '../../base/fault.ts';
+import { Backoff } from '../../platform/backoff.ts';
+import type { Greeting } from './handshake.ts';
+import type { Ending } from './link.ts';
+import { CLOSE, type Socket } from './socket.ts';
+
+/** What a dialer connects to. */
+export interface Endpoint {
+  /** Starts the message of a fault, such as `websocket(): cannot connect to wss://a.example`. */
+  readonly label: string;
+  /** Opens a socket. May throw. */
+  connect(): Socket;
+  onUp(greeting: Greeting): void;
+  /** Decides what follows a failed attempt or a lost link. Unlike `retry`, `renew` is no fault. */
+  onDown(ending: Ending): 'retry' | 'renew' | 'stop';
+}
+
+interface DialerHost {
+  /** Runs a link over the socket, which reports to the dialer. */
+  link(socket: Socket, dialer: Dialer): void;
+  timer(callback: () => void, delayMs: number): () => void;
+  fault(code: FaultCode, message: string): void;
+}
+
+/** Keeps one endpoint connected. */
+export class Dialer {
+  readonly endpoint: Endpoint;
+  readonly #host: DialerHost;
+  readonly #backoffs = {
+    // After a deploy or a partition, each side leads by itself until the next attempt.
+    'websocket-unreachable': new Backoff({ maxMs: 2000 }),
+    'websocket-refused': new Backoff(),
+  };
+  /** The faults of the current outage. */
+  readonly #reported = new Set<FaultCode>();
+  #dialedAt = 0;
+  #isStopped = false;
+  #cancel: (() => void) | undefined;
+
+  constructor(endpoint: Endpoint, host: DialerHost) {
+    this.endpoint = endpoint;
+    this.#host = host;
+  }
+
+  dial(): void {
+    if (this.#isStopped) return;
+    this.#dialedAt = performance.now();
+    try {
+      this.#host.link(this.endpoint.connect(), this);
+    } catch (error) {
+      // Browsers throw for `ws:` URLs on HTTPS pages.
+      this.onDown({ why: 'failed', code: 1006, reason: String(error) });
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel?.();
+  }
+
+  onUp(greeting: Greeting): void {
+    this.#reported.clear();
+    if (!this.#isStopped) this.endpoint.onUp(greeting);
+  }
+
+  onDown(ending: Ending): void {
+    if (this.#isStopped) return;
+    const next = this.endpoint.onDown(ending);
+    // The endpoint calls the node, whose listeners can close the transport.
+    if (next === 'stop' || this.#isStopped) return;
+    const { code, reason, isHalfOpen } = ending;
+    if (next === 'renew' || isHalfOpen || performance.now() - this.#dialedAt > SETTLED_MS)
+      for (const backoff of Object.values(this.#backoffs)) backoff.reset();
+    const fault = isRefusal(ending) ? 'websocket-refused' : 'websocket-unreachable';
+    this.#cancel = this.#host.timer(() => this.dial(), this.#backoffs[fault].nextDelayMs());
+    if (next === 'renew' || code === CLOSE.done || this.#reported.has(fault)) return;
+    this.#reported.add(fault);
+    const why = reason === '' ? code : `${code}, ${reason}`;
+    this.#host.fault(fault, `${this.endpoint.label} (${why}). Retrying.`);
+  }
+}
+
+const isRefusal = ({ code }: Ending): boolean => code >= 4000 && code !== CLOSE.silent;
+
+/** A link that lasts this long resets the backoff. */
+const SETTLED_MS = 30_000;

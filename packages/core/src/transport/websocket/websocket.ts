@@ -1,0 +1,87 @@
+import type { Transport } from '../transport.ts';
+import type { Endpoint } from './dialer.ts';
+import { ForwardedSocket, type ServerSocket } from './forwarded-socket.ts';
+import { resolveOptions, type WebSocketOptions } from './options.ts';
+import { CLOSE, type Socket, socketClassOf } from './socket.ts';
+import { SocketTransport, type Start } from './transport.ts';
+
+/** The transport returned by {@link websocket}. */
+export interface WebSocketTransport extends Transport {
+  /**
+   * Adopts a socket that your server has accepted. Without a `secret`, the remote node becomes a
+   * cluster member, so authenticate it and check its origin first.
+   *
+   * @param socket - Held until `join()` if the node has not started, and closed if it has left.
+   * @throws TypeError if `socket` does not implement the standard WebSocket interface.
+   */
+  accept(socket: Socket): void;
+  /** Replaces `accept()` in Bun, whose sockets emit no events: `Bun.serve({ fetch, websocket: transport.handlers })`. */
+  readonly handlers: {
+    open(socket: Pick<Socket, 'send' | 'close'>): void;
+    message(socket: object, data: unknown): void;
+    close(socket: object, code: number, reason: string): void;
+  };
+}
+
+/**
+ * Creates a WebSocket transport, for servers and for networks that block WebRTC. A node can connect,
+ * listen, or do both. Members relay for those that have no direct link.
+ *
+ * @param options - Set `url` to connect, and call `accept()` to listen.
+ * @returns A transport for one node. Starting it throws DoyenError `unsupported` if `url` is set
+ * and there is no `WebSocket` class.
+ * @throws TypeError or RangeError if an option is unknown or invalid.
+ * @example
+ * const transport = websocket({ url: ['ws://a:8080', 'ws://b:8080', 'ws://c:8080'], secret });
+ * server.on('connection', (socket) => transport.accept(socket));
+ * const node = await join({ cluster: 'mail', transport });
+ */
+export function websocket(options: WebSocketOptions = {}): WebSocketTransport {
+  const checked = resolveOptions(options);
+  const transport = new SocketTransport(checked, (start) => endpointsOf(checked, start));
+  const sockets = new WeakMap<object, ForwardedSocket>();
+  const handlers: WebSocketTransport['handlers'] = {
+    open(socket: ServerSocket) {
+      const forwarded = new ForwardedSocket(socket);
+      sockets.set(socket, forwarded);
+      transport.accept(forwarded);
+    },
+    message: (socket, data) => sockets.get(socket)?.onMessage(data),
+    close: (socket, code, reason) => sockets.get(socket)?.onClose(code, reason),
+  };
+  return Object.assign(transport, { handlers });
+}
+
+function endpointsOf(options: WebSocketOptions, { handler }: Start): Endpoint[] {
+  const { url: given, protocols = [] } = options;
+  if (given === undefined) return [];
+  const WebSocket = socketClassOf(options, 'websocket()');
+  const others = new Set([given].flat());
+  const untried = new Set(others);
+  let hasLink = false;
+  let isDiscovered = false;
+
+  // Two replicas that restart together would otherwise elect a leader before they have met the third.
+  function onTried(url: string): void {
+    untried.delete(url);
+    if (isDiscovered || untried.size > 0 || (!hasLink && others.size > 0)) return;
+    isDiscovered = true;
+    handler.discovery(0);
+  }
+
+  return [...others].map((url) => ({
+    label: `websocket(): cannot connect to ${url.trim().replaceAll(' ', '%20')}`,
+    connect: () => new WebSocket(url, [protocols].flat()) as Socket,
+    onUp() {
+      hasLink = true;
+      onTried(url);
+    },
+    onDown({ code }) {
+      // A single URL may be a load balancer, which can lead to another node next time.
+      const isSelf = code === CLOSE.itself && Array.isArray(given);
+      if (isSelf) others.delete(url);
+      onTried(url);
+      return isSelf ? 'stop' : 'retry';
+    },
+  }));
+}
