@@ -20,3 +20,8 @@ export { Alarm } from './platform/worker-timer.ts';
 export { declareSecret } from './transport/declare-secret.ts';
 export type { SharedSecret } from './transport/proof.ts';
 export { checkSecret, createSecret } from './transport/secret.ts';
+export * from './access/origins.ts';
+export * from './access/permission.ts';
+export * from './access/room-id.ts';
+export * from './access/within.ts';
+export { base64url } from './base/bytes.ts';

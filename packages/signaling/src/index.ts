@@ -17,7 +17,7 @@ export {
 } from './client/events.ts';
 export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
 export type { ErrorCode, IceServer, LeftReason, PeerInfo } from './protocol/protocol.ts';
-export { roomIdOf } from './protocol/room-id.ts';
+export { roomIdOf } from '@doyen/core/internal';
 
 // Shared with `@doyen/webrtc`, which therefore depends on this exact version. Kept separate so that
 // only this export is stripped from the types.

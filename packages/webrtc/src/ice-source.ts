@@ -1,3 +1,4 @@
+import { isLoopback } from '@doyen/core/internal';
 import { Alarm, Backoff } from '@doyen/core/internal';
 import { type IceServer, isIceServers, type SignalingClient } from '@doyen/signaling';
 import type { Faults } from './faults.ts';
@@ -130,13 +131,13 @@ export class IceSource {
 
 /** Neither local development nor a node that hides its address should contact a third party. */
 function defaultServers({ signaling, iceTransportPolicy }: CheckedOptions): Servers {
-  const isLocal = LOOPBACK.test(new URL(signaling).hostname);
+  const isLocal = isLoopback(signaling);
   return isLocal || iceTransportPolicy === 'relay' ? [] : [{ urls: DEFAULT_STUN_URL }];
 }
 
 const DEFAULT_STUN_URL = 'stun:stun.cloudflare.com:3478';
 /** Includes the wildcard addresses, which a server prints when it listens on them. */
-const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
+
 
 const WAIT_MS = 2_000;
 const FIRST_RETRY_MS = 500;

@@ -101,11 +101,16 @@ export function isName(value: unknown): value is string {
 
 /** Whether `value` is a valid `ws:` or `wss:` URL. */
 export function isWebSocketUrl(value: unknown): value is string {
+  return typeof value === 'string' && /^wss?:/i.test(value) && parseUrl(value) !== null;
+}
+
+/** `URL.parse()`, which needs Safari 18. */
+export function parseUrl(text: string): URL | null {
   try {
-    return typeof value === 'string' && /^wss?:/i.test(value) && Boolean(new URL(value));
+    return new URL(text);
   } catch {
-    // The URL is malformed. `URL.canParse()` would not throw, but it needs Safari 17.
-    return false;
+    // The URL is malformed.
+    return null;
   }
 }
 

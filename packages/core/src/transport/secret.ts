@@ -1,3 +1,4 @@
+import { base64url } from '../base/bytes.ts';
 import { formatValue } from '../base/validation.ts';
 
 /**
@@ -10,9 +11,7 @@ import { formatValue } from '../base/validation.ts';
  * const invitation = `${location.origin}/#${secret}`;
  */
 export function createSecret(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(32));
-  const base64 = btoa(String.fromCharCode(...bytes));
-  return base64.replaceAll('+', '-').replaceAll('/', '_').replace('=', '');
+  return base64url(crypto.getRandomValues(new Uint8Array(32)));
 }
 
 /**

@@ -7,7 +7,8 @@ import {
   SIGNAL,
   TEXT,
 } from '@doyen/core/internal';
-import { isRoomId, MAX_META_BYTES } from '../protocol/protocol.ts';
+import { MAX_META_BYTES } from '../protocol/protocol.ts';
+import { isRoomId } from '@doyen/core/internal';
 import { type ClientOptions, SignalingClient } from './client.ts';
 
 /** Options for {@link connectSignaling}. */

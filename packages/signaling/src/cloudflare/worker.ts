@@ -6,8 +6,8 @@
 
 import { warnIfTurnIsOpen } from '../hub/access.ts';
 import { roomOf } from '../hub/gate.ts';
-import type { Removal } from '../hub/hub.ts';
-import { checkRemoval } from '../hub/permission.ts';
+import type { Removal } from '@doyen/core/internal';
+import { checkRemoval } from '@doyen/core/internal';
 import {
   DurableRoom,
   REMOVE_PATH,
@@ -16,11 +16,13 @@ import {
 } from './durable-room.ts';
 import type { RoomContext, RoomNamespace } from './types.ts';
 
-export type { AuthorizeRequest, ErrorSource } from '../hub/access.ts';
-export type { Origins } from '../hub/gate.ts';
-export type { HubMetrics, LogEvent, Removal } from '../hub/hub.ts';
+export type { ErrorSource } from '../hub/access.ts';
+export type { AuthorizeRequest } from '@doyen/core/internal';
+export type { Origins } from '@doyen/core/internal';
+export type { HubMetrics, LogEvent } from '../hub/hub.ts';
+export type { Removal } from '@doyen/core/internal';
 export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
-export type { Permission } from '../hub/permission.ts';
+export type { Permission } from '@doyen/core/internal';
 export type { TurnOptions } from '../hub/turn.ts';
 export type { SignalingRoom, SignalingRoomOptions } from './durable-room.ts';
 export type { RoomContext, RoomNamespace, RoomSocket } from './types.ts';

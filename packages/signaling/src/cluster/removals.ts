@@ -1,4 +1,4 @@
-import type { Removal } from '../hub/presence.ts';
+import type { Removal } from '@doyen/core/internal';
 
 interface PendingRemoval {
   readonly who: Removal;

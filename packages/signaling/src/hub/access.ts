@@ -1,24 +1,15 @@
+import { type AuthorizeRequest, ORIGINS } from '@doyen/core/internal';
 import { FUNCTION, formatDuration, OBJECT, type Rules } from '@doyen/core/internal';
 import type { AccessMessage } from '../protocol/client-messages.ts';
 import { type IceGrant, type IceServer, iceServers, isIceServers } from '../protocol/protocol.ts';
 import { read } from '../protocol/schema.ts';
 import type { Verdict } from './effect.ts';
-import type { Origins } from './gate.ts';
+import type { Origins } from '@doyen/core/internal';
 import type { SignalingLimits } from './limits.ts';
 import type { LogEvent } from './log-event.ts';
-import { type Permission, readPermission } from './permission.ts';
+import { type Permission, readPermission } from '@doyen/core/internal';
 import { issueCredentials, type TurnOptions } from './turn.ts';
-import { TIMED_OUT, within } from './within.ts';
-
-/** Describes a client that is asking to join a room. */
-export interface AuthorizeRequest {
-  readonly room: string;
-  /** The token that the client has sent. */
-  readonly token: string | undefined;
-  /** The page's origin, or `undefined` for non-browser clients. */
-  readonly origin: string | undefined;
-  readonly address: string;
-}
+import { TIMED_OUT, within } from '@doyen/core/internal';
 
 /**
  * The source of an error passed to `onError`.
@@ -73,12 +64,7 @@ export interface AccessOptions {
 
 export const ACCESS: Rules<AccessOptions> = {
   authorize: FUNCTION,
-  // `checkOrigins` checks each entry.
-  origins: {
-    type: 'string',
-    expected: "'*' or an array of 'https://host[:port]'",
-    isMet: (value) => value === '*' || Array.isArray(value),
-  },
+  origins: ORIGINS,
   // `resolveLimits` checks each limit.
   limits: OBJECT,
   // `checkTurn` checks each field.

@@ -1,33 +1,5 @@
-import { checkValue, type Rule } from '@doyen/core/internal';
-import { HELLO_PARAMETER, isRoomId } from '../protocol/protocol.ts';
-
-/**
- * The exact origins that may connect, or `'*'` for any. This only restricts browsers, since other
- * clients can omit the `Origin` header.
- */
-export type Origins = readonly string[] | '*';
-
-const ORIGIN: Rule = {
-  expected: "'https://host[:port]' with no path or trailing slash",
-  isMet: (text) => typeof text === 'string' && URL.canParse(text) && new URL(text).origin === text,
-};
-
-/** @throws TypeError naming the first entry that is not an origin. */
-export function checkOrigins(origins: Origins | undefined, operation: string): void {
-  if (origins === undefined || origins === '*') return;
-  for (const [index, origin] of origins.entries())
-    checkValue(`origins[${index}]`, origin, ORIGIN, operation);
-}
-
-/** Checks a request's origin. Without an allowlist, it must match the server's host and port. */
-export function isOriginAllowed(
-  { origin, host }: { origin?: string | undefined; host?: string | undefined },
-  origins: Origins | undefined,
-): boolean {
-  if (origin === undefined || origins === '*') return true;
-  if (origins !== undefined) return origins.includes(origin);
-  return URL.canParse(origin) && new URL(origin).host === host?.toLowerCase();
-}
+import { HELLO_PARAMETER } from '../protocol/protocol.ts';
+import { isRoomId } from '@doyen/core/internal';
 
 /** Extracts the room id from `{path}/rooms/{room}`, or returns `undefined`. */
 export function roomOf(pathname: string, path: string): string | undefined {

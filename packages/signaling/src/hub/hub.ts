@@ -23,7 +23,8 @@ import { type Connection, type ConnectionState, pingAfterMs } from './hub-connec
 import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';
 import { LogEvent } from './log-event.ts';
-import { Presence, type PresenceState, type Removal } from './presence.ts';
+import { Presence, type PresenceState } from './presence.ts';
+import { type Removal } from '@doyen/core/internal';
 import { type Member, sourceOf } from './room.ts';
 import { type Arrival, Sockets, type SocketsState } from './sockets.ts';
 import { UNSENT_RETRY_MS } from './traffic.ts';
@@ -32,7 +33,6 @@ export type { HelloMessage } from '../protocol/client-messages.ts';
 export type { AllowedVerdict, Effect, SignalOrigin, Verdict } from './effect.ts';
 export { resolveLimits, type SignalingLimits } from './limits.ts';
 export { LogEvent } from './log-event.ts';
-export type { Removal } from './presence.ts';
 export type { Arrival } from './sockets.ts';
 
 /** Options for {@link Hub}. The host supplies randomness and hashing. */

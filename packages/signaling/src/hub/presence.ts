@@ -1,3 +1,4 @@
+import type { Removal } from '@doyen/core/internal';
 import type { LeftReason, ServerMessage } from '../protocol/protocol.ts';
 import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';
@@ -31,13 +32,6 @@ export interface JoinRequest<C> {
   readonly socket: C;
   /** The user or address that the member counts against. See `sourceOf()`. */
   readonly source: string;
-}
-
-/** Selects the members to remove: those that match every given property. */
-export interface Removal {
-  readonly room?: string;
-  readonly user?: string;
-  readonly peer?: string;
 }
 
 /**

@@ -11,7 +11,7 @@ import {
 } from '@doyen/core/internal';
 import { type Backplane, NAMESPACE } from '../cluster/backplane.ts';
 import { ACCESS, type AccessOptions } from '../hub/access.ts';
-import { checkOrigins } from '../hub/gate.ts';
+import { checkOrigins } from '@doyen/core/internal';
 import { checkTurn } from '../hub/turn.ts';
 
 /** Options for `createSignalingServer()`. */

@@ -9,28 +9,17 @@ import type { Duplex } from 'node:stream';
 import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
 import type { Backplane } from '../cluster/backplane.ts';
 import { SharedHub } from '../cluster/shared-hub.ts';
-import {
-  type AuthorizeRequest,
-  addressOf,
-  authorizeClient,
-  emitLog,
-  report,
-  warnIfTurnIsOpen,
-} from '../hub/access.ts';
+import { addressOf, authorizeClient, emitLog, report, warnIfTurnIsOpen } from '../hub/access.ts';
+import { type AuthorizeRequest } from '@doyen/core/internal';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
-import { addressKey, earlyHelloOf, isOriginAllowed, pathOf, roomOf } from '../hub/gate.ts';
-import {
-  type Effect,
-  Hub,
-  type HubMetrics,
-  type HubOptions,
-  LogEvent,
-  type Removal,
-} from '../hub/hub.ts';
+import { addressKey, earlyHelloOf, pathOf, roomOf } from '../hub/gate.ts';
+import { isOriginAllowed } from '@doyen/core/internal';
+import { type Effect, Hub, type HubMetrics, type HubOptions, LogEvent } from '../hub/hub.ts';
+import { type Removal } from '@doyen/core/internal';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
-import { checkRemoval } from '../hub/permission.ts';
+import { checkRemoval } from '@doyen/core/internal';
 import { spreadMsOf } from '../hub/spread.ts';
-import { within } from '../hub/within.ts';
+import { within } from '@doyen/core/internal';
 import type { AccessMessage } from '../protocol/client-messages.ts';
 import { type Closing, closing } from '../protocol/closing.ts';
 import { SUBPROTOCOL, WARMUP_MS } from '../protocol/protocol.ts';
@@ -57,11 +46,13 @@ import {
 export type { Backplane } from '../cluster/backplane.ts';
 export { type NatsBackplaneOptions, natsBackplane } from '../cluster/nats-backplane.ts';
 export { type RedisBackplaneOptions, redisBackplane } from '../cluster/redis-backplane.ts';
-export type { AuthorizeRequest, ErrorSource } from '../hub/access.ts';
-export type { Origins } from '../hub/gate.ts';
-export type { HubMetrics, LogEvent, Removal } from '../hub/hub.ts';
+export type { ErrorSource } from '../hub/access.ts';
+export type { AuthorizeRequest } from '@doyen/core/internal';
+export type { Origins } from '@doyen/core/internal';
+export type { HubMetrics, LogEvent } from '../hub/hub.ts';
+export type { Removal } from '@doyen/core/internal';
 export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
-export type { Permission } from '../hub/permission.ts';
+export type { Permission } from '@doyen/core/internal';
 export type { TurnOptions } from '../hub/turn.ts';
 export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
 

@@ -92,7 +92,6 @@ export type ErrorCode = (typeof ERROR_CODES)[number];
  * @param text - The string to check.
  * @returns `true` if it consists of 22 to 64 base64url characters.
  */
-export const isRoomId = (text: string): boolean => /^[A-Za-z0-9_-]{22,64}$/.test(text);
 
 /** A peer id, resume token or instance id. */
 export const id = v.pipe(v.string(), v.maxLength(MAX_ID_LENGTH), v.nonEmpty());

@@ -1,4 +1,5 @@
-import type { AccessOptions, AuthorizeRequest } from '../../src/hub/access.ts';
+import type { AccessOptions } from '../../src/hub/access.ts';
+import type { AuthorizeRequest } from '@doyen/core/internal';
 
 /** What the hooks below have received since this was last drained. */
 export const hookCalls: unknown[] = [];

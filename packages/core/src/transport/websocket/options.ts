@@ -4,7 +4,7 @@ import {
   checkValue,
   FUNCTION,
   integer,
-  type Rule,
+  parseUrl, type Rule,
   type Rules,
 } from '../../base/validation.ts';
 import { checkSecret } from '../secret.ts';
@@ -64,10 +64,5 @@ const RULES: Rules<WebSocketOptions> = {
 };
 
 function isAddress(value: unknown): boolean {
-  try {
-    return typeof value === 'string' && /^wss?:$/.test(new URL(value).protocol);
-  } catch {
-    // The error for the option quotes the value that is not a URL.
-    return false;
-  }
+  return typeof value === 'string' && /^wss?:$/.test(parseUrl(value)?.protocol ?? '');
 }

@@ -1,4 +1,5 @@
-import { sha256 } from './sha256.ts';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { base64url } from '../base/bytes.ts';
 
 // Domain separation from other hashes of the cluster name.
 const PREFIX = 'doyen.room.v1:';
@@ -12,5 +13,8 @@ const PREFIX = 'doyen.room.v1:';
  * @returns 43 base64url characters.
  */
 export function roomIdOf(cluster: string): string {
-  return sha256(PREFIX + cluster);
+  return base64url(sha256(new TextEncoder().encode(PREFIX + cluster)));
 }
+
+/** Whether a string has the format of a room id. */
+export const isRoomId = (text: string): boolean => /^[A-Za-z0-9_-]{22,64}$/.test(text);

@@ -1,14 +1,31 @@
-import { checkRequired, formatValue, type Rule, type Rules } from '@doyen/core/internal';
-import { isRoomId } from '../protocol/protocol.ts';
-import type { Removal } from './presence.ts';
+import { checkRequired, formatValue, type Rule, type Rules } from '../base/validation.ts';
+import { isRoomId } from './room-id.ts';
+
+/** Describes a client that is asking to join a room. */
+export interface AuthorizeRequest {
+  /** `roomIdOf(cluster)` for a public room, or a stable hash of a private room's secret and cluster. */
+  readonly room: string;
+  /** The token that the client has sent. */
+  readonly token: string | undefined;
+  /** The page's origin, or `undefined` for non-browser clients. */
+  readonly origin: string | undefined;
+  readonly address: string;
+}
+
+/** Selects the members to remove: those that match every given property. */
+export interface Removal {
+  readonly room?: string;
+  readonly user?: string;
+  readonly peer?: string;
+}
 
 /**
  * Return this from `authorize` instead of `true` to identify the user or set an expiration time.
  */
 export interface Permission {
   /**
-   * Your user id, 1 to 256 characters. Per-address limits also apply per user, and `remove()` can
-   * select by it.
+   * Your user id, 1 to 256 characters. Members can be removed by it, and a signaling server's
+   * per-address limits also apply per user.
    */
   readonly user?: string;
   /**
