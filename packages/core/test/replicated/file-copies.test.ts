@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withResolvers } from '../../src/base/promise.ts';
 import { tabs } from '../../src/engines/tabs/index.ts';
 import { replicated } from '../../src/features/replicated/index.ts';
@@ -61,6 +61,15 @@ describe('saved copies in a file store', () => {
     const names = (await readdir(folder)).filter((name) => name.includes('.journal'));
     return names.map((name) => path.join(folder, name));
   }
+
+  it('R28: a copy in a store survives a year of silence', async () => {
+    await (await restart(alone())).actions.add('x');
+    await node?.leave();
+    const { now } = Date;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + 366 * 86_400_000);
+    onTestFinished(() => clock.mockRestore());
+    expect((await restart(alone())).value).toEqual(['x']);
+  });
 
   it('R21: resumes after a restart, and forget() leaves no file', async () => {
     await (await restart(alone())).actions.add('x');

@@ -50,7 +50,7 @@ export function openCopies(
   if (topology.kind !== 'devices') return null;
   const open = topology.journal ?? ('indexedDB' in globalThis ? browserJournals() : null);
   if (!open) return null;
-  const device = { open, clock: host };
+  const device = { open, clock: host, isPermanent: topology.hasStore && open === topology.journal };
   return new DeviceCopies(node, device, new Scope(node, topology, owner), listener);
 }
 

@@ -11,7 +11,7 @@ import {
 } from './journal.ts';
 import { FORGET_SECONDS, WAIT_SECONDS, within } from './turns.ts';
 
-/** For each journal's key, a time that none of its copies is older than, or `CLEARED`. It also holds `GENERATION`. */
+/** For each journal's key, a time that none of its copies is older than, `NEVER` or `CLEARED`. It also holds `GENERATION`. */
 type Listing = Map<string, number>;
 /** Sets the time of a key or, with `null`, removes the key. An entry is an array of changes. */
 type Change = [key: string, since: number | null];
@@ -35,8 +35,10 @@ export class CopiesIndex {
    * concurrent `forgetAll()` finds the key, or this finds the new generation.
    */
   async add(key: string): Promise<void> {
-    const now = this.#device.clock.wallNow();
-    const listing = await this.#update((known) => (known.has(key) ? null : [key, now]));
+    const { clock, isPermanent } = this.#device;
+    // A room without a store can share this index with an `indexedDbStore()`, and would sweep its copies.
+    const since = isPermanent ? NEVER : clock.wallNow();
+    const listing = await this.#update((known) => (known.has(key) ? null : [key, since]));
     if (generationIn(listing) !== generationOf(key))
       throw new Error('the copies have been deleted');
   }
@@ -194,4 +196,5 @@ const entrySchema = v.array(v.tuple([v.string(), v.nullable(v.number())]));
 const INDEX_KEY = 'copies';
 const GENERATION = 'generation';
 const CLEARED = -1;
+const NEVER = Number.MAX_SAFE_INTEGER;
 const BLOCKED_SECONDS = 1;

@@ -12,6 +12,8 @@ import { applyPatch, type Patch } from '../../value/patch.ts';
 export interface Device {
   open(key: string): Journal;
   readonly clock: Clock & { wallNow(): number };
+  /** Whether copies never expire, because the application has chosen where they go (R28). */
+  readonly isPermanent?: boolean;
 }
 
 /** Identifies one version of a page's copy. */
@@ -133,7 +135,7 @@ export class CopiesJournal {
   }
 
   #isExpired({ savedAt }: Copy): boolean {
-    return this.#device.clock.wallNow() - savedAt >= EXPIRY_MS;
+    return !this.#device.isPermanent && this.#device.clock.wallNow() - savedAt >= EXPIRY_MS;
   }
 
   /** Appends an entry, and replays those that came before it. */
