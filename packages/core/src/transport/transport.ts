@@ -44,6 +44,9 @@ export interface Transport {
 
   /** Resends possibly lost messages over another link. See `combine()`. @internal */
   readonly redeliver?: object;
+
+  /** Whether `combine()` can rely on this transport where others are unsupported. @internal */
+  readonly isFallback?: boolean;
 }
 
 /** Identifies the node that starts the transport. */

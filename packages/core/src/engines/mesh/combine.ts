@@ -18,7 +18,8 @@ import { type Redeliver, Redelivery } from './machine/members/redelivery.ts';
  * (M14).
  *
  * Discovery completes when it has completed on every transport. If one transport fails to start,
- * `start()` closes the others and rethrows the error.
+ * `start()` closes the others and rethrows the error. Beside `websocket()`, an unsupported transport
+ * is only a `peer-unreachable` fault, so that a browser without WebRTC can join.
  *
  * @param transports - One or more transports that have not been started.
  * @returns A transport for one node.
@@ -66,7 +67,7 @@ class CombinedTransport implements Transport {
     signal.addEventListener('abort', () => void this.close(), { signal: end });
     try {
       this.#transports.forEach((transport, index) => {
-        transport.start(this.#handlerOf(index, handler), { ...options, signal: end });
+        this.#startOne(transport, this.#handlerOf(index, handler), { ...options, signal: end });
       });
     } catch (error) {
       void this.close();
@@ -86,6 +87,18 @@ class CombinedTransport implements Transport {
     const closing = this.#transports.map(async (transport) => transport.close());
     this.#end.abort();
     await Promise.all(closing);
+  }
+
+  #startOne(transport: Transport, handler: TransportHandler, options: TransportStartOptions): void {
+    try {
+      transport.start(handler, options);
+    } catch (error) {
+      const { code, message } = Object(error);
+      const hasFallback = this.#transports.some(({ isFallback }) => isFallback);
+      if (code !== 'unsupported' || transport.isFallback || !hasFallback) throw error;
+      handler.fault('peer-unreachable', `Continuing over WebSockets only. ${message}`, error);
+      handler.discovery(0);
+    }
   }
 
   /** Prefixes link keys with the transport's index, since keys are only unique per transport. */

@@ -19,6 +19,7 @@ type Options = Pick<WebSocketOptions, 'secret' | 'maxLinks'>;
 
 /** Runs links over the sockets that it dials and accepts. */
 export class SocketTransport implements Transport {
+  readonly isFallback = true;
   readonly #options: Options;
   readonly #endpointsOf: (start: Start) => Endpoint[];
   readonly #end = new AbortController();
