@@ -218,12 +218,13 @@ export const PROJECTS = [
   {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
-    seconds: 65,
+    seconds: 170,
     isRealTime: true,
     include: [
       'packages/core/test/runtimes/*.test.ts',
       'packages/signaling/test/hosts/workerd.test.ts',
       'packages/webrtc/test/native/access-workerd.test.ts',
+      'packages/webrtc/test/{durable-room,replicas}/*.test.ts',
     ],
   },
   {

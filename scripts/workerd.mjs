@@ -13,6 +13,7 @@ import { root } from './workspace.mjs';
  * @param {string} options.folder
  * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} options.source The worker's source.
  * @param {Readonly<Record<string, string>>} options.objects Durable Object class names, keyed by binding.
+ * @param {Readonly<Record<string, string>>} [options.vars] Variables and secrets for `env`.
  * @param {string} [options.host] The address to listen on.
  * @param {number} [options.port] Defaults to any free port.
  * @param {(text: string) => void} [options.print] Receives the runtime's and the worker's output.
@@ -21,13 +22,15 @@ export async function startWorkerd({
   folder,
   source,
   objects,
+  vars = {},
   host = '127.0.0.1',
   port = 0,
   print = (text) => process.stderr.write(text),
 }) {
+  mkdirSync(folder, { recursive: true });
   await bundle(folder, source);
   const config = path.join(folder, 'config.capnp');
-  writeFileSync(config, configOf({ folder, objects, address: `${host}:${port}` }));
+  writeFileSync(config, configOf({ folder, objects, vars, address: `${host}:${port}` }));
   const workerd = path.join(root, 'node_modules/.bin/workerd');
   const child = spawn(workerd, ['serve', config, '--control-fd=1'], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -71,12 +74,15 @@ async function bundle(folder, source) {
   });
 }
 
-/** @param {{ folder: string, objects: Readonly<Record<string, string>>, address: string }} options */
-function configOf({ folder, objects, address }) {
+/** @param {{ folder: string, objects: Readonly<Record<string, string>>, vars: object, address: string }} options */
+function configOf({ folder, objects, vars, address }) {
   const storage = path.join(folder, 'storage');
   mkdirSync(storage, { recursive: true });
   const list = (/** @type {(binding: string, name: string) => string} */ line) =>
     Object.entries(objects).map(([binding, name]) => `    ${line(binding, name)},\n`);
+  const texts = Object.entries(vars).map(
+    ([name, text]) => `    (name = "${name}", text = ${JSON.stringify(text)}),\n`,
+  );
   return `using Workerd = import "/workerd/workerd.capnp";
 const config :Workerd.Config = (
   services = [
@@ -92,7 +98,7 @@ const worker :Workerd.Worker = (
 ${list((_, name) => `(className = "${name}", uniqueKey = "${name}", enableSql = true)`).join('')}  ],
   durableObjectStorage = (localDisk = "storage"),
   bindings = [
-${list((binding, name) => `(name = "${binding}", durableObjectNamespace = "${name}")`).join('')}  ],
+${list((binding, name) => `(name = "${binding}", durableObjectNamespace = "${name}")`).join('')}${texts.join('')}  ],
 );
 `;
 }

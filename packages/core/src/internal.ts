@@ -5,6 +5,11 @@
  * @packageDocumentation
  */
 
+export * from './access/origins.ts';
+export * from './access/permission.ts';
+export * from './access/room-id.ts';
+export * from './access/within.ts';
+export { base64url } from './base/bytes.ts';
 export { MAX_TIMER_MS } from './base/clock.ts';
 export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
@@ -20,8 +25,4 @@ export { Alarm } from './platform/worker-timer.ts';
 export { declareSecret } from './transport/declare-secret.ts';
 export type { SharedSecret } from './transport/proof.ts';
 export { checkSecret, createSecret } from './transport/secret.ts';
-export * from './access/origins.ts';
-export * from './access/permission.ts';
-export * from './access/room-id.ts';
-export * from './access/within.ts';
-export { base64url } from './base/bytes.ts';
+export { type RoomServerOptions, roomServer } from './transport/websocket/room-server.ts';

@@ -3,6 +3,8 @@
  *
  * @packageDocumentation
  */
+
+export { roomIdOf } from '@doyen/core/internal';
 export { SignalingClient, type SignalingState } from './client/client.ts';
 export { connectSignaling, type SignalingOptions } from './client/connect.ts';
 export {
@@ -17,7 +19,6 @@ export {
 } from './client/events.ts';
 export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
 export type { ErrorCode, IceServer, LeftReason, PeerInfo } from './protocol/protocol.ts';
-export { roomIdOf } from '@doyen/core/internal';
 
 // Shared with `@doyen/webrtc`, which therefore depends on this exact version. Kept separate so that
 // only this export is stripped from the types.

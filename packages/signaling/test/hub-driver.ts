@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import type { Removal } from '@doyen/core/internal';
 import { type Effect, Hub, type HubState, type LogEvent, type Verdict } from '../src/hub/hub.ts';
-import { type Removal } from '@doyen/core/internal';
 import { resolveLimits, type SignalingLimits } from '../src/hub/limits.ts';
 import { PING, PONG } from '../src/protocol/protocol.ts';
 

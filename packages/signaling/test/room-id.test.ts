@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
+import { isRoomId } from '@doyen/core/internal';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { roomIdOf } from '../src/index.ts';
-import { isRoomId } from '@doyen/core/internal';
 import { sha256 } from '../src/protocol/sha256.ts';
 
 const digestOfNode = (text: string) => createHash('sha256').update(text).digest('base64url');

@@ -1,5 +1,4 @@
-import { isLoopback } from '@doyen/core/internal';
-import { Alarm, Backoff } from '@doyen/core/internal';
+import { Alarm, Backoff, isLoopback } from '@doyen/core/internal';
 import { type IceServer, isIceServers, type SignalingClient } from '@doyen/signaling';
 import type { Faults } from './faults.ts';
 import { type CheckedOptions, hasTurnServer } from './options.ts';
@@ -137,7 +136,6 @@ function defaultServers({ signaling, iceTransportPolicy }: CheckedOptions): Serv
 
 const DEFAULT_STUN_URL = 'stun:stun.cloudflare.com:3478';
 /** Includes the wildcard addresses, which a server prints when it listens on them. */
-
 
 const WAIT_MS = 2_000;
 const FIRST_RETRY_MS = 500;

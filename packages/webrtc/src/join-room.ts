@@ -14,9 +14,12 @@ import {
 import {
   ANYTHING,
   checkRequired,
+  checkSecret,
   FUNCTION,
+  isWebSocketUrl,
   OBJECT,
   type Rules,
+  roomServer,
   SIGNAL,
   shortHash,
 } from '@doyen/core/internal';
@@ -36,13 +39,19 @@ export type { RtcImplementation } from './rtc.ts';
 /** Options for `joinRoom()`: its own, and those of `join()`, `webrtc()` and `replicated()`. */
 export interface RoomOptions<State, A extends Actions<State>>
   extends Omit<JoinOptions, 'transport'>,
-    WebRtcOptions,
+    Partial<WebRtcOptions>,
     ReplicatedOptions<State, A> {
   /** A JSON object or array, used if the room has no state yet. */
   readonly initial: State;
   /**
+   * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object keeps
+   * the state between visits, and relays for browsers without WebRTC. It receives the `token`, and sees the
+   * state, but not the `secret`. With `signaling` as well, devices carry on together while it is down.
+   */
+  readonly server?: string;
+  /**
    * Receives the room's transport and returns the one to use, for example to `combine()` it with
-   * `websocket()`. Pass the room's `secret` to every transport that you add.
+   * another. Pass the room's `secret` to every transport that you add.
    */
   readonly wrapTransport?: (transport: Transport) => Transport;
   /**
@@ -74,13 +83,14 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
  * rejected, so listen for `rollback`. Only `quorum()` makes a result final.
  *
- * Pages with different `user`s share no saved copies, and meet only over WebRTC, even in one browser.
+ * Pages with different `user`s share no saved copies, and meet only over the network, even in one browser.
  * At logout, call `forgetAll()` from `@doyen/core/replicated`.
  *
  * Outside browsers there is no `tabs()`, and the state is saved only in a `store`. Without one, it logs
  * a warning unless `persist` is `false`.
  *
- * @param options - See {@link RoomOptions}. `cluster`, `signaling`, `initial` and `actions` are required.
+ * @param options - See {@link RoomOptions}. `cluster`, `initial` and `actions` are required, and
+ * `signaling`, `server` or both.
  * @returns The room, once it is ready. A page that finds nobody continues from this device's copy, or
  * from `initial`. There is no timeout: pass `signal` to give up, or to leave later.
  * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
@@ -101,6 +111,9 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   options: RoomOptions<State, A>,
 ): Promise<Room<State, A>> {
   checkRequired(RULES, options, ['initial', 'actions'], 'joinRoom()');
+  if (options.signaling === undefined && options.server === undefined)
+    throw new TypeError(NO_SERVER);
+  if ('secret' in options) checkSecret(options.secret, 'joinRoom()');
   const { cluster, secret, user, initial, previous, signal } = options;
   const identity = JSON.stringify([cluster, secret, user]);
   const kept = previous && OPEN_ROOMS.get(previous.node);
@@ -137,9 +150,15 @@ async function whenReady(
 }
 
 function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
-  const remote = webrtc(pick(options, WEBRTC_RULES));
-  // A server has no other tabs, and `tabs()` would advise it to use HTTPS to get Web Locks.
-  const transport = isBrowser() ? combine(tabsOf(options.user), remote) : combine(remote);
+  const { server, signaling } = options;
+  const network = pick(options, WEBRTC_RULES);
+  const transport = combine(
+    // A process has no other tabs, and `tabs()` would advise it to use HTTPS to get Web Locks.
+    ...(isBrowser() ? [tabsOf(options.user)] : []),
+    // Before WebRTC, so that the object counts as the room's first member (R24a).
+    ...(server === undefined ? [] : [roomServer({ ...network, server })]),
+    ...(signaling === undefined ? [] : [webrtc({ ...network, signaling })]),
+  );
   return join({
     ...pick(options, JOIN_RULES),
     transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
@@ -157,10 +176,11 @@ function tabsOf(user: string | undefined): Transport {
 /** Includes workers, which have no `document`. */
 const isBrowser = (): boolean => 'indexedDB' in globalThis;
 
+const NO_SERVER =
+  "joinRoom(): pass signaling ('wss://signal.example/v1'), server (the URL of a durableRoom() Worker), or both.";
 const NOT_SAVED =
   '[doyen] joinRoom(): the state is not saved in this process, because it has no IndexedDB. Pass an id and a store such as fileStore(), or persist: false to keep it in memory only.';
 
-/** Keeps an explicit `undefined`, so that `webrtc()` still refuses a missing secret. */
 function pick<Options, Name extends keyof Options>(options: Options, names: Record<Name, unknown>) {
   const entries = Object.entries(options as object).filter(([name]) => Object.hasOwn(names, name));
   return Object.fromEntries(entries) as Pick<Options, Name>;
@@ -189,12 +209,12 @@ const JOIN_RULES: Rules<Omit<JoinOptions, 'transport'>> = {
 const WEBRTC_RULES: Rules<WebRtcOptions> = {
   signaling: ANYTHING,
   secret: ANYTHING,
-  token: ANYTHING,
+  token: FUNCTION,
   iceServers: ANYTHING,
   iceTransportPolicy: ANYTHING,
   maxLinks: ANYTHING,
   rtc: ANYTHING,
-  WebSocket: ANYTHING,
+  WebSocket: FUNCTION,
 };
 const STATE_RULES: Rules<ReplicatedOptions<unknown, Actions<unknown>>> = {
   actions: OBJECT,
@@ -209,6 +229,7 @@ const RULES: Rules<AnyOptions> = {
   ...WEBRTC_RULES,
   ...STATE_RULES,
   initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
+  server: { type: 'string', expected: 'a ws: or wss: URL', isMet: isWebSocketUrl },
   wrapTransport: FUNCTION,
   onProgress: FUNCTION,
   previous: { expected: 'a room', isMet: (value) => Object(value).node !== undefined },

@@ -56,7 +56,7 @@ export interface WebRtcOptions {
    */
   readonly maxLinks?: number;
   /**
-   * The WebRTC implementation. In Node, pass the module `node-datachannel/polyfill` (0.33), on the
+   * The WebRTC implementation. In Node, Deno and Bun, pass the module `node-datachannel/polyfill` (0.33), on the
    * main thread. It can keep the process alive after `leave()`, so end with `process.exit()`.
    *
    * @defaultValue the platform's

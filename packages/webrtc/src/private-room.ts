@@ -18,7 +18,7 @@ export class PrivateRoom implements Room {
     this.#secret = secret;
     this.#cluster = cluster;
     this.#key = this.#secret.prove('signals', cluster);
-    this.id = roomIdOf(this.#secret.prove('room', cluster).join());
+    this.id = roomIdOf(secret.roomKey(cluster));
   }
 
   seal(text: string): string {

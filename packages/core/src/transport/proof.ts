@@ -22,6 +22,14 @@ export class SharedSecret {
     return new Uint8Array(hmac(sha256, this.#key, text));
   }
 
+  /**
+   * Returns the key to a private room's Durable Object. The room's id is the hash of this key, so a
+   * signaling server, which sees only the id, cannot enter.
+   */
+  roomKey(cluster: string): string {
+    return this.prove('room', cluster).join();
+  }
+
   /** Verifies a proof in constant time, to prevent timing attacks. */
   isProof(bytes: Uint8Array, ...parts: readonly string[]): boolean {
     const proof = this.prove(...parts);

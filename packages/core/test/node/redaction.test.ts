@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { redactUrls } from '../../src/base/redact.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { simulate } from '../../src/testing/index.ts';
-import { websocket } from '../../src/transport/websocket/transport.ts';
+import { websocket } from '../../src/transport/websocket/index.ts';
 
 test.each([
   ['GET https://ada:pw@app.example/a?token=1&b=/c failed', 'GET https://app.example/a failed'],

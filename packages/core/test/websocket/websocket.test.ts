@@ -1,7 +1,13 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { combine, type DoyenNode, join, type Transport } from '../../src/index.ts';
+import {
+  combine,
+  type DoyenNode,
+  join,
+  type Transport,
+  type TransportHandler,
+} from '../../src/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
 import { ListeningEndpoint } from './listening-endpoint.ts';
@@ -175,9 +181,15 @@ describe('WebSocket links', () => {
       server.on('connection', (socket) => transport.accept(socket));
       return start(transport, `replica ${index}`);
     });
-    for (const recorder of recorders) {
+    const spies = new Map(
+      recorders.map((recorder) => [
+        recorder,
+        vi.spyOn<TransportHandler, 'linkUp'>(recorder, 'linkUp'),
+      ]),
+    );
+    for (const [recorder, linkUp] of spies) {
       await vi.waitUntil(() => recorder.links.length === 2 && recorder.of('discovery')[0], WITHIN);
-      expect(recorder.of('linkUp').map(({ info }) => info?.cost)).toEqual([2, 3]);
+      expect(linkUp.mock.calls.map(([, info]) => info?.cost)).toEqual([2, 3]);
       expect(recorder.of('fault')).toEqual([]);
     }
   });

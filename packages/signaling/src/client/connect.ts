@@ -2,13 +2,13 @@ import {
   byteLength,
   checkRequired,
   FUNCTION,
+  isRoomId,
   isWebSocketUrl,
   type Rules,
   SIGNAL,
   TEXT,
 } from '@doyen/core/internal';
 import { MAX_META_BYTES } from '../protocol/protocol.ts';
-import { isRoomId } from '@doyen/core/internal';
 import { type ClientOptions, SignalingClient } from './client.ts';
 
 /** Options for {@link connectSignaling}. */

@@ -1,17 +1,21 @@
-import { checkOptions, FUNCTION } from '@doyen/core/internal';
+import {
+  base64url,
+  checkOptions,
+  checkOrigins,
+  checkRemoval,
+  FUNCTION,
+  isOriginAllowed,
+  isRoomId,
+} from '@doyen/core/internal';
 import { ACCESS, type AccessOptions, addressOf, authorizeClient, emitLog } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
 import { addressKey, earlyHelloOf } from '../hub/gate.ts';
-import { checkOrigins, isOriginAllowed } from '@doyen/core/internal';
 import { type Effect, Hub, type HubMetrics, type HubState, LogEvent } from '../hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
-import { checkRemoval } from '@doyen/core/internal';
 import { checkTurn } from '../hub/turn.ts';
-import { base64url } from '@doyen/core/internal';
 import type { AccessMessage } from '../protocol/client-messages.ts';
 import { closing } from '../protocol/closing.ts';
 import { CLOSE, PING, PONG, SUBPROTOCOL } from '../protocol/protocol.ts';
-import { isRoomId } from '@doyen/core/internal';
 import { sha256 } from '../protocol/sha256.ts';
 import type { AutoResponse, RoomContext, RoomSocket } from './types.ts';
 

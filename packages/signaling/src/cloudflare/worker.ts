@@ -4,10 +4,10 @@
  * @packageDocumentation
  */
 
-import { warnIfTurnIsOpen } from '../hub/access.ts';
-import { roomOf } from '../hub/gate.ts';
 import type { Removal } from '@doyen/core/internal';
 import { checkRemoval } from '@doyen/core/internal';
+import { warnIfTurnIsOpen } from '../hub/access.ts';
+import { roomOf } from '../hub/gate.ts';
 import {
   DurableRoom,
   REMOVE_PATH,
@@ -16,13 +16,10 @@ import {
 } from './durable-room.ts';
 import type { RoomContext, RoomNamespace } from './types.ts';
 
+export type { AuthorizeRequest, Origins, Permission, Removal } from '@doyen/core/internal';
 export type { ErrorSource } from '../hub/access.ts';
-export type { AuthorizeRequest } from '@doyen/core/internal';
-export type { Origins } from '@doyen/core/internal';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
-export type { Removal } from '@doyen/core/internal';
 export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
-export type { Permission } from '@doyen/core/internal';
 export type { TurnOptions } from '../hub/turn.ts';
 export type { SignalingRoom, SignalingRoomOptions } from './durable-room.ts';
 export type { RoomContext, RoomNamespace, RoomSocket } from './types.ts';
@@ -88,5 +85,9 @@ export async function removeMembers(
     method: 'POST',
     body: JSON.stringify(who),
   });
-  await rooms.get(rooms.idFromName(who.room)).fetch(request);
+  const { ok } = await rooms.get(rooms.idFromName(who.room)).fetch(request);
+  if (!ok)
+    throw new TypeError(
+      "removeMembers(): rooms is not bound to a signalingRoom(). For a durableRoom(), import removeMembers from '@doyen/core/cloudflare'.",
+    );
 }

@@ -1,6 +1,6 @@
-import type { Ids } from '../hub/ids.ts';
 import type { Removal } from '@doyen/core/internal';
 import { within } from '@doyen/core/internal';
+import type { Ids } from '../hub/ids.ts';
 import type { Backplane } from './backplane.ts';
 import {
   type Heartbeat,

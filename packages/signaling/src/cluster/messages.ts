@@ -1,10 +1,9 @@
+import type { Removal } from '@doyen/core/internal';
+import { checkRemoval, isRoomId } from '@doyen/core/internal';
 import * as v from 'valibot';
 import type { Verdict } from '../hub/hub.ts';
-import type { Removal } from '@doyen/core/internal';
 import type { SignalingLimits } from '../hub/limits.ts';
-import { checkRemoval } from '@doyen/core/internal';
 import { CLOSE, iceGrant, id, ref } from '../protocol/protocol.ts';
-import { isRoomId } from '@doyen/core/internal';
 import { count, parseJson, read } from '../protocol/schema.ts';
 
 /** The maximum number of other instances that one instance tracks. */

@@ -1,6 +1,13 @@
-import { byteLength } from '@doyen/core/internal';
-import { type Arrival, type Effect, Hub, type HubMetrics, type HubOptions, type SignalOrigin, type Verdict } from '../hub/hub.ts';
-import { type Removal } from '@doyen/core/internal';
+import { byteLength, type Removal } from '@doyen/core/internal';
+import {
+  type Arrival,
+  type Effect,
+  Hub,
+  type HubMetrics,
+  type HubOptions,
+  type SignalOrigin,
+  type Verdict,
+} from '../hub/hub.ts';
 import { spreadMsOf } from '../hub/spread.ts';
 import { Traffic, UNSENT_RETRY_MS } from '../hub/traffic.ts';
 import { parseClientMessage, parseEarlyHello, refOf } from '../protocol/client-messages.ts';

@@ -1,15 +1,23 @@
-import { type AuthorizeRequest, ORIGINS } from '@doyen/core/internal';
-import { FUNCTION, formatDuration, OBJECT, type Rules } from '@doyen/core/internal';
+import type { Origins } from '@doyen/core/internal';
+import {
+  type AuthorizeRequest,
+  FUNCTION,
+  formatDuration,
+  OBJECT,
+  ORIGINS,
+  type Permission,
+  type Rules,
+  readPermission,
+  TIMED_OUT,
+  within,
+} from '@doyen/core/internal';
 import type { AccessMessage } from '../protocol/client-messages.ts';
 import { type IceGrant, type IceServer, iceServers, isIceServers } from '../protocol/protocol.ts';
 import { read } from '../protocol/schema.ts';
 import type { Verdict } from './effect.ts';
-import type { Origins } from '@doyen/core/internal';
 import type { SignalingLimits } from './limits.ts';
 import type { LogEvent } from './log-event.ts';
-import { type Permission, readPermission } from '@doyen/core/internal';
 import { issueCredentials, type TurnOptions } from './turn.ts';
-import { TIMED_OUT, within } from '@doyen/core/internal';
 
 /**
  * The source of an error passed to `onError`.

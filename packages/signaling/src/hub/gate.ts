@@ -1,5 +1,5 @@
-import { HELLO_PARAMETER } from '../protocol/protocol.ts';
 import { isRoomId } from '@doyen/core/internal';
+import { HELLO_PARAMETER } from '../protocol/protocol.ts';
 
 /** Extracts the room id from `{path}/rooms/{room}`, or returns `undefined`. */
 export function roomOf(pathname: string, path: string): string | undefined {

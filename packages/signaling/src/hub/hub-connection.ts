@@ -1,6 +1,6 @@
+import type { Removal } from '@doyen/core/internal';
 import type { HelloMessage } from '../protocol/client-messages.ts';
 import type { SignalingLimits } from './limits.ts';
-import type { Removal } from '@doyen/core/internal';
 import type { Member } from './room.ts';
 import { Traffic } from './traffic.ts';
 

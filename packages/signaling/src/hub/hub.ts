@@ -1,5 +1,5 @@
 // The signaling state machine. It is free of I/O, so that Node and Durable Objects can share it.
-import { byteLength } from '@doyen/core/internal';
+import { byteLength, type Removal } from '@doyen/core/internal';
 import {
   type AccessMessage,
   type ClientMessage,
@@ -24,7 +24,6 @@ import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';
 import { LogEvent } from './log-event.ts';
 import { Presence, type PresenceState } from './presence.ts';
-import { type Removal } from '@doyen/core/internal';
 import { type Member, sourceOf } from './room.ts';
 import { type Arrival, Sockets, type SocketsState } from './sockets.ts';
 import { UNSENT_RETRY_MS } from './traffic.ts';

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import {
   checkOptions,
+  checkOrigins,
   FUNCTION,
   formatValue,
   hasMethods,
@@ -11,7 +12,6 @@ import {
 } from '@doyen/core/internal';
 import { type Backplane, NAMESPACE } from '../cluster/backplane.ts';
 import { ACCESS, type AccessOptions } from '../hub/access.ts';
-import { checkOrigins } from '@doyen/core/internal';
 import { checkTurn } from '../hub/turn.ts';
 
 /** Options for `createSignalingServer()`. */

@@ -6,20 +6,22 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import {
+  type AuthorizeRequest,
+  checkRemoval,
+  isOriginAllowed,
+  type Removal,
+  within,
+} from '@doyen/core/internal';
 import { type ServerOptions, type WebSocket, WebSocketServer } from 'ws';
 import type { Backplane } from '../cluster/backplane.ts';
 import { SharedHub } from '../cluster/shared-hub.ts';
 import { addressOf, authorizeClient, emitLog, report, warnIfTurnIsOpen } from '../hub/access.ts';
-import { type AuthorizeRequest } from '@doyen/core/internal';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
 import { addressKey, earlyHelloOf, pathOf, roomOf } from '../hub/gate.ts';
-import { isOriginAllowed } from '@doyen/core/internal';
 import { type Effect, Hub, type HubMetrics, type HubOptions, LogEvent } from '../hub/hub.ts';
-import { type Removal } from '@doyen/core/internal';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
-import { checkRemoval } from '@doyen/core/internal';
 import { spreadMsOf } from '../hub/spread.ts';
-import { within } from '@doyen/core/internal';
 import type { AccessMessage } from '../protocol/client-messages.ts';
 import { type Closing, closing } from '../protocol/closing.ts';
 import { SUBPROTOCOL, WARMUP_MS } from '../protocol/protocol.ts';
@@ -43,16 +45,13 @@ import {
   type SignalingServerOptions,
 } from './server-options.ts';
 
+export type { AuthorizeRequest, Origins, Permission, Removal } from '@doyen/core/internal';
 export type { Backplane } from '../cluster/backplane.ts';
 export { type NatsBackplaneOptions, natsBackplane } from '../cluster/nats-backplane.ts';
 export { type RedisBackplaneOptions, redisBackplane } from '../cluster/redis-backplane.ts';
 export type { ErrorSource } from '../hub/access.ts';
-export type { AuthorizeRequest } from '@doyen/core/internal';
-export type { Origins } from '@doyen/core/internal';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
-export type { Removal } from '@doyen/core/internal';
 export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
-export type { Permission } from '@doyen/core/internal';
 export type { TurnOptions } from '../hub/turn.ts';
 export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
 

@@ -1,5 +1,5 @@
-import { digest } from 'lib0/hash/sha256';
 import { base64url } from '@doyen/core/internal';
+import { digest } from 'lib0/hash/sha256';
 
 /**
  * Returns the SHA-256 of a string's UTF-8 encoding, as base64url. `crypto.subtle` does not fit: it is

@@ -1,5 +1,5 @@
-import type { HubMetrics } from '../../src/hub/hub.ts';
 import type { Removal } from '@doyen/core/internal';
+import type { HubMetrics } from '../../src/hub/hub.ts';
 import type { OptionsName } from './options.ts';
 
 /** Adapts a signaling server to the contract tests. */

@@ -1,5 +1,5 @@
-import type { AccessOptions } from '../../src/hub/access.ts';
 import type { AuthorizeRequest } from '@doyen/core/internal';
+import type { AccessOptions } from '../../src/hub/access.ts';
 
 /** What the hooks below have received since this was last drained. */
 export const hookCalls: unknown[] = [];

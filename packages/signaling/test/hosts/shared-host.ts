@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { HubMetrics } from '../../src/hub/hub.ts';
 import type { Removal } from '@doyen/core/internal';
+import type { HubMetrics } from '../../src/hub/hub.ts';
 import {
   type Backplane,
   createSignalingServer,

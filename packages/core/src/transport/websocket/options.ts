@@ -4,7 +4,8 @@ import {
   checkValue,
   FUNCTION,
   integer,
-  parseUrl, type Rule,
+  parseUrl,
+  type Rule,
   type Rules,
 } from '../../base/validation.ts';
 import { checkSecret } from '../secret.ts';

@@ -44,11 +44,18 @@ export const CLOSE = {
   done: 1000,
   /** The node had already left when the socket arrived. */
   left: 1001,
+  /** A room's server cannot serve the visitor right now. */
+  unavailable: 1013,
   malformed: 4400,
   unauthenticated: 4401,
+  otherOrigin: 4403,
   otherCluster: 4404,
   silent: 4408,
   itself: 4409,
+  removed: 4410,
+  /** The visitor's permission has expired, so it must present a fresh token. */
+  expired: 4419,
+  flood: 4429,
   full: 4503,
 } as const;
 

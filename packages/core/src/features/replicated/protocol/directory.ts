@@ -1,5 +1,5 @@
 import { equalFlat } from 'lib0/array';
-import type { Member } from '../../../base/member.ts';
+import { type Member, SERVER_ID } from '../../../base/member.ts';
 import type { Environment } from './environment.ts';
 import type { Message, Profile } from './messages.ts';
 import { Retry } from './retry.ts';
@@ -75,7 +75,9 @@ export class ReplicaDirectory {
     const { changeCount } = this;
     const known = this.#online;
     if (known?.members === members && known.changeCount === changeCount) return known.users;
-    const all = this.replicas.flatMap((instance) => this.profileOf(instance)?.user ?? []);
+    const all = members
+      .filter(({ id, status }) => status === 'alive' && id !== SERVER_ID)
+      .flatMap(({ instance }) => this.profileOf(instance)?.user ?? []);
     const current = [...new Set(all)].sort();
     const users = known && equalFlat(known.users, current) ? known.users : Object.freeze(current);
     this.#online = { users, members, changeCount };

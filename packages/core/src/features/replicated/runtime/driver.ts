@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { DoyenError } from '../../../base/error.ts';
 import type { FaultCode } from '../../../base/fault.ts';
 import type { Journal } from '../../../base/journal.ts';
-import type { Member } from '../../../base/member.ts';
+import { type Member, SERVER_ID } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { FeatureHost } from '../../../node/feature.ts';
 import type { InspectedReplica } from '../../../node/inspection.ts';
@@ -220,7 +220,7 @@ export class ReplicaDriver implements Environment {
   }
 
   get unreachableCount(): number {
-    return this.#node.engine.unreachable?.length ?? 0;
+    return this.#node.engine.unreachable?.filter((id) => id !== SERVER_ID).length ?? 0;
   }
 
   /** The members whose code is newer than this one's, newest first. */

@@ -1,0 +1,56 @@
+// How a page asks to enter a room's Durable Object. Once it is admitted, the socket is an ordinary link.
+import { isRoomId, roomIdOf } from '../../access/room-id.ts';
+import { isName } from '../../base/validation.ts';
+
+/** A visitor's first message. Servers and proxies log URLs, so the key and the token travel here. */
+export interface Ticket {
+  readonly cluster: string;
+  /** Only in a private room. */
+  readonly key: string | undefined;
+  readonly token: string | undefined;
+}
+
+/** Returns the last segment of a room's URL. A public name cannot look private, because its colons are escaped. */
+export function segmentOf(cluster: string, key: string | undefined): string {
+  return key === undefined ? encodeURIComponent(cluster) : PRIVATE + roomIdOf(key);
+}
+
+/** Returns the id of the room that a URL names, or `null`. */
+export function roomAt(url: string): string | null {
+  const segment = new URL(url).pathname.split('/').at(-1) ?? '';
+  if (segment.startsWith(PRIVATE)) {
+    const room = segment.slice(PRIVATE.length);
+    return isRoomId(room) ? room : null;
+  }
+  try {
+    const cluster = decodeURIComponent(segment);
+    return isName(cluster) ? roomIdOf(cluster) : null;
+  } catch {
+    // A malformed escape names no room.
+    return null;
+  }
+}
+
+export const encodeTicket = (ticket: Ticket): string => JSON.stringify({ v: VERSION, ...ticket });
+
+/** Returns `null` unless `data` is a ticket whose key or public name opens `room`. */
+export function readTicket(data: unknown, room: string): Ticket | null {
+  if (typeof data !== 'string' || data.length > MAX_TICKET_LENGTH) return null;
+  try {
+    const { v, cluster, key, token } = Object(JSON.parse(data));
+    if (v !== VERSION || !isName(cluster)) return null;
+    if (token !== undefined && typeof token !== 'string') return null;
+    // Otherwise a public room's name would pass as a key, and open its object under another cluster.
+    if (key !== undefined && (typeof key !== 'string' || !KEY.test(key))) return null;
+    return roomIdOf(key ?? cluster) === room ? { cluster, key, token } : null;
+  } catch {
+    // Text that is not JSON is refused like any other invalid ticket.
+    return null;
+  }
+}
+
+const VERSION = 1;
+const PRIVATE = 'private:';
+const KEY = /^\d+(,\d+){31}$/;
+/** Fits a large JWT. */
+const MAX_TICKET_LENGTH = 16 * 1024;

@@ -1,0 +1,116 @@
+import { SERVER_ID } from '../../base/member.ts';
+import { redactUrls } from '../../base/redact.ts';
+import { describeThrown } from '../../base/thrown.ts';
+import { checkValue, TEXT } from '../../base/validation.ts';
+import { declareSecret } from '../declare-secret.ts';
+import type { Transport, TransportHandler } from '../transport.ts';
+import type { Endpoint } from './dialer.ts';
+import type { Greeting } from './handshake.ts';
+import type { Ending } from './link.ts';
+import { encodeTicket, segmentOf } from './room-protocol.ts';
+import { attempt, CLOSE, OPEN, type Socket, type SocketClass, socketClassOf } from './socket.ts';
+import { SocketTransport, type Start } from './transport.ts';
+
+/** The options of `joinRoom()` that concern its `server`. The caller validates them. */
+export interface RoomServerOptions {
+  readonly server: string;
+  readonly secret?: string;
+  readonly token?: () => string | Promise<string>;
+  readonly WebSocket?: new (url: string) => object;
+}
+
+/** Creates the transport from a page to the Durable Object of its room. */
+export function roomServer(options: RoomServerOptions): Transport {
+  return new SocketTransport({}, (start) => [new RoomEndpoint(options, start)]);
+}
+
+class RoomEndpoint implements Endpoint {
+  readonly label: string;
+  readonly #WebSocket: SocketClass;
+  readonly #url: URL;
+  readonly #cluster: string;
+  readonly #key: string | undefined;
+  readonly #token: RoomServerOptions['token'];
+  readonly #handler: TransportHandler;
+  readonly #startedAt = performance.now();
+  #denials = 0;
+  #isListed = false;
+  #hasTokenFailed = false;
+
+  constructor(options: RoomServerOptions, { handler, own }: Start) {
+    const { server, secret, token } = options;
+    const { cluster, instance, signal } = own;
+    if (/^\.\.?$/.test(cluster))
+      throw new RangeError(`joinRoom(): cluster "${cluster}" cannot be part of a URL. Rename it.`);
+    this.#WebSocket = socketClassOf(options, 'joinRoom()');
+    this.#cluster = cluster;
+    this.#key = secret && declareSecret(secret, instance, signal).roomKey(cluster);
+    this.#token = token;
+    this.#handler = handler;
+    const url = new URL(server);
+    this.label = `joinRoom(): cannot connect to ${url.href}`;
+    url.pathname = `${url.pathname.replace(/\/+$/, '')}/${segmentOf(cluster, this.#key)}`;
+    this.#url = url;
+  }
+
+  connect(): Socket {
+    const socket = new this.#WebSocket(this.#url.href) as Socket;
+    socket.addEventListener('open', () => void this.#sendTicket(socket));
+    return socket;
+  }
+
+  onUp({ instance }: Greeting): void {
+    this.#denials = 0;
+    this.#hasTokenFailed = false;
+    this.#list(instance);
+  }
+
+  onDown({ code }: Ending): ReturnType<Endpoint['onDown']> {
+    if (code === CLOSE.removed) {
+      // Unlike a failure, a fault is logged if the application does not listen for it.
+      this.#handler.fault('websocket-refused', REMOVED);
+      this.#handler.fail('removed', REMOVED);
+      return 'stop';
+    }
+    const isDenied = code === CLOSE.unauthenticated;
+    // A phone that wakes often presents a stale token once, before its application has refreshed it.
+    if (code === CLOSE.expired || (isDenied && ++this.#denials === 1)) return 'renew';
+    // Every time, because an application cannot listen until `joinRoom()` has resolved.
+    if (isDenied) this.#handler.fault('access-denied', DENIED);
+    if (isDenied || code === CLOSE.otherOrigin || performance.now() - this.#startedAt > PATIENCE_MS)
+      this.#list(SERVER_ID);
+    return 'retry';
+  }
+
+  /**
+   * Ends discovery, and tells the node to expect the object from now on. A visitor that is left alone is
+   * then cut off (R24a). Otherwise it would take itself for the first, and show an empty `connected` room.
+   */
+  #list(instance: string): void {
+    if (this.#isListed) return;
+    this.#isListed = true;
+    this.#handler.discovery(0, [{ id: SERVER_ID, instance, isAway: false }]);
+  }
+
+  async #sendTicket(socket: Socket): Promise<void> {
+    try {
+      const token = await this.#token?.call(undefined);
+      if (token !== undefined) checkValue('its result', token, TEXT);
+      const ticket = encodeTicket({ cluster: this.#cluster, key: this.#key, token });
+      if (socket.readyState === OPEN) socket.send(ticket);
+    } catch (error) {
+      if (socket.readyState !== OPEN) return;
+      attempt(() => socket.close(CLOSE.done));
+      if (this.#hasTokenFailed) return;
+      this.#hasTokenFailed = true;
+      const message = `joinRoom(): token() failed, and is retried: ${describeThrown(error)}`;
+      this.#handler.fault('websocket-refused', redactUrls(message), error);
+    }
+  }
+}
+
+/** A visitor who arrives during a deploy waits this long, before it continues from its own copy. */
+const PATIENCE_MS = 3000;
+const REMOVED = "The room's server has removed this member.";
+const DENIED =
+  "The room's server has denied access. Ask the user to sign in. Retrying with a fresh token.";
