@@ -292,6 +292,24 @@ importers:
         specifier: workspace:*
         version: link:../../packages/webrtc
 
+  examples/edge-job:
+    dependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+
+  examples/edge-voter:
+    dependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@doyen/signaling':
+        specifier: workspace:*
+        version: link:../../packages/signaling
+      '@doyen/webrtc':
+        specifier: workspace:*
+        version: link:../../packages/webrtc
+
   examples/event-source:
     dependencies:
       '@doyen/core':

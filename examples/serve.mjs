@@ -87,10 +87,15 @@ function coreSources() {
   );
 }
 
-async function importVite() {
+/** Installs the dependencies if necessary. */
+export async function prepare() {
   const problem = nodeProblem();
   if (problem) throw new Error(problem);
   if (!(await install())) throw new Error('The dependencies could not be installed.');
+}
+
+async function importVite() {
+  await prepare();
   // Imported late because it may only just have been installed.
   return import('vite');
 }

@@ -1,10 +1,11 @@
-import { mkdirSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { importServer, serveForever } from '../serve.mjs';
+import path from 'node:path';
+import { prepare } from '../serve.mjs';
 import { startPlatform } from './platform.mjs';
 
-await serveForever('edge', await importServer('edge'));
-// The same folder on every run, because a voter that loses its storage loses its vote.
-const folder = fileURLToPath(new URL('node_modules/.workerd', import.meta.url));
-mkdirSync(folder, { recursive: true });
-await startPlatform({ folder, port: 8790 });
+await prepare();
+const folder = path.join(import.meta.dirname, 'node_modules/.workerd');
+const { origin, adminKey, administer } = await startPlatform({ folder, port: 8790 });
+console.log('\nOpen these links, together or one after the other:\n');
+for (const user of ['ann', 'bob']) console.log(`  ${await administer('PUT', user)}`);
+console.log('\nTo remove Bob:\n');
+console.log(`  curl -X DELETE -H 'authorization: Bearer ${adminKey}' ${origin}/users/bob\n`);

@@ -1,50 +1,40 @@
-import { DurableObject } from 'cloudflare:workers';
-import { join } from '@doyen/core';
-import { durableObjectStore } from '@doyen/core/store';
-import { websocket } from '@doyen/core/websocket';
-import { openTickets, VOTERS } from './tickets.js';
+import * as rooms from '@doyen/core/cloudflare';
+import * as signaling from '@doyen/signaling/cloudflare';
+import { cinema } from './cinema.js';
 
-/** A cloud-hosted member that relays between devices that cannot reach each other. */
-export class Member extends DurableObject {
-  transport = websocket();
-  joining = null;
+export { Accounts } from './accounts.js';
 
-  start() {
-    return join({ cluster: 'devices', id: 'edge', transport: this.transport });
-  }
+const CINEMA = rooms.roomIdOf('cinema');
+const accounts = (env) => env.ACCOUNTS.getByName('all');
 
-  async fetch(request) {
-    // Join on the first request: Workers have no clock or randomness outside a request.
-    this.joining ??= this.start();
-    const { leadership, members } = await this.joining;
-    if (request.headers.get('upgrade') !== 'websocket') {
-      const leader = leadership.current?.id ?? null;
-      return Response.json({ leader, members: members.map(({ id }) => id) });
-    }
-    const { 0: client, 1: socket } = new WebSocketPair();
-    // Heartbeats arrive every second, so `ctx.acceptWebSocket()` would never get to hibernate.
-    socket.accept();
-    this.transport.accept(socket);
-    return new Response(null, { status: 101, webSocket: client });
-  }
-}
+// Members relay for each other, so anyone whom either server admits gets the state.
+const access = (env) => ({
+  authorize: ({ room, token }) => room === CINEMA && accounts(env).verify(token),
+});
 
-/** A third voter, so that either of two devices has a quorum while the other is offline. */
-export class Voter extends Member {
-  async start() {
-    const { transport } = this;
-    const store = durableObjectStore(this.ctx.storage);
-    const node = await join({ ...VOTERS, id: 'edge', candidate: false, transport, store });
-    // A voter stores only the states that it has opened.
-    openTickets(node);
-    return node;
-  }
+export class Room extends rooms.durableRoom((env) => ({ ...cinema, ...access(env) })) {}
+export class Signaling extends signaling.signalingRoom(access) {}
+
+/** `PUT /users/ann` returns Ann's link, and `DELETE /users/ann` removes her. */
+async function administer(request, env, user) {
+  if (!env.ADMIN_KEY || request.headers.get('authorization') !== `Bearer ${env.ADMIN_KEY}`)
+    return new Response(null, { status: 401 });
+  if (request.method === 'PUT')
+    return new Response(new URL(`/#${await accounts(env).invite(user)}`, request.url).href);
+  if (request.method !== 'DELETE') return new Response(null, { status: 405 });
+  await accounts(env).revoke(user); // first, or she could enter again
+  await rooms.removeMembers(env.ROOMS, { room: CINEMA, user });
+  await signaling.removeMembers(env.SIGNALING, { room: CINEMA, user });
+  return new Response(null, { status: 204 });
 }
 
 export default {
-  /** Authenticate members here, for example by `Origin`, a cookie, or a token in the URL. */
+  // Cloudflare serves the files in public/ before it calls this.
   fetch(request, env) {
-    const objects = new URL(request.url).pathname === '/voter' ? env.VOTER : env.MEMBER;
-    return objects.get(objects.idFromName('one')).fetch(request);
+    const { pathname } = new URL(request.url);
+    if (pathname.startsWith('/rooms/')) return rooms.handleRoom(request, env.ROOMS);
+    if (pathname.startsWith('/v1/')) return signaling.handleSignaling(request, env.SIGNALING);
+    const user = /^\/users\/(\w{1,32})$/.exec(pathname)?.[1];
+    return user ? administer(request, env, user) : new Response(null, { status: 404 });
   },
 };

@@ -6,13 +6,14 @@ import { attempt, element, listItem } from '../page.ts';
 import { openTickets, VOTERS } from './tickets.js';
 
 const query = new URLSearchParams(location.search);
+const secret = location.hash.slice(1);
 const id = query.get('id') ?? 'ada';
 element('h1').textContent = document.title = `Tickets: ${id}`;
 
 // The direct link keeps the two browsers together while the Durable Object is down.
 const transport = combine(
-  websocket({ url: `ws://${location.hostname}:${query.get('port') ?? 8790}/voter` }),
-  webrtc({ signaling: `ws://${location.host}/v1` }),
+  websocket({ url: `ws://${location.hostname}:${query.get('port') ?? 8790}`, secret }),
+  webrtc({ signaling: `ws://${location.host}/v1`, secret }),
 );
 const node = await join({ ...VOTERS, id, transport, store: indexedDbStore() });
 const tickets = openTickets(node);

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createSecret } from '@doyen/core/websocket';
 import { chromium, type Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { headlessOptions } from '../../../scripts/chromium-options.mjs';
@@ -9,6 +10,7 @@ import { openSite } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../tabs.ts';
 import { startPlatform } from '../platform.mjs';
 
+const secret = createSecret();
 const expectTicket = (page: Page, number: number) =>
   expect
     .poll(async () => (await page.locator('li').allTextContents()).at(-1), PATIENTLY)
@@ -21,12 +23,12 @@ async function take(page: Page, expected: number): Promise<void> {
 
 it('R2, R3: two browsers and a Durable Object survive the loss of each voter and a restart of all', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-edge-'));
-  const html = readFileSync(new URL('../voter.html', import.meta.url), 'utf8');
+  const html = readFileSync(new URL('../index.html', import.meta.url), 'utf8');
   const site = await openSite(new URL('../voter.ts', import.meta.url), {
     html: () => html.replace('voter.ts', 'voter.js'),
   });
   site.startSignaling();
-  let edge = await startPlatform({ folder });
+  let edge = await startPlatform({ folder, secret });
   const { port } = edge;
   onTestFinished(async () => {
     await Promise.all([edge.kill(), site.close()]);
@@ -39,7 +41,7 @@ it('R2, R3: two browsers and a Durable Object survive the loss of each voter and
     );
     onTestFinished(() => context.close());
     const page = await context.newPage();
-    await page.goto(`${site.origin}/?id=${id}&port=${port}`);
+    await page.goto(`${site.origin}/?id=${id}&port=${port}#${secret}`);
     return page;
   };
 
@@ -49,14 +51,14 @@ it('R2, R3: two browsers and a Durable Object survive the loss of each voter and
 
   await edge.kill();
   await take(ada, 3);
-  edge = await startPlatform({ folder, port });
+  edge = await startPlatform({ folder, secret, port });
 
   await ada.context().close();
   await take(bob, 4);
 
   // Everyone stops. Of the two that return, only the Durable Object has stored ticket 4.
   await Promise.all([edge.kill(), bob.context().close()]);
-  edge = await startPlatform({ folder, port });
+  edge = await startPlatform({ folder, secret, port });
   ada = await launch('ada');
   await take(ada, 5);
 
@@ -69,7 +71,7 @@ it('R2, R3: two browsers and a Durable Object survive the loss of each voter and
   ada = await launch('ada');
   await expectTicket(bob, 6);
 
-  edge = await startPlatform({ folder, port });
+  edge = await startPlatform({ folder, secret, port });
   await bob.context().close();
   await take(ada, 7);
 }, 240_000);

@@ -1,0 +1,10 @@
+// The pages and the Durable Object both run this file.
+export const cinema = {
+  initial: { sold: {} },
+  actions: {
+    buy(draft, seat, call) {
+      if (Object.hasOwn(draft.sold, seat)) throw new Error('Seat taken');
+      draft.sold[seat] = call.from.user;
+    },
+  },
+};
