@@ -58,7 +58,7 @@ export const sidebar: DefaultTheme.Sidebar = {
       services: 'Services',
       'quorums-and-fencing': 'Quorums and fencing',
       'custom-transport': 'Custom transports',
-      'edge-workers': 'Edge workers',
+      'edge-workers': 'Servers and edge workers',
       guarantees: 'Guarantees',
       comparison: 'Comparison',
     }),

@@ -1,0 +1,150 @@
+// Runs the guides' code in one process each of Node, Deno and Bun.
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { createSignalingServer } from '@doyen/signaling/node';
+import { build } from 'esbuild';
+import { type TestContext, test } from 'vitest';
+import { superviseGroup } from '../../../../scripts/command.mjs';
+import { root } from '../../../../scripts/workspace.mjs';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { createSecret } from '../../src/index.ts';
+
+const COMMANDS = {
+  node: [process.execPath],
+  deno: [path.join(root, 'node_modules/.bin/deno'), 'run', '--allow-all', '--no-lock'],
+  bun: [path.join(root, 'node_modules/.bin/bun'), 'run'],
+} as const;
+type Runtime = keyof typeof COMMANDS;
+const RUNTIMES = Object.keys(COMMANDS) as Runtime[];
+const GUIDE = 'docs/guide/edge-workers.md';
+const WITHIN = { timeout: 30_000 };
+
+const JOB = `
+  const report = (type) => console.log(JSON.stringify({ type, at: Date.now(), pid: process.pid, members: node.members.filter(({ status }) => status === 'alive').length }));
+  setInterval(() => report('status'), 100);
+  async function checkMail({ sleep }) {
+    report('start');
+    await sleep(600_000).finally(() => report('stop'));
+  }`;
+
+function overWebSockets(runtime: Runtime): string {
+  const code = readSnippet(GUIDE, 'PEERS');
+  if (runtime === 'node') return code;
+  const server = readSnippet(GUIDE, runtime === 'deno' ? 'Deno.serve' : 'Bun.serve');
+  return code.replace(/^import .*'ws';/m, '').replace(/^new WebSocketServer.*/m, server);
+}
+
+const PROGRAMS = {
+  'websocket()': overWebSockets,
+  'websocket() and quorum()': (runtime: Runtime) => `
+    import { quorum } from '@doyen/core';
+    import { fileStore } from '@doyen/core/store';
+    const voter = { id: '${runtime}', store: fileStore('${runtime}.vote'), election: quorum({ voters: ${JSON.stringify(RUNTIMES)} }) };
+    ${overWebSockets(runtime).replace('join({', 'join({ ...voter,')}`,
+  'webrtc()': () => `
+    const signaling = process.env.SIGNALING;
+    ${readSnippet('docs/guide/devices.md', 'node-datachannel/polyfill')}
+    await node.leadership.lead(checkMail);`,
+};
+
+/** Returns a free port below the ephemeral range, so that no outgoing socket takes it during a restart. */
+async function freePort(): Promise<number> {
+  const server = createServer().listen(nextPort++);
+  const isFree = await once(server, 'listening').then(
+    () => true,
+    () => false,
+  );
+  if (!isFree) return freePort();
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
+let nextPort = 20_000 + Math.floor(Math.random() * 10_000);
+
+async function deploy(program: (runtime: Runtime) => string, { onTestFinished }: TestContext) {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'doyen-replicas-'));
+  const dependencies = { ws: '*', 'node-datachannel': '*' };
+  writeFileSync(path.join(cwd, 'package.json'), JSON.stringify({ dependencies }));
+  symlinkSync(path.join(root, 'node_modules'), path.join(cwd, 'node_modules'), 'junction');
+  const signaling = createSignalingServer();
+  onTestFinished(() =>
+    signaling.close().then(() => rmSync(cwd, { recursive: true, maxRetries: 5 })),
+  );
+  const ports = await Promise.all(RUNTIMES.map(freePort));
+  const shared = {
+    ...process.env,
+    DENO_NO_UPDATE_CHECK: '1',
+    SECRET: createSecret(),
+    PEERS: ports.map((port) => `ws://127.0.0.1:${port}`).join(),
+    SIGNALING: (await signaling.listen({ port: 0 })).url,
+  };
+  for (const runtime of RUNTIMES) {
+    await build({
+      stdin: { contents: JOB + program(runtime), resolveDir: import.meta.dirname },
+      outfile: path.join(cwd, `${runtime}.mjs`),
+      ...{ bundle: true, format: 'esm', platform: 'node', conditions: ['doyen-source'] },
+      external: Object.keys(dependencies),
+    });
+  }
+  const runs: { runtime: Runtime; from: number; to: number }[] = [];
+  const replicas = {} as Record<Runtime, { child: ChildProcess; pid?: number; members?: number }>;
+  const endRun = (runtime: Runtime, at: number) => {
+    for (const run of runs) if (run.runtime === runtime) run.to = Math.min(run.to, at);
+  };
+  function start(runtime: Runtime): void {
+    const [command, ...args] = COMMANDS[runtime];
+    const env = { ...shared, PORT: String(ports[RUNTIMES.indexOf(runtime)]) };
+    const child = spawn(command, [...args, `${runtime}.mjs`], {
+      cwd,
+      env,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    onTestFinished(superviseGroup(child));
+    replicas[runtime] = { child };
+    createInterface(child.stdout).on('line', (line) => {
+      const { type, at, ...status } = JSON.parse(line);
+      Object.assign(replicas[runtime], status);
+      if (type === 'start') runs.push({ runtime, from: at, to: Infinity });
+      if (type === 'stop') endRun(runtime, at);
+    });
+  }
+  async function stop(runtime: Runtime, signal: string): Promise<void> {
+    const { child, pid = NaN } = replicas[runtime];
+    process.kill(pid, signal);
+    if (signal === 'SIGKILL') endRun(runtime, Date.now());
+    await once(child, 'close');
+  }
+  return { runs, start, stop, sizes: () => RUNTIMES.map((runtime) => replicas[runtime].members) };
+}
+
+test.concurrent.for(Object.entries(PROGRAMS))(
+  'W7, W8: with %s, a job survives crashes and a rolling deploy without overlap',
+  { timeout: 180_000 },
+  async ([, program], context) => {
+    const { expect } = context;
+    const { runs, start, stop, sizes } = await deploy(program, context);
+    const running = () => runs.filter(({ to }) => to === Infinity);
+    const settle = () =>
+      expect.poll(() => [running().length, ...sizes()], WITHIN).toEqual([1, 3, 3, 3]);
+    async function replace(runtime: Runtime, signal: string): Promise<void> {
+      await stop(runtime, signal);
+      await expect.poll(running, WITHIN).toHaveLength(1);
+      start(runtime);
+      await settle();
+    }
+    RUNTIMES.forEach(start);
+    await settle();
+    for (let round = 0; round < 3; round++)
+      await replace(running()[0]?.runtime as Runtime, 'SIGKILL');
+    for (const runtime of RUNTIMES) await replace(runtime, 'SIGTERM');
+    const gaps = runs.slice(1).map(({ from }, index) => from - (runs[index]?.to ?? NaN));
+    expect(gaps.length).toBeGreaterThanOrEqual(4);
+    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
+  },
+);
