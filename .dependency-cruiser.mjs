@@ -38,7 +38,7 @@ function folders(name, scope, common, table) {
 
 const rules = [
   { name: 'no-cycles', from: {}, to: { circular: true } },
-  { name: 'no-unresolved', from: {}, to: { couldNotResolve: true } },
+  { name: 'no-unresolved', from: {}, to: { couldNotResolve: true, pathNot: '^cloudflare:' } },
   {
     name: 'no-relative-import-outside-src',
     from: { path: '^(packages/[^/]+/src/)' },

@@ -14,7 +14,7 @@ export interface Socket {
   readonly readyState: number;
   /** Missing in older versions of workerd. */
   readonly bufferedAmount?: number;
-  send(data: string | Uint8Array): void;
+  send(data: unknown): void;
   close(code?: number, reason?: string): void;
   addEventListener(
     type: 'open' | 'message' | 'close' | 'error',
