@@ -41,8 +41,9 @@ export async function joinAsMember(
     node.addEventListener('statechange', () => node.state === 'failed' && listener.onFailure());
     node.addEventListener('fault', ({ code, message, cause }) => {
       listener.onError(Object.assign(new Error(message, { cause }), { code }));
-      // A member that cannot read its copy continues from `initial`, which visitors would take for the room.
-      if (code === 'storage-failed' && !state.isReady) listener.onFailure();
+      // A member that cannot use its copy continues from `initial`, which visitors would take for the room.
+      const isUnusable = code === 'storage-failed' || code === 'outdated-version';
+      if (isUnusable && !state.isReady) listener.onFailure();
     });
     return {
       get isAlone() {

@@ -9,9 +9,8 @@ import { startEdge } from './edge.ts';
 const SOON = { timeout: 15_000, interval: 250 };
 const ticket = (fields: object) => JSON.stringify({ v: 1, cluster: 'list', ...fields });
 
-test.concurrent('D5: a visitor that vanishes does not keep the object awake, and can return', async (context) => {
-  const { expect } = context;
-  const edge = await startEdge(context);
+/** Sockets that can go silent without closing, as those of a locked phone do. */
+function vanishing() {
   let isDead = false;
   class Vanishing extends WebSocket {
     override send(data: string) {
@@ -21,8 +20,15 @@ test.concurrent('D5: a visitor that vanishes does not keep the object awake, and
       if (!isDead) super.close();
     }
   }
-  const ann = await edge.visit('ann', { WebSocket: Vanishing });
-  isDead = true;
+  return { options: { WebSocket: Vanishing }, vanish: () => (isDead = true) };
+}
+
+test.concurrent('D5: a visitor that vanishes does not keep the object awake, and can return', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const phone = vanishing();
+  const ann = await edge.visit('ann', phone.options);
+  phone.vanish();
   await ann.node.leave();
   await expect.poll(() => edge.ask('timers'), { ...SOON, timeout: 45_000 }).toBe(0);
   expect((await edge.visit('ann')).status).toBe('connected');
@@ -58,6 +64,45 @@ test.concurrent('D1: a deploy in mid-game loses and repeats no call', async (con
   }
   for (const room of rooms)
     await expect.poll(() => room.value.toSorted(), SOON).toEqual(expected.sort());
+});
+
+test.concurrent('D1a: locked phones neither hold up the last visitor nor make the room provisional', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const phones = vanishing();
+  const gone = [];
+  for (const user of ['ann', 'bob', 'cat']) gone.push(await edge.visit(user, phones.options));
+  const dan = await edge.visit('dan');
+  phones.vanish();
+  await Promise.all(gone.map(({ node }) => node.leave()));
+  // Evicting them takes over 20 s.
+  await dan.actions.add('dan', { timeoutMs: 16_000 });
+  await expect.poll(() => dan.status, SOON).toBe('connected');
+});
+
+test.concurrent('D1: a visitor whose token is slow gets the state, and not an empty room', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  await (await edge.visit('ann')).actions.add('ann');
+  class Distant extends WebSocket {
+    override send(data: string) {
+      setTimeout(() => super.send(data), 50);
+    }
+  }
+  const bob = await edge.visit('bob', { token: () => sleep(3500, 'bob'), WebSocket: Distant });
+  expect(bob.value).toEqual(['ann']);
+});
+
+test.concurrent('D5: a Worker that was rolled back does not serve an empty room', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  await edge.deploy({ VERSION: '1' });
+  const ann = await edge.visit('ann', { version: 1 });
+  await ann.actions.add('ann');
+  await ann.node.leave();
+  await edge.deploy();
+  expect((await edge.visit('bob')).status).toBe('provisional');
+  expect(await edge.ask('errors')).toContain('outdated-version');
 });
 
 test.concurrent('D2: a visitor during an outage is provisional, and the object catches up', async (context) => {

@@ -212,8 +212,9 @@ export class Machine {
     wake(this.#view);
   }
 
+  /** A link opens a round trip before its peer is a member. Until then, the node would look alone. */
   get isDiscovered(): boolean {
-    return this.#view.isDiscovered;
+    return this.#view.isDiscovered && hasMetAll(this.#view);
   }
 
   /** The ids of the listed peers that no route reaches (R24a). */

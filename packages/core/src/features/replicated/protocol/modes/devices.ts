@@ -1,4 +1,4 @@
-import type { Member } from '../../../../base/member.ts';
+import { type Member, SERVER_ID } from '../../../../base/member.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
 import type { Message } from '../messages.ts';
@@ -160,7 +160,9 @@ export class DevicesMode implements Mode {
       reported.includes(voter) ||
       this.#isGone(voter) ||
       // An earlier page of a device that has answered, which started from that page's copy.
-      (devices.includes(device) && this.#directory.profileOf(voter) === undefined);
+      (devices.includes(device) && this.#directory.profileOf(voter) === undefined) ||
+      // An earlier visitor that never said goodbye, as is usual for phones.
+      (hasServer(devices) && this.#env.members.every(({ instance }) => instance !== voter));
     return hasQuorum || votersOf(header).every(isKnown);
   }
 
@@ -170,6 +172,7 @@ export class DevicesMode implements Mode {
    */
   #isOutnumbered(reported: readonly string[], suspects: readonly Member[]): boolean {
     const here = new Set(reported.map(this.#deviceOf));
+    if (hasServer(here)) return false;
     const all = new Set([...here, ...suspects.map(({ instance }) => this.#deviceOf(instance))]);
     return all.size > 1 ? all.size > 2 * here.size : suspects.length > reported.length;
   }
@@ -184,6 +187,12 @@ export class DevicesMode implements Mode {
   }
 
   readonly #deviceOf = (instance: string): string => this.#directory.deviceOf(instance);
+}
+
+/** Whether these are a room's Durable Object and a visitor. Whoever is missing is then the one cut off (D1a). */
+function hasServer(devices: Iterable<string>): boolean {
+  const distinct = new Set(devices);
+  return distinct.has(SERVER_ID) && distinct.size > 1;
 }
 
 function votersOf(header: Header | undefined): [voter: string, device: string][] {

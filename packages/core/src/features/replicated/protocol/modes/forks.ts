@@ -1,4 +1,5 @@
 // Decides which history continues when forks meet. The calls of the others are replayed on it (R12).
+import { SERVER_ID } from '../../../../base/member.ts';
 import { compareStamps } from '../ballot.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
 import { domainsOf, isQuorum, type VoterSet } from '../voters.ts';
@@ -67,7 +68,8 @@ export function reviewProvisional(snapshot: Snapshot): Snapshot {
   if (!provisional) return snapshot;
   const voting = domainsOf(voters);
   const missing = provisional.devices.filter((device) => !voting.has(device));
-  const isOver = voting.size > missing.length || time >= provisional.until;
+  // Every visitor that returns comes to the room's Durable Object, so nobody has to be waited for (D1a).
+  const isOver = voting.has(SERVER_ID) || voting.size > missing.length || time >= provisional.until;
   return isOver ? { ...snapshot, provisional: null } : snapshot;
 }
 
