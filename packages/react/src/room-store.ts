@@ -1,4 +1,4 @@
-import type { DoyenNode } from '@doyen/core';
+import type { DoyenNode, FaultEvent } from '@doyen/core';
 import type { Replicated, RollbackEvent } from '@doyen/core/replicated';
 
 type Observed = (typeof OBSERVED)[number];
@@ -22,7 +22,19 @@ export class RoomStore<Room extends Source> {
   constructor(room: Room) {
     this.room = room;
     this.bindActions();
-    room.subscribe(() => this.#notify());
+    let { status } = room;
+    room.subscribe(() => {
+      const isBack = status !== 'connected' && room.status === 'connected';
+      status = room.status;
+      if (isBack && this.#isDenied) this.#setError(undefined);
+      else this.#notify();
+    });
+    // The node's own method would take this for the application's listener, and stop logging faults.
+    EventTarget.prototype.addEventListener.call(room.node, 'fault', (event) => {
+      const { code, message } = event as FaultEvent;
+      if (code === 'access-denied' && !this.#isDenied)
+        this.#setError(Object.assign(new Error(message), { code }));
+    });
     room.node.addEventListener('statechange', () => this.#notify());
   }
 
@@ -77,6 +89,10 @@ export class RoomStore<Room extends Source> {
     };
     this.#snapshot = Object.defineProperty({ ...next }, 'error', { get });
     return this.#snapshot;
+  }
+
+  get #isDenied(): boolean {
+    return Object(this.#error).code === 'access-denied';
   }
 
   readonly #onRollback = ({ calls, isTruncated }: RollbackEvent<unknown>): void => {

@@ -53,7 +53,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
   /** The room's actions. A failure sets `error`, so their promises can be ignored. */
   readonly actions: Room['actions'];
   /**
-   * Why the latest call failed, or why a merge later rejected or lost one. The next call through
+   * Why the latest call failed, why a merge later rejected or lost one, or that the server denies
+   * access, with the `code` `access-denied`. The next call through
    * `actions` clears it. If no component reads it, a merge's changes are logged with `console.warn`.
    */
   readonly error: Error | undefined;

@@ -232,6 +232,13 @@ test.each([
   },
 );
 
+test('a denial becomes the error', async () => {
+  const { latest } = await mount();
+  const fault = Object.assign(new Event('fault'), { code: 'access-denied', message: 'Sign in.' });
+  act(() => void latest().room.node.dispatchEvent(fault));
+  expect(latest().error).toMatchObject({ code: 'access-denied', message: 'Sign in.' });
+});
+
 function Counter({ join }: { join: ReturnType<typeof counterOf> }) {
   const counter = useRoom(cluster, join);
   return `${counter} at ${useNow(counter?.room)}`;

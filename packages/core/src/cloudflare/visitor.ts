@@ -62,7 +62,7 @@ export class Visitor extends ForwardedSocket {
   async #admit({ cluster, token }: Ticket): Promise<void> {
     // Not at the upgrade, whose status a browser cannot read.
     if (!this.#reception.isOriginAllowed)
-      return this.close(CLOSE.otherOrigin, "origin not allowed: add it to durableRoom()'s origins");
+      return this.close(CLOSE.otherOrigin, 'origin not allowed');
     clearTimeout(this.#timer);
     this.stage = 'authorizing';
     const permission = await this.#authorize(token);

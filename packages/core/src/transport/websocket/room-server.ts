@@ -35,7 +35,6 @@ class RoomEndpoint implements Endpoint {
   readonly #startedAt = performance.now();
   #denials = 0;
   #isListed = false;
-  #hasTokenFailed = false;
 
   constructor(options: RoomServerOptions, { handler, own }: Start) {
     const { server, secret, token } = options;
@@ -61,7 +60,6 @@ class RoomEndpoint implements Endpoint {
 
   onUp({ instance }: Greeting): void {
     this.#denials = 0;
-    this.#hasTokenFailed = false;
     this.#list(instance);
   }
 
@@ -77,6 +75,7 @@ class RoomEndpoint implements Endpoint {
     if (code === CLOSE.expired || (isDenied && ++this.#denials === 1)) return 'renew';
     // Every time, because an application cannot listen until `joinRoom()` has resolved.
     if (isDenied) this.#handler.fault('access-denied', DENIED);
+    if (code === CLOSE.otherOrigin) this.#handler.fault('websocket-refused', OTHER_ORIGIN);
     if (isDenied || code === CLOSE.otherOrigin || performance.now() - this.#startedAt > PATIENCE_MS)
       this.#list(SERVER_ID);
     return 'retry';
@@ -94,15 +93,13 @@ class RoomEndpoint implements Endpoint {
 
   async #sendTicket(socket: Socket): Promise<void> {
     try {
-      const token = await this.#token?.call(undefined);
+      const token = (await this.#token?.call(undefined)) ?? undefined;
       if (token !== undefined) checkValue('its result', token, TEXT);
       const ticket = encodeTicket({ cluster: this.#cluster, key: this.#key, token });
       if (socket.readyState === OPEN) socket.send(ticket);
     } catch (error) {
       if (socket.readyState !== OPEN) return;
       attempt(() => socket.close(CLOSE.done));
-      if (this.#hasTokenFailed) return;
-      this.#hasTokenFailed = true;
       const message = `joinRoom(): token() failed, and is retried: ${describeThrown(error)}`;
       this.#handler.fault('websocket-refused', redactUrls(message), error);
     }
@@ -111,6 +108,8 @@ class RoomEndpoint implements Endpoint {
 
 /** A visitor who arrives during a deploy waits this long, before it continues from its own copy. */
 const PATIENCE_MS = 3000;
+const OTHER_ORIGIN =
+  "The room's server refuses this page. Add its origin to durableRoom()'s origins.";
 const REMOVED = "The room's server has removed this member.";
 const DENIED =
   "The room's server has denied access. Ask the user to sign in. Retrying with a fresh token.";
