@@ -6,17 +6,20 @@ import type { ChangeReason, LeaveReason, NodeState } from '../base/reasons.ts';
 /** A callback for one type of event, or an object with `handleEvent`. */
 export type Listener<E extends Event> = ((event: E) => void) | { handleEvent(event: E): void };
 
+/** The standard options, whose type has different names in browsers, Node and Workers. */
+export type ListenerOptions = Parameters<EventTarget['addEventListener']>[2];
+
 /** An `EventTarget` whose event names and types are described by `Events`. */
 export interface TypedEventTarget<Events> extends Omit<EventTarget, EventTargetMethod> {
   addEventListener<Type extends keyof Events & string>(
     type: Type,
     listener: Listener<Events[Type] & Event> | null,
-    options?: AddEventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void;
   removeEventListener<Type extends keyof Events & string>(
     type: Type,
     listener: Listener<Events[Type] & Event> | null,
-    options?: EventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void;
   dispatchEvent(event: Event): boolean;
 }
@@ -32,7 +35,7 @@ class AbortableEventTarget extends EventTarget {
   override addEventListener(
     type: string,
     listener: EventListenerOrEventListenerObject | null,
-    options?: AddEventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void {
     if (typeof options !== 'object' || !options?.signal)
       return super.addEventListener(type, listener, options);

@@ -12,6 +12,7 @@ import {
   type DroppedEvent,
   type FaultEvent,
   type Listener,
+  type ListenerOptions,
   type MemberEvent,
   type MemberLeaveEvent,
   ReportEvent,
@@ -235,7 +236,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   override addEventListener<Type extends keyof NodeEventMap>(
     type: Type,
     listener: Listener<NodeEventMap[Type] & Event> | null,
-    options?: AddEventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void {
     const tracked =
       type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;
@@ -245,7 +246,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
   override removeEventListener<Type extends keyof NodeEventMap>(
     type: Type,
     listener: Listener<NodeEventMap[Type] & Event> | null,
-    options?: EventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void {
     const tracked =
       type === 'fault' && listener ? this.#warnings.listeners.wrap(listener) : listener;

@@ -16,7 +16,7 @@ import {
   type Rules,
   SIGNAL,
 } from '../../base/validation.ts';
-import { type Listener, TypedEventTarget } from '../../node/event.ts';
+import { type Listener, type ListenerOptions, TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
 import { RollbackQueue } from './rollbacks.ts';
@@ -261,7 +261,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   override addEventListener<Type extends keyof ReplicatedEventMap<State, A>>(
     type: Type,
     listener: Listener<ReplicatedEventMap<State, A>[Type] & Event> | null,
-    options?: AddEventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void {
     if (type !== 'rollback' || !listener) return super.addEventListener(type, listener, options);
     super.addEventListener(type, this.#rollbacks.listeners.wrap(listener), options);
@@ -272,7 +272,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   override removeEventListener<Type extends keyof ReplicatedEventMap<State, A>>(
     type: Type,
     listener: Listener<ReplicatedEventMap<State, A>[Type] & Event> | null,
-    options?: EventListenerOptions | boolean,
+    options?: ListenerOptions,
   ): void {
     const isTracked = type === 'rollback' && listener;
     super.removeEventListener(
