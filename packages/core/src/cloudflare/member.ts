@@ -45,6 +45,8 @@ export async function joinAsMember(
       const isUnusable = code === 'storage-failed' || code === 'outdated-version';
       if (isUnusable && !state.isReady) listener.onFailure();
     });
+    // No visitor may meet the node until that is known.
+    await state.loaded();
     return {
       get isAlone() {
         return node.members.length === 1;

@@ -282,6 +282,11 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     );
   }
 
+  /** @internal Resolves once the saved copies have been read, or reported as unusable. */
+  async loaded(): Promise<void> {
+    await this.#driver.started;
+  }
+
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */
   define(definition: Definition): void {
     const { initialValue: value, version } = definition;
