@@ -27,7 +27,7 @@ export const login = shared('login', manageToken, {
   initial: '',
   retry: ['renew'],
   // Remember the token between requests, even if nothing subscribes.
-  keepAliveMs: Infinity,
+  idleTimeoutMs: Infinity,
 });
 
 /** Fetches with the access token, and renews it if the server rejects it. */

@@ -8,7 +8,7 @@ const worker = inWorker<typeof factory>(
 
 export const postgres = shared('postgres', worker, {
   retry: ['watch'],
-  keepAliveMs: 600_000,
+  idleTimeoutMs: 600_000,
   openTimeoutMs: 60_000,
 });
 

@@ -32,7 +32,7 @@ const inbox = shared(
     publish(`mail for ${key}`);
     return { owner: () => key };
   },
-  { keyed: true, initial: '', keepAliveMs: 10 },
+  { keyed: true, initial: '', idleTimeoutMs: 10 },
 );
 
 let tabs: FakeTabs;

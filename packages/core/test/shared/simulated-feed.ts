@@ -92,7 +92,7 @@ const DEFINITION: Omit<Definition, 'factory'> = {
   initial: 0,
   retry: [],
   version: 0,
-  keepAliveMs: undefined,
+  idleTimeoutMs: undefined,
   openTimeoutMs: 25_000,
   hangTimeoutMs: 3000,
   preferVisible: undefined,

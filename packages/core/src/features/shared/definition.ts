@@ -10,7 +10,7 @@ export interface Definition {
   readonly initial: unknown;
   readonly retry: readonly string[];
   readonly version: number;
-  readonly keepAliveMs: number | undefined;
+  readonly idleTimeoutMs: number | undefined;
   readonly openTimeoutMs: number;
   readonly hangTimeoutMs: number;
   readonly preferVisible: PreferVisible | undefined;

@@ -182,10 +182,11 @@ export class Resource implements Route {
     return () => {
       if (!this.#users.delete(user)) return;
       // Unsubscribing says that the resource is no longer wanted, as on a logout. The end of a call does not.
-      const { keepAliveMs = this.#wasWatched ? KEEP_ALIVE_MS : IDLE_MS } = this.#definition;
+      const { idleTimeoutMs = this.#wasWatched ? WATCHED_IDLE_MS : CALLED_IDLE_MS } =
+        this.#definition;
       // A longer delay, such as `Infinity`, overflows `setTimeout()` and would close immediately.
-      if (this.#users.size === 0 && keepAliveMs < 2 ** 31)
-        this.#closeTimer = setTimeout(() => this.close(), keepAliveMs);
+      if (this.#users.size === 0 && idleTimeoutMs < 2 ** 31)
+        this.#closeTimer = setTimeout(() => this.close(), idleTimeoutMs);
     };
   }
 
@@ -290,7 +291,7 @@ export class Resource implements Route {
   }
 }
 
-const KEEP_ALIVE_MS = 1000;
-const IDLE_MS = 30_000;
+const WATCHED_IDLE_MS = 1000;
+const CALLED_IDLE_MS = 30_000;
 const REJOIN_MS = 250;
 const MAX_REJOIN_MS = 30_000;

@@ -118,7 +118,7 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
    * How long this tab keeps taking part after its last subscriber, listener or call, in milliseconds.
    * @defaultValue 1000, or 30000 in a tab that has only made calls
    */
-  readonly keepAliveMs?: number;
+  readonly idleTimeoutMs?: number;
   /**
    * How long the factory may take before it counts as failed, in milliseconds. After a timeout, it gets
    * twice as long. Raise it for a migration that can take longer than that, or it will never finish.

@@ -3,7 +3,7 @@ import { shared } from '@doyen/core/shared';
 
 const notes = shared('notes', () => ({ save: () => new Promise<void>(() => undefined) }), {
   keyed: true,
-  keepAliveMs: 0,
+  idleTimeoutMs: 0,
   debug: true,
 });
 

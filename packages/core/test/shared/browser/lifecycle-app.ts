@@ -9,7 +9,7 @@ import {
 
 export interface Setup {
   readonly version?: number;
-  readonly keepAliveMs?: number;
+  readonly idleTimeoutMs?: number;
   readonly openTimeoutMs?: number;
   readonly hangTimeoutMs?: number;
   readonly openMs?: number;
@@ -57,7 +57,7 @@ function define(tab: string, { openMs, isBroken = false, publishes = [], ...opti
     keyed: true,
     initial: 0,
     retry: ['waitWithRetry'],
-    keepAliveMs: 0,
+    idleTimeoutMs: 0,
     ...options,
   });
   const { api, getSnapshot } = counters('ann');

@@ -71,8 +71,8 @@ describe('users', () => {
     expect(await add(a, 1)).toBe(1);
   });
 
-  it('H1: a user that returns within keepAliveMs finds the resource open', async () => {
-    const a = await subscribe('a', { keepAliveMs: 200 });
+  it('H1: a user that returns within idleTimeoutMs finds the resource open', async () => {
+    const a = await subscribe('a', { idleTimeoutMs: 200 });
     await a.evaluate(async () => {
       counter.unsubscribe();
       setTimeout(() => counter.subscribe(), 20);
@@ -169,7 +169,7 @@ describe('failures', () => {
   });
 
   it('H5: a call that opens a failing resource gets its error, unless its own tab does better', async () => {
-    const a = await open('a', { isBroken: true, keepAliveMs: Infinity });
+    const a = await open('a', { isBroken: true, idleTimeoutMs: Infinity });
     expect(await who(a)).toBe('resource-failed');
     expect(await who(await open('b'))).toBe('b');
   });

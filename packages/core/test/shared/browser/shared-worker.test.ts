@@ -289,7 +289,7 @@ describe.runIf(process.platform === 'linux').each([
 
   it('H13: stays connected while the only tab reloads', async () => {
     // A busy machine can take longer than the default second to load a page.
-    const worker = { chat: withOptions('keepAliveMs: 30_000') };
+    const worker = { chat: withOptions('idleTimeoutMs: 30_000') };
     const { first, expectTerms } = await start({ worker });
     await expectTerms('tab', 'worker');
     await expectEcho(first);
