@@ -8,7 +8,7 @@ import { Peer } from 'peerjs';
 async function startService(id, { room }) {
   const transport = webrtc({ signaling: `ws://${location.host}/v1` });
   const node = await join({ cluster: room, id, transport });
-  const api = service(node, 'bench', () => ({ who: () => id }), { retry: ['who'] });
+  const api = service(node, 'bench', () => ({ who: () => id }), { idempotent: ['who'] });
   // A guest whose link is slow elects itself for a while. Its own answers do not count.
   while ((await api.who()) !== 'host') await new Promise((resolve) => setTimeout(resolve, 10));
   return () => node.leave();

@@ -8,7 +8,10 @@ const worker = inWorker<typeof factory>(
   () => new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' }),
 );
 
-export const database = shared('bank', worker, { version: migrations.length, retry: ['watch'] });
+export const database = shared('bank', worker, {
+  version: migrations.length,
+  idempotent: ['watch'],
+});
 
 /** Each Kysely connection is one `withLeader()` scope, so a transaction never spans two leaders. */
 export const db = new Kysely<Schema>({

@@ -25,7 +25,7 @@ function manageToken({ previous: token, publish }: Context<string>) {
 
 export const login = shared('login', manageToken, {
   initial: '',
-  retry: ['renew'],
+  idempotent: ['renew'],
   // Remember the token between requests, even if nothing subscribes.
   idleTimeoutMs: Infinity,
 });

@@ -48,7 +48,7 @@ async function connect({ previous, emit, publish, fail, signal }: Context<string
   };
 }
 
-export const broker = shared('broker', connect, { initial: [], retry: ['subscribe'] });
+export const broker = shared('broker', connect, { initial: [], idempotent: ['subscribe'] });
 
 /**
  * Passes a topic's retained message and then each new one to `listener`, until the returned function

@@ -7,7 +7,7 @@ const worker = inWorker<typeof factory>(
 );
 
 export const postgres = shared('postgres', worker, {
-  retry: ['watch'],
+  idempotent: ['watch'],
   idleTimeoutMs: 600_000,
   openTimeoutMs: 60_000,
 });

@@ -22,7 +22,7 @@ async function connect({ fail, signal }: Context) {
   };
 }
 
-export const chat = shared('chat', connect, { retry: ['send'] });
+export const chat = shared('chat', connect, { idempotent: ['send'] });
 
 /** Yields each of a topic's messages once and in order, through outages and failovers. */
 export function messages(topic: string, after = 0) {

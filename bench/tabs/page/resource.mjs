@@ -8,7 +8,7 @@ const resources = new Map();
 const apis = new Map();
 
 function define(name, factory) {
-  const resource = shared(name, factory, { retry: ['echo', 'who'] });
+  const resource = shared(name, factory, { idempotent: ['echo', 'who'] });
   resources.set(name, resource);
   resource.subscribe(() => undefined);
   return resource.api;

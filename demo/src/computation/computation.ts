@@ -24,7 +24,9 @@ export class Computation {
   constructor(node: DoyenNode, firstPicture: Picture) {
     this.#node = node;
     this.job = openJob(node, firstPicture);
-    this.#leader = service(node, 'scheduler', (term) => this.#lead(term), { retry: ['claim'] });
+    this.#leader = service(node, 'scheduler', (term) => this.#lead(term), {
+      idempotent: ['claim'],
+    });
   }
 
   /** Maps in-flight tiles to members. The leader knows all of them, a follower only its own. */

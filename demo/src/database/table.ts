@@ -10,7 +10,7 @@ export const tables = shared(
   {
     keyed: true,
     initial: { items: [], rows: [] },
-    retry: ['add', 'change', 'remove', 'clear', 'insert', 'insertIfMissing'],
+    idempotent: ['add', 'change', 'remove', 'clear', 'insert', 'insertIfMissing'],
     workerHangTimeoutMs: 10_000,
   },
 );

@@ -51,7 +51,10 @@ export function useService<M extends Methods>(
     };
   }, [node, name, isProvider, signal]);
 
-  const retry = JSON.stringify(options?.retry);
+  const idempotent = JSON.stringify(options?.idempotent);
   // biome-ignore lint/correctness/useExhaustiveDependencies: `options` is usually a new object on every render.
-  return useMemo(() => node && service<M>(node, name, null, options), [node, name, retry, signal]);
+  return useMemo(
+    () => node && service<M>(node, name, null, options),
+    [node, name, idempotent, signal],
+  );
 }

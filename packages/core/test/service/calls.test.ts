@@ -12,7 +12,7 @@ import {
 
 describe.each(ENGINES)('calls over the %s engine', (engine) => {
   /** Starts a service that logs its activity. */
-  function bench(options: { retry?: readonly 'write'[] } & Partial<SimulateOptions> = {}) {
+  function bench(options: { idempotent?: readonly 'write'[] } & Partial<SimulateOptions> = {}) {
     const log: string[] = [];
     const open = ({ id, sim }: FactoryContext) => {
       log.push(`open ${id}`);
@@ -107,15 +107,15 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
   });
 
   it('L3: a call accepted by a lost leader rejects unless it is retryable', async () => {
-    for (const retry of [[], ['write']] as const) {
-      const { sim, db, log } = bench({ retry });
+    for (const idempotent of [[], ['write']] as const) {
+      const { sim, db, log } = bench({ idempotent });
       await sim.run(5000);
       const answer = watch(db('n2').write('a'));
       await sim.run(500);
       sim.crash('n1');
       await sim.run(20_000);
-      const isRepeated = retry.length > 0;
-      expect(answer()).toBe(isRepeated ? 'a by n2' : 'leader-lost');
+      const isRepeated = idempotent.length > 0;
+      expect(answer()).toBe(isRepeated ? 'a by n2' : 'interrupted');
       expect(log.filter((line) => line.endsWith(' a'))).toEqual(
         isRepeated ? ['n1 a', 'n2 a'] : ['n1 a'],
       );
@@ -130,7 +130,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
         await sim.sleep(1000, { node: id });
       },
     });
-    const { sim, db } = simulateService(engine, note, { retry: ['note'] });
+    const { sim, db } = simulateService(engine, note, { idempotent: ['note'] });
     const others = sim.ids.map((id) => {
       return service(sim.node(id), 'other', (term) => note({ id, sim, term }));
     });
@@ -265,7 +265,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
           return term.epoch > 5;
         },
       }),
-      { retry: ['write'] },
+      { idempotent: ['write'] },
     );
     await sim.run(5000);
     const answer = watch(db('n3').write());

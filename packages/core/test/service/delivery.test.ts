@@ -23,7 +23,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
         },
         slow: (ms: number) => sim.sleep(ms, { node: id, signal: term.signal }).then(() => id),
       }),
-      { retry: ['put'] },
+      { idempotent: ['put'] },
     );
     await cluster.sim.run(5000);
     return { ...cluster, log, scopes, leadership: cluster.sim.node('n1').leadership };

@@ -162,7 +162,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
     };
     const old = service(sim.node('n1'), 's', factory, { signal: controller.signal });
     const remote = service<{ version(): number }>(sim.node('n2'), 's', null, {
-      retry: ['version'],
+      idempotent: ['version'],
     });
     const calls = [old.version(), remote.version()].map(watch);
     await sim.run(5000);
@@ -188,7 +188,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
         },
         who: () => id,
       }),
-      { nodes: 7, retry: ['block', 'who'] },
+      { nodes: 7, idempotent: ['block', 'who'] },
     );
     expect(String(await settle(sim, db('n7').block()))).toMatch(
       /db\.block\(\) is not retried again/,

@@ -32,7 +32,7 @@ describe.each(ENGINES)('%s', (engine) => {
         return { run, retried: run };
       },
       // If the caller became the leader, its retry would be local and could not be intercepted.
-      { retry: ['retried'], nodes: ['n1', 'n2', { id: 'n3', candidate: false }] },
+      { idempotent: ['retried'], nodes: ['n1', 'n2', { id: 'n3', candidate: false }] },
     );
     await sim.run(5000);
     const packets = intercept(sim, 'n3');

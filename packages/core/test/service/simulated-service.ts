@@ -25,9 +25,9 @@ export interface FactoryContext {
 export function simulateService<M extends object>(
   engine: EngineName,
   open: (place: FactoryContext) => M | Promise<M>,
-  options: { readonly retry?: readonly (keyof M & string)[] } & Partial<SimulateOptions> = {},
+  options: { readonly idempotent?: readonly (keyof M & string)[] } & Partial<SimulateOptions> = {},
 ) {
-  const { retry = [], ...others } = options;
+  const { idempotent = [], ...others } = options;
   const services = new Map<string, Service<M>>();
   const sim = simulate({
     engine,
@@ -36,7 +36,7 @@ export function simulateService<M extends object>(
     jitter: false,
     started: (node, started) => {
       const serve = (term: Term) => open({ id: node.id, term, sim: started });
-      services.set(node.id, service(node, 'db', serve, { retry }));
+      services.set(node.id, service(node, 'db', serve, { idempotent }));
     },
     ...others,
   });

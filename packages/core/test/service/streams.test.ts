@@ -12,7 +12,7 @@ import {
 
 describe.each(ENGINES)('streams over the %s engine', (engine) => {
   /** Generators that record their progress. */
-  function bench(retry: readonly 'count'[] = []) {
+  function bench(idempotent: readonly 'count'[] = []) {
     const log: string[] = [];
     const open = ({ id, sim }: FactoryContext) => ({
       count: async function* (to: number, call: CallContext) {
@@ -30,7 +30,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
       },
       ping: () => 'pong',
     });
-    return { log, ...simulateService(engine, open, { retry }) };
+    return { log, ...simulateService(engine, open, { idempotent }) };
   }
 
   /** Collects up to `most` items, pausing after each. */
@@ -177,8 +177,8 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
 
   it('L7: a stream ends with its leader or restarts on the next one', async () => {
     for (const act of ['crash', 'transfer', 'pause'] as const) {
-      for (const retry of [[], ['count']] as const) {
-        const { sim, db } = bench(retry as never);
+      for (const idempotent of [[], ['count']] as const) {
+        const { sim, db } = bench(idempotent as never);
         await sim.run(5000);
         const { taken, end } = read(db('n3').count(7));
         await sim.run(1000);
@@ -186,8 +186,8 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
         else sim[act]('n1');
         await sim.run(20_000);
         const once = [1, 2, 3, 4, 5, 6, 7];
-        expect(taken).toEqual(retry.length > 0 ? [...once, ...once] : once);
-        expect(end()).toBe(retry.length > 0 ? 'pending' : 'leader-lost');
+        expect(taken).toEqual(idempotent.length > 0 ? [...once, ...once] : once);
+        expect(end()).toBe(idempotent.length > 0 ? 'pending' : 'leader-lost');
       }
     }
   });

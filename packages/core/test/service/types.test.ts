@@ -41,11 +41,11 @@ it('L1: the call context is inferred', () => {
       idOf: (_: number, call) => call.id,
       epoch: (_, { epoch }) => epoch,
     }),
-    { retry: ['idOf'] },
+    { idempotent: ['idOf'] },
   );
   expectTypeOf(api.idOf).toEqualTypeOf<(input: number, options?: CallOptions) => Promise<string>>();
   expectTypeOf(api.epoch).returns.toEqualTypeOf<Promise<number>>();
-  const options = { retry: ['typo'] } as const;
-  // @ts-expect-error: `retry` accepts only the service's methods.
+  const options = { idempotent: ['typo'] } as const;
+  // @ts-expect-error: `idempotent` accepts only the service's methods.
   service(simulate({ seed: 1 }).node('n1'), 's', () => ({ ping: () => 1 }), options);
 });

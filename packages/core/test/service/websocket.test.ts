@@ -82,7 +82,7 @@ describe('services and state over real WebSockets', () => {
     const started: number[] = [];
     const factory = () => ({ put: (value: number) => void started.push(value) });
     service(leader, 'db', factory);
-    const db = service(caller, 'db', factory, { retry: ['put'] });
+    const db = service(caller, 'db', factory, { idempotent: ['put'] });
     await db.put(0);
 
     const socket = lastSocket(hub);

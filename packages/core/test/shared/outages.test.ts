@@ -51,7 +51,7 @@ async function setUp(count = 3) {
       });
     return { read, listed: read, ping: () => 'pong', never: () => new Promise(() => undefined) };
   }
-  const feed = shared(`feed-${++lastId}`, connect, { retry: ['listed'] });
+  const feed = shared(`feed-${++lastId}`, connect, { idempotent: ['listed'] });
   const pages = [];
   const feeds = [];
   for (let index = 0; index < count; index += 1) {

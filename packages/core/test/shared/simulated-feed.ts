@@ -90,7 +90,7 @@ export const upTo = (length: number): number[] => Array.from({ length }, (_, ind
 const DEFINITION: Omit<Definition, 'factory'> = {
   name: 'feed',
   initial: 0,
-  retry: [],
+  idempotent: [],
   version: 0,
   idleTimeoutMs: undefined,
   openTimeoutMs: 25_000,

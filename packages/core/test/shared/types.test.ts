@@ -19,7 +19,7 @@ it('infers the value, the methods and the call context', () => {
         yield after + 1;
       },
     }),
-    { keyed: true, initial: [] as string[], retry: ['watch'] },
+    { keyed: true, initial: [] as string[], idempotent: ['watch'] },
   );
   const { api, getSnapshot } = inbox('ada');
   const snapshot = getSnapshot();
@@ -38,7 +38,7 @@ it('infers the value, the methods and the call context', () => {
 it("infers through a worker's factory", () => {
   const factory = expose(({ previous }: Context<string[]>) => ({ count: () => previous.length }));
   const worker = inWorker<typeof factory>(() => new Worker(''));
-  const notes = shared('notes', worker, { initial: [], retry: ['count'] });
+  const notes = shared('notes', worker, { initial: [], idempotent: ['count'] });
   expectTypeOf(notes.api.count).returns.toEqualTypeOf<Promise<number>>();
   expectTypeOf(notes.getSnapshot().value).toEqualTypeOf<string[]>();
   // @ts-expect-error `initial` is missing.
@@ -63,7 +63,7 @@ it('infers the events from the context, also through a worker', () => {
 
 it('rejects common mistakes at compile time', () => {
   // @ts-expect-error There is no method `b`.
-  shared('typo', ({ key }) => ({ a: () => key }), { retry: ['b'] });
+  shared('typo', ({ key }) => ({ a: () => key }), { idempotent: ['b'] });
   // @ts-expect-error Publishing needs `initial`.
   shared('no-initial', ({ publish }) => publish(1));
   // @ts-expect-error A method takes one input.

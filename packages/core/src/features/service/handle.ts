@@ -22,7 +22,7 @@ export interface ServiceConfig {
   readonly name: string;
   /** `null` on a node that only calls the service. */
   readonly factory: ServiceFactory<Methods> | null;
-  readonly retry: readonly string[];
+  readonly idempotent: readonly string[];
   readonly openTimeoutMs: number;
   /** While this returns `true`, calls wait although the leader's factory has failed. */
   readonly mayRecover?: () => boolean;
@@ -56,7 +56,7 @@ export class ServiceHandle implements Route {
     this.#endpoint = endpointOf(node, 'service()');
     this.#target = {
       service: name,
-      isRetried: (method) => config.retry.includes(method),
+      isRetried: (method) => config.idempotent.includes(method),
       mayRecover: config.mayRecover,
       outlivesNode: config.outlivesNode ?? false,
       closed: null,

@@ -19,7 +19,7 @@ import type { Methods, Service, ServiceFactory, ServiceOptions } from './types.t
  * Defines a service that runs on the leader, and returns a proxy through which this node calls it.
  *
  * Calls wait while there is no leader or the service is opening, and start in the order in which this
- * node made them. A call runs at most once unless `retry` names its method. It settles with the
+ * node made them. A call runs at most once unless `idempotent` names its method. It settles with the
  * method's result or error, or rejects with a {@link DoyenError}: `leader-lost` (it may have run),
  * `timeout`, `service-not-found`, `method-not-found`, `service-closed`, `busy` or `left`.
  *
@@ -33,7 +33,7 @@ import type { Methods, Service, ServiceFactory, ServiceOptions } from './types.t
  * const search = service(node, 'search', async () => {
  *   const index = await loadIndex();
  *   return { find: (word: string) => index.find(word) };
- * }, { retry: ['find'] });
+ * }, { idempotent: ['find'] });
  * await search.find('tea');
  */
 export function service<M extends Methods>(
@@ -46,11 +46,11 @@ export function service<M extends Methods>(
   checkValue('name', name, NAME, 'service()');
   if (factory !== null) checkValue('factory', factory, FACTORY, 'service()');
   checkOptions(RULES, options, 'service()');
-  const { retry = [], signal, openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS } = options;
+  const { idempotent = [], signal, openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS } = options;
   const handle = new ServiceHandle(node, {
     name,
     factory: signal?.aborted ? null : factory,
-    retry: [...retry],
+    idempotent: [...idempotent],
     openTimeoutMs,
   });
   const close = (): void => {
@@ -67,7 +67,7 @@ const FACTORY: Rule = {
   expected: 'a function that returns the methods, or null',
 };
 const RULES: Rules<ServiceOptions<Methods>> = {
-  retry: METHOD_NAMES,
+  idempotent: METHOD_NAMES,
   signal: SIGNAL,
   openTimeoutMs: DURATION,
 };

@@ -23,7 +23,7 @@ export interface ServiceOptions<M extends Methods> {
    * Methods that are safe to run more than once. If the leader is lost during such a call, the next
    * leader runs it again with the same `call.id`. Other interrupted calls reject with `leader-lost`.
    */
-  readonly retry?: readonly ((keyof M & string) | (Methods extends M ? string : never))[];
+  readonly idempotent?: readonly ((keyof M & string) | (Methods extends M ? string : never))[];
   /**
    * Closes the service on this node, so that its name can be defined again. The factory's
    * `term.signal` aborts, and calls through this handle reject with `service-closed`.
@@ -77,13 +77,13 @@ export interface StreamOptions<Input, Item> extends CallOptions {
   /**
    * Continues the stream after a change of leader, a reopening or an `overflow`: receives the last item
    * and returns the new input. If no item has arrived yet, the original input is used. The method need
-   * not be listed in `retry`. If it throws, the stream ends with `callback-failed`.
+   * not be listed in `idempotent`. If it throws, the stream ends with `callback-failed`.
    */
   readonly resume?: (lastItem: Item) => Input;
   /**
    * For a stream without `resume`: called after it has started again from its original input, so it may
    * have missed items. The reader has had all earlier items by then, and none of the later ones. The
-   * method need not be listed in `retry`. If it throws or rejects, the stream ends with `callback-failed`.
+   * method need not be listed in `idempotent`. If it throws or rejects, the stream ends with `callback-failed`.
    */
   readonly onRestart?: () => unknown;
 }

@@ -8,7 +8,7 @@ export interface Definition {
   readonly name: string;
   readonly factory: (context: HostContext) => unknown;
   readonly initial: unknown;
-  readonly retry: readonly string[];
+  readonly idempotent: readonly string[];
   readonly version: number;
   readonly idleTimeoutMs: number | undefined;
   readonly openTimeoutMs: number;

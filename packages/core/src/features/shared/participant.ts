@@ -70,8 +70,8 @@ export class Participant {
     this.#service = new ServiceHandle(node, {
       name,
       factory: (term) => this.#open(term) as Promise<object>,
-      get retry() {
-        return definition.retry;
+      get idempotent() {
+        return definition.idempotent;
       },
       get openTimeoutMs() {
         return definition.openTimeoutMs;

@@ -74,7 +74,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
   const {
     initial,
     keyed,
-    retry = [],
+    idempotent = [],
     version = 0,
     idleTimeoutMs,
     openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS,
@@ -88,7 +88,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
     name,
     factory,
     initial: cloneValue(initial, 'shared()', 'initial'),
-    retry,
+    idempotent,
     version,
     idleTimeoutMs,
     openTimeoutMs,
@@ -124,7 +124,7 @@ function define(definition: Definition, stack: string): Family {
 const RULES: Rules<AnyOptions> = {
   initial: ANYTHING,
   keyed: BOOLEAN,
-  retry: METHOD_NAMES,
+  idempotent: METHOD_NAMES,
   version: /* @__PURE__ */ integer(0),
   idleTimeoutMs: DURATION,
   openTimeoutMs: DURATION,

@@ -108,7 +108,7 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
   /** Makes `shared()` return a function of a key, such as a user id. Each key has its own leader and value. */
   readonly keyed?: Keyed;
   /** Idempotent methods, which run again if their leader is lost or their resource is reopened. */
-  readonly retry?: readonly NoInfer<MethodName<Api>>[];
+  readonly idempotent?: readonly NoInfer<MethodName<Api>>[];
   /**
    * Only tabs with the highest version lead. Older tabs keep calling the leader.
    * @defaultValue 0

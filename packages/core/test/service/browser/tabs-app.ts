@@ -35,7 +35,7 @@ async function start(options: { id: string; hangTimeoutMs?: number }) {
       executed.push('instantiate');
     },
   });
-  const api = service(node, 'jobs', factory, { retry: ['compile', 'instantiate'] });
+  const api = service(node, 'jobs', factory, { idempotent: ['compile', 'instantiate'] });
 
   /** Calls from four concurrent loops. Returns a function that stops and reports the results. */
   function startLoad() {

@@ -19,7 +19,12 @@ export class Caller {
   isClosed = false;
   #sequence = 0;
 
-  constructor(member: Member, name: ServiceName, retry: readonly Method[], generation: number) {
+  constructor(
+    member: Member,
+    name: ServiceName,
+    idempotent: readonly Method[],
+    generation: number,
+  ) {
     this.member = member;
     this.name = `${member.name}/${name}${generation > 1 ? `.${generation}` : ''}`;
     this.#service = name;
@@ -28,7 +33,7 @@ export class Caller {
     this.#handle = new ServiceHandle(member.node, {
       name,
       factory: (term) => runFactory(member, name, term, fail),
-      retry,
+      idempotent,
       openTimeoutMs: 10_000,
     });
     this.#api = createProxy(this.#handle);

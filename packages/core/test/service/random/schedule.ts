@@ -20,7 +20,7 @@ const PROBE_MS = 5000;
  */
 export async function runSchedule(
   plan: Plan,
-  retry: readonly ('once' | 'retried')[] = ['retried'],
+  idempotent: readonly ('once' | 'retried')[] = ['retried'],
 ): Promise<History> {
   const sim = simulate({
     seed: plan.seed,
@@ -33,7 +33,7 @@ export async function runSchedule(
   const members: Member[] = [];
   const callers = new Set<Caller>();
   const define = async (member: Member, name: ServiceName, generation: number): Promise<void> => {
-    const caller = new Caller(member, name, retry, generation);
+    const caller = new Caller(member, name, idempotent, generation);
     callers.add(caller);
     void caller.run();
     if (!injects(plan, 'registration')) return;

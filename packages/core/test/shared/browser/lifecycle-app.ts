@@ -56,7 +56,7 @@ function define(tab: string, { openMs, isBroken = false, publishes = [], ...opti
   const counters = shared('counter', factory, {
     keyed: true,
     initial: 0,
-    retry: ['waitWithRetry'],
+    idempotent: ['waitWithRetry'],
     idleTimeoutMs: 0,
     ...options,
   });

@@ -27,7 +27,7 @@ class RecordedConnection extends RTCPeerConnection {
 async function startMember(cluster: string, id: string, options: WebRtcOptions) {
   const node = await join({ cluster, id, transport: webrtc(options) });
   const methods = { leaderId: () => id, echo: (text: string) => text };
-  const api = service(node, 'test', () => methods, { retry: ['leaderId'] });
+  const api = service(node, 'test', () => methods, { idempotent: ['leaderId'] });
   await node.leadership.waitForLeader();
   const changes: { leader: string | undefined; atMs: number }[] = [];
   node.leadership.addEventListener('change', ({ leader }) => {

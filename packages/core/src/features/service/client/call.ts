@@ -397,7 +397,7 @@ export class Call {
     if (this.init.scope) return 'may have run, but the leader of its withLeader() scope was lost.';
     return this.init.outcome.isStream
       ? 'ended because its leader was lost. Pass the resume option to continue on the next leader.'
-      : 'may have run, but the leader was lost or closed the service before it answered. List the method in retry if it is idempotent.';
+      : 'may have run, but the leader was lost or closed the service before it answered. If the method is safe to run twice, list it in idempotent.';
   }
 
   #failLost(explanation: string): void {

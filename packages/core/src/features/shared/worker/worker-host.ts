@@ -246,7 +246,7 @@ export class WorkerHost extends Delegate {
       );
   }
 
-  /** The culprit gets an error as its answer, so `retry` does not pass it on to the next worker. */
+  /** The culprit gets an error as its answer, so `idempotent` does not pass it on to the next worker. */
   #onHung(turn: Turn): void {
     const { workerHangTimeoutMs, restart, name } = this.#context;
     const problem = `the worker blocked for ${formatDuration(workerHangTimeoutMs)} and was replaced. Look for an endless loop, or raise workerHangTimeoutMs.`;

@@ -69,7 +69,7 @@ export default expose(async ({ key, previous, publish, emit, fail }: Context<num
     },
     openAgain: () => openFile(key).then(() => 'opened'),
     loop,
-    /** Unlike `loop`, this is not listed in `retry`. */
+    /** Unlike `loop`, this is not listed in `idempotent`. */
     spin: loop,
     async loopLater() {
       await new Promise((resolve) => setTimeout(resolve, 10));

@@ -39,7 +39,7 @@ globalThis.BroadcastChannel = class extends BroadcastChannel {
 const db = shared('db', fromScript('/database.js'), {
   keyed: true,
   initial: 0,
-  retry: ['loop', 'loopLater', 'loopOnWake', 'previous'],
+  idempotent: ['loop', 'loopLater', 'loopOnWake', 'previous'],
   ...(key === 'visible' && { preferVisible: { afterMs: 500 } }),
   ...(hangTimeoutMs && { workerHangTimeoutMs: Number(hangTimeoutMs) }),
 })(key);
