@@ -1,8 +1,8 @@
-import { type Context, shared } from '@doyen/core/shared';
+import { type SharedContext, shared } from '@doyen/core/shared';
 import { type Message, readEvents } from './read-events.ts';
 
 /** Runs in the leading tab only. It emits each event, and publishes its ID for the next run. */
-async function connect({ previous, emit, publish, fail, signal }: Context<string, Message>) {
+async function connect({ previous, emit, publish, fail, signal }: SharedContext<string, Message>) {
   await readEvents(previous, {
     signal,
     onMessage(message) {

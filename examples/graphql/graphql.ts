@@ -1,8 +1,8 @@
-import { type Context, shared } from '@doyen/core/shared';
+import { type SharedContext, shared } from '@doyen/core/shared';
 import { CloseCode, createClient, type SubscribePayload } from 'graphql-ws';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal }: Context) {
+async function connect({ fail, signal }: SharedContext) {
   const client = createClient({
     url: `${location.origin.replace('http', 'ws')}/api/graphql`,
     lazy: false,

@@ -1,7 +1,7 @@
-import { type Context, shared } from '@doyen/core/shared';
+import { type SharedContext, shared } from '@doyen/core/shared';
 
 /** Runs in the leading tab only, because servers end the session if a refresh token is reused. */
-function manageToken({ previous: token, publish }: Context<string>) {
+function manageToken({ previous: token, publish }: SharedContext<string>) {
   let refreshing: Promise<string> | undefined;
   async function refresh() {
     // With `keepalive`, the browser stores the new cookie even if this tab closes.

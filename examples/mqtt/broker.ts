@@ -1,4 +1,4 @@
-import { type Context, shared } from '@doyen/core/shared';
+import { type SharedContext, shared } from '@doyen/core/shared';
 import { browserKey } from '@doyen/core/tabs';
 import mqtt from 'mqtt';
 
@@ -9,7 +9,13 @@ interface Message {
 }
 
 /** Runs in the leading tab only. It emits every message, and publishes the session's topics. */
-async function connect({ previous, emit, publish, fail, signal }: Context<string[], Message>) {
+async function connect({
+  previous,
+  emit,
+  publish,
+  fail,
+  signal,
+}: SharedContext<string[], Message>) {
   // Every leader resumes the same session, so the broker queues what arrives between connections.
   const clientId = await browserKey();
   signal.throwIfAborted();

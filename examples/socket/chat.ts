@@ -1,9 +1,9 @@
-import { type CallContext, type Context, eventStream, shared } from '@doyen/core/shared';
+import { type CallContext, eventStream, type SharedContext, shared } from '@doyen/core/shared';
 import { io } from 'socket.io-client';
 import type { Cursor, Draft, Message } from '../chat-room.ts';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal }: Context) {
+async function connect({ fail, signal }: SharedContext) {
   const socket = io({ transports: ['websocket'], reconnection: false });
   socket.on('connect_error', (error) => fail(error, { retry: error.message !== 'Unauthorized' }));
   socket.on('disconnect', (reason) => fail(new Error(reason))); // also when pings stop

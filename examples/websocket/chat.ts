@@ -1,8 +1,8 @@
-import { type CallContext, type Context, eventStream, shared } from '@doyen/core/shared';
+import { type CallContext, eventStream, type SharedContext, shared } from '@doyen/core/shared';
 import type { Cursor, Draft, Message } from '../chat-room.ts';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal }: Context) {
+async function connect({ fail, signal }: SharedContext) {
   const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/chat`);
   socket.onclose = (event) => fail(event, { retry: event.code !== 4401 });
   signal.onabort = () => socket.close();

@@ -1,4 +1,4 @@
-import type { Snapshot } from '@doyen/core/shared';
+import type { SharedSnapshot } from '@doyen/core/shared';
 import { Drawing } from '../view/drawing.ts';
 import { byId, setAttributes, setText } from '../view/element.ts';
 import { tabIcon } from '../view/tab-icon.ts';
@@ -44,7 +44,7 @@ function report(call: Promise<void>): Promise<void> {
   return call.catch(({ message }: Error) => setText(byId('call-error'), message));
 }
 
-function drawState({ status, error, isLeader }: Snapshot<unknown>): void {
+function drawState({ status, error, isLeader }: SharedSnapshot<unknown>): void {
   document.body.classList.toggle('leads', isLeader);
   document.title = `${isLeader ? '♛ ' : ''}Doyen database`;
   setAttributes(byId('icon'), { href: tabIcon('database', isLeader) });

@@ -1,8 +1,8 @@
-import { type Context, expose } from '@doyen/core/shared';
+import { expose, type SharedContext } from '@doyen/core/shared';
 import type { Content, Item } from './content.ts';
 import { Database } from './database.ts';
 
-export default expose(async ({ key, epoch, publish }: Context<Content>) => {
+export default expose(async ({ key, epoch, publish }: SharedContext<Content>) => {
   const database = await Database.open(`table of ${key}`);
   const write: Database['once'] = (call, sql, bind) => {
     database.once(call, sql, bind);

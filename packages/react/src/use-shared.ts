@@ -1,4 +1,4 @@
-import type { Shared, Snapshot } from '@doyen/core/shared';
+import type { Shared, SharedSnapshot } from '@doyen/core/shared';
 import { useMemo, useSyncExternalStore } from 'react';
 
 /** What `useShared()` returns without a resource. */
@@ -27,7 +27,7 @@ export interface IdleSnapshot {
  */
 export function useShared<Api, Value>(
   resource: Shared<Api, Value>,
-): Snapshot<Value> & Pick<Shared<Api, Value>, 'api' | 'reopen'>;
+): SharedSnapshot<Value> & Pick<Shared<Api, Value>, 'api' | 'reopen'>;
 /**
  * Subscribes to a resource that may be absent, for example while the user is logged out.
  *
@@ -39,7 +39,7 @@ export function useShared<Api, Value>(
  */
 export function useShared<Api, Value>(
   resource: Shared<Api, Value> | null | undefined,
-): (Snapshot<Value> & Pick<Shared<Api, Value>, 'api' | 'reopen'>) | IdleSnapshot;
+): (SharedSnapshot<Value> & Pick<Shared<Api, Value>, 'api' | 'reopen'>) | IdleSnapshot;
 export function useShared(resource: Shared<unknown, unknown> | null | undefined): object {
   const { api, reopen, subscribe, getSnapshot, getServerSnapshot } = resource ?? NO_RESOURCE;
   const snapshot = useSyncExternalStore<object>(subscribe, getSnapshot, getServerSnapshot);

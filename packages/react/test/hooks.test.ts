@@ -1,7 +1,7 @@
 // @vitest-environment jsdom
 import type { DoyenNode, Term } from '@doyen/core';
 import { service, state } from '@doyen/core/service';
-import { type Context, shared } from '@doyen/core/shared';
+import { type SharedContext, shared } from '@doyen/core/shared';
 import { join } from '@doyen/core/tabs';
 import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
 import {
@@ -124,7 +124,7 @@ describe('useListen()', () => {
   const emitters = new Map<string, (text: string) => void>();
   const feed = shared(
     'feed',
-    ({ key, emit }: Context<undefined, string>) => {
+    ({ key, emit }: SharedContext<undefined, string>) => {
       emitters.set(key, emit);
       emit(`hello ${key}`);
     },

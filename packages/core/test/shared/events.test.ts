@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type Context, shared } from '../../src/features/shared/index.ts';
+import { type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { collect, emitOne, fakeTabsAndTime } from './fake-time.ts';
 
 let lastId = 0;
@@ -7,8 +7,8 @@ let lastId = 0;
 /** A resource whose factory greets before it resolves. Another tab leads, and `feed` is this tab's handle. */
 async function setUp() {
   const time = fakeTabsAndTime();
-  const runs: Context<undefined, unknown>[] = [];
-  const feed = shared(`events-${++lastId}`, async (context: Context) => {
+  const runs: SharedContext<undefined, unknown>[] = [];
+  const feed = shared(`events-${++lastId}`, async (context: SharedContext) => {
     context.emit(`hello ${runs.push(context)}`);
     await context.sleep(200);
     return { run: () => runs.indexOf(context) + 1, watch: emitOne, never: () => NEVER };

@@ -2,13 +2,13 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { join } from '../../src/engines/tabs/index.ts';
 import { replicated } from '../../src/features/replicated/index.ts';
 import { state } from '../../src/features/service/index.ts';
-import { type Context, shared } from '../../src/features/shared/index.ts';
+import { type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { emitOne, fakeTabsAndTime } from './fake-time.ts';
 
 it('H11: changes to previous, value or initial reach no other key and no later user', async () => {
   const { pass } = fakeTabsAndTime();
   const initial: string[] = [];
-  const open = ({ key, previous }: Context<string[]>) => {
+  const open = ({ key, previous }: SharedContext<string[]>) => {
     previous.push(`mail for ${key}`);
     return { read: () => previous };
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { type Context, eventStream, shared } from '../../src/features/shared/index.ts';
+import { eventStream, type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { collect, emitOne, fakeTabsAndTime } from './fake-time.ts';
 
 class CloseEvent extends Event {
@@ -36,7 +36,7 @@ async function setUp(count = 3) {
       server.drop(code);
     },
   };
-  async function connect({ fail, epoch }: Context) {
+  async function connect({ fail, epoch }: SharedContext) {
     server.attempts.push({ at: performance.now(), epoch });
     server.drop = (code) => fail(new CloseEvent(code), { retry: code !== 4401 });
     const { refusal } = server;

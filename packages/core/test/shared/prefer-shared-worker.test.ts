@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { TabsEngine } from '../../src/engines/tabs/engine.ts';
 import { service } from '../../src/features/service/index.ts';
 import { clusterOf } from '../../src/features/shared/definition.ts';
-import { type Context, shared } from '../../src/features/shared/index.ts';
+import { type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { fakeTabsAndTime } from './fake-time.ts';
 
 /** Long enough for the handover policy to try again three times. */
@@ -15,7 +15,7 @@ async function setUp() {
   const name = `preferred-${++lastId}`;
   const runs: number[] = [];
   const server = { onOpen: (): void => undefined, drop: (): void => undefined };
-  const feed = shared(name, (context: Context) => {
+  const feed = shared(name, (context: SharedContext) => {
     runs.push(context.epoch);
     server.drop = () => context.fail(new Error('Offline'));
     server.onOpen();

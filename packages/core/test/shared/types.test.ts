@@ -1,9 +1,9 @@
 import { expectTypeOf, it } from 'vitest';
 import {
-  type Context,
   type DoyenError,
   expose,
   inWorker,
+  type SharedContext,
   shared,
 } from '../../src/features/shared/index.ts';
 
@@ -36,7 +36,9 @@ it('infers the value, the methods and the call context', () => {
 });
 
 it("infers through a worker's factory", () => {
-  const factory = expose(({ previous }: Context<string[]>) => ({ count: () => previous.length }));
+  const factory = expose(({ previous }: SharedContext<string[]>) => ({
+    count: () => previous.length,
+  }));
   const worker = inWorker<typeof factory>(() => new Worker(''));
   const notes = shared('notes', worker, { initial: [], idempotent: ['count'] });
   expectTypeOf(notes.api.count).returns.toEqualTypeOf<Promise<number>>();
@@ -46,7 +48,7 @@ it("infers through a worker's factory", () => {
 });
 
 it('infers the events from the context, also through a worker', () => {
-  const factory = ({ emit }: Context<undefined, { text: string }>) => emit({ text: 'a' });
+  const factory = ({ emit }: SharedContext<undefined, { text: string }>) => emit({ text: 'a' });
   const worker = inWorker<ReturnType<typeof expose<void, undefined, { text: string }>>>(
     () => new Worker(''),
   );
@@ -58,7 +60,7 @@ it('infers the events from the context, also through a worker', () => {
   const untyped = shared('untyped', ({ emit }) => emit(1));
   expectTypeOf(untyped.listen).parameter(0).parameter(0).toBeUnknown();
   // @ts-expect-error The event has another type.
-  shared('wrong', ({ emit }: Context<undefined, string>) => emit(1));
+  shared('wrong', ({ emit }: SharedContext<undefined, string>) => emit(1));
 });
 
 it('rejects common mistakes at compile time', () => {
@@ -71,9 +73,11 @@ it('rejects common mistakes at compile time', () => {
 });
 
 it('prefers an annotated context to a narrower initial value', () => {
-  const list = shared('list', ({ publish }: Context<string[]>) => publish(['a']), { initial: [] });
+  const list = shared('list', ({ publish }: SharedContext<string[]>) => publish(['a']), {
+    initial: [],
+  });
   expectTypeOf(list.getSnapshot().value).toEqualTypeOf<string[]>();
-  const user = shared('user', (_: Context<string | null>) => undefined, { initial: null });
+  const user = shared('user', (_: SharedContext<string | null>) => undefined, { initial: null });
   expectTypeOf(user.getSnapshot().value).toEqualTypeOf<string | null>();
 });
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { join } from '../../src/engines/tabs/index.ts';
-import { type Context, expose, inWorker, shared } from '../../src/features/shared/index.ts';
+import { expose, inWorker, type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { type FakeTabs, fakeTabs } from '../../src/testing/index.ts';
 
 const signals: AbortSignal[] = [];
-const factory = expose(({ previous, publish, signal }: Context<string>) => {
+const factory = expose(({ previous, publish, signal }: SharedContext<string>) => {
   signals.push(signal);
   return {
     set: (text: string) => publish(text),

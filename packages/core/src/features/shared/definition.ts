@@ -1,7 +1,7 @@
 import type { DoyenError } from '../../base/error.ts';
 import type { PreferVisible } from '../../node/prefer-visible.ts';
 import type { Delay } from '../service/handle.ts';
-import type { Context } from './types.ts';
+import type { SharedContext } from './types.ts';
 
 /** The arguments of `shared()`, with defaults. A hot reload updates this object in place. */
 export interface Definition {
@@ -19,7 +19,7 @@ export interface Definition {
 }
 
 /** The context, with what `inWorker()` needs in addition. */
-export interface HostContext extends Context<unknown> {
+export interface HostContext extends SharedContext<unknown> {
   readonly name: string;
   readonly cluster: string;
   readonly openTimeoutMs: number;

@@ -17,14 +17,14 @@ export {
 } from '../service/index.ts';
 export { shared } from './shared.ts';
 export type {
-  Context,
-  Factory,
   FailOptions,
   ListenOptions,
   ReopenOptions,
   Shared,
+  SharedContext,
+  SharedFactory,
   SharedOptions,
-  Snapshot,
+  SharedSnapshot,
 } from './types.ts';
 export { expose } from './worker/expose.ts';
 export { inWorker } from './worker/in-worker.ts';

@@ -22,7 +22,7 @@ import { environment } from './environment.ts';
 import { shouldRetry } from './fail-options.ts';
 import { SharedWorkerPreference } from './prefer-shared-worker.ts';
 import { resourceError } from './resource-error.ts';
-import type { FailOptions, Snapshot } from './types.ts';
+import type { FailOptions, SharedSnapshot } from './types.ts';
 
 /** What each tab says about itself. */
 interface Meta {
@@ -33,7 +33,7 @@ interface Meta {
 
 /** Receives what a participant learns. */
 export interface ParticipantListener extends Listener {
-  onChange(snapshot: Snapshot<unknown>): void;
+  onChange(snapshot: SharedSnapshot<unknown>): void;
   /** Whether this tab used the resource through an earlier node, and has missed the events since. */
   readonly isRejoining: boolean;
 }
@@ -43,7 +43,7 @@ export class Participant {
   readonly node: DoyenNode;
   readonly #definition: Definition;
   readonly #key: string;
-  readonly #onChange: (snapshot: Snapshot<unknown>) => void;
+  readonly #onChange: (snapshot: SharedSnapshot<unknown>) => void;
   readonly #service: ServiceHandle;
   readonly #state: SharedState<unknown>;
   readonly #events: Events;
@@ -195,7 +195,7 @@ export class Participant {
     const isReady = status.type === 'opened' && this.#hasValue;
     const failure = this.#failure;
     const isWaiting = failure?.status.kind === 'outage' || failure?.status.kind === 'delayed';
-    const snapshot: Snapshot<unknown> = failure
+    const snapshot: SharedSnapshot<unknown> = failure
       ? { ...common, status: isWaiting ? 'connecting' : 'error', error: failure.error }
       : { ...common, status: isReady ? 'ready' : 'connecting', error: undefined };
     this.#events.afterEvents(() => this.#isClosing || this.#onChange(snapshot));

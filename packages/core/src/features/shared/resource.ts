@@ -13,7 +13,7 @@ import { environment } from './environment.ts';
 import { Participant } from './participant.ts';
 import { resourceError } from './resource-error.ts';
 import { onSiteDataCleared, reportSiteDataCleared } from './site-data.ts';
-import type { ListenOptions, ReopenOptions, Shared, Snapshot } from './types.ts';
+import type { ListenOptions, ReopenOptions, Shared, SharedSnapshot } from './types.ts';
 
 /** A subscriber or a listener. */
 interface Watcher {
@@ -30,11 +30,11 @@ export class Resource implements Route {
   readonly #key: string;
   /** Makes the resource permanently unusable. */
   readonly #fatalError: DoyenError | undefined;
-  #initial: Snapshot<unknown>;
+  #initial: SharedSnapshot<unknown>;
   readonly #watchers = new Set<Watcher>();
   /** Calls that were made before the node had joined. */
   readonly #early = new Set<Invocation>();
-  #snapshot: Snapshot<unknown>;
+  #snapshot: SharedSnapshot<unknown>;
   #tab: Pick<typeof environment, 'join'> = environment;
   readonly #users = new Set<symbol>();
   /** Aborts when this tab stops taking part, or starts over. `null` while the resource is closed. */
@@ -129,7 +129,7 @@ export class Resource implements Route {
     this.close();
   }
 
-  #subscribe(listener: (snapshot: Snapshot<unknown>) => void): () => void {
+  #subscribe(listener: (snapshot: SharedSnapshot<unknown>) => void): () => void {
     const onChange = (): void => listener(this.#snapshot);
     onChange();
     return this.#watch({ onChange });
@@ -164,7 +164,7 @@ export class Resource implements Route {
   }
 
   /** The value is cloned every time, or a change to it would reach other keys and later users. */
-  #createInitial(): Snapshot<unknown> {
+  #createInitial(): SharedSnapshot<unknown> {
     const value = structuredClone(this.#definition.initial);
     const common = { value, isLeader: false, isOutdated: false };
     const error = this.#fatalError;
@@ -270,8 +270,8 @@ export class Resource implements Route {
     }
   }
 
-  #update(next: Snapshot<unknown>): void {
-    const fields = Object.keys(next) as (keyof Snapshot<unknown>)[];
+  #update(next: SharedSnapshot<unknown>): void {
+    const fields = Object.keys(next) as (keyof SharedSnapshot<unknown>)[];
     if (fields.every((field) => Object.is(next[field], this.#snapshot[field]))) return;
     this.#snapshot = next;
     this.#notify(({ onChange }) => onChange?.());

@@ -17,7 +17,7 @@ import { DEFAULT_OPEN_TIMEOUT_MS, METHOD_NAMES } from '../service/handle.ts';
 import type { Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { Family, registry } from './registry.ts';
-import type { Factory, FactoryResult, Shared, SharedOptions } from './types.ts';
+import type { FactoryResult, Shared, SharedFactory, SharedOptions } from './types.ts';
 
 type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
 
@@ -51,7 +51,7 @@ export function shared<
   Event = unknown,
 >(
   name: string,
-  factory: Factory<Api, Value, Event>,
+  factory: SharedFactory<Api, Value, Event>,
   options: SharedOptions<Api, Value, Keyed> &
     (undefined extends Value ? unknown : { readonly initial: unknown }),
 ): Keyed extends true ? (key: string) => Shared<Api, Value, Event> : Shared<Api, Value, Event>;
@@ -65,7 +65,7 @@ export function shared<
  */
 export function shared<Api extends FactoryResult<Api>, Event = unknown>(
   name: string,
-  factory: Factory<Api, undefined, Event>,
+  factory: SharedFactory<Api, undefined, Event>,
 ): Shared<Api, undefined, Event>;
 export function shared(name: string, factory: unknown, options: object = {}): unknown {
   checkValue('name', name, NAME, 'shared()');

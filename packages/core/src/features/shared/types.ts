@@ -7,7 +7,7 @@ import type { CallContext, Service } from '../service/index.ts';
  * @typeParam Value - What it publishes.
  * @typeParam Event - What it emits, and listeners receive.
  */
-export interface Context<Value = undefined, Event = unknown> {
+export interface SharedContext<Value = undefined, Event = unknown> {
   /** The key of a `keyed` resource, or `''`. */
   readonly key: string;
   /** Increases with each new leader, so it can serve as a fencing token. */
@@ -79,9 +79,9 @@ export interface ReopenOptions {
 }
 
 /** Opens a resource in the leading tab, and may return either methods that every tab can call, or a cleanup function. */
-export type Factory<Api, Value = undefined, Event = unknown> = (
+export type SharedFactory<Api, Value = undefined, Event = unknown> = (
   // The mapped type makes an annotated context decide `Value`, rather than an `initial` of `[]` or `null`.
-  context: Readonly<Context<Value, Event>>,
+  context: Readonly<SharedContext<Value, Event>>,
 ) => Api | Promise<Api>;
 
 // biome-ignore lint/suspicious/noExplicitAny: `unknown` would reject every annotated input.
@@ -154,7 +154,7 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
  * or after `fail(error, { retry: false })`. While it is `connecting`, `error` is why the last connection
  * was lost, or what a worker is waiting for, if anything.
  */
-export type Snapshot<Value> = {
+export type SharedSnapshot<Value> = {
   /** The last published value, or `initial`. */
   readonly value: Value;
   /** Whether this tab runs the resource. */
@@ -175,7 +175,7 @@ export interface Shared<Api, Value, Event = unknown> {
    * Calls `listener` now and after each change, and keeps the resource open until the returned
    * function is called. This is Svelte's store contract.
    */
-  readonly subscribe: (listener: (snapshot: Snapshot<Value>) => void) => () => void;
+  readonly subscribe: (listener: (snapshot: SharedSnapshot<Value>) => void) => () => void;
   /**
    * Calls `listener` with each event that the factory emits, once and in order, across reopenings and
    * changes of leader. Keeps the resource open until the returned function is called.
@@ -196,7 +196,7 @@ export interface Shared<Api, Value, Event = unknown> {
   // The first signature lets it be used as an event handler.
   readonly reopen: { (): void; (options: ReopenOptions): void };
   /** Returns the same object until something changes. Does not open the resource. */
-  readonly getSnapshot: () => Snapshot<Value>;
+  readonly getSnapshot: () => SharedSnapshot<Value>;
   /** Returns the initial snapshot, for server rendering and hydration. */
-  readonly getServerSnapshot: () => Snapshot<Value>;
+  readonly getServerSnapshot: () => SharedSnapshot<Value>;
 }

@@ -1,5 +1,5 @@
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
-import type { Factory, Shared } from '../../features/shared/types.ts';
+import type { Shared, SharedFactory } from '../../features/shared/types.ts';
 import type { DoyenNode } from '../../node/node.ts';
 
 /** An in-memory browser, in which the code under test is one tab. No function needs `this`. */
@@ -14,7 +14,7 @@ export interface FakeTabs {
    */
   readonly stub: <Api, Value, Event>(
     resource: Shared<Api, Value, Event> | ((key: string) => Shared<Api, Value, Event>),
-    factory: NoInfer<Factory<Api, Value, Event>>,
+    factory: NoInfer<SharedFactory<Api, Value, Event>>,
   ) => void;
   /**
    * Delivers the messages in transit, closes every tab, removes the stubs and resets every resource

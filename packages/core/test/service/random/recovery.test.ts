@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { leaderOf } from '../../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../../src/engines/mesh/quorum.ts';
 import { service } from '../../../src/features/service/index.ts';
-import { type Context, shared } from '../../../src/features/shared/index.ts';
+import { type SharedContext, shared } from '../../../src/features/shared/index.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../../src/testing/index.ts';
 import { fakeTabsAndTime } from '../../shared/fake-time.ts';
 import { TIMEOUT_MS } from '../../sim/failures.ts';
@@ -132,8 +132,8 @@ describe.each(ENGINES)('a service after an outage (%s)', { timeout: TIMEOUT_MS }
 
 describe('a shared resource after an outage', { timeout: TIMEOUT_MS }, () => {
   let lastId = 0;
-  const lose = ({ fail }: Context) => fail(new Error('Disconnected'));
-  const FAILURES: [string, (context: Context) => unknown, Outage[]][] = [
+  const lose = ({ fail }: SharedContext) => fail(new Error('Disconnected'));
+  const FAILURES: [string, (context: SharedContext) => unknown, Outage[]][] = [
     ['throws', refuse, OUTAGES],
     ['hangs', never, endingOn(2)],
     // This blames the server, so no other tab tries (H6).
@@ -151,7 +151,7 @@ describe('a shared resource after an outage', { timeout: TIMEOUT_MS }, () => {
       const cause = new Cause();
       const leader = () => IDS.find((_id, index) => feeds[index]?.getSnapshot().isLeader);
       let disconnect = (): void => undefined;
-      const feed = shared(`recovery-${++lastId}`, async (context: Context) => {
+      const feed = shared(`recovery-${++lastId}`, async (context: SharedContext) => {
         disconnect = () => lose(context);
         // The snapshots show a new leader a moment after its factory has started.
         await context.sleep(1);

@@ -1,8 +1,8 @@
 import { withResolvers } from '../../../src/base/promise.ts';
 import {
   type CallContext,
-  type Context,
-  type Snapshot,
+  type SharedContext,
+  type SharedSnapshot,
   shared,
   withLeader,
 } from '../../../src/features/shared/index.ts';
@@ -24,7 +24,7 @@ function define(tab: string, { openMs, isBroken = false, publishes = [], ...opti
   const gate = withResolvers<void>();
   const faults = { isBroken, fail: (_error: unknown): void => undefined };
 
-  async function factory({ key, previous, publish, signal, fail }: Context<number>) {
+  async function factory({ key, previous, publish, signal, fail }: SharedContext<number>) {
     log.push(`open ${key}`);
     signal.onabort = () => log.push(`close ${key}`);
     faults.fail = fail;
@@ -61,7 +61,7 @@ function define(tab: string, { openMs, isBroken = false, publishes = [], ...opti
     ...options,
   });
   const { api, getSnapshot } = counters('ann');
-  const snapshots: Snapshot<number>[] = [];
+  const snapshots: SharedSnapshot<number>[] = [];
   const items: string[] = [];
   const subscriptions: (() => void)[] = [];
   return {

@@ -5,7 +5,7 @@ import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/
 import type { CallScope } from '../../service/index.ts';
 import { shouldRetry } from '../fail-options.ts';
 import { resourceError } from '../resource-error.ts';
-import type { Factory, FactoryResult, FailOptions } from '../types.ts';
+import type { FactoryResult, FailOptions, SharedFactory } from '../types.ts';
 import {
   type BatchMessage,
   type CallMessage,
@@ -36,18 +36,18 @@ import { TaskSignal } from './task-signal.ts';
  * @returns The factory, so that the page can import its type.
  * @throws TypeError if `factory` is not a function.
  * @example
- * export default expose(async ({ publish }: Context<string[]>) => {
+ * export default expose(async ({ publish }: SharedContext<string[]>) => {
  *   const db = await openDatabase();
  *   return { add: (text: string) => publish(db.insert(text)) };
  * });
  */
 export function expose<Api extends FactoryResult<Api>, Value = undefined, Event = unknown>(
-  factory: Factory<Api, Value, Event>,
-): Factory<Api, Value, Event> {
+  factory: SharedFactory<Api, Value, Event>,
+): SharedFactory<Api, Value, Event> {
   checkValue('factory', factory, FUNCTION, 'expose()');
   if ('DedicatedWorkerGlobalScope' in globalThis) {
     const page = new PageLink();
-    const server = new WorkerServer(page, factory as Factory<unknown, unknown>);
+    const server = new WorkerServer(page, factory as SharedFactory<unknown, unknown>);
     addEventListener('message', ({ data }: MessageEvent<Envelope<PageMessage> | null>) => {
       if (data?.doyen) server.onMessage(data.doyen);
     });
@@ -68,7 +68,7 @@ interface RunningCall {
 
 class WorkerServer {
   readonly #page: PageLink;
-  readonly #factory: Factory<unknown, unknown>;
+  readonly #factory: SharedFactory<unknown, unknown>;
   readonly #tasks = new TaskSignal();
   readonly #lifetime = new AbortController();
   readonly #calls = new Map<number, RunningCall>();
@@ -83,7 +83,7 @@ class WorkerServer {
   #turnId: number | undefined;
   #hasStopped = false;
 
-  constructor(page: PageLink, factory: Factory<unknown, unknown>) {
+  constructor(page: PageLink, factory: SharedFactory<unknown, unknown>) {
     this.#page = page;
     this.#factory = factory;
   }

@@ -1,4 +1,4 @@
-import { type Context, expose } from '../../../../src/features/shared/index.ts';
+import { expose, type SharedContext } from '../../../../src/features/shared/index.ts';
 import { block } from './block.ts';
 
 /** Where the worker keeps its one value. `idle` opens IndexedDB before `expose()`, and leaves it alone. */
@@ -56,7 +56,7 @@ async function openStore(): Promise<Store> {
 
 const early = backend === 'idle' || backend === 'on-abort' ? await openDatabase() : undefined;
 
-export default expose(async ({ publish, signal }: Context<string>) => {
+export default expose(async ({ publish, signal }: SharedContext<string>) => {
   const store = early ?? (await openStore());
   if (backend === 'on-abort') signal.onabort = () => void store.write('stale');
   return {

@@ -1,5 +1,9 @@
 import { eventStream } from '../../../../src/features/service/index.ts';
-import { type CallContext, type Context, expose } from '../../../../src/features/shared/index.ts';
+import {
+  type CallContext,
+  expose,
+  type SharedContext,
+} from '../../../../src/features/shared/index.ts';
 
 interface SyncFile {
   close(): void;
@@ -40,7 +44,7 @@ function rowsOf(count: number): { id: number; name: string }[] {
   return Array.from({ length: count }, (_, id) => ({ id, name: `Row ${id}` }));
 }
 
-export default expose(async ({ key, previous, publish, emit, fail }: Context<number>) => {
+export default expose(async ({ key, previous, publish, emit, fail }: SharedContext<number>) => {
   emit('hello');
   if (key === 'cleanup') return cleanUp as never;
   record('open', key === 'migration' ? 8000 : 0);
