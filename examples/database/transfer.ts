@@ -16,7 +16,7 @@ export async function transfer(from: string, to: string, amount: number): Promis
         await credit(trx, from, -amount);
       });
     } catch (error) {
-      const isFailover = error instanceof DoyenError && error.code === 'leader-lost';
+      const isFailover = error instanceof DoyenError && error.code === 'interrupted';
       if (!isFailover || attempt === 3) throw error;
     }
   }

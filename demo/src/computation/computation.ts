@@ -88,7 +88,7 @@ function ignoreOutage(error: unknown): void {
   if (!(error instanceof DoyenError && OUTAGES.includes(error.code))) throw error;
 }
 
-const OUTAGES: readonly DoyenError['code'][] = ['timeout', 'leader-lost', 'left'];
+const OUTAGES: readonly DoyenError['code'][] = ['timeout', 'interrupted', 'left'];
 
 function nextChange(job: Job, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {

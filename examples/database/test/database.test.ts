@@ -66,7 +66,7 @@ it.each(FAULTS)('a transaction rolls back when the leader %s midway', async (fau
   const waiting = other.evaluate(() => transfer('Ada', 'Bob', 1));
   const recover = await tabs.inject(fault, leader);
   await waiting;
-  expect(await finish()).toBe('leader-lost');
+  expect(await finish()).toBe('interrupted');
   for (const page of [caller, other]) await expectBalances(page, 49, 51);
   await recover();
 });

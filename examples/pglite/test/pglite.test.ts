@@ -110,7 +110,7 @@ it('a live query is dropped when its loop ends', async () => {
 it.each(FAULTS)('a transaction rolls back when the leader %s midway', async (fault) => {
   const finish = await beginPayment(caller);
   const recover = await tabs.inject(fault, leader);
-  expect(await finish()).toBe('leader-lost');
+  expect(await finish()).toBe('interrupted');
   await expect.poll(() => readBalances(other), PATIENTLY).toEqual([50, 50]);
   await other.evaluate(() => pay('Ada', 'Bob', 1));
   for (const page of [caller, other]) await expectBalances(page, 49, 51);

@@ -15,7 +15,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `reentrant`: an election strategy called into its node. Remove the side effect.
  *
  * Services:
- * - `leader-lost`: the leader or its resource was lost during a call, which may have run. Retry if idempotent.
+ * - `interrupted`: the leader or its resource was lost during a call, which may have run. Retry if idempotent.
  * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`, or
  *   `openTimeoutMs` if the message names a factory.
  * - `method-not-found`: the leader's service lacks the method. Check for mixed app versions.
@@ -58,7 +58,7 @@ export type DoyenErrorCode =
   | 'not-leader'
   | 'work-failed'
   | 'transfer-failed'
-  | 'leader-lost'
+  | 'interrupted'
   | 'timeout'
   | 'method-not-found'
   | 'service-not-found'

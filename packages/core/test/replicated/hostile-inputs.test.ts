@@ -207,7 +207,7 @@ test.each(FAILOVER_MODES)(
   async (mode) => {
     const { sim, list, call } = await loseLeaders(mode, 2, 'pause');
     const message = expect.stringContaining('list.add() was not sent again');
-    await expect(call).rejects.toMatchObject({ code: 'leader-lost', message });
+    await expect(call).rejects.toMatchObject({ code: 'interrupted', message });
     await drive(sim, list.actions.add('next'));
     expect(list.value).toEqual(['next']);
   },

@@ -121,14 +121,14 @@ test('R8: a caller whose outcome 4 MiB of others push out is rejected, and never
   }
   wire.drop = null;
   const outcomes = await drive(sim, Promise.all(calls));
-  expect(outcomes).toEqual(['leader-lost', 'done', 'done', 'done', 'done']);
+  expect(outcomes).toEqual(['interrupted', 'done', 'done', 'done', 'done']);
   await drive(sim, app('n2').actions.run(0));
   expect(app('n2').value).toEqual([...ids, 'n2']);
 });
 
 test.each([
   [383, 1],
-  [384, 'leader-lost'],
+  [384, 'interrupted'],
 ])(
   'R8: the caller table holds the unseen outcomes of 384 callers (%i others)',
   async (others, outcome) => {

@@ -110,7 +110,7 @@ test('R34a, R34b: the first run still counts after a reload and in a second merg
 
 test.each<[Call, unknown]>([
   ['buy B1', false],
-  ['refund taken', 'leader-lost'],
+  ['refund taken', 'interrupted'],
 ])('R34b: after "%s", a skipped call that is still pending gets %s', async (other, expected) => {
   const { sim, hall, act } = await openHall({ nodes: 5 });
   await split(sim, ['n3', 'n4', 'n5']);

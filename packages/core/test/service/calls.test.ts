@@ -114,7 +114,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
       await sim.run(500);
       sim.crash('n1');
       await sim.run(20_000);
-      const isRepeated = idempotent.length > 0;
+      const isRepeated = retry.length > 0;
       expect(answer()).toBe(isRepeated ? 'a by n2' : 'interrupted');
       expect(log.filter((line) => line.endsWith(' a'))).toEqual(
         isRepeated ? ['n1 a', 'n2 a'] : ['n1 a'],
@@ -154,7 +154,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     sim.pause('n1');
     const late = watch(db('n3').write('late'));
     await sim.run(30_000);
-    expect(begun()).toBe('leader-lost');
+    expect(begun()).toBe('interrupted');
     expect(late()).toBe('late by n2');
     sim.resume('n1');
     await sim.run(5000);
@@ -247,7 +247,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
     await sim.run(100);
     void sim.node('n1').leadership.transfer('n2');
     await sim.run(11_000);
-    expect(hung()).toBe('leader-lost');
+    expect(hung()).toBe('interrupted');
     void sim.node('n2').leadership.transfer('n1');
     await sim.run(10_000);
     const answer = watch(db('n3').who());

@@ -83,7 +83,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
       await sim.run(12_000);
       expect(scopes[0]?.signal.aborted).toBe(true);
       sim[wake]('n3');
-      expect(await settle(sim, transaction)).toMatchObject({ code: 'leader-lost' });
+      expect(await settle(sim, transaction)).toMatchObject({ code: 'interrupted' });
       expect(log).toEqual(['begin']);
       expect(await settle(sim, db('n3').put('again'))).toBe('n1');
     },
@@ -115,7 +115,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     sim.node('n1').engine.fenced(5);
     sim.node('n1').leadership.setCandidacy(false);
     await sim.run(15_000);
-    expect(call()).toBe('leader-lost');
+    expect(call()).toBe('interrupted');
   });
 
   it.each(['transfer', 'resign', 'withdraw'])(
@@ -194,7 +194,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
   });
 
   it.each([
-    ['the leader crashes', 'leader-lost', ['begin']],
+    ['the leader crashes', 'interrupted', ['begin']],
     ['the caller crashes', 'pending', ['begin']],
     ['the leader hands over', 'n1', ['begin', 'commit']],
   ])('L13: a transaction is not torn when %s', async (event, outcome, statements) => {

@@ -12,7 +12,7 @@ const LOSSES = {
   crash: (sim: Simulation) => sim.crash('n1'),
   hang: (sim: Simulation) => sim.pause('n1'),
 };
-const LOST = 'leader-lost';
+const LOST = 'interrupted';
 
 describe.each(ENGINES)('%s', (engine) => {
   it.each([

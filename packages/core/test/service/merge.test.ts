@@ -154,6 +154,6 @@ describe.each([1, 2, 3])('seed %i', (seed) => {
     sim.net.heal();
     await sim.run(6000);
     expect(sim.node('n3').leadership.current?.id).toBe('n1');
-    expect(outcome()).toBe('leader-lost');
+    expect(outcome()).toBe('interrupted');
   });
 });

@@ -187,7 +187,7 @@ describe.each(ENGINES)('streams over the %s engine', (engine) => {
         await sim.run(20_000);
         const once = [1, 2, 3, 4, 5, 6, 7];
         expect(taken).toEqual(idempotent.length > 0 ? [...once, ...once] : once);
-        expect(end()).toBe(idempotent.length > 0 ? 'pending' : 'leader-lost');
+        expect(end()).toBe(idempotent.length > 0 ? 'pending' : 'interrupted');
       }
     }
   });

@@ -149,7 +149,7 @@ describe('reopen()', () => {
     feed.reopen({ force: true });
     expect(await finish(feed.api.run())).toBe(2);
     await pass(100);
-    expect(await running).toBe('leader-lost');
+    expect(await running).toBe('interrupted');
     expect(stream).toEqual({ items: [1, 1], end: undefined });
     expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]);
     expect(heard).toEqual(['hello 2']);

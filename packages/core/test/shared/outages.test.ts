@@ -123,7 +123,7 @@ describe('an outage', () => {
     const plain = collect(last.api.read(0));
     await pass(500);
     server.goDown();
-    expect(await finish(running)).toMatchObject({ code: 'leader-lost', cause: { code: 1006 } });
+    expect(await finish(running)).toMatchObject({ code: 'interrupted', cause: { code: 1006 } });
     expect(plain.end).toMatchObject({ code: 'resource-failed', cause: { code: 1006 } });
     await expect(finish(last.api.ping())).rejects.toThrow(/timed out after 30 s.*code 1006/);
     server.refusal = null;

@@ -39,7 +39,7 @@ test.each(['close', 'crash'] as const)(
     await note.api.set('kept');
     expect(remote.getSnapshot()).toMatchObject({ value: 'kept', isLeader: true });
     other[end]();
-    await expect(interrupted).rejects.toMatchObject({ code: 'leader-lost' });
+    await expect(interrupted).rejects.toMatchObject({ code: 'interrupted' });
     expect(await note.api.inherited()).toBe('kept');
     expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
   },

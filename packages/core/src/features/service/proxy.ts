@@ -23,7 +23,7 @@ export interface Route {
 /**
  * Sends several calls to the same leader, as a transaction requires.
  *
- * Once one call may have started, the others run on the same leader or reject with `leader-lost`, even
+ * Once one call may have started, the others run on the same leader or reject with `interrupted`, even
  * if `idempotent` names them. A planned handover waits up to 10 s for the callback. Methods see the scope as
  * `call.scope`, whose signal tells them when to roll back. Other callers are not locked out.
  *

@@ -21,7 +21,7 @@ export type ServiceFactory<M extends Methods> = (term: Term) => M | Promise<M>;
 export interface ServiceOptions<M extends Methods> {
   /**
    * Methods that are safe to run more than once. If the leader is lost during such a call, the next
-   * leader runs it again with the same `call.id`. Other interrupted calls reject with `leader-lost`.
+   * leader runs it again with the same `call.id`. Other interrupted calls reject with `interrupted`.
    */
   readonly idempotent?: readonly ((keyof M & string) | (Methods extends M ? string : never))[];
   /**

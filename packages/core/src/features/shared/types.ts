@@ -72,7 +72,7 @@ export interface ListenOptions {
 export interface ReopenOptions {
   /**
    * Also replaces a resource that is open or opening, for example to use a new token. Its `signal` aborts,
-   * and running calls reject with `leader-lost` unless they are retried.
+   * and running calls reject with `interrupted` unless they are retried.
    * @defaultValue false
    */
   readonly force?: boolean;

@@ -151,7 +151,7 @@ export class Application {
     history.counts.abandoned += 1;
     const isOutdated = code === 'outdated-version' && world.has('versions');
     // A call that another member has replayed while its caller was away leaves no outcome.
-    const isEvicted = code === 'leader-lost' && (world.hasFewRecords || !this.observer.isStrict);
+    const isEvicted = code === 'interrupted' && (world.hasFewRecords || !this.observer.isStrict);
     const isExpected = isEvicted || ['timeout', 'left', ABORTED.code].includes(code);
     history.check(isExpected || isOutdated, 'unexpected-error', `${id} ${message}`);
     if (isOutdated || message.includes('did not run')) history.withoutEffect.add(id);

@@ -157,7 +157,7 @@ describe('services and state in Chromium tabs', () => {
         ]);
       }, method);
       expect(failure?.message).toContain(`${method}()`);
-      expect(['timeout', 'leader-lost']).not.toContain(failure?.code);
+      expect(['timeout', 'interrupted']).not.toContain(failure?.code);
       expect([before, after]).toEqual(['a', 'a']);
       expect(await executedBy(leader)).toEqual(['before', ...runs, 'after']);
     },

@@ -133,7 +133,7 @@ export class Caller {
     // A broken factory causes only planned handovers, which must not disturb the other service.
     const isDisrupted = plan.profile !== 'handovers' && plan.profile !== 'factories';
     switch (code) {
-      case 'leader-lost':
+      case 'interrupted':
         return isDisrupted || operation === 'stream' || operation === 'transaction';
       case 'timeout':
         return isDisrupted || isFlaky;

@@ -12,14 +12,14 @@ const REPLAY = process.env['DOYEN_REPLAY'];
 /** A sample that never reaches one of these has stopped testing it. */
 const REQUIRED_COVERAGE = [
   'once ok',
-  'once leader-lost',
+  'once interrupted',
   'retry',
   'stream ok',
-  'stream leader-lost',
+  'stream interrupted',
   'resume',
   'resumable ok',
   'transaction ok',
-  'transaction leader-lost',
+  'transaction interrupted',
   'once service-closed',
   'connection refused',
   'factory slow',

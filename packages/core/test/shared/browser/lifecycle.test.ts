@@ -228,7 +228,7 @@ describe('failures', () => {
     if (fate === 'closed') await a.close();
     if (fate === 'crashed') await browser.crash(a);
     const unblock = fate === 'hung' && (await hang(a));
-    expect(await results).toEqual(['leader-lost', 'b', 'leader-lost']);
+    expect(await results).toEqual(['interrupted', 'b', 'interrupted']);
     await poll(b, () => counter.items).toEqual(['1 from a', '2 from b']);
     expect(await add(b, 1)).toBe(8);
     if (!unblock) return;

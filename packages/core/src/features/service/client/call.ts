@@ -380,7 +380,7 @@ export class Call {
   #interruptionError({ kind, error }: Loss): DoyenError {
     const { operation, outcome } = this.init;
     if (kind !== 'outage')
-      return new DoyenError('leader-lost', `${operation} ${this.#explainInterruption()}`);
+      return new DoyenError('interrupted', `${operation} ${this.#explainInterruption()}`);
     // Applications look for a close code in `error.cause`, so it must not be one level deeper here.
     const cause = Object(error).code === 'resource-failed' ? Object(error).cause : error;
     const problem = describeThrown(cause);
@@ -390,7 +390,7 @@ export class Call {
     }
     // The code says that the call may have run, which `resource-failed` would deny.
     const message = `${operation} may have run, but its resource failed before it answered: ${problem}`;
-    return new DoyenError('leader-lost', message, { cause });
+    return new DoyenError('interrupted', message, { cause });
   }
 
   #explainInterruption(): string {
@@ -401,7 +401,7 @@ export class Call {
   }
 
   #failLost(explanation: string): void {
-    this.fail(new DoyenError('leader-lost', `${this.init.operation} ${explanation}`));
+    this.fail(new DoyenError('interrupted', `${this.init.operation} ${explanation}`));
   }
 
   #cancelAttempt(): void {

@@ -255,7 +255,7 @@ export class Client implements CallOwner {
     const { leader } = sessions;
     if (!leader) return;
     // A call that is sent to a hung or crashed leader may have run, as far as this node can tell,
-    // and must reject with `leader-lost`. So a quiet leader has to answer a probe first. If it
+    // and must reject with `interrupted`. So a quiet leader has to answer a probe first. If it
     // never does, the call is still unsent and moves to the next leader (L3).
     const { isQuiet } = leader;
     for (const call of this.#waiting) {

@@ -106,7 +106,7 @@ export class RemoteSession implements Session {
     const now = this.#engine.host.now();
     // A node that wakes from a long sleep reads packets that were queued all along, so `heardAt`
     // looks fresh. The member may have evicted it and closed the session since, and a call sent now
-    // would reject with `leader-lost`. The echo of this node's own clock shows their real age.
+    // would reject with `interrupted`. The echo of this node's own clock shows their real age.
     // A member's first packet has nothing to echo, but it cannot be older than this node.
     const sentAfter = Math.max(this.#echoedTime, this.#engine.createdAt);
     return now - this.heardAt > QUIET_MS || now - sentAfter > STALE_ECHO_MS;

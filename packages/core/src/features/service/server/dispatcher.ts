@@ -77,7 +77,7 @@ export class Dispatcher {
 
   /**
    * Sends the replies of finished methods before a method starts that might block (L19). Otherwise,
-   * if it hung the leader, calls that had already succeeded would reject with `leader-lost`.
+   * if it hung the leader, calls that had already succeeded would reject with `interrupted`.
    */
   async #flushReplies(): Promise<void> {
     for (let tick = 0; tick < SETTLE_MICROTASKS; tick += 1) await undefined;

@@ -336,7 +336,7 @@ describe.runIf(process.platform === 'linux').each([
     // The lease has to expire, and the page has to see two intervals of silence.
     await new Promise((resolve) => setTimeout(resolve, 1500));
     await leader.close();
-    expect(await outcomes).toMatchObject([1, { code: 'leader-lost' }, 2, { code: 'timeout' }, 3]);
+    expect(await outcomes).toMatchObject([1, { code: 'interrupted' }, 2, { code: 'timeout' }, 3]);
   });
 
   it('H7a: the rest of a batch runs after a slow call, or in the next worker after fail()', async () => {
@@ -351,7 +351,7 @@ describe.runIf(process.platform === 'linux').each([
       await page.warmUp();
       return [...slow.slice(1), ...(await Promise.all([tick(), fail(), tick()].map(page.settle)))];
     });
-    expect(outcomes).toMatchObject([{ code: 'timeout' }, 1, 2, { code: 'leader-lost' }, 3]);
+    expect(outcomes).toMatchObject([{ code: 'timeout' }, 1, 2, { code: 'interrupted' }, 3]);
   });
 
   it('H12: ignores parcels that are malformed, stale, duplicated or late', async () => {
@@ -407,7 +407,7 @@ describe.runIf(process.platform === 'linux').each([
     await expect.poll(() => leader.evaluate(() => page.db.getSnapshot().value), EVENTUALLY).toBe(2);
     await leader.evaluate(() => page.db.api.echo(0));
     await leader.close();
-    expect(await outcomes).toMatchObject([{ code: 'leader-lost' }, 2]);
+    expect(await outcomes).toMatchObject([{ code: 'interrupted' }, 2]);
   });
 
   it('H7: blames a looping stream, and does not resume it', async () => {

@@ -304,7 +304,7 @@ export class ActionClient {
     for (const pending of this.#pending) {
       if (!pending.isPoison || pending.sentTo === coordinator) continue;
       const message = `${this.#describe(pending.call)} was not sent again, because ${pending.lostLeaders?.size} hosts hung or crashed while it was pending. It may have run. Check whether an action loops or runs out of memory.`;
-      this.#remove(pending).reject(new DoyenError('leader-lost', message));
+      this.#remove(pending).reject(new DoyenError('interrupted', message));
     }
   }
 
@@ -348,7 +348,7 @@ export class ActionClient {
 
   #forgottenError(call: Call): DoyenError {
     return new DoyenError(
-      'leader-lost',
+      'interrupted',
       `${this.#describe(call)} may have run, but this member fell so far behind that the outcome is no longer known. Check the state before you retry.`,
     );
   }
