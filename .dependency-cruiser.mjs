@@ -90,8 +90,7 @@ const rules = [
   },
   {
     name: 'tabs-use-mesh-only-as-fallback',
-    // The entry point also re-exports the `tabs()` transport.
-    from: { path: `${CORE}engines/tabs/`, pathNot: '/(without-locks|index)\\.ts$' },
+    from: { path: `${CORE}engines/tabs/`, pathNot: '/without-locks\\.ts$' },
     to: { path: `${CORE}(engines/mesh|transport)/` },
   },
 

@@ -1,6 +1,6 @@
 import { combine, type DoyenNode, join, type Transport } from '@doyen/core';
-import { tabs } from '@doyen/core/tabs';
 import { type FaultyTransport, faults } from '@doyen/core/testing';
+import { broadcastChannel } from '@doyen/core/transport';
 import { webrtc } from '@doyen/webrtc';
 import type { Address } from './address.ts';
 import { Computation } from './computation/computation.ts';
@@ -26,7 +26,9 @@ export class Tab extends EventTarget {
   problem: string | null = null;
 
   static async join(address: Address): Promise<Tab> {
-    const transport = faults(combine(transportTo(address), tabs({ name: PEER_NETWORK })));
+    const transport = faults(
+      combine(transportTo(address), broadcastChannel({ name: PEER_NETWORK })),
+    );
     const node = await join({ cluster: address.cluster, transport });
     return new Tab(node, transport, address);
   }

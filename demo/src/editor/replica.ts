@@ -1,5 +1,6 @@
 import { combine, type DoyenNode, join, type Transport } from '@doyen/core';
-import { browserKey, tabs } from '@doyen/core/tabs';
+import { browserKey } from '@doyen/core/tabs';
+import { broadcastChannel } from '@doyen/core/transport';
 import { webrtc } from '@doyen/webrtc';
 import { type DoyenProvider, doyenProvider } from '@doyen/yjs';
 import * as Y from 'yjs';
@@ -89,8 +90,8 @@ export class Replica extends EventTarget {
 
 /** Connects to this browser's tabs directly and to other browsers over WebRTC. */
 function transportTo({ signaling }: EditorAddress): Transport {
-  if (typeof RTCPeerConnection === 'undefined') return tabs();
-  return combine(tabs(), webrtc({ signaling }));
+  if (typeof RTCPeerConnection === 'undefined') return broadcastChannel();
+  return combine(broadcastChannel(), webrtc({ signaling }));
 }
 
 /** Returns the awareness `user` field that y-codemirror.next expects. */

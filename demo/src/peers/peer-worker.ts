@@ -1,7 +1,7 @@
 // A full member of the cluster. Workers have no WebRTC, so its page relays to other tabs.
 
 import { join } from '@doyen/core';
-import { tabs } from '@doyen/core/tabs';
+import { broadcastChannel } from '@doyen/core/transport';
 import { Computation } from '../computation/computation.ts';
 import { renderTile } from '../rendering/mandelbrot.ts';
 import { runInSlices } from '../rendering/time-slicing.ts';
@@ -17,7 +17,7 @@ addEventListener('message', ({ data }: MessageEvent<PeerCommand>) => {
 
 async function run({ id, address, network }: PeerCommand & { type: 'join' }): Promise<void> {
   const { cluster, secret, picture } = address;
-  const transport = tabs({ name: network, ...(secret !== null && { secret }) });
+  const transport = broadcastChannel({ name: network, ...(secret !== null && { secret }) });
   const node = await join({ id, cluster, transport });
   const computation = new Computation(node, picture);
   const { leadership } = node;

@@ -19,7 +19,7 @@ export type PeerReport =
   | { readonly type: 'leadership'; readonly isSelf: boolean };
 
 /**
- * Names the `tabs()` network that links this page to its peers. It is unique to the page, so that
+ * Names the `broadcastChannel()` network that links this page to its peers. It is unique to the page, so that
  * other tabs still connect over WebRTC.
  */
 export const PEER_NETWORK = `peers-${randomId()}`;

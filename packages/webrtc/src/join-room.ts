@@ -29,7 +29,7 @@ import {
   type ReplicatedOptions,
   replicated,
 } from '@doyen/core/replicated';
-import { tabs } from '@doyen/core/tabs';
+import { broadcastChannel } from '@doyen/core/transport';
 import type { WebRtcOptions } from './options.ts';
 import { webrtc } from './transport.ts';
 
@@ -76,7 +76,7 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
 }
 
 /**
- * Joins a room and waits for its state. This is `join()` with `combine(tabs(), webrtc())`, followed by
+ * Joins a room and waits for its state. This is `join()` with `combine(broadcastChannel(), webrtc())`, followed by
  * `replicated()` with the name `room`.
  *
  * Each device saves the state, so the room outlives its host and its pages. It stays available in a
@@ -86,7 +86,7 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * Pages with different `user`s share no saved copies, and meet only over the network, even in one browser.
  * At logout, call `forgetAll()` from `@doyen/core/replicated`.
  *
- * Outside browsers there is no `tabs()`, and the state is saved only in a `store`. Without one, it logs
+ * Outside browsers there is no `broadcastChannel()`, and the state is saved only in a `store`. Without one, it logs
  * a warning unless `persist` is `false`.
  *
  * @param options - See {@link RoomOptions}. `cluster`, `initial` and `actions` are required, and
@@ -153,7 +153,7 @@ function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State
   const { server, signaling } = options;
   const network = pick(options, WEBRTC_RULES);
   const transport = combine(
-    // A process has no other tabs, and `tabs()` would advise it to use HTTPS to get Web Locks.
+    // A process has no other tabs, and `broadcastChannel()` would advise it to use HTTPS to get Web Locks.
     ...(isBrowser() ? [tabsOf(options.user)] : []),
     // Before WebRTC, so that the object counts as the room's first member (R24a).
     ...(server === undefined ? [] : [roomServer({ ...network, server })]),
@@ -170,7 +170,9 @@ function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State
  * even if their token is refused (R27b). The hash fits any user into the characters that a name allows.
  */
 function tabsOf(user: string | undefined): Transport {
-  return tabs(user === undefined ? {} : { name: `doyen.${shortHash(JSON.stringify(user))}` });
+  return broadcastChannel(
+    user === undefined ? {} : { name: `doyen.${shortHash(JSON.stringify(user))}` },
+  );
 }
 
 /** Includes workers, which have no `document`. */

@@ -1,5 +1,5 @@
 import { combine, type Transport } from '@doyen/core';
-import { tabs } from '@doyen/core/tabs';
+import { broadcastChannel } from '@doyen/core/transport';
 import { websocket } from '@doyen/core/websocket';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
@@ -31,14 +31,14 @@ function start(id: string, transport: Transport, instance = crypto.randomUUID())
 }
 
 it.each<[string, (secret: string) => Transport]>([
-  ['webrtc()', (secret) => combine(tabs(), rtc(secret))],
-  ['websocket()', (secret) => combine(websocket({ secret }), tabs())],
+  ['webrtc()', (secret) => combine(broadcastChannel(), rtc(secret))],
+  ['websocket()', (secret) => combine(websocket({ secret }), broadcastChannel())],
   [
     'nested and wrapped transports',
-    (secret) => combine(wrap(combine(tabs())), combine(wrap(rtc(secret)))),
+    (secret) => combine(wrap(combine(broadcastChannel())), combine(wrap(rtc(secret)))),
   ],
 ])('W6: tabs link only within their room with %s', async (_, transport) => {
-  const open = start('open', tabs());
+  const open = start('open', broadcastChannel());
   const [one, two] = [createSecret(), createSecret()];
   const nodes = [one, two, one, two].map((secret, index) =>
     start(`tab-${index}`, transport(secret)),
@@ -52,8 +52,8 @@ it.each<[string, (secret: string) => Transport]>([
 
 it('W6: a private transport that starts late first cuts the links to other tabs', async () => {
   const instance = crypto.randomUUID();
-  start('open', tabs());
-  const node = start('ada', tabs(), instance);
+  start('open', broadcastChannel());
+  const node = start('ada', broadcastChannel(), instance);
   await node.until('a link', () => node.links.length === 1, 5000);
   start('ada', websocket({ secret: createSecret() }), instance);
   expect(node.links).toEqual([]);

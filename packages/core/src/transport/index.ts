@@ -1,10 +1,12 @@
 /**
- * Building blocks for custom transports: priority lanes, framing and reconnect backoff. The guide
- * "Custom transports" has a complete example.
+ * The BroadcastChannel transport, and building blocks for custom ones: priority lanes, framing and
+ * reconnect backoff. The guide "Custom transports" has a complete example.
  *
  * @packageDocumentation
  */
 
 export { Backoff, type BackoffOptions } from '../platform/backoff.ts';
+export type { BroadcastChannelOptions } from './broadcast/options.ts';
+export { broadcastChannel } from './broadcast/transport.ts';
 export { Reassembler } from './frames.ts';
 export { type FrameChannel, Lanes } from './lanes.ts';

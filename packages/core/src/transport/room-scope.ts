@@ -1,5 +1,5 @@
 /**
- * The private rooms that one node belongs to, shared by all of its transports. `tabs()` links only nodes
+ * The private rooms that one node belongs to, shared by all of its transports. `broadcastChannel()` links only nodes
  * with the same scope, because it would otherwise relay between rooms (W6). Emits `change`.
  */
 export class RoomScope extends EventTarget {

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { join, memory, type Transport } from '@doyen/core';
 import { service } from '@doyen/core/service';
-import { tabs } from '@doyen/core/tabs';
 import { simulate } from '@doyen/core/testing';
+import { broadcastChannel } from '@doyen/core/transport';
 import { websocket } from '@doyen/core/websocket';
 import * as rtc from 'node-datachannel/polyfill';
 import { expect, it, onTestFinished } from 'vitest';
@@ -37,7 +37,7 @@ it('runs one core over any transport, and needs signaling only for discovery', a
 
   const rooms = await Promise.all([
     connect(memory(), memory()),
-    connect(tabs(), tabs()),
+    connect(broadcastChannel(), broadcastChannel()),
     connect(edge, websocket({ url: edgeUrl, WebSocket })),
     connect(dataChannels(), dataChannels()),
   ]);

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withResolvers } from '../../src/base/promise.ts';
-import { tabs } from '../../src/engines/tabs/index.ts';
 import { replicated } from '../../src/features/replicated/index.ts';
 import {
   combine,
@@ -14,6 +13,7 @@ import {
   type Transport,
 } from '../../src/index.ts';
 import { fileStore } from '../../src/store/index.ts';
+import { broadcastChannel } from '../../src/transport/index.ts';
 import { createSecret } from '../../src/transport/secret.ts';
 import { websocket } from '../../src/transport/websocket/index.ts';
 
@@ -92,20 +92,20 @@ describe('saved copies in a file store', () => {
   it('R27: a copy belongs to the secret, whichever transport declares it', async () => {
     const [one, two] = [createSecret(), createSecret()];
     await (await restart(alone())).actions.add('public');
-    await (await restart(tabs({ secret: one }))).actions.add('one');
-    await (await restart(tabs({ secret: two }))).actions.add('two');
+    await (await restart(broadcastChannel({ secret: one }))).actions.add('one');
+    await (await restart(broadcastChannel({ secret: two }))).actions.add('two');
 
     for (const transportOf of [
       () => websocket({ secret: one }),
-      () => combine(alone(), tabs({ secret: one })),
+      () => combine(alone(), broadcastChannel({ secret: one })),
     ])
       expect((await restart(transportOf())).value).toEqual(['one']);
     const later = new Promise((resolve) => setTimeout(resolve, 200));
-    const late = await restart(combine(alone(), delayed(tabs({ secret: one }), later)));
+    const late = await restart(combine(alone(), delayed(broadcastChannel({ secret: one }), later)));
     await expect.poll(() => late.value, { timeout: 10_000 }).toEqual(['one']);
 
     // The transports have closed by now, and with them the record of the secret.
-    const list = await restart(tabs({ secret: two }));
+    const list = await restart(broadcastChannel({ secret: two }));
     await node?.leave();
     await list.forget();
     expect((await restart(alone())).value).toEqual(['public']);
@@ -118,7 +118,7 @@ describe('saved copies in a file store', () => {
 
   it('R27: stops saving if a secret is declared after the state was used', async () => {
     const { promise, resolve: start } = withResolvers<void>();
-    const transport = delayed(tabs({ secret: createSecret() }), promise);
+    const transport = delayed(broadcastChannel({ secret: createSecret() }), promise);
     await (await restart(alone())).actions.add('public');
     const list = await restart(transport);
     start();

@@ -1,6 +1,6 @@
 import { transportContract } from '@doyen/core/testing';
 import { describe, it } from 'vitest';
-import { tabs } from '../../src/engines/tabs/index.ts';
+import { broadcastChannel } from '../../src/transport/index.ts';
 import { VirtualLocks } from './virtual-locks.ts';
 
 let benches = 0;
@@ -10,7 +10,7 @@ describe('tabs transport without Web Locks', () => {
     suite: { describe, it },
     setup: () => {
       const name = `contract-${++benches}`;
-      return { transport: () => tabs({ name, locks: null }) };
+      return { transport: () => broadcastChannel({ name, locks: null }) };
     },
     capabilities: { maxBytes: 16 * 1024 * 1024 + 64 * 1024 },
   });
@@ -22,7 +22,7 @@ describe('tabs transport with Web Locks', () => {
     setup: () => {
       const name = `contract-${++benches}`;
       const locks = new VirtualLocks();
-      return { transport: () => tabs({ name, locks: locks.tab() }) };
+      return { transport: () => broadcastChannel({ name, locks: locks.tab() }) };
     },
     capabilities: { maxBytes: 16 * 1024 * 1024 + 64 * 1024 },
   });

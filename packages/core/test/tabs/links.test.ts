@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { type TabsOptions, tabs } from '../../src/engines/tabs/index.ts';
 import type { Transport } from '../../src/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
+import { type BroadcastChannelOptions, broadcastChannel } from '../../src/transport/index.ts';
 import { VirtualLocks } from './virtual-locks.ts';
 
 interface Actor {
@@ -29,9 +29,9 @@ describe('links between tabs', () => {
     await Promise.all(actors.splice(0).map(({ transport }) => transport.close()));
   });
 
-  function start(id: string, options: TabsOptions = {}, hasLocks = true): Actor {
+  function start(id: string, options: BroadcastChannelOptions = {}, hasLocks = true): Actor {
     const locks = browser.tab();
-    const transport = tabs({ ...(hasLocks && { locks }), ...options });
+    const transport = broadcastChannel({ ...(hasLocks && { locks }), ...options });
     const actor = { transport, recorder: new Recorder(), locks };
     actors.push(actor);
     const { signal } = new AbortController();

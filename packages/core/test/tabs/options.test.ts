@@ -3,15 +3,14 @@ import {
   browserKey,
   type JoinTabsOptions,
   join as joinTabs,
-  type TabsOptions,
   tabKey,
-  tabs,
 } from '../../src/engines/tabs/index.ts';
 import { join } from '../../src/index.ts';
+import { type BroadcastChannelOptions, broadcastChannel } from '../../src/transport/index.ts';
 
 function problemOf(options: unknown): string {
   try {
-    tabs(options as TabsOptions);
+    broadcastChannel(options as BroadcastChannelOptions);
     return 'none';
   } catch (error) {
     return String(error);
@@ -21,9 +20,11 @@ function problemOf(options: unknown): string {
 it('errors name the invalid option', () => {
   expect(problemOf(undefined)).toBe('none');
   expect(problemOf({ name: 'my-app.v2', maxLinks: 3, locks: null })).toBe('none');
-  expect(problemOf(null)).toBe('TypeError: tabs(): options must be an object, got null');
+  expect(problemOf(null)).toBe(
+    'TypeError: broadcastChannel(): options must be an object, got null',
+  );
   expect(problemOf({ nam: 'x' })).toBe(
-    'TypeError: tabs(): unknown option "nam". Valid options: name, secret, maxLinks, BroadcastChannel, locks.',
+    'TypeError: broadcastChannel(): unknown option "nam". Valid options: name, secret, maxLinks, BroadcastChannel, locks.',
   );
   expect(problemOf({ name: 7 })).toMatch(
     /^TypeError: tabs\(\): name must be 1 to 64 letters.*, got 7$/,
@@ -62,7 +63,7 @@ it('join() names invalid options before checking for browser support', async () 
 it('B6: join() rejects as unsupported without BroadcastChannel', async () => {
   vi.stubGlobal('BroadcastChannel', undefined);
   try {
-    const joining = join({ cluster: 'c', transport: tabs() });
+    const joining = join({ cluster: 'c', transport: broadcastChannel() });
     await expect(joining).rejects.toMatchObject({ name: 'DoyenError', code: 'unsupported' });
   } finally {
     vi.unstubAllGlobals();
@@ -70,7 +71,7 @@ it('B6: join() rejects as unsupported without BroadcastChannel', async () => {
 });
 
 it('a tabs transport can be started only once', () => {
-  const transport = tabs();
+  const transport = broadcastChannel();
   const start = () => {
     const handler = {} as Parameters<typeof transport.start>[0];
     const signal = AbortSignal.abort();

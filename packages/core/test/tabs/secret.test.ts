@@ -1,12 +1,12 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { type TabsOptions, tabs } from '../../src/engines/tabs/index.ts';
 import { join } from '../../src/index.ts';
+import { type BroadcastChannelOptions, broadcastChannel } from '../../src/transport/index.ts';
 import { createSecret } from '../../src/transport/secret.ts';
 
-test('W6 tabs({ secret }) links only nodes with the same secret', async () => {
+test('W6 broadcastChannel({ secret }) links only nodes with the same secret', async () => {
   const [cluster, secret] = [crypto.randomUUID(), createSecret()];
-  const open = async (id: string, options: TabsOptions) => {
-    const node = await join({ cluster, id, transport: tabs(options) });
+  const open = async (id: string, options: BroadcastChannelOptions) => {
+    const node = await join({ cluster, id, transport: broadcastChannel(options) });
     onTestFinished(() => node.leave());
     await node.ready();
     return () => node.members.map((member) => member.id);
@@ -20,5 +20,5 @@ test('W6 tabs({ secret }) links only nodes with the same secret', async () => {
   await expect
     .poll(() => rosters.map((read) => read()), { timeout: 10_000 })
     .toEqual([['public'], ['other'], ['a', 'b'], ['a', 'b']]);
-  expect(() => tabs({ secret: 'password' })).toThrow('createSecret()');
+  expect(() => broadcastChannel({ secret: 'password' })).toThrow('createSecret()');
 });

@@ -3,14 +3,14 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
-import { tabs } from '../../src/engines/tabs/index.ts';
 import { join } from '../../src/index.ts';
+import { broadcastChannel } from '../../src/transport/index.ts';
 
 const member = `
   import { workerData, parentPort } from 'node:worker_threads';
   import { join } from '@doyen/core';
-  import { tabs } from '@doyen/core/tabs';
-  const node = await join({ ...workerData, transport: tabs() });
+  import { broadcastChannel } from '@doyen/core/transport';
+  const node = await join({ ...workerData, transport: broadcastChannel() });
   parentPort.once('message', () => node.leave());
   node.leadership.addEventListener('change', ({ leader }) => {
     if (leader) parentPort.postMessage(leader.id);
@@ -26,7 +26,7 @@ it('B1: a Node worker thread can join, and exits once its node has left', async 
     conditions: ['doyen-source'],
   });
   const code = `data:text/javascript,${encodeURIComponent(outputFiles[0]?.text ?? '')}`;
-  const node = await join({ cluster: 'threads', id: 'main', transport: tabs() });
+  const node = await join({ cluster: 'threads', id: 'main', transport: broadcastChannel() });
   await node.leadership.waitForLeader();
   const workerData = { cluster: 'threads', id: 'thread' };
   const thread = new Worker(new URL(code), { workerData });

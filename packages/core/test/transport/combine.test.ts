@@ -1,6 +1,5 @@
 import { transportContract } from '@doyen/core/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { tabs } from '../../src/engines/tabs/index.ts';
 import {
   combine,
   type DoyenNode,
@@ -11,6 +10,7 @@ import {
   type TransportHandler,
 } from '../../src/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
+import { broadcastChannel } from '../../src/transport/index.ts';
 
 describe('combine, linked by the first transport', () => {
   transportContract({
@@ -111,7 +111,7 @@ describe('combine', () => {
   });
 
   it('B3: provides a timer only if one of its transports does', async () => {
-    const [one, two] = [new Puppet(), tabs({ name: 'timed', locks: null })];
+    const [one, two] = [new Puppet(), broadcastChannel({ name: 'timed', locks: null })];
     const { timer } = combine(one, two);
     await new Promise<void>((resolve) => timer?.(resolve, 1));
     expect(timer).toBeDefined();
@@ -152,11 +152,11 @@ describe('combine', () => {
   });
 });
 
-describe('combine(tabs(), another)', () => {
+describe('combine(broadcastChannel(), another)', () => {
   const nodes: DoyenNode[] = [];
   const network = new MemoryNetwork();
   const wide = () => memory({ network });
-  const near = () => tabs({ name: 'combined', locks: null });
+  const near = () => broadcastChannel({ name: 'combined', locks: null });
 
   afterEach(async () => {
     await Promise.all(nodes.splice(0).map((node) => node.leave()));

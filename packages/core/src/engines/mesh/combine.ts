@@ -12,7 +12,7 @@ import { type Redeliver, Redelivery } from './machine/members/redelivery.ts';
 /**
  * Combines several transports into one, so that a cluster can span all of them.
  *
- * Given several links to a peer, a node uses the cheapest responsive one (`tabs()` first), with
+ * Given several links to a peer, a node uses the cheapest responsive one (`broadcastChannel()` first), with
  * latency as the tiebreaker. If that link fails, the node switches immediately and resends anything
  * that may have been lost. Channel messages arrive once and in order as long as one route works
  * (M14).
@@ -25,7 +25,7 @@ import { type Redeliver, Redelivery } from './machine/members/redelivery.ts';
  * @returns A transport for one node.
  * @throws TypeError if there are no arguments, or if one is repeated or is not a transport.
  * @example
- * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example/v1' }));
+ * const transport = combine(broadcastChannel(), webrtc({ signaling: 'wss://signal.example/v1' }));
  */
 export function combine(...transports: readonly Transport[]): Transport {
   const isTransport = withMethods('start', 'send', 'close');

@@ -1,7 +1,7 @@
 import type { DoyenNode } from '../../node/node.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import { systemHost } from '../../platform/system-host.ts';
-import { tabs } from '../../transport/broadcast/tabs.ts';
+import { broadcastChannel } from '../../transport/broadcast/transport.ts';
 import { createNode } from '../mesh/join.ts';
 import { DEFAULTS, resolveOptions } from '../mesh/options.ts';
 import { countEpoch } from './count-epoch.ts';
@@ -37,7 +37,7 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
     ...common,
     ...(detection && { detection }),
     id,
-    transport: tabs(),
+    transport: broadcastChannel(),
     store,
   });
   const node = createNode(resolved, systemHost(), { kind: 'tabs', device: undefined });

@@ -183,7 +183,7 @@ export class Links implements LinkHost {
       this.#links.set(seat, new Link(this, seat, isHeld));
     } else if (!this.#isFull) {
       this.#isFull = true;
-      const message = `tabs(): reached the limit of ${maxLinks} links. Raise maxLinks to link more tabs directly.`;
+      const message = `broadcastChannel(): reached the limit of ${maxLinks} links. Raise maxLinks to link more tabs directly.`;
       this.handler.fault('links-exhausted', message);
     }
   }
@@ -207,7 +207,7 @@ export class Links implements LinkHost {
 }
 
 const NO_LOCKS =
-  'tabs(): Web Locks are unavailable, so detecting a dead tab takes seconds. Serve the page ' +
+  'broadcastChannel(): Web Locks are unavailable, so detecting a dead tab takes seconds. Serve the page ' +
   'over HTTPS or from localhost.';
 
 /** Even hidden tabs reply within milliseconds. The rest is margin for busy ones. */

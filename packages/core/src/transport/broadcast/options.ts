@@ -9,8 +9,8 @@ import {
 import type { Locks } from '../../platform/locks.ts';
 import { checkSecret } from '../secret.ts';
 
-/** Options for `tabs()`. */
-export interface TabsOptions {
+/** Options for `broadcastChannel()`. */
+export interface BroadcastChannelOptions {
   /**
    * The prefix for all channel and lock names: 1 to 64 letters, digits, `_`, `.` or `-`, not
    * starting with `-`. Clusters with different prefixes are isolated from each other.
@@ -21,7 +21,7 @@ export interface TabsOptions {
    * Links only to nodes in the private room with this secret. A node needs it only if none of its
    * other transports has the secret, as in a worker that joins its page's WebRTC room. It is no
    * defense against other scripts of the origin. The tabs of a `joinRoom()` with a `user` link only to
-   * each other, so add a `tabs()` for such a worker in `wrapTransport`.
+   * each other, so add a `broadcastChannel()` for such a worker in `wrapTransport`.
    */
   readonly secret?: string;
   /**
@@ -35,16 +35,17 @@ export interface TabsOptions {
   readonly locks?: Locks | null;
 }
 
-export type ResolvedOptions = TabsOptions & Required<Pick<TabsOptions, 'name' | 'maxLinks'>>;
+export type ResolvedOptions = BroadcastChannelOptions &
+  Required<Pick<BroadcastChannelOptions, 'name' | 'maxLinks'>>;
 
 /** Applies defaults. @throws TypeError or RangeError if an option is unknown or invalid. */
-export function resolveOptions(options: TabsOptions): ResolvedOptions {
-  checkOptions(RULES, options, 'tabs()');
-  if ('secret' in options) checkSecret(options.secret, 'tabs()');
+export function resolveOptions(options: BroadcastChannelOptions): ResolvedOptions {
+  checkOptions(RULES, options, 'broadcastChannel()');
+  if ('secret' in options) checkSecret(options.secret, 'broadcastChannel()');
   return { ...options, name: options.name ?? 'doyen', maxLinks: options.maxLinks ?? MAX_LINKS };
 }
 
-const RULES: Rules<TabsOptions> = {
+const RULES: Rules<BroadcastChannelOptions> = {
   name: {
     type: 'string',
     expected: '1 to 64 letters, digits, "_", "." or "-", not starting with "-"',

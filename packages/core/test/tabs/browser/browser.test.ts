@@ -157,7 +157,7 @@ describe('tabs in Chromium', () => {
       const seen = await tab.evaluate(async (isPlain) => {
         Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
         const reported: string[] = [];
-        const transport = page.tabs();
+        const transport = page.broadcastChannel();
         const handler = {
           fault: (code: string) => reported.push(code),
           discovery: () => undefined,
@@ -283,7 +283,12 @@ describe('tabs in Chromium', () => {
     const refusal = await tab.evaluate(async () => {
       const first = new AbortController();
       const { signal } = first;
-      const joining = page.join({ cluster: 'c', id: 'first', transport: page.tabs(), signal });
+      const joining = page.join({
+        cluster: 'c',
+        id: 'first',
+        transport: page.broadcastChannel(),
+        signal,
+      });
       const refused = joining.then(String, ({ name }) => name);
       first.abort();
       await page.enter({ cluster: 'c', id: 'second', startedAt: 2 });
@@ -301,7 +306,7 @@ describe('tabs in Chromium', () => {
       const tab = await chromium.open(site.origin, profile);
       await tab.evaluate(
         ({ signaling, ...options }) => {
-          const transport = page.combine(page.tabs(), page.webrtc({ signaling }));
+          const transport = page.combine(page.broadcastChannel(), page.webrtc({ signaling }));
           return page.enter({ cluster: 'wide', transport, ...options });
         },
         { id, startedAt, signaling: site.signaling },

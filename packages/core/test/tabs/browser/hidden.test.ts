@@ -37,7 +37,7 @@ describe('hidden tabs whose timers are throttled to once a minute', { timeout: 1
     await tab.until(() => 'page' in globalThis);
     await tab.page.evaluate(async (name) => {
       const sentAtMs: number[] = [];
-      const transport = page.tabs();
+      const transport = page.broadcastChannel();
       const send = transport.send.bind(transport);
       transport.send = (...message) => {
         sentAtMs.push(performance.now());

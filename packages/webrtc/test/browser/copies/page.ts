@@ -1,6 +1,6 @@
 import { combine, join } from '@doyen/core';
 import { forgetAll, replicated } from '@doyen/core/replicated';
-import { tabs } from '@doyen/core/tabs';
+import { broadcastChannel } from '@doyen/core/transport';
 import { webrtc } from '../../../src/index.ts';
 
 export interface RoomOptions {
@@ -21,7 +21,7 @@ async function openRoom({ cluster, secret, persist = true, hoursLater = 0 }: Roo
   const { now } = Date;
   Date.now = () => now() + hoursLater * 3_600_000;
   const signaling = `ws://${location.host}/v1`;
-  const transport = combine(tabs(), webrtc({ signaling, ...(secret && { secret }) }));
+  const transport = combine(broadcastChannel(), webrtc({ signaling, ...(secret && { secret }) }));
   const node = await join({ cluster, transport });
   node.addEventListener('fault', ({ code }) => code.startsWith('storage') && faults.push(code));
   const state = replicated(node, 'list', [] as string[], {

@@ -1,6 +1,7 @@
 import { combine, type DoyenNode, type JoinOptions, join } from '@doyen/core';
-import { browserKey, tabKey, tabs } from '@doyen/core/tabs';
+import { browserKey, tabKey } from '@doyen/core/tabs';
 import { transportContract } from '@doyen/core/testing';
+import { broadcastChannel } from '@doyen/core/transport';
 import { countPlatform } from '../../../../../../test-support/in-page/baseline.ts';
 import { webrtc } from '../../../../../webrtc/src/index.ts';
 
@@ -14,7 +15,7 @@ transportContract({
   },
   setup: () => {
     const name = `contract-${++benches}`;
-    return { transport: () => tabs({ name }) };
+    return { transport: () => broadcastChannel({ name }) };
   },
   capabilities: { maxBytes: 16 * 1024 * 1024 },
 });
@@ -26,7 +27,7 @@ const log: string[] = [];
 async function enter(
   options: Omit<JoinOptions, 'transport'> & Partial<JoinOptions>,
 ): Promise<void> {
-  const node = await join({ transport: tabs(), ...options });
+  const node = await join({ transport: broadcastChannel(), ...options });
   nodes.push(node);
   node.addEventListener('membersuspect', ({ member }) => log.push(`suspect ${member.id}`));
   node.addEventListener('memberleave', ({ member, reason }) => log.push(`${reason} ${member.id}`));
@@ -41,7 +42,7 @@ const page = {
   contract,
   enter,
   join,
-  tabs,
+  broadcastChannel,
   tabKey,
   browserKey,
   combine,

@@ -12,7 +12,7 @@ import type {
   TransportStartOptions,
 } from '../transport.ts';
 import { Links } from './links.ts';
-import { type ResolvedOptions, resolveOptions, type TabsOptions } from './options.ts';
+import { type BroadcastChannelOptions, type ResolvedOptions, resolveOptions } from './options.ts';
 
 /**
  * Creates a serverless transport between the tabs, frames and workers of one origin. Messages
@@ -34,20 +34,20 @@ import { type ResolvedOptions, resolveOptions, type TabsOptions } from './option
  * BroadcastChannel.
  * @throws TypeError or RangeError if an option is unknown or invalid.
  * @example
- * const transport = combine(tabs(), webrtc({ signaling: 'wss://signal.example/v1' }));
+ * const transport = combine(broadcastChannel(), webrtc({ signaling: 'wss://signal.example/v1' }));
  * const node = await join({ cluster: 'orders', transport });
  */
-export function tabs(options: TabsOptions = {}): TabsTransport {
+export function broadcastChannel(options: BroadcastChannelOptions = {}): BroadcastTransport {
   return new ChannelTransport(resolveOptions(options));
 }
 
-/** The transport returned by {@link tabs}. */
-export interface TabsTransport extends Transport {
+/** The transport returned by {@link broadcastChannel}. */
+export interface BroadcastTransport extends Transport {
   /** Sets a timeout that is not throttled in hidden pages. Returns a function that cancels it. */
   timer(callback: () => void, delayMs: number): () => void;
 }
 
-class ChannelTransport implements TabsTransport {
+class ChannelTransport implements BroadcastTransport {
   readonly #options: ResolvedOptions;
   readonly #end = new AbortController();
   readonly #timers: WorkerTimer;
@@ -64,13 +64,14 @@ class ChannelTransport implements TabsTransport {
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {
-    if (this.#start) throw new TypeError('tabs(): already started. Create one transport per node.');
+    if (this.#start)
+      throw new TypeError('broadcastChannel(): already started. Create one transport per node.');
     const channelClass = this.#options.BroadcastChannel ?? globalThis.BroadcastChannel;
     if (!channelClass) {
       const remedy = 'Pass a class as the BroadcastChannel option';
       throw new DoyenError(
         'unsupported',
-        `tabs(): this runtime has no BroadcastChannel. ${remedy}.`,
+        `broadcastChannel(): this runtime has no BroadcastChannel. ${remedy}.`,
       );
     }
     this.#start = { handler, options, channelClass };
