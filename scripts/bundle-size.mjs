@@ -6,18 +6,18 @@ import { root } from './workspace.mjs';
 export const RECORD_FILE = path.join(root, 'bench/sizes.json');
 
 const TABS = { '@doyen/core/tabs': ['join'] };
-const SERVICE = { '@doyen/core/service': ['service', 'state'] };
+const SERVICE = { '@doyen/core/service': ['service'] };
 
 /** The imports of each measured application, by entry point. */
 export const APPS = {
   shared: { '@doyen/core/shared': ['shared'] },
   'shared + inWorker': { '@doyen/core/shared': ['shared', 'inWorker'] },
   tabs: TABS,
-  'tabs + service + state': { ...TABS, ...SERVICE },
+  'tabs + service': { ...TABS, ...SERVICE },
   'tabs + replicated': { ...TABS, '@doyen/core/replicated': ['replicated'] },
   mesh: { '@doyen/core': ['join', 'memory'] },
   'mesh + quorum': { '@doyen/core': ['join', 'memory', 'quorum'] },
-  'mesh + service + state': { '@doyen/core': ['join', 'memory'], ...SERVICE },
+  'mesh + service': { '@doyen/core': ['join', 'memory'], ...SERVICE },
   'mesh + webrtc': { '@doyen/core': ['join'], '@doyen/webrtc': ['webrtc'] },
   room: { '@doyen/webrtc/room': ['joinRoom'] },
 };

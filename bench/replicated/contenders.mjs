@@ -1,6 +1,8 @@
 // Three ways to share a table of rows, and to change one number in it from any member.
+
+import { state } from '@doyen/core/internal';
 import { replicated } from '@doyen/core/replicated';
-import { service, state } from '@doyen/core/service';
+import { service } from '@doyen/core/service';
 import * as Y from 'yjs';
 
 /** Each row is about 100 bytes of JSON. */

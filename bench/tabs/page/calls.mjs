@@ -1,4 +1,5 @@
-import { service, state } from '@doyen/core/service';
+import { state } from '@doyen/core/internal';
+import { service } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 import { expose, wrap } from 'comlink';
 import { Tab } from 'tab-election';

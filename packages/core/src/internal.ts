@@ -17,6 +17,7 @@ export { redactUrls } from './base/redact.ts';
 export * from './base/validation.ts';
 export { shortHash } from './features/replicated/value/hash.ts';
 export { handOverService } from './features/service/hand-over.ts';
+export { type SharedState, state } from './features/service/state.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';
 export type { Advisor, Proposal } from './node/feature.ts';
 export { Backoff } from './platform/backoff.ts';

@@ -22,4 +22,3 @@ export {
 } from './use-room.ts';
 export { useService } from './use-service.ts';
 export { type IdleSnapshot, useShared } from './use-shared.ts';
-export { useSharedState } from './use-shared-state.ts';

@@ -1,6 +1,6 @@
 // @vitest-environment jsdom
 import type { DoyenNode, Term } from '@doyen/core';
-import { service, state } from '@doyen/core/service';
+import { service } from '@doyen/core/service';
 import { type SharedContext, shared } from '@doyen/core/shared';
 import { join } from '@doyen/core/tabs';
 import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
@@ -14,7 +14,6 @@ import {
   useNodeStatus,
   useService,
   useShared,
-  useSharedState,
 } from '@doyen/react';
 import { act, cleanup, configure, render, renderHook, waitFor } from '@testing-library/react';
 import { createElement, useEffect } from 'react';
@@ -178,18 +177,15 @@ describe('useNode()', () => {
     await waitFor(() => expect(result.current?.link).toBe('self'));
   });
 
-  test("a cluster per user hides the previous user's state", async () => {
-    const other = await tabs.open().join({ cluster: 'ann' });
-    const mail = state(other, 'mail', '');
-    void other.leadership.lead((term) => mail.set(term, 'secret'));
+  test("a cluster per user never renders the previous user's node", async () => {
     const seen = new Set<string>();
     const { rerender } = renderHook(
-      (user) => seen.add(`${user}: ${useSharedState(useNode(user), 'mail', '')[0]}`),
+      (user) => seen.add(`${user}: ${useNode(user)?.cluster ?? ''}`),
       { initialProps: 'ann' },
     );
-    await waitFor(() => expect(seen).toContain('ann: secret'));
-    await act(async () => rerender('bob'));
-    expect([...seen]).toEqual(['ann: ', 'ann: secret', 'bob: ']);
+    await waitFor(() => expect(seen).toContain('ann: ann'));
+    rerender('bob');
+    await waitFor(() => expect([...seen]).toEqual(['ann: ', 'ann: ann', 'bob: ', 'bob: bob']));
   });
 
   test('throws when the node fails, and joins again on the next mount', async () => {

@@ -99,7 +99,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
   }
 
   /**
-   * Decides which side keeps its leader and its `state()` values when a network partition heals.
+   * Decides which side keeps its leader when a network partition heals.
    *
    * The larger `nodeCount` wins, then the smaller `createdAt`, then the side with more members, then
    * the election strategy. Members of the losing side get a `change` event with reason `merged`.
@@ -171,7 +171,6 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    *   one job, so give independent jobs separate clusters.
    * - After a planned exit, no successor starts until the work has settled or `drainMs` has passed. Work
    *   that takes longer fires `overrun`. If the node is reelected meanwhile, it emits `work-stuck`.
-   * - If the node uses `state()`, work starts after the newest values have been recovered.
    *
    * @param work - Receives the term. It should stop when `term.signal` aborts.
    * @param options - See {@link LeadOptions}.

@@ -2,7 +2,8 @@
 // A change that has to remove one of these tests removes a required feature.
 import { highestId, oldestNode, type QuorumOptions, quorum, type Term } from '@doyen/core';
 import { memoryFence } from '@doyen/core/fence';
-import { service, state } from '@doyen/core/service';
+import { state } from '@doyen/core/internal';
+import { service } from '@doyen/core/service';
 import { type SimulateOptions, type Simulation, simulate } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { state } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
 import { highestId, oldestNode } from '../../src/index.ts';
 import { simulate } from '../../src/testing/simulator/simulate.ts';
 

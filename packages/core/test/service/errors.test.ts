@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { service, state } from '../../src/features/service/index.ts';
+import { service } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
 import { DoyenError } from '../../src/index.ts';
 import { ENGINES, settle, simulateService, watch } from './simulated-service.ts';
 
@@ -164,7 +165,8 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
 it('L4: an ignored failure is an unhandled rejection, and leave() lets Node exit cleanly', async () => {
   const contents = `
     import { join, memory } from '../../src/index.ts';
-    import { service, state } from '../../src/features/service/index.ts';
+    import { service } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
     process.on('unhandledRejection', (error) => console.log(error.message));
     const node = await join({ cluster: 'c', transport: memory() });
     const api = service(node, 's', () => ({ ping() {}, save() { throw new Error('disk full'); } }));

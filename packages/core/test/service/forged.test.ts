@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { state } from '../../src/features/service/index.ts';
 import { Payloads } from '../../src/features/service/protocol/payload.ts';
+import { state } from '../../src/features/service/state.ts';
 import { SERVICE_CHANNEL } from '../../src/node/channel.ts';
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 import {

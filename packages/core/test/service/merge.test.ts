@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { state } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
 import { highestId, oldestNode, type Term } from '../../src/index.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/simulator/simulate.ts';
 import { simulateService, watch } from './simulated-service.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type SharedState, service, state } from '../../src/features/service/index.ts';
+import { service } from '../../src/features/service/index.ts';
 import { Payloads } from '../../src/features/service/protocol/payload.ts';
+import { type SharedState, state } from '../../src/features/service/state.ts';
 import type { Term } from '../../src/node/term.ts';
 import { type Simulation, simulate } from '../../src/testing/simulator/simulate.ts';
 import { ENGINES, faultsOf, intercept, settle, watch } from './simulated-service.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { WebSocket } from 'ws';
-import { service, state } from '../../src/features/service/index.ts';
+import { service } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
 import { combine, type DoyenNode, join, type Term, type Transport } from '../../src/index.ts';
 import { ListeningEndpoint } from '../websocket/listening-endpoint.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { join } from '../../src/engines/tabs/index.ts';
 import { replicated } from '../../src/features/replicated/index.ts';
-import { state } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
 import { type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { emitOne, fakeTabsAndTime } from './fake-time.ts';
 

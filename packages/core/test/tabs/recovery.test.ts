@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { TabsEngine } from '../../src/engines/tabs/engine.ts';
 import { createTabsNode, join } from '../../src/engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../src/engines/tabs/options.ts';
-import { state } from '../../src/features/service/index.ts';
+import { state } from '../../src/features/service/state.ts';
 import { memoryFence } from '../../src/fence/index.ts';
 import type { DoyenNode } from '../../src/index.ts';
 import type { SimPage } from '../../src/testing/simulator/sim-browser.ts';

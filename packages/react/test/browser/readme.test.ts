@@ -34,12 +34,15 @@ async function bundle(source: string, component: string): Promise<string> {
 
 /** A counter reveals a new leader that starts from a stale value. */
 const ORDERS = `
-import { useLeader, useNode, useService, useSharedState } from '@doyen/react';
+import { useLeader, useNode, useService } from '@doyen/react';
+import { state } from '@doyen/core/internal';
+import { useSyncExternalStore } from 'react';
 
 function Orders() {
   const node = useNode('orders');
   const place = useLeader(node)?.link === 'self' ? 'here' : 'elsewhere';
-  const [count, shared] = useSharedState(node, 'count', 0);
+  const shared = node && state(node, 'count', 0);
+  const count = useSyncExternalStore(shared?.subscribe ?? (() => () => undefined), () => shared?.value ?? 0, () => 0);
   const orders = useService(node, 'orders', (term) => ({
     add: () => shared?.set(term, shared.value + 1),
   }));

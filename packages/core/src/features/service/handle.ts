@@ -16,6 +16,7 @@ export type { Listener } from './events/receiver.ts';
 export { parcelChannelOf } from './protocol/parcel.ts';
 export { createProxy, type Invocation, type Route } from './proxy.ts';
 export type { Delay } from './server/hosted-service.ts';
+export { type SharedState, state } from './state.ts';
 
 /** The options of a {@link ServiceHandle}. They are read on each use, so a hot reload can change them. */
 export interface ServiceConfig {

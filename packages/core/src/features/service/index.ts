@@ -1,5 +1,5 @@
 /**
- * RPC to the leader, and state that the leader publishes to every member.
+ * RPC to the leader.
  *
  * @packageDocumentation
  */
@@ -8,7 +8,6 @@ export { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
 export { type EventStreamOptions, type EventSubscriber, eventStream } from './event-stream.ts';
 export { withLeader } from './proxy.ts';
 export { service } from './service.ts';
-export { type SharedState, state } from './state.ts';
 export type {
   CallContext,
   CallOptions,

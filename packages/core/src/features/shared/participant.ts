@@ -15,8 +15,9 @@ import {
   type Scope,
   ServiceHandle,
   type ServiceStatus,
+  type SharedState,
+  state,
 } from '../service/handle.ts';
-import { type SharedState, state } from '../service/index.ts';
 import type { Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { shouldRetry } from './fail-options.ts';

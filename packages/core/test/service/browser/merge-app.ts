@@ -1,5 +1,6 @@
 import { webrtc } from '../../../../webrtc/src/index.ts';
-import { service, state } from '../../../src/features/service/index.ts';
+import { service } from '../../../src/features/service/index.ts';
+import { state } from '../../../src/features/service/state.ts';
 import { join } from '../../../src/index.ts';
 
 let held: (() => void)[] | null = null;

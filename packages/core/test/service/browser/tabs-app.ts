@@ -1,5 +1,6 @@
 import { join } from '../../../src/engines/tabs/index.ts';
-import { service, state } from '../../../src/features/service/index.ts';
+import { service } from '../../../src/features/service/index.ts';
+import { state } from '../../../src/features/service/state.ts';
 import type { Term } from '../../../src/index.ts';
 
 function block(ms: number): void {

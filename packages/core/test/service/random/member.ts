@@ -1,4 +1,4 @@
-import { type SharedState, state } from '../../../src/features/service/index.ts';
+import { type SharedState, state } from '../../../src/features/service/state.ts';
 import type { Term } from '../../../src/index.ts';
 import type { SimNode, Simulation } from '../../../src/testing/index.ts';
 import { type History, INITIAL, type Write } from './history.ts';

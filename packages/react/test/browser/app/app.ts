@@ -1,5 +1,13 @@
-import { useLeader, useNode, useService, useSharedState } from '@doyen/react';
-import { createElement, Fragment, type ReactElement, StrictMode, useState } from 'react';
+import { state } from '@doyen/core/internal';
+import { useLeader, useNode, useService } from '@doyen/react';
+import {
+  createElement,
+  Fragment,
+  type ReactElement,
+  StrictMode,
+  useState,
+  useSyncExternalStore,
+} from 'react';
 
 /** Tests choose the cluster through the URL fragment. */
 const cluster = decodeURIComponent(globalThis.location?.hash.slice(1) ?? '') || 'react';
@@ -8,7 +16,12 @@ const cluster = decodeURIComponent(globalThis.location?.hash.slice(1) ?? '') || 
 function Counter(): ReactElement {
   const node = useNode(cluster);
   const leader = useLeader(node);
-  const [count, shared] = useSharedState(node, 'count', 0);
+  const shared = node && state(node, 'count', 0);
+  const count = useSyncExternalStore(
+    shared?.subscribe ?? (() => () => undefined),
+    () => shared?.value ?? 0,
+    () => 0,
+  );
   const counter = useService(node, 'counter', (term) => ({
     add: () => shared?.set(term, shared.value + 1),
   }));
