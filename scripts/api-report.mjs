@@ -50,14 +50,18 @@ function checkObsoleteReports(folder) {
 function configsOf(folder) {
   const packageJsonFullPath = path.join(folder, 'package.json');
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8'));
-  return Object.entries(exports)
-    .filter(([, { types }]) => types)
-    .map(([entry, { types }]) =>
-      ExtractorConfig.prepare({
-        packageJsonFullPath,
-        configObject: settings(folder, entry, types),
-      }),
-    );
+  return (
+    Object.entries(exports)
+      .filter(([, { types }]) => types)
+      // Only the core's internal API is used across versions.
+      .filter(([entry]) => entry !== './internal' || path.basename(folder) === 'core')
+      .map(([entry, { types }]) =>
+        ExtractorConfig.prepare({
+          packageJsonFullPath,
+          configObject: settings(folder, entry, types),
+        }),
+      )
+  );
 }
 
 function settings(folder, entry, types) {

@@ -1,4 +1,5 @@
-import { connectSignaling, roomIdOf } from '@doyen/signaling';
+import { roomIdOf } from '@doyen/signaling';
+import { connectSignaling } from '@doyen/signaling/internal';
 import { WebSocket } from 'ws';
 import { until } from '../until.mjs';
 import { sharedServer, startServers } from './servers.mjs';

@@ -9,8 +9,6 @@ const LABELS = new Map([
   ['FailureCode', 'Node failure'],
   ['FaultCode', 'Node fault'],
   ['ProviderFaultCode', 'Yjs fault'],
-  ['ErrorCode', 'Signaling error'],
-  ['ClientErrorCode', 'Signaling error'],
 ]);
 
 const INTRODUCTION = `# Error and fault codes
@@ -27,7 +25,6 @@ Every \`code\` that Doyen reports, in alphabetical order. To start from a sympto
 | Node failure | The error of a node whose \`state\` is \`failed\` |
 | Node fault | A node's \`fault\` event. The node keeps running. |
 | Yjs fault | The \`fault\` event of an \`@doyen/yjs\` provider |
-| Signaling error | The \`error\` event of an \`@doyen/signaling\` client |
 `;
 
 /**

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { connectSignaling, type SignalingClient, type SignalingOptions } from '../src/index.ts';
+import { connectSignaling, type SignalingClient, type SignalingOptions } from '../src/internal.ts';
 import { FakeSocket, WELCOME } from './fake-socket.ts';
 
 const ROOM = 'room-of-the-client-tests';

@@ -1,4 +1,4 @@
-import type { SignalingClient } from '../src/index.ts';
+import type { SignalingClient } from '../src/internal.ts';
 
 /** Whether every client sees exactly the other given clients. */
 export const hasConverged = (clients: readonly SignalingClient[]): boolean =>

@@ -1,4 +1,4 @@
-import type { SocketEvent, WebSocketLike } from '../src/index.ts';
+import type { SocketEvent, WebSocketLike } from '../src/internal.ts';
 
 type Listener = (event: SocketEvent) => void;
 

@@ -1,5 +1,5 @@
 import type { SignalingEventMap } from '../src/client/events.ts';
-import type { SignalingClient } from '../src/index.ts';
+import type { SignalingClient } from '../src/internal.ts';
 
 /** Resolves with the next event of a type, or rejects on timeout. */
 export function once<K extends keyof SignalingEventMap>(

@@ -2,7 +2,8 @@ import { createServer, type Server } from 'node:http';
 import { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
 import { type RoomContext, signalingRoom } from '../src/cloudflare/worker.ts';
-import { connectSignaling, roomIdOf, type SignalingOptions } from '../src/index.ts';
+import { roomIdOf } from '../src/index.ts';
+import { connectSignaling, type SignalingOptions } from '../src/internal.ts';
 import {
   createSignalingServer,
   type ListenOptions,

@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { authorizeClient } from '../src/hub/access.ts';
-import { connectSignaling, roomIdOf } from '../src/index.ts';
+import { roomIdOf } from '../src/index.ts';
+import { connectSignaling } from '../src/internal.ts';
 import { createSignalingServer } from '../src/node/server.ts';
 import { until } from './once.ts';
 

@@ -10,7 +10,8 @@ import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { startRedis } from '../../../test-support/brokers/redis.mjs';
-import { connectSignaling, type IceServer, roomIdOf } from '../src/index.ts';
+import { type IceServer, roomIdOf } from '../src/index.ts';
+import { connectSignaling } from '../src/internal.ts';
 import { hasConverged } from './converged.ts';
 import { until } from './once.ts';
 import { parsePrometheus } from './prometheus.ts';
@@ -353,12 +354,6 @@ test.each([
     expect(output().match(/TRUST_PROXY/g) ?? []).toHaveLength(warnings);
   },
 );
-
-test('S2: the README example runs unmodified', LIMIT, async () => {
-  const { exited, output } = run(await bundleExample('../README.md'));
-  expect(await exited).toBe(0);
-  expect(output()).toMatch(/^hello from [\w-]{22}\n$/);
-});
 
 test(
   'S23: the server in docs/guide/signaling.md checks tokens and issues TURN credentials',

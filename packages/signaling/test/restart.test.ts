@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { connectSignaling, roomIdOf, type SignalingClient } from '../src/index.ts';
+import { roomIdOf } from '../src/index.ts';
+import { connectSignaling, type SignalingClient } from '../src/internal.ts';
 import { createSignalingServer, type SignalingServer } from '../src/node/server.ts';
 import { hasConverged } from './converged.ts';
 import { once, until } from './once.ts';

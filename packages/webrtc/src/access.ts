@@ -1,4 +1,4 @@
-import type { SignalingClient } from '@doyen/signaling';
+import type { SignalingClient } from '@doyen/signaling/internal';
 
 /** What a node does when the application's server withdraws access. */
 export interface AccessListener {

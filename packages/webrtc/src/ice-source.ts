@@ -1,5 +1,6 @@
 import { Alarm, Backoff, isLoopback } from '@doyen/core/internal';
-import { type IceServer, isIceServers, type SignalingClient } from '@doyen/signaling';
+import type { IceServer } from '@doyen/signaling';
+import { isIceServers, type SignalingClient } from '@doyen/signaling/internal';
 import type { Faults } from './faults.ts';
 import { type CheckedOptions, hasTurnServer } from './options.ts';
 

@@ -1,6 +1,6 @@
 import type { Lane, ListedPeer, SendResult, TransportHandler } from '@doyen/core';
 import { Alarm, RateLimiter } from '@doyen/core/internal';
-import { type ClientErrorCode, SignalingClient } from '@doyen/signaling';
+import { type ClientErrorCode, SignalingClient } from '@doyen/signaling/internal';
 import { type AccessListener, watchAccess } from './access.ts';
 import { Contact, type ContactHost } from './contact.ts';
 import { TURN_REJECTED } from './diagnosis.ts';

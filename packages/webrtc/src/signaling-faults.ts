@@ -1,4 +1,4 @@
-import type { SignalingClient } from '@doyen/signaling';
+import type { SignalingClient } from '@doyen/signaling/internal';
 import type { Faults } from './faults.ts';
 
 /** Reports why a client is not in its room, and makes it retry after a refusal. */

@@ -111,7 +111,7 @@ const iceServer = v.object({
   credential: v.optional(v.string()),
 }) as v.GenericSchema<unknown, IceServer>;
 export const iceServers = v.pipe(v.array(iceServer), v.maxLength(MAX_ICE_SERVERS), v.readonly());
-/** Whether `value` is a list of STUN and TURN servers. @internal Shared with `@doyen/webrtc`. */
+/** Whether `value` is a list of STUN and TURN servers. */
 export const isIceServers = (value: unknown): value is readonly IceServer[] =>
   read(iceServers, value) !== undefined;
 

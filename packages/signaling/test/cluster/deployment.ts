@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { WebSocket } from 'ws';
-import { connectSignaling, type SignalingClient } from '../../src/index.ts';
+import { connectSignaling, type SignalingClient } from '../../src/internal.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
 import { Broker } from '../hosts/broker.ts';
 import { until } from '../once.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, type TestContext, test, vi } from 'vitest';
-import { roomIdOf, type SignalingClient } from '../../src/index.ts';
+import { roomIdOf } from '../../src/index.ts';
+import type { SignalingClient } from '../../src/internal.ts';
 import { hasConverged } from '../converged.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
 import { until } from '../once.ts';

@@ -1,7 +1,8 @@
 import { createHmac } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { connectSignaling, roomIdOf, type SignalingClient } from '../../src/index.ts';
+import { roomIdOf } from '../../src/index.ts';
+import { connectSignaling, type SignalingClient } from '../../src/internal.ts';
 import { once, until } from '../once.ts';
 import { RawSocket } from '../raw-socket.ts';
 import type { Host } from './host.ts';

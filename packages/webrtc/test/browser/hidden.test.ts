@@ -1,5 +1,6 @@
 import { type DoyenNode, join } from '@doyen/core';
-import { connectSignaling, roomIdOf } from '@doyen/signaling';
+import { roomIdOf } from '@doyen/signaling';
+import { connectSignaling } from '@doyen/signaling/internal';
 import * as rtc from 'node-datachannel/polyfill';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';

@@ -1,4 +1,5 @@
-import { connectSignaling, roomIdOf, type SignalingClient } from '@doyen/signaling';
+import { roomIdOf } from '@doyen/signaling';
+import { connectSignaling, type SignalingClient } from '@doyen/signaling/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { encodeSignal, type Signal } from '../../src/signal.ts';

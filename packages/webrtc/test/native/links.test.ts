@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join } from '@doyen/core';
-import { connectSignaling, roomIdOf } from '@doyen/signaling';
+import { roomIdOf } from '@doyen/signaling';
+import { connectSignaling } from '@doyen/signaling/internal';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { createSecret } from '../../src/index.ts';

@@ -1,4 +1,4 @@
-import { connectSignaling, type SignalingClient } from '@doyen/signaling';
+import { connectSignaling, type SignalingClient } from '@doyen/signaling/internal';
 import { createSecret } from '@doyen/webrtc';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';

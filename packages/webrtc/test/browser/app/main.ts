@@ -1,7 +1,7 @@
 import { type DoyenNode, join } from '@doyen/core';
 import { Alarm } from '@doyen/core/internal';
 import { service } from '@doyen/core/service';
-import { connectSignaling } from '@doyen/signaling';
+import { connectSignaling } from '@doyen/signaling/internal';
 import { Recorder } from '../../../../core/src/testing/contracts/recorder.ts';
 import { type WebRtcOptions, webrtc } from '../../../src/index.ts';
 
