@@ -28,7 +28,6 @@ function render(): void {
 
 tickets.subscribe(render);
 node.leadership.addEventListener('change', render);
-render();
 
 const button = element<HTMLButtonElement>('button');
 button.disabled = false;

@@ -36,7 +36,6 @@ function shutOut(message) {
   show('error', message);
 }
 
-render();
 room.subscribe(render);
 room.addEventListener('rollback', ({ calls }) => {
   for (const { input, fate } of calls)

@@ -58,7 +58,6 @@ export function showSeats(
   seats.subscribe(render);
   // Keeps the countdowns running.
   setInterval(render, 250);
-  render();
 }
 
 export function showNotice(seat: string, fate: 'rejected' | 'restored'): void {

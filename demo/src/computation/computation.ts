@@ -94,10 +94,10 @@ function nextChange(job: Job, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {
     const finish = () => {
       clearTimeout(timer);
-      unsubscribe();
+      job.removeEventListener('change', finish);
       resolve();
     };
     const timer = setTimeout(finish, timeoutMs);
-    const unsubscribe = job.subscribe(finish);
+    job.addEventListener('change', finish);
   });
 }

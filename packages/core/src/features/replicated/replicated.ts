@@ -234,7 +234,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /**
-   * Calls `listener` with `value` after every `change` event, but not immediately. `value` can be the
+   * Calls `listener` with `value` now and after every `change` event, like a Svelte store. `value` can be the
    * same as before, and several actions can arrive as one change. Needs no `this`.
    *
    * @returns A function that unsubscribes.
@@ -243,6 +243,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   readonly subscribe = (listener: (value: Immutable<State>) => void): (() => void) => {
     checkValue('listener', listener, FUNCTION, `${this.#driver.name}.subscribe()`);
     const onChange = (): void => listener(this.value);
+    onChange();
     this.addEventListener('change', onChange);
     return () => this.removeEventListener('change', onChange);
   };

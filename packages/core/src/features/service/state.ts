@@ -109,7 +109,7 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
   }
 
   /**
-   * Calls `listener` with the new `value` after every change, but not immediately. Needs no `this`.
+   * Calls `listener` with `value` now and after every change. Needs no `this`.
    *
    * @returns A function that unsubscribes.
    * @throws TypeError if `listener` is not a function.
@@ -122,6 +122,7 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
       `state(${formatValue(this.#entry.name)}).subscribe()`,
     );
     const onChange = (): void => listener(this.value);
+    onChange();
     this.addEventListener('change', onChange);
     return () => this.removeEventListener('change', onChange);
   };

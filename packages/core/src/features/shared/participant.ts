@@ -88,7 +88,7 @@ export class Participant {
         () => this.#announce(),
       ),
     );
-    this.#state.subscribe(() => this.#notify());
+    this.#state.addEventListener('change', () => this.#notify());
     for (const type of NODE_EVENTS) node.addEventListener(type, review);
     node.addEventListener('fault', (fault) => this.#warn(fault));
     node.leadership.addEventListener('change', review);
