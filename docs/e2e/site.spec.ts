@@ -35,13 +35,13 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
     ['websocket', /^\/docs\/guide\//],
     ['JoinOptions', /\/interfaces\/JoinOptions\.html/],
     ['quorum', /^\/docs\/guide\//],
-    ['lock-stolen', /\/errors\.html#lock-stolen$/],
+    ['transport-failed', /\/errors\.html#transport-failed$/],
   ] as const) {
     await input.fill(query);
     await expect(first, query).toHaveAttribute('href', target);
   }
   await first.click();
-  await expect(page.locator('#lock-stolen + p')).toBeInViewport();
+  await expect(page.locator('#transport-failed + p')).toBeInViewport();
 });
 
 test('the internals name source files instead of linking to them', async ({ page }) => {

@@ -29,17 +29,13 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/machine/other-version.test.ts',
     'M11: a peer that had another wire version becomes a member once it is upgraded',
   ),
-  'min-epoch-failed': recovers(
+  'callback-failed': recovers(
     'core/test/rules/min-epoch.test.ts',
     'E14a: the cluster elects a leader once minEpoch works',
   ),
   'epoch-out-of-reach': recovers(
     'core/test/rules/epochs.test.ts',
     'E11: an implausible minEpoch is ignored and reported',
-  ),
-  'tiebreaker-failed': recovers(
-    'core/test/rules/merge.test.ts',
-    'E19: is reported once and causes no ping-pong if it %s',
   ),
   'work-failed': recovers(
     'core/test/jobs/jobs.test.ts',
@@ -53,7 +49,7 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/service/failures.test.ts',
     'L18: a node whose earlier work is stuck reports it and yields until the work settles',
   ),
-  'feature-failed': recovers(
+  'internal-error': recovers(
     'core/test/node/handover.test.ts',
     'A5: a feature whose %s() throws is reported, and %s leads',
   ),
@@ -69,10 +65,6 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/quorum/storage.test.ts',
     'Q1, E22b: a conflicting write to its record fails the voter',
   ),
-  'epoch-not-stored': recovers(
-    'core/test/tabs/simulated.test.ts',
-    'B5c: a tab leads while its epoch cannot be stored, and stores epochs again afterward',
-  ),
   'service-failed': recovers(
     'core/test/service/failures.test.ts',
     'L6: a member whose factory failed earlier gets another turn',
@@ -81,17 +73,9 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/service/failures.test.ts',
     'L6: a factory that never resolves is replaced in a cluster of %i',
   ),
-  'event-dropped': recovers(
+  'invalid-value': recovers(
     'core/test/shared/events-failover.test.ts',
     'H15: an event that a tab cannot deserialize is a gap in that tab only',
-  ),
-  'state-dropped': recovers(
-    'core/test/service/state.test.ts',
-    'L9: a value that cannot be decoded is dropped, and the next one arrives',
-  ),
-  'state-overwritten': recovers(
-    'core/test/service/state.test.ts',
-    'L15: overwriting a value that has not arrived yet is reported',
   ),
   'timer-failed': recovers(
     'core/test/replicated/timers.test.ts',
@@ -113,25 +97,9 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/tabs/system-browser.test.ts',
     'B3: a worker that failed to start is tried again later',
   ),
-  'lock-stolen': recovers(
-    'core/scenarios/tabs-stolen-lock.txt',
-    'B5: a leader whose lock is stolen by other code steps down and reports it',
-  ),
-  'lock-failed': recovers(
+  'transport-failed': recovers(
     'core/test/tabs/foreign-code.test.ts',
     'B5: a tab whose lock requests failed for a while leads afterward',
-  ),
-  'channel-failed': recovers(
-    'core/test/tabs/foreign-code.test.ts',
-    'B1: a tab whose channels failed for a while finds the other tabs afterward',
-  ),
-  'send-failed': recovers(
-    'core/test/mesh/driver.test.ts',
-    'a throwing transport drops the message, raises one fault and stays in use',
-  ),
-  'close-failed': recovers(
-    'core/test/node/node.test.ts',
-    'reports a fault when its transport does not close',
   ),
   'links-exhausted': recovers(
     'webrtc/test/native/links.test.ts',
@@ -168,10 +136,6 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
   'ice-servers-failed': recovers(
     'webrtc/test/native/links.test.ts',
     'W5: an iceServers() failure does not prevent local links',
-  ),
-  'held-overflow': recovers(
-    'core/test/testing/faults.test.ts',
-    'M11: the freeze buffer is bounded, and overflow is reported',
   ),
 };
 

@@ -12,19 +12,19 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `work-failed`: a run of `lead()` work threw (`term.signal`). Release what that run has opened.
  * - `transfer-failed`: the target did not take over. Retry with a responsive candidate.
  * - `voters-refused`: a voter change was refused. Check `VotersRefusedError.rule`.
- * - `reentrant`: an election strategy called into its node. Remove the side effect.
+ * - `invalid-state`: an election strategy called into its node, or an `eventStream()` went on after `end()`.
+ *   Remove the call that the message names.
  *
  * Services:
  * - `interrupted`: the leader or its resource was lost during a call, which may have run. Retry if idempotent.
  * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`, or
  *   `openTimeoutMs` if the message names a factory.
- * - `method-not-found`: the leader's service lacks the method. Check for mixed app versions.
- * - `service-not-found`: the leader has not defined the service. Define it on every candidate.
+ * - `not-found`: the leader lacks the service or the method. Define it on every candidate, and check for
+ *   mixed app versions.
  * - `service-closed`: the `signal` passed to `service()` aborted. Call `service()` again.
- * - `scope-closed`: the `withLeader()` callback ended before the call did. Await calls inside it.
- * - `canceled`: the caller stopped waiting or disappeared (`call.signal`). Stop the work.
+ * - `canceled`: the caller stopped waiting or disappeared, or its `withLeader()` callback ended. Stop the
+ *   work, or await calls inside that callback.
  * - `overflow`: the reader of an `eventStream()` fell behind. Pass `resume`, or read faster.
- * - `stream-ended`: the source of an `eventStream()` went on after `end()`. Call it once, and last.
  * - `callback-failed`: a stream's `resume` or `onRestart` threw. Fix the `cause`.
  * - `busy`: too many calls or effects are pending, so this one did not run. Retry later.
  *
@@ -36,12 +36,10 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  *   While `status` is `connecting`, the script may still be downloading.
  * - `storage-locked`: the previous leader's worker is blocked and could still write. Wait, or close its tab.
  * - `storage-cleared`: site data was cleared during the call. The resource reopens, so call again.
- * - `invalid-key`: a keyed resource was used without a valid key. Call it with a string first.
  *
  * Replicated states:
- * - `async-action`: an action returned a promise. Await first, and pass the result as its input.
- * - `invalid-value`: a state, input or result is not JSON, an action used an inherited key or an invalid
- *   index, or a thrown value cannot be sent. Convert or validate the part that the message names.
+ * - `invalid-value`: a state, input or result is not JSON, an action was async or used an invalid key or
+ *   index, or a keyed resource has no valid key. Correct the part that the message names.
  * - `too-large`: a state, input or result is too large, or there are too many timers. Store less.
  * - `conflict`: a replay would have affected other values than its first run, or none at all, so the call
  *   was undone. Let the user redo it, or list the action in `overwrite`.
@@ -60,26 +58,21 @@ export type DoyenErrorCode =
   | 'transfer-failed'
   | 'interrupted'
   | 'timeout'
-  | 'method-not-found'
-  | 'service-not-found'
+  | 'not-found'
   | 'service-closed'
-  | 'scope-closed'
   | 'canceled'
   | 'overflow'
-  | 'stream-ended'
+  | 'invalid-state'
   | 'callback-failed'
   | 'resource-failed'
   | 'hung'
   | 'worker-failed'
   | 'storage-locked'
-  | 'invalid-key'
-  | 'async-action'
   | 'invalid-value'
   | 'too-large'
   | 'conflict'
   | 'migration-failed'
   | 'outdated-version'
-  | 'reentrant'
   | 'unsupported'
   | 'voters-refused'
   | 'bad-token'

@@ -7,39 +7,31 @@
  * - `election-mismatch`: another node uses a different election, so the two refuse each other. Pass the
  *   same `election` everywhere.
  * - `other-version`: another node runs an incompatible version of Doyen. Reload or upgrade the older one.
- * - `min-epoch-failed`: `minEpoch()` failed, and is retried. This node cannot lead until it answers. Check the
- *   `cause` if it persists.
+ * - `callback-failed`: `minEpoch()` or the tiebreaker threw or returned something invalid, and is called again.
+ *   Check the `cause`, because the node cannot lead until `minEpoch()` answers.
  * - `epoch-out-of-reach`: an implausibly high epoch was ignored. Check the system clock, and the value held
  *   by the fence or store.
- * - `tiebreaker-failed`: the `setTiebreaker()` callback threw, or its result was invalid or unstable.
- *   Return a stable value or `null`.
  * - `work-failed`: `lead()` work threw, or one of its fences could not be opened. It runs again after a
  *   backoff. Check the `cause`.
  * - `work-blocked`: this member wants the job, but the leader cannot hand over to it, and does not run the
  *   job itself. Provide what the message names, or give the job a cluster of its own.
  * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one. Make it
  *   return when `term.signal` aborts.
- * - `feature-failed`: a part of Doyen threw while leadership was changing, and was skipped. Report the
- *   `cause` as a bug.
+ * - `internal-error`: a part of Doyen failed, and was skipped. Report the message and the `cause` as a bug.
  *
  * Storage:
- * - `storage-failed`: the store threw or timed out, and is retried. Until it works, this node can neither vote
- *   nor start a term. Check the `cause` if it persists.
+ * - `storage-failed`: a store or IndexedDB threw or timed out, and is retried. Check the `cause` if it persists,
+ *   because a node can neither vote nor start a term while its `store` fails.
  * - `storage-corrupt`: stored data is unreadable. If it is the node's own record, the node fails. Inspect it,
  *   then join again with an empty store.
  * - `storage-conflict`: another node wrote the same record, so this one fails. Run only one node per id and store.
- * - `epoch-not-stored`: IndexedDB failed, so epochs may restart once all tabs have closed. Pass `minEpoch`
- *   if you use a fence.
  *
- * Services and state:
+ * Services and shared resources:
  * - `service-failed`: a factory threw, timed out or called `fail()`. Check the `cause`, or raise
  *   `openTimeoutMs`.
  * - `service-slow`: a factory has not resolved after 10 s, or 40% of `openTimeoutMs` if that is longer.
  *   Check what it is waiting for.
- * - `state-dropped`: a value could not be decoded, or there are too many states. Use plain data or fewer states.
- * - `event-dropped`: an event of a `shared()` resource could not be deserialized in this tab. Emit plain data.
- * - `state-overwritten`: this leader set a state before it had received the cluster's value. Await the
- *   state's `ready()` first.
+ * - `invalid-value`: a published value or an event could not be decoded here, and was dropped. Use plain data.
  *
  * Replicated states:
  * - `timer-failed`: an action that `call.after()` scheduled threw, and changed nothing. Check the `cause`.
@@ -50,13 +42,10 @@
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.
  * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow `worker-src blob:`
  *   and the Trusted Types policy `doyen`, or call `setTimerWorker()`.
- * - `lock-stolen`: other code stole one of Doyen's Web Locks. The tab recovers. Leave locks named `doyen/…` alone.
- * - `lock-failed`: the browser rejected a Web Lock request, which is retried. Check the `cause` if it persists.
- * - `channel-failed`: a BroadcastChannel failed, and the tab rejoins. Reload the page if it persists.
  *
  * Transports:
- * - `send-failed`: the transport's `send()` threw (reported once). Make it return `'dropped'` instead.
- * - `close-failed`: the transport's `close()` rejected or took over 2 s. The node has still left. Check the `cause`.
+ * - `transport-failed`: a transport, a Web Lock or a BroadcastChannel failed, and the node carries on. Check the
+ *   message if it persists, and leave locks named `doyen/…` alone.
  * - `links-exhausted`: the transport reached `maxLinks`. Raise it, or use smaller clusters.
  * - `peer-unauthenticated`: a peer did not prove that it knows the `secret`, and was refused. If it is
  *   one of yours, give it the same secret.
@@ -70,7 +59,6 @@
  *   The node keeps retrying, and emits this for each denial.
  * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. The message names the cause, such as a missing TURN server.
  * - `ice-servers-failed`: the source of STUN and TURN servers failed and is retried, TURN rejected its credentials, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the list.
- * - `held-overflow`: in tests, a frozen fault-injecting transport lost messages. Thaw it sooner, or send less.
  *
  * Third-party transports prefix their own codes with their name, as in `mqtt:broker-unreachable`.
  */
@@ -78,32 +66,24 @@ export type FaultCode =
   | 'duplicate-id'
   | 'election-mismatch'
   | 'other-version'
-  | 'min-epoch-failed'
+  | 'callback-failed'
   | 'epoch-out-of-reach'
-  | 'tiebreaker-failed'
   | 'work-failed'
   | 'work-blocked'
   | 'work-stuck'
-  | 'feature-failed'
+  | 'internal-error'
   | 'storage-failed'
   | 'storage-corrupt'
   | 'storage-conflict'
-  | 'epoch-not-stored'
   | 'service-failed'
   | 'service-slow'
-  | 'state-dropped'
-  | 'event-dropped'
-  | 'state-overwritten'
+  | 'invalid-value'
   | 'timer-failed'
   | 'migration-failed'
   | 'outdated-version'
   | 'no-web-locks'
   | 'no-worker-timers'
-  | 'lock-stolen'
-  | 'lock-failed'
-  | 'channel-failed'
-  | 'send-failed'
-  | 'close-failed'
+  | 'transport-failed'
   | 'links-exhausted'
   | 'peer-unauthenticated'
   | 'websocket-unreachable'
@@ -113,5 +93,4 @@ export type FaultCode =
   | 'access-denied'
   | 'peer-unreachable'
   | 'ice-servers-failed'
-  | 'held-overflow'
   | `${string}:${string}`;

@@ -123,6 +123,6 @@ export class Features {
     if (this.#reported.has(feature)) return;
     this.#reported.add(feature);
     const message = `A part of Doyen failed while leadership was changing, and was skipped: ${String(error)}`;
-    this.#fault('feature-failed', message, error);
+    this.#fault('internal-error', message, error);
   }
 }

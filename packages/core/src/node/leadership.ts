@@ -106,7 +106,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    * Set the same tiebreaker on every node. It has no effect with `quorum()` or the tabs engine.
    *
    * If the callback throws, returns an invalid value or changes on every call, the node emits one
-   * `tiebreaker-failed` fault and treats the result as `null`.
+   * `callback-failed` fault and treats the result as `null`.
    *
    * @param read - Called on the leader about twice per heartbeat. It must be synchronous and free of
    * side effects. If it returns `null`, the side uses its member count and is the youngest. Pass `null`

@@ -22,7 +22,7 @@ export async function awaitMinEpoch(minEpoch: MinEpoch, engine: MinEpochListener
   const { signal } = engine.lifetime;
   const onOutage = (error: unknown): void => {
     const message = `minEpoch() failed, so this node cannot lead until a retry succeeds: ${describeThrown(error)}`;
-    engine.fault('min-epoch-failed', message, error);
+    engine.fault('callback-failed', message, error);
   };
   const reading = retry(() => readMinEpoch(minEpoch, host, signal), { host, signal, onOutage });
   // It rejects only because the node has ended.

@@ -122,7 +122,7 @@ class Faulty implements FaultyTransport, TransportHandler {
     this.#handler?.lifecycle('resume');
     for (const report of [...held, ...outbox]) report();
     if (lostCount > 0) {
-      this.#handler?.fault('held-overflow', `${lostCount} messages were lost while frozen.`);
+      this.#handler?.fault('transport-failed', `${lostCount} messages were lost while frozen.`);
     }
   }
 

@@ -78,7 +78,7 @@ it('a throwing transport drops the message, raises one fault and stays in use', 
   expect(channel.send('other', Uint8Array.of(2))).toBe('dropped');
   scene.onSend = () => undefined;
   expect(channel.send('other', Uint8Array.of(3))).toBe('sent');
-  expect(scene.log.filter((line) => !line.startsWith('send'))).toEqual(['fault send-failed']);
+  expect(scene.log.filter((line) => !line.startsWith('send'))).toEqual(['fault transport-failed']);
   expect(scene.log.filter((line) => line.startsWith('send'))).toHaveLength(3);
 });
 

@@ -26,7 +26,7 @@ it('logs an unhandled fault with its cause', async () => {
   createTabsNode({ cluster: 'd' }, page);
   await harness.run(1000);
   expect(warn.mock.calls).toEqual([
-    ['%s', expect.stringContaining('epoch-not-stored in cluster "d"'), cause],
+    ['%s', expect.stringContaining('storage-failed in cluster "d"'), cause],
   ]);
 });
 

@@ -178,6 +178,6 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
     features.add(restless(sim, 'n1'));
     expect(await termsWithin(sim, 10 * MINUTE)).toBe(leader === 'n1' ? 0 : 1);
     expect(leaderOf(sim)).toBe(leader);
-    expect(faultsOf(sim, 'n1')).toEqual(['feature-failed']);
+    expect(faultsOf(sim, 'n1')).toEqual(['internal-error']);
   });
 });

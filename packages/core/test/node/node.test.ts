@@ -194,7 +194,7 @@ describe('a node', () => {
     const left = node.leave();
     await cluster.pass(2000);
     await left;
-    expect(faults).toEqual(['close-failed']);
+    expect(faults).toEqual(['transport-failed']);
   });
 
   it('is not created when its transport fails to start', () => {
@@ -391,7 +391,7 @@ describe('leadership', () => {
       const faults: string[] = [];
       node.addEventListener('fault', ({ code }) => faults.push(code));
       await cluster.pass(20_000);
-      expect(faults).toEqual(['min-epoch-failed']);
+      expect(faults).toEqual(['callback-failed']);
       expect([node.leadership.current, node.state]).toEqual([null, 'joined']);
     },
   );

@@ -151,7 +151,7 @@ describe('bootstrap', () => {
     const leader = await nextLeader(sim);
     expect(leader).toBe('n2');
     expect(sim.node('n2').leadership.epoch).toBe(701);
-    expect(eventsOf(sim, 'n1', 'fault')).toMatchObject([{ code: 'min-epoch-failed' }]);
+    expect(eventsOf(sim, 'n1', 'fault')).toMatchObject([{ code: 'callback-failed' }]);
     expect(sim.node('n1').voters.role).toBe('voter');
     sim.crash('n2');
     expect(await nextLeader(sim)).toBe('n3');

@@ -56,14 +56,14 @@ describe('a bad action', () => {
   });
 
   test.each<[string, string, Action]>([
-    ['is async', 'async-action', async () => 1],
-    ['uses its draft later', 'async-action', (draft) => Promise.resolve().then(() => draft.item)],
+    ['is async', 'invalid-value', async () => 1],
+    ['uses its draft later', 'invalid-value', (draft) => Promise.resolve().then(() => draft.item)],
     [
       'sets a timer later',
-      'async-action',
+      'invalid-value',
       (_, call) => Promise.resolve().then(() => call.after(1, 'touch')),
     ],
-    ['schedules an unknown action', 'method-not-found', (_, call) => call.after(1, 'toString')],
+    ['schedules an unknown action', 'not-found', (_, call) => call.after(1, 'toString')],
     ['returns too much', 'too-large', () => 'x'.repeat(MiB - 1)],
     ['throws undefined', 'invalid-value', () => raise(undefined)],
     ['throws too much', 'invalid-value', () => raise('x'.repeat(MiB))],

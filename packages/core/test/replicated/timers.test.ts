@@ -58,7 +58,7 @@ describe.each(MODES)('%s', (mode) => {
       sim,
       Promise.all([start(), stop(true), stop(false)].map(outcomeOf)),
     );
-    expect(outcomes).toEqual([undefined, 'method-not-found', undefined]);
+    expect(outcomes).toEqual([undefined, 'not-found', undefined]);
     await sim.run(2000);
     expect(app('n1').value).toEqual([{ seat: 2 }]);
   });

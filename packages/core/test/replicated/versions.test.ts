@@ -104,7 +104,7 @@ describe.each(MODES)('a hot reload (%s)', (mode) => {
     expect(after).toBe(before);
     expect(after.actions.add).toBe(add);
     const calls = [add('b'), after.actions.read(), outcomeOf(addLater({ item: 'c', ms: 0 }))];
-    expect(await drive(sim, Promise.all(calls))).toEqual([2, ['b', 'a'], 'method-not-found']);
+    expect(await drive(sim, Promise.all(calls))).toEqual([2, ['b', 'a'], 'not-found']);
   });
 
   test.each(['n1', 'n3'])('R14: never shows a new version the old shape (%s)', async (id) => {

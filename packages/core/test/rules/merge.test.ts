@@ -99,7 +99,7 @@ describe('a faulty tiebreaker', () => {
     expect(follows(sim, 'n1')).toBe(true);
     expect(sim.node('n1').leadership.epoch).toBe(3);
     for (const id of ['n1', 'n3'])
-      expect(eventsOf(sim, id, 'fault')).toMatchObject([{ code: 'tiebreaker-failed' }]);
+      expect(eventsOf(sim, id, 'fault')).toMatchObject([{ code: 'callback-failed' }]);
   });
 
   it('E19: is rejected if it is not a function', async () => {

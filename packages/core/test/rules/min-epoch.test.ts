@@ -37,7 +37,7 @@ describe.each([
     const leader = await nextLeader(sim, undefined, 11_000);
     expect(sim.node(leader).leadership.epoch).toBeGreaterThan(41);
     for (const id of sim.ids)
-      expect(eventsOf(sim, id, 'fault')).toMatchObject([{ code: 'min-epoch-failed' }]);
+      expect(eventsOf(sim, id, 'fault')).toMatchObject([{ code: 'callback-failed' }]);
   });
 
   it('E14a: retries back off from 0.5 s to 10 s, and end with the node', async () => {

@@ -189,7 +189,7 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     expect(scopes).toEqual([scopes[0], undefined, scopes[0]]);
     expect(scopes[0]?.signal.aborted).toBe(true);
     expect(await settle(sim, (await transaction).put('late'))).toMatchObject({
-      code: 'scope-closed',
+      code: 'canceled',
     });
   });
 

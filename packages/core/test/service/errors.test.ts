@@ -144,7 +144,7 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
     const { sim, db } = simulateService(engine, () => new Database());
     for (const name of ['lazy', '_drop', 'constructor', '__proto__', 'toString', 'nope']) {
       expect(await settle(sim, Reflect.get(db('n2'), name)())).toMatchObject({
-        code: 'method-not-found',
+        code: 'not-found',
       });
     }
     expect([reads, await settle(sim, db('n2').query())]).toEqual([0, 'dropped']);

@@ -90,7 +90,7 @@ it.each(['emit', 'fail', 'end'] as const)(
     const pending = source.read(1);
     source.end();
     source[name](2);
-    await expect(pending).rejects.toMatchObject({ code: 'stream-ended' });
+    await expect(pending).rejects.toMatchObject({ code: 'invalid-state' });
   },
 );
 
@@ -102,7 +102,9 @@ it('an item after the reader has finished is logged once', async () => {
   expect(await read(1)).toEqual([DONE]);
   emit(1);
   emit(2);
-  expect(warn.mock.calls).toEqual([['[doyen]', expect.objectContaining({ code: 'stream-ended' })]]);
+  expect(warn.mock.calls).toEqual([
+    ['[doyen]', expect.objectContaining({ code: 'invalid-state' })],
+  ]);
 });
 
 it('unsubscribes once an asynchronous subscription that was canceled has finished', async () => {

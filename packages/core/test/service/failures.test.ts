@@ -143,7 +143,7 @@ describe.each(ENGINES)('failure containment over the %s engine', (engine) => {
       await sim.run(5000);
       const define = (id: string) => service(sim.node(id), 'lazy', () => ({ who: () => id }));
       const lazy = define('n2');
-      expect(await settle(sim, lazy.who())).toMatchObject({ code: 'service-not-found' });
+      expect(await settle(sim, lazy.who())).toMatchObject({ code: 'not-found' });
       expect(sim.now).toBeLessThan(9000);
       const waiting = lazy.who();
       await sim.run(1000);

@@ -57,7 +57,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     });
     await sim.run(200);
     unpack.mockRestore();
-    expect(faultsOf(sim, 'n2')).toContain('state-dropped');
+    expect(faultsOf(sim, 'n2')).toContain('invalid-value');
     set('n1', 'b');
     await sim.run(200);
     expect(values()).toEqual(['b', 'b']);
@@ -276,7 +276,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     const { sim, first, leader } = await withUnawareLeader();
     void leader.leadership.lead((term) => state(leader, 'n', 0).set(term, 1));
     await sim.run(1000);
-    expect([first.value, faultsOf(sim, 'n2')]).toEqual([1, ['state-overwritten']]);
+    expect([first.value, faultsOf(sim, 'n2')]).toEqual([1, ['internal-error']]);
   });
 
   it('L16: ready() resolves with the value even if the leader uses no states', async () => {

@@ -249,6 +249,6 @@ it('H15: an event that a tab cannot deserialize is a gap in that tab only', asyn
   await sim.run(100);
   expect([heard(follower), heard(other)]).toEqual([['gap', 2], upTo(2)]);
   expect(warn.mock.calls.join()).toContain(
-    'reported event-dropped: emit(): the receiver could not',
+    'reported invalid-value: emit(): the receiver could not',
   );
 });

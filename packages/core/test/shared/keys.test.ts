@@ -55,7 +55,7 @@ it('H11: no error, warning or debug line contains a key', async () => {
   for (const key of ['s3cret', `s3cret"${'x'.repeat(200)}`])
     feed(key).subscribe(({ error }) => error && errors.push(error.code, error.stack));
   await pass(2000);
-  expect(errors).toEqual(expect.arrayContaining(['invalid-key', 'resource-failed']));
+  expect(errors).toEqual(expect.arrayContaining(['invalid-value', 'resource-failed']));
   for (const { mock } of [warn, info]) expect(mock.calls.join()).toContain('feed');
   expect([errors, warn.mock.calls, info.mock.calls].join()).not.toContain('s3cret');
 });

@@ -80,7 +80,7 @@ it('B1: a leader whose channels all fail keeps leading and reports about two fau
   node.addEventListener('fault', ({ code }) => codes.push(code));
   await harness.run(10_000);
   expect(node.leadership.isSelf).toBe(true);
-  expect(new Set(codes)).toEqual(new Set(['channel-failed']));
+  expect(new Set(codes)).toEqual(new Set(['transport-failed']));
   expect(codes.length).toBeLessThanOrEqual(21);
 });
 
@@ -102,7 +102,7 @@ it('B1: a tab whose channels failed for a while finds the other tabs afterward',
   await harness.run(2000);
   page.openChannel = open;
   await harness.run(5000);
-  expect([...codes]).toEqual(['channel-failed']);
+  expect([...codes]).toEqual(['transport-failed']);
   expect([node.members.length, node.leadership.current?.id]).toEqual([2, 'one']);
 });
 
@@ -120,7 +120,7 @@ it('B5: a tab whose lock requests failed for a while leads afterward', async () 
   const codes = new Set<string>();
   node.addEventListener('fault', ({ code }) => codes.add(code));
   await harness.run(5000);
-  expect([[...codes], node.leadership.isSelf]).toEqual([['lock-failed'], false]);
+  expect([[...codes], node.leadership.isSelf]).toEqual([['transport-failed'], false]);
   isFailing = false;
   await harness.run(5000);
   expect(node.leadership.isSelf).toBe(true);
@@ -134,7 +134,7 @@ it('B5: a tab that cannot store its epoch reports that, and still leads', async 
   const codes = new Set<string>();
   node.addEventListener('fault', ({ code }) => codes.add(code));
   await harness.run(5000);
-  expect([[...codes], node.leadership.isSelf]).toEqual([['epoch-not-stored'], true]);
+  expect([[...codes], node.leadership.isSelf]).toEqual([['storage-failed'], true]);
 });
 
 it('B1: a tab that cannot query its locks to answer a probe reports a fault and rejoins', async () => {

@@ -33,7 +33,7 @@ describe('tabs in a simulated browser', () => {
     sim.browser.failCounter('full');
     await sim.runUntil(() => leadership.isSelf, { withinMs: 3000 });
     await sim.run(30_000);
-    expect(faults().map(({ code }) => code)).toEqual(['epoch-not-stored', 'epoch-not-stored']);
+    expect(faults().map(({ code }) => code)).toEqual(['storage-failed', 'storage-failed']);
     sim.browser.failCounter(null);
     void leadership.resign();
     await sim.runUntil(() => leadership.isSelf && leadership.epoch === 2, { withinMs: 15_000 });

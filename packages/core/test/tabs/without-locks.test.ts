@@ -35,7 +35,7 @@ it('B9a: without locks or IndexedDB, a tab still becomes leader and reports a fa
 
 it('B9: an invalid minEpoch is also rejected without locks', async () => {
   const minEpoch = async () => '7' as unknown as number;
-  expect(await faultOf('min-epoch-failed', { minEpoch })).toMatch(
+  expect(await faultOf('callback-failed', { minEpoch })).toMatch(
     /must return a non-negative integer, got "7"/,
   );
 });

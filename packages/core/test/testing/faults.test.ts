@@ -102,7 +102,7 @@ describe('faults', () => {
     await delivered();
     a.faulty.thaw();
     expect(a.heard()).toHaveLength(16_384);
-    expect(a.recorder.of('fault').map(({ code }) => code)).toEqual(['held-overflow']);
+    expect(a.recorder.of('fault').map(({ code }) => code)).toEqual(['transport-failed']);
     b.say(1);
     await delivered();
     expect(a.heard()).toHaveLength(16_385);

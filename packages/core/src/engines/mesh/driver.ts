@@ -27,7 +27,7 @@ export class Driver {
   readonly #waiting: (() => void)[] = [];
   #isRunning = false;
   #isSending = false;
-  /** `send-failed` is reported only once. */
+  /** `transport-failed` is reported only once. */
   #hasThrown = false;
   #isStopped = false;
   #timerAt = Infinity;
@@ -72,7 +72,7 @@ export class Driver {
     if (this.#isStopped) return 'dropped';
     if (this.#isRunning) {
       throw new DoyenError(
-        'reentrant',
+        'invalid-state',
         'An election strategy must not call into its node. Keep it free of side effects.',
       );
     }
@@ -124,7 +124,11 @@ export class Driver {
       return this.#transport.send(peer, bytes, lane);
     } catch (error) {
       if (!this.#hasThrown)
-        this.fault('send-failed', `The transport threw while sending: ${String(error)}`, error);
+        this.fault(
+          'transport-failed',
+          `The transport threw while sending: ${String(error)}`,
+          error,
+        );
       this.#hasThrown = true;
       return 'dropped';
     }

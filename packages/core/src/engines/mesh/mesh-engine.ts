@@ -116,7 +116,7 @@ export class MeshEngine implements Engine {
   setTiebreaker(read: (() => Tiebreak | null) | null): void {
     // The machine is running during a read, and a fault listener may call back into it.
     const report = (message: string, cause: unknown): void =>
-      queueMicrotask(() => this.driver.fault('tiebreaker-failed', message, cause));
+      queueMicrotask(() => this.driver.fault('callback-failed', message, cause));
     this.driver.machine.election.tiebreaker = read && checkedTiebreaker(read, report);
   }
 
@@ -258,7 +258,11 @@ export class MeshEngine implements Engine {
     try {
       await abortable(this.#options.transport.close(), lifetime.signal);
     } catch (error) {
-      this.driver.fault('close-failed', `The transport failed to close: ${String(error)}`, error);
+      this.driver.fault(
+        'transport-failed',
+        `The transport failed to close: ${String(error)}`,
+        error,
+      );
     }
     cancel();
     lifetime.abort();

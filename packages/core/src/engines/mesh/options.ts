@@ -52,7 +52,7 @@ export interface JoinOptions {
   readonly meta?: unknown;
   /**
    * Returns an epoch that new terms must exceed, so that fences still accept the cluster after a
-   * full restart. If it fails or takes over 5 s, the node emits a `min-epoch-failed` fault and
+   * full restart. If it fails or takes over 5 s, the node emits a `callback-failed` fault and
    * calls it again with backoff. The node is not a candidate until it has answered.
    */
   readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;

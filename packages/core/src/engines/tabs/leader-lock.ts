@@ -203,7 +203,10 @@ export class LeaderLock {
     const hasStalled = this.#isInDoubt || this.#browser.now() < this.resumedAt + this.#stallMs;
     const isExpected = hasStalled || this.#tab.isHandingOver;
     if (!isExpected)
-      this.#tab.fault('lock-stolen', 'The leader lock was stolen while this tab was responsive.');
+      this.#tab.fault(
+        'transport-failed',
+        'The leader lock was stolen while this tab was responsive.',
+      );
     this.#lost(hasStalled ? 'stalled' : 'higher-epoch');
   }
 
@@ -216,7 +219,7 @@ export class LeaderLock {
   /** Handles a request that was rejected, or a lock that was stolen while this tab was waiting. */
   #retry(error: Error): void {
     if (error.name !== 'AbortError')
-      this.#tab.fault('lock-failed', `A Web Lock request failed: ${error}`, error);
+      this.#tab.fault('transport-failed', `A Web Lock request failed: ${error}`, error);
     this.#pause();
   }
 
@@ -237,7 +240,7 @@ export class LeaderLock {
       return epoch;
     } catch (error) {
       this.#tab.fault(
-        'epoch-not-stored',
+        'storage-failed',
         `The epoch could not be stored, so epochs may restart once all tabs have closed: ${error}`,
         error,
       );

@@ -33,7 +33,7 @@ export interface JoinTabsOptions {
   readonly preferVisible?: { readonly afterMs: number };
   /**
    * Returns an epoch that new terms must exceed, for a resource that has seen higher epochs than
-   * this browser. If it fails or takes over 5 s, the tab emits a `min-epoch-failed` fault and calls it
+   * this browser. If it fails or takes over 5 s, the tab emits a `callback-failed` fault and calls it
    * again with backoff. The tab is not a candidate until it has answered.
    */
   readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;

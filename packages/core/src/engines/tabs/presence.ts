@@ -137,7 +137,7 @@ export class Presence implements HeartbeatListener {
       await released;
     };
     this.#browser.locks.request(this.lockName, held).catch((error: unknown) => {
-      if (lobby === this.#lobby) this.#lost('lock-stolen', error);
+      if (lobby === this.#lobby) this.#lost('transport-failed', error);
     });
   }
 
@@ -153,7 +153,7 @@ export class Presence implements HeartbeatListener {
     // Another tab may have resumed first, and asked while this one could not hear it.
     for (const { seat } of this.peers) this.#introduceTo(seat);
     this.#greet().catch((error: unknown) => {
-      if (lobby === this.#lobby) this.#lost('lock-stolen', error);
+      if (lobby === this.#lobby) this.#lost('transport-failed', error);
     });
   }
 
@@ -221,7 +221,7 @@ export class Presence implements HeartbeatListener {
   }
 
   onHeartbeatFailure(error: unknown): void {
-    this.#lost('channel-failed', error);
+    this.#lost('transport-failed', error);
   }
 
   change(patch: Partial<TabRecord>): void {
@@ -278,7 +278,7 @@ export class Presence implements HeartbeatListener {
     try {
       this.#lobby?.postMessage([VERSION, this.#seat, probedSeat, this.#browser.now()]);
     } catch (error) {
-      this.#lost('channel-failed', error);
+      this.#lost('transport-failed', error);
     }
   }
 
@@ -286,7 +286,8 @@ export class Presence implements HeartbeatListener {
     // Other code of the same origin may have put anything on the channel.
     const [version, seat, probedSeat, ageMs] = Array.isArray(hello) ? hello : [];
     if (typeof seat !== 'string' || (probedSeat && probedSeat !== this.#seat)) return;
-    if (probedSeat) this.#onProbe(seat, ageMs).catch((error) => this.#lost('lock-stolen', error));
+    if (probedSeat)
+      this.#onProbe(seat, ageMs).catch((error) => this.#lost('transport-failed', error));
     else if (version === VERSION) this.#introduceTo(seat);
     else if (!this.#incompatible.has(seat)) this.#watchIncompatible(seat);
   }
@@ -353,7 +354,7 @@ export class Presence implements HeartbeatListener {
       // Chromium delivers some undeserializable messages as `null` instead of firing `messageerror`.
       else if (message === null) channel.onmessageerror?.();
     });
-    const peer = new Peer(seat, channel, (error) => this.#lost('channel-failed', error));
+    const peer = new Peer(seat, channel, (error) => this.#lost('transport-failed', error));
     channel.onmessageerror = () => {
       if (peer.member) this.#listener.emit({ type: 'unreadable', from: peer.member });
     };

@@ -116,7 +116,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    * Calls wait for `ready()` and for failovers by themselves.
    *
    * Nothing has changed if a call rejects with the action's own error, or with a {@link DoyenError}
-   * such as `invalid-value`, `too-large`, `async-action`, `busy` or `storage-failed`. After `timeout`, `interrupted`,
+   * such as `invalid-value`, `too-large`, `invalid-value`, `busy` or `storage-failed`. After `timeout`, `interrupted`,
    * `left` or an abort, the action takes effect once or never.
    */
   readonly actions = Object.create(null) as BoundActions<A>;

@@ -64,7 +64,7 @@ export interface ActionContext {
    * @param delayMs - The minimum delay on the state's clock.
    * @param action - The name of one of this state's actions.
    * @param input - That action's input.
-   * @throws {@link DoyenError} `method-not-found`, `invalid-value`, or `too-large` above 10,000 timers.
+   * @throws {@link DoyenError} `not-found`, `invalid-value`, or `too-large` above 10,000 timers.
    */
   after(delayMs: number, action: string, input?: unknown): void;
   /**
@@ -72,7 +72,7 @@ export interface ActionContext {
    *
    * @param action - The name of the action that they would run.
    * @param input - If given, only the timers whose input is deeply equal to it are canceled.
-   * @throws {@link DoyenError} `method-not-found` or `invalid-value`.
+   * @throws {@link DoyenError} `not-found` or `invalid-value`.
    */
   cancel(action: string, input?: unknown): void;
 }

@@ -75,7 +75,7 @@ export function methodsOf(result: unknown, signal: AbortSignal): Methods {
   return {};
 }
 
-/** @throws DoyenError `method-not-found` */
+/** @throws DoyenError `not-found` */
 export function findMethod(methods: Methods, name: string, operation: string): Method {
   const isHidden = name.startsWith('_') || name in Object.prototype;
   const method = isHidden ? undefined : readWithoutGetters(methods, name);
@@ -83,7 +83,7 @@ export function findMethod(methods: Methods, name: string, operation: string): M
     return (input, call) => Reflect.apply(method, methods, [input, call]);
   }
   throw new DoyenError(
-    'method-not-found',
+    'not-found',
     `${operation} is not a method of the leader's service. Check that the factory returns it, and that the leader runs the same version of the app. Getters and names that start with "_" cannot be called.`,
   );
 }

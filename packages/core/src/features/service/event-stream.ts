@@ -41,7 +41,7 @@ export type EventSubscriber<Item> = (
  *
  * It never skips an item. A reader that falls too far behind receives the buffered items, and then
  * continues from its cursor if it passed `resume`. Otherwise it gets a {@link DoyenError} with the code
- * `overflow`. Using the callbacks after `end()` is the error `stream-ended`, which goes to the reader,
+ * `overflow`. Using the callbacks after `end()` is the error `invalid-state`, which goes to the reader,
  * or to the console if the reader has already finished.
  *
  * @param subscribe - Runs when iteration begins, once per loop. If it throws or rejects, so does the loop.
@@ -142,7 +142,7 @@ class EventIterator<Item> implements AsyncIterator<Item> {
   #blame(callback: 'emit' | 'fail' | 'end', cause?: unknown): void {
     this.#hasEnded = false;
     const message = `eventStream(): the source called ${callback}() after end(). Call end() once, after the last item.`;
-    const error = new DoyenError('stream-ended', message, { cause });
+    const error = new DoyenError('invalid-state', message, { cause });
     if (this.#isDone) console.warn('[doyen]', error);
     else this.#failure = { error };
   }

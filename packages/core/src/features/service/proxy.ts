@@ -28,7 +28,7 @@ export interface Route {
  * `call.scope`, whose signal tells them when to roll back. Other callers are not locked out.
  *
  * @param api - A proxy from `service()` or `shared()`. A pinned proxy reuses its scope.
- * @param callback - Receives the pinned proxy. Calls that outlive it reject with `scope-closed`.
+ * @param callback - Receives the pinned proxy. Calls that outlive it reject with `canceled`.
  * @returns The callback's result.
  * @throws The callback's error; TypeError for an invalid argument.
  * @example
@@ -56,7 +56,7 @@ export async function withLeader<Api extends object, Result>(
     return await callback(createProxy(known.route, scope));
   } finally {
     const message = 'The withLeader() callback has ended. Await pinned calls inside the callback.';
-    scope.closed = new DoyenError('scope-closed', message);
+    scope.closed = new DoyenError('canceled', message);
     close();
   }
 }

@@ -57,6 +57,6 @@ export class Family {
       key === undefined
         ? 'the key is missing or is not a string. Call the keyed resource with one, as in resource(user.id).'
         : `the name and the key must be valid Unicode of at most 121 bytes together, and the key has ${byteLength(key)}. Use an id, and never a token.`;
-    return new DoyenError('invalid-key', `shared(${formatValue(name)}): ${problem}`);
+    return new DoyenError('invalid-value', `shared(${formatValue(name)}): ${problem}`);
   }
 }

@@ -174,6 +174,6 @@ describe('services and state in Chromium tabs', () => {
       Reflect.get(member.api, 'missing')();
       return seen;
     });
-    await expect.poll(() => codes.jsonValue(), EVENTUALLY).toEqual(['method-not-found']);
+    await expect.poll(() => codes.jsonValue(), EVENTUALLY).toEqual(['not-found']);
   });
 });

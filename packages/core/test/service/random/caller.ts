@@ -141,7 +141,7 @@ export class Caller {
         return isFlaky && operation !== 'resumable';
       case 'resource-failed':
         return injects(plan, 'outages') && operation === 'stream';
-      case 'service-not-found':
+      case 'not-found':
         return injects(plan, 'registration');
       case 'service-closed':
         return this.isClosed;

@@ -92,7 +92,7 @@ describe('users', () => {
         const { api, getSnapshot } = counter.counters(key as string);
         return [getSnapshot().error?.code, await app.settle(api.who())];
       }, key);
-      expect(codes).toEqual(['invalid-key', 'invalid-key']);
+      expect(codes).toEqual(['invalid-value', 'invalid-value']);
     }
     expect(await add(a, 1)).toBe(6);
   });

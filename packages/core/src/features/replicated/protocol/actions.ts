@@ -237,7 +237,7 @@ function findAction({ name: state, actions }: Definition, name: string) {
   const action = typeof name === 'string' && Object.hasOwn(actions, name) && actions[name];
   if (action) return action;
   throw new DoyenError(
-    'method-not-found',
+    'not-found',
     `${formatValue(state)} has no action ${formatValue(name)} on the member that runs it. Check the name. Raise version when you add an action, and keep old actions that timers or older members still use.`,
   );
 }
@@ -285,7 +285,7 @@ function draftError(operation: string, cause: unknown): DoyenError {
 
 function asyncError(operation: string): DoyenError {
   return new DoyenError(
-    'async-action',
+    'invalid-value',
     `${operation} must be synchronous. Do asynchronous work before the call, and pass its result as the input.`,
   );
 }

@@ -315,7 +315,7 @@ export class Client implements CallOwner {
     const remainingMs = call.missingSince + MISSING_SERVICE_MS - host.now();
     if (remainingMs <= 0) {
       const message = `${call.init.operation}: ${this.explainWait(call)}`;
-      return call.fail(new DoyenError('service-not-found', message));
+      return call.fail(new DoyenError('not-found', message));
     }
     this.#cancelRecheck ??= host.timer(() => {
       this.#cancelRecheck = null;

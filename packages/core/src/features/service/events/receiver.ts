@@ -72,7 +72,7 @@ export class EventReceiver {
     try {
       event = this.#context.payloads.unpack(payload, 'emit()', 'event');
     } catch (error) {
-      this.#context.fault('event-dropped', (error as Error).message, error);
+      this.#context.fault('invalid-value', (error as Error).message, error);
       return this.#listener.onGap();
     }
     this.#listener.onEvent(event);

@@ -96,7 +96,7 @@ export class Caller implements ExecutionOwner {
     } else {
       this.#closeScope(
         request.scopeId,
-        new DoyenError('scope-closed', 'The withLeader() callback ended.'),
+        new DoyenError('canceled', 'The withLeader() callback ended.'),
       );
     }
   }

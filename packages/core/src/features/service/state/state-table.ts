@@ -134,7 +134,7 @@ export class StateTable {
       const value = this.#context.payloads.unpack(payload, `state ${formatValue(name)}`, 'value');
       this.#publish(this.entry(name), { value, payload }, version);
     } catch (error) {
-      this.#context.fault('state-dropped', (error as Error).message, error);
+      this.#context.fault('invalid-value', (error as Error).message, error);
     }
   }
 
@@ -146,7 +146,7 @@ export class StateTable {
         continue;
       entry.createdInEpoch = 0;
       this.#context.fault(
-        'state-overwritten',
+        'internal-error',
         `State ${formatValue(name)} was set before an earlier value arrived from another member, so that value is lost. Either the member was unreachable, or set() was called before ready() resolved.`,
       );
     }

@@ -277,7 +277,7 @@ class WorkerServer {
   #release(id: string): void {
     this.#scopes
       .get(id)
-      ?.controller.abort(new DoyenError('scope-closed', 'The withLeader() scope has ended.'));
+      ?.controller.abort(new DoyenError('canceled', 'The withLeader() scope has ended.'));
     this.#scopes.delete(id);
   }
 }

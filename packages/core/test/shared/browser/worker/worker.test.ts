@@ -107,7 +107,7 @@ describe.runIf(process.platform === 'linux').each([
     expect(errors).toMatchObject([
       { name: 'RangeError', code: 'SQLITE_TOOBIG', message: 'too large' },
       { name: 'TypeError', message: expect.stringMatching(/db\.uncloneable\(\).*callback/) },
-      { code: 'method-not-found' },
+      { code: 'not-found' },
     ]);
 
     const streams = await caller.evaluate(() =>
