@@ -9,7 +9,11 @@ const OPTIONS = {
   entryPoints: ENTRY_POINTS.map(({ file }) => file),
   tsconfig: path.join(root, 'docs/tools/tsconfig.reference.json'),
   out: path.join(root, 'docs/reference/api'),
-  plugin: [fileURLToPath(import.meta.resolve('typedoc-plugin-markdown'))],
+  plugin: [
+    fileURLToPath(import.meta.resolve('typedoc-plugin-markdown')),
+    fileURLToPath(import.meta.resolve('typedoc-plugin-missing-exports')),
+  ],
+  internalModule: 'unexported',
   logLevel: 'Warn',
   readme: 'none',
   // The build has already checked the types.

@@ -3,7 +3,8 @@ import {
   oldestNode,
   type Strategy,
 } from '../../packages/core/src/engines/mesh/machine/election/strategy.ts';
-import type { SimClockFault, SimNodeOptions } from '../../packages/core/src/testing/index.ts';
+import type { SimNodeOptions } from '../../packages/core/src/testing/index.ts';
+import type { SimClockFault } from '../../packages/core/src/testing/simulator/sim-clock.ts';
 import type { CounterFailure } from '../../packages/core/src/testing/simulator/sim-counter.ts';
 import type { SimNet } from '../../packages/core/src/testing/simulator/sim-net.ts';
 import type { StoreFailure } from '../../packages/core/src/testing/simulator/sim-store.ts';

@@ -10,7 +10,6 @@ export type { Member, Tiebreak } from './base/member.ts';
 export type {
   ChangeReason,
   FailureCode,
-  HandoverReason,
   LeaveReason,
   NodeState,
   TermEndReason,
@@ -18,7 +17,6 @@ export type {
 export { combine } from './engines/mesh/combine.ts';
 export { join } from './engines/mesh/join.ts';
 export type { Voter, VoterConfig } from './engines/mesh/machine/election/by-vote/voter-config.ts';
-export type { ChangeRefusal, VoterRole } from './engines/mesh/machine/election/by-vote/voting.ts';
 export {
   type Candidate,
   highestId,
@@ -27,37 +25,22 @@ export {
 } from './engines/mesh/machine/election/strategy.ts';
 export type { Detection } from './engines/mesh/machine/options.ts';
 export type { MeshNode } from './engines/mesh/mesh-node.ts';
-export { DEFAULTS, type JoinOptions } from './engines/mesh/options.ts';
+export type { JoinOptions } from './engines/mesh/options.ts';
 export { type Quorum, type QuorumOptions, quorum } from './engines/mesh/quorum.ts';
 export { VotersRefusedError } from './engines/mesh/quorum-voters.ts';
-export { Voters, type VotersEventMap } from './engines/mesh/voters.ts';
-export type { Channel, ChannelEventMap, ChannelSender } from './node/channel.ts';
+export type { Voters } from './engines/mesh/voters.ts';
+export type { Channel, ChannelEventMap } from './node/channel.ts';
 export type {
   ChannelMessageEvent,
-  DroppedEvent,
   FaultEvent,
   GapEvent,
   LeaderChangeEvent,
-  Listener,
   MemberEvent,
   MemberLeaveEvent,
-  OverrunEvent,
-  StaleEvent,
   StateChangeEvent,
-  TypedEventTarget,
-  ViolationEvent,
 } from './node/event.ts';
-export type {
-  InspectedCall,
-  InspectedChange,
-  InspectedFault,
-  InspectedHandover,
-  InspectedMember,
-  InspectedReplica,
-  InspectedService,
-  Inspection,
-} from './node/inspection.ts';
-export type { LeadFence, LeadOptions, Work } from './node/lead.ts';
+export type { Inspection } from './node/inspection.ts';
+export type { LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';
 export type { DoyenNode, NodeEventMap } from './node/node.ts';
 export type { FencingToken, Term } from './node/term.ts';

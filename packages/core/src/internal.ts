@@ -11,6 +11,7 @@ export * from './access/room-id.ts';
 export * from './access/within.ts';
 export { base64url } from './base/bytes.ts';
 export { MAX_TIMER_MS } from './base/clock.ts';
+export { isPlausibleEpoch } from './base/epoch.ts';
 export { abortable, type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export { redactUrls } from './base/redact.ts';

@@ -9,16 +9,10 @@ export { useLead } from './use-lead.ts';
 export { useLeader } from './use-leader.ts';
 export { useListen } from './use-listen.ts';
 export { useMembers } from './use-members.ts';
-export { type Join, useNode } from './use-node.ts';
+export { useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';
 export { useNow } from './use-now.ts';
 export { useReplicated, useReplicatedReady } from './use-replicated.ts';
-export {
-  type AnyRoom,
-  type RoomJoinOptions,
-  type RoomSnapshot,
-  useRoom,
-  useRoomProgress,
-} from './use-room.ts';
+export { type RoomJoinOptions, type RoomSnapshot, useRoom, useRoomProgress } from './use-room.ts';
 export { useService } from './use-service.ts';
 export { type IdleSnapshot, useShared } from './use-shared.ts';

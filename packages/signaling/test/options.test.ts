@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
-import { type RoomContext, signalingRoom } from '../src/cloudflare/worker.ts';
+import type { RoomContext } from '../src/cloudflare/types.ts';
+import { signalingRoom } from '../src/cloudflare/worker.ts';
 import { roomIdOf } from '../src/index.ts';
 import { connectSignaling, type SignalingOptions } from '../src/internal.ts';
 import {

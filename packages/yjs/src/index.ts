@@ -4,6 +4,6 @@
  * @packageDocumentation
  */
 export type { ProviderFault, ProviderFaultCode } from './common/fault.ts';
-export type { ProviderOptions, WebSocketConstructor } from './common/options.ts';
+export type { ProviderOptions } from './common/options.ts';
 export type { Status } from './common/status.ts';
 export { type DoyenProvider, doyenProvider, type ProviderEvents } from './provider.ts';

@@ -2,7 +2,8 @@ import { EventEmitter, once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { type Gate, type GateOptions, type GateRequest, gate } from '../src/server/index.ts';
+import type { GateRequest } from '../src/server/gate-request.ts';
+import { type Gate, type GateOptions, gate } from '../src/server/index.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

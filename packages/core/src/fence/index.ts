@@ -4,13 +4,12 @@
  * @packageDocumentation
  */
 
-export { isPlausibleEpoch } from '../base/epoch.ts';
 export type { FencingToken } from '../base/token.ts';
 export { type Fence, type FunctionFence, minEpochOf } from './fence.ts';
 export { FencedError } from './fenced-error.ts';
 export { fetchGuard } from './fetch-guard.ts';
 export { type HttpFenceOptions, httpFence } from './http-fence.ts';
-export type { Guarded, GuardOptions } from './http-guard.ts';
+export type { GuardOptions } from './http-guard.ts';
 export {
   createFenceStore,
   type IndexedDbFenceOptions,
@@ -18,12 +17,7 @@ export {
 } from './indexed-db-fence.ts';
 export type { FenceOptions } from './mark.ts';
 export { memoryFence } from './memory-fence.ts';
-export { type NodeRequest, type NodeResponse, nodeGuard } from './node-guard.ts';
-export {
-  type RedisClient,
-  type RedisCommand,
-  type RedisFenceOptions,
-  redisFence,
-} from './redis-fence.ts';
+export { nodeGuard } from './node-guard.ts';
+export { type RedisFenceOptions, redisFence } from './redis-fence.ts';
 export { type StoreFenceOptions, storeFence } from './store-fence.ts';
 export { type FenceRefusal, type FenceVerdict, judge } from './verdict.ts';

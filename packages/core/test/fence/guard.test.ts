@@ -6,9 +6,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { withResolvers } from '../../src/base/promise.ts';
+import type { Guarded } from '../../src/fence/http-guard.ts';
 import {
   fetchGuard,
-  type Guarded,
   type GuardOptions,
   httpFence,
   memoryFence,

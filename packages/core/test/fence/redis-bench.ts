@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { startRedis } from '../../../../test-support/brokers/redis.mjs';
-import { type RedisClient, redisFence } from '../../src/fence/index.ts';
+import { redisFence } from '../../src/fence/index.ts';
+import type { RedisClient } from '../../src/fence/redis-fence.ts';
 import type { FenceClient, FenceHarness } from '../../src/testing/contracts/fence-contract.ts';
 
 /** A connected `redis` or `ioredis` client. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { resolveOptions } from '../../src/engines/mesh/options.ts';
-import { DEFAULTS, highestId, type JoinOptions, join, memory } from '../../src/index.ts';
+import { DEFAULTS, resolveOptions } from '../../src/engines/mesh/options.ts';
+import { highestId, type JoinOptions, join, memory } from '../../src/index.ts';
 
 const given = { cluster: 'c', transport: memory() };
 

@@ -1,4 +1,5 @@
-import { type DurableObjectStorage, durableObjectStore } from '../../src/store/index.ts';
+import type { DurableObjectStorage } from '../../src/store/durable-object-storage.ts';
+import { durableObjectStore } from '../../src/store/index.ts';
 import { journalContract, storeContract } from '../../src/testing/index.ts';
 import type { Socket } from '../../src/transport/websocket/index.ts';
 import { testLinks } from './links.ts';

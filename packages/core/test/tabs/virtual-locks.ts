@@ -1,4 +1,4 @@
-import type { Locks } from '../../src/engines/tabs/index.ts';
+import type { Locks } from '../../src/platform/locks.ts';
 
 interface Request {
   readonly name: string;

@@ -16,13 +16,12 @@ import {
 } from './durable-room.ts';
 import type { RoomContext, RoomNamespace } from './types.ts';
 
-export type { AuthorizeRequest, Origins, Permission, Removal } from '@doyen/core/internal';
-export type { ErrorSource } from '../hub/access.ts';
+export type { AuthorizeRequest, Permission, Removal } from '@doyen/core/internal';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
-export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
+export type { SignalingLimits } from '../hub/limits.ts';
 export type { TurnOptions } from '../hub/turn.ts';
 export type { SignalingRoom, SignalingRoomOptions } from './durable-room.ts';
-export type { RoomContext, RoomNamespace, RoomSocket } from './types.ts';
+export type { RoomNamespace } from './types.ts';
 
 /**
  * Creates the Durable Object class for rooms.

@@ -45,7 +45,7 @@ export interface AccessOptions {
   ) => boolean | Permission | Promise<boolean | Permission>;
   /** The origins that may connect. @defaultValue the server's own host and port */
   readonly origins?: Origins;
-  /** Overrides for `DEFAULT_LIMITS`. */
+  /** Overrides for the default limits. */
   readonly limits?: Partial<SignalingLimits>;
   /** Issues each admitted client expiring credentials for this TURN server, besides `iceServers`. */
   readonly turn?: TurnOptions;

@@ -3,17 +3,16 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { parseArgs } from 'node:util';
 /** The `doyen-signaling` command, which runs a standalone server. */
-import { checkValue, formatValue } from '@doyen/core/internal';
+import { checkValue, formatValue, type Origins } from '@doyen/core/internal';
 import { connectRedis } from '../cluster/redis-connection.ts';
 import { report } from '../hub/access.ts';
 import { pathOf } from '../hub/gate.ts';
+import { DEFAULT_LIMITS } from '../hub/limits.ts';
 import { isStunUrl, TURN } from '../hub/turn.ts';
 import { boundedServer, startListening } from './connections.ts';
 import {
   createSignalingServer,
-  DEFAULT_LIMITS,
   type LogEvent,
-  type Origins,
   type SignalingServer,
   type SignalingServerOptions,
 } from './server.ts';

@@ -45,13 +45,12 @@ import {
   type SignalingServerOptions,
 } from './server-options.ts';
 
-export type { AuthorizeRequest, Origins, Permission, Removal } from '@doyen/core/internal';
+export type { AuthorizeRequest, Permission, Removal } from '@doyen/core/internal';
 export type { Backplane } from '../cluster/backplane.ts';
 export { type NatsBackplaneOptions, natsBackplane } from '../cluster/nats-backplane.ts';
 export { type RedisBackplaneOptions, redisBackplane } from '../cluster/redis-backplane.ts';
-export type { ErrorSource } from '../hub/access.ts';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
-export { DEFAULT_LIMITS, type SignalingLimits } from '../hub/limits.ts';
+export type { SignalingLimits } from '../hub/limits.ts';
 export type { TurnOptions } from '../hub/turn.ts';
 export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
 

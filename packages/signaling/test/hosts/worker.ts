@@ -1,6 +1,6 @@
+import type { RoomContext } from '../../src/cloudflare/types.ts';
 import {
   handleSignaling,
-  type RoomContext,
   type RoomNamespace,
   removeMembers,
   type SignalingRoom,

@@ -1,5 +1,6 @@
 import type { FencingToken } from '@doyen/core';
-import { isPlausibleEpoch, judge } from '@doyen/core/fence';
+import { judge } from '@doyen/core/fence';
+import { isPlausibleEpoch } from '@doyen/core/internal';
 import { PARAMS } from '../common/gate-protocol.ts';
 
 /** The part of an HTTP request that the gate reads. Node's `IncomingMessage` satisfies it. */

@@ -3,11 +3,4 @@
  *
  * @packageDocumentation
  */
-export {
-  type Gate,
-  type GateCounts,
-  type GateOptions,
-  gate,
-  type LoginGateOptions,
-} from './gate.ts';
-export type { GateRequest, GateSocket } from './gate-request.ts';
+export { type Gate, type GateOptions, gate, type LoginGateOptions } from './gate.ts';

@@ -35,7 +35,7 @@ export interface JoinOptions {
   readonly election?: Strategy | Quorum;
   /**
    * Failure detection timing.
-   * @defaultValue {@link DEFAULTS}`.detection`
+   * @defaultValue `{ heartbeatIntervalMs: 1000, suspicionMs: 20000, minLeaderSuspicionMs: 2000 }`
    */
   readonly detection?: Partial<Detection>;
   /**

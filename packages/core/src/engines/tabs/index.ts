@@ -6,8 +6,7 @@
 
 export type { DoyenNode } from '../../node/node.ts';
 export { browserKey } from '../../platform/browser-key.ts';
-export type { Locks } from '../../platform/locks.ts';
-export { setTimerWorker, type TimerWorker, WORKER_SCRIPT } from '../../platform/worker-timer.ts';
+export { setTimerWorker, WORKER_SCRIPT } from '../../platform/worker-timer.ts';
 export { join } from './join.ts';
 export type { JoinTabsOptions } from './options.ts';
 export { tabKey } from './tab-key.ts';

@@ -18,5 +18,4 @@ export type {
   ReplicatedStatus,
   RollbackEvent,
   RolledBackCall,
-  RolledBackCallOf,
 } from './types.ts';

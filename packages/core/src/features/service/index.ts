@@ -5,7 +5,7 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
-export { type EventStreamOptions, type EventSubscriber, eventStream } from './event-stream.ts';
+export { type EventStreamOptions, eventStream } from './event-stream.ts';
 export { withLeader } from './proxy.ts';
 export { service } from './service.ts';
 export type {

@@ -21,7 +21,7 @@ import type { Methods, Service, ServiceFactory, ServiceOptions } from './types.t
  * Calls wait while there is no leader or the service is opening, and start in the order in which this
  * node made them. A call runs at most once unless `idempotent` names its method. It settles with the
  * method's result or error, or rejects with a {@link DoyenError}: `interrupted` (it may have run),
- * `timeout`, `not-found`, `not-found`, `service-closed`, `busy` or `left`.
+ * `timeout`, `not-found`, `service-closed`, `busy` or `left`.
  *
  * @param node - The node that `join()` resolved with.
  * @param name - Identifies the service within the cluster: 1 to 128 bytes of UTF-8.

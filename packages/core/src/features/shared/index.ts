@@ -10,7 +10,6 @@ export {
   type CallOptions,
   type CallScope,
   type EventStreamOptions,
-  type EventSubscriber,
   eventStream,
   type StreamOptions,
   withLeader,

@@ -29,9 +29,9 @@ export interface BroadcastChannelOptions {
    * reaches further members through relays. @defaultValue 64
    */
   readonly maxLinks?: number;
-  /** @defaultValue `globalThis.BroadcastChannel` */
+  /** @internal Replaces the global in tests. */
   readonly BroadcastChannel?: typeof BroadcastChannel;
-  /** The lock manager, or `null` to run without Web Locks. @defaultValue `navigator.locks` */
+  /** @internal Replaces `navigator.locks` in tests, where `null` means none. */
   readonly locks?: Locks | null;
 }
 

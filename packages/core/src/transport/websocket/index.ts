@@ -5,5 +5,5 @@
  */
 export { createSecret } from '../secret.ts';
 export type { WebSocketOptions } from './options.ts';
-export type { Socket, SocketClass } from './socket.ts';
+export type { Socket } from './socket.ts';
 export { type WebSocketTransport, websocket } from './websocket.ts';
