@@ -2,7 +2,7 @@ import type { FaultCode } from '../base/fault.ts';
 import type { Member } from '../base/member.ts';
 import type { ChangeReason, HandoverReason, NodeState } from '../base/reasons.ts';
 
-/** A node's view of its cluster, returned by `node.inspect()`. Plain JSON. */
+/** A node's view of its cluster, returned by `node.inspect()`. Plain JSON. @beta */
 export interface Inspection {
   readonly cluster: string;
   /** The inspected node's id. */

@@ -200,6 +200,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
    * @example
    * const { leader, pendingCalls } = node.inspect();
    * console.log(leader?.page, pendingCalls.length);
+   * @beta
    */
   inspect(): Inspection {
     return {

@@ -26,13 +26,13 @@ export interface SimEvent {
   readonly code?: string;
 }
 
-/** A regular node that also records its events. */
+/** A regular node that also records its events. @beta */
 export type SimNode = MeshNode & {
   /** Public events of the node and of its leadership, oldest first. */
   readonly events: readonly SimEvent[];
 };
 
-/** Options for one simulated node. They override those of the simulation. */
+/** Options for one simulated node. They override those of the simulation. @beta */
 export interface SimNodeOptions
   extends Partial<
     Omit<JoinOptions, 'cluster' | 'transport' | 'id' | 'election' | 'signal' | 'store'>

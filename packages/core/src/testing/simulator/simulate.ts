@@ -21,7 +21,7 @@ import type { SimStore } from './sim-store.ts';
 import { SimTabs } from './sim-tabs.ts';
 import { describeEvent, Trace } from './trace.ts';
 
-/** Options for {@link simulate}. Node options apply to every node, as in `join()`. */
+/** Options for {@link simulate}. Node options apply to every node, as in `join()`. @beta */
 export interface SimulateOptions extends SimSettings {
   /** Called whenever a node starts or restarts. Set up your application here. */
   readonly started?: (node: SimNode, sim: Simulation) => void;
@@ -41,19 +41,20 @@ export interface SimulateOptions extends SimSettings {
  * await sim.runUntil(() => sim.node('n1').leadership.isSelf);
  * sim.crash('n1');
  * await sim.runUntil(() => sim.node('n2').leadership.isSelf);
+ * @beta
  */
 export function simulate(options: SimulateOptions): Simulation {
   return new Simulation(options);
 }
 
-/** Thrown when an invariant is violated or an expected condition is not met in time. */
+/** Thrown when an invariant is violated or an expected condition is not met in time. @beta */
 export class SimulationError extends Error {
   static {
     SimulationError.prototype.name = 'SimulationError';
   }
 }
 
-/** A simulated cluster. See {@link simulate}. */
+/** A simulated cluster. See {@link simulate}. @beta */
 export class Simulation {
   readonly seed: number;
   readonly cluster: string;
