@@ -114,7 +114,7 @@ describe.each(ENGINES)('calls over the %s engine', (engine) => {
       await sim.run(500);
       sim.crash('n1');
       await sim.run(20_000);
-      const isRepeated = retry.length > 0;
+      const isRepeated = idempotent.length > 0;
       expect(answer()).toBe(isRepeated ? 'a by n2' : 'interrupted');
       expect(log.filter((line) => line.endsWith(' a'))).toEqual(
         isRepeated ? ['n1 a', 'n2 a'] : ['n1 a'],

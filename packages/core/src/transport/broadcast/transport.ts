@@ -68,7 +68,7 @@ class ChannelTransport implements BroadcastTransport {
       throw new TypeError('broadcastChannel(): already started. Create one transport per node.');
     const channelClass = this.#options.BroadcastChannel ?? globalThis.BroadcastChannel;
     if (!channelClass) {
-      const remedy = 'Pass a class as the BroadcastChannel option';
+      const remedy = 'Use another transport, such as websocket()';
       throw new DoyenError(
         'unsupported',
         `broadcastChannel(): this runtime has no BroadcastChannel. ${remedy}.`,
