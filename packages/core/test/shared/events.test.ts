@@ -31,7 +31,7 @@ describe('listen()', () => {
     await pass(1000);
     page.close();
     await pass(1000);
-    expect(heard).toEqual(['hello 2', 'hello 3']);
+    expect(heard).toEqual(['gap', 'hello 2', 'gap', 'hello 3']);
   });
 
   it('H15: calls onGap before the first event of the leader that follows a crash', async () => {

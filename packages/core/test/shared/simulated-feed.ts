@@ -40,6 +40,7 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
       }
     };
     contexts.set(node.id, context);
+    context.resumed();
     onConnect(node.id);
     read();
   }

@@ -44,13 +44,15 @@ export class Participant {
   readonly node: DoyenNode;
   readonly #definition: Definition;
   readonly #key: string;
-  readonly #onChange: (snapshot: SharedSnapshot<unknown>) => void;
+  readonly #listener: ParticipantListener;
   readonly #service: ServiceHandle;
   readonly #state: SharedState<unknown>;
   readonly #events: Events;
   readonly #preference: SharedWorkerPreference;
   readonly #warnings = new FaultWarnings();
   #hasValue = false;
+  /** Whether a gap is waiting to be reported. */
+  #hasGap = false;
   #isCandidate = false;
   #highestVersionSeen = 0;
   #isClosing = false;
@@ -63,9 +65,13 @@ export class Participant {
     this.node = node;
     this.#definition = definition;
     this.#key = key;
-    this.#onChange = listener.onChange;
+    this.#listener = listener;
     this.#state = state(node, name, initial);
-    this.#events = new Events(node, listener, !listener.isRejoining);
+    const receiver = {
+      onEvent: (event: unknown) => this.#onEvent(event),
+      onGap: () => this.#onGap(),
+    };
+    this.#events = new Events(node, receiver, !listener.isRejoining);
     // Engine events arrive in bursts, and changing candidacy in the middle of one would act on half of it.
     const review = (): void => queueMicrotask(() => this.#review());
     this.#service = new ServiceHandle(node, {
@@ -199,7 +205,28 @@ export class Participant {
     const snapshot: SharedSnapshot<unknown> = failure
       ? { ...common, status: isWaiting ? 'connecting' : 'error', error: failure.error }
       : { ...common, status: isReady ? 'ready' : 'connecting', error: undefined };
-    this.#events.afterEvents(() => this.#isClosing || this.#onChange(snapshot));
+    this.#events.afterEvents(() => {
+      if (this.#isClosing) return;
+      this.#listener.onChange(snapshot);
+      if (status.type === 'opened') this.#reportGap();
+    });
+  }
+
+  #onEvent(event: unknown): void {
+    this.#reportGap();
+    this.#listener.onEvent(event);
+  }
+
+  /** A listener that refetched before the next connection was up would still miss the rest of the outage. */
+  #onGap(): void {
+    this.#hasGap = true;
+    if (this.#service.status.type === 'opened') this.#reportGap();
+  }
+
+  #reportGap(): void {
+    if (!this.#hasGap) return;
+    this.#hasGap = false;
+    this.#listener.onGap();
   }
 
   #concernsThisTab({ kind }: ServiceStatus & { type: 'failed' }): boolean {
@@ -240,9 +267,15 @@ export class Participant {
       const retry = shouldRetry(options);
       if (!signal.aborted) this.#service.fail(resourceError(name, error), { retry });
     };
+    // Whatever the server has sent since an earlier run was never emitted (H18).
+    let mayHaveMissed = this.#events.hasStarted;
+    const onConnected = (): void => {
+      if (mayHaveMissed && !signal.aborted) this.#events.skip();
+      mayHaveMissed = false;
+    };
     this.#events.start();
     try {
-      return await factory({
+      const result = await factory({
         key: this.#key,
         epoch,
         signal,
@@ -253,7 +286,11 @@ export class Participant {
           if (!signal.aborted) this.#state.set(term, value);
         },
         emit: (event) => {
+          onConnected();
           if (!signal.aborted) this.#events.emit(event);
+        },
+        resumed: () => {
+          mayHaveMissed = false;
         },
         reportGap: () => this.#events.skip(),
         fail,
@@ -266,6 +303,8 @@ export class Participant {
           if (!signal.aborted) this.#service.restart(reason);
         },
       });
+      onConnected();
+      return result;
     } catch (error) {
       throw resourceError(name, error);
     }

@@ -36,6 +36,11 @@ export interface SharedContext<Value = undefined, Event = unknown> {
    */
   readonly emit: (event: Event) => void;
   /**
+   * Declares that the server replays what it sent since the previous run, from a cursor or a session, so
+   * this reconnect does not call `onGap`. Call it before the first `emit()` and before returning.
+   */
+  readonly resumed: () => void;
+  /**
    * Reports a lost or refused connection, before or after the factory has resolved. The resource
    * closes, and this tab reopens it for as long as it takes, after about 0.5 s at first and 10 s at most.
    * Meanwhile every tab's `status` is `connecting`, calls wait, and retried streams stay alive.
@@ -61,9 +66,9 @@ export interface FailOptions {
 /** Options for `listen()`. */
 export interface ListenOptions {
   /**
-   * Called where events may be missing: this tab was frozen or fell 32 MiB or 65,000 events behind,
-   * the leader crashed or hung, or its worker was terminated. It is not called for what a server
-   * sent while no connection was open, because that was never emitted.
+   * Called where events may be missing, once the resource is connected, so that you can refetch. That
+   * is after every reconnect or failover, unless the factory calls `resumed()`. It is also after this tab
+   * was frozen or fell far behind, the leader crashed or hung, or its worker was terminated.
    */
   readonly onGap?: (() => unknown) | undefined;
 }

@@ -29,6 +29,11 @@ export class Events implements EventHandler {
     endpoint.events = this;
   }
 
+  /** Whether a factory has run, on any member, since this node joined. */
+  get hasStarted(): boolean {
+    return this.#receiver.hasStarted;
+  }
+
   /**
    * Starts this term's events, unless they have started. Call it once the state has been recovered: that
    * waits for the previous leader, whose last events and farewell would otherwise count as lost.

@@ -28,6 +28,11 @@ export class EventReceiver {
     this.#isNewcomer = isNewcomer;
   }
 
+  /** Whether any leader's events have started since this node joined. */
+  get hasStarted(): boolean {
+    return this.#position[0] > 0;
+  }
+
   /** Where the previous term ended, or `null` if this node cannot be sure. */
   get finalPosition(): Position | null {
     if (this.#endedAt === undefined) return null;

@@ -132,8 +132,12 @@ class WorkerServer {
         onBlocked: (isBlocked) => this.#page.post({ type: isBlocked ? 'blocked' : 'unblocked' }),
       });
       const { publish, emit } = this.#page;
-      const context = { key, epoch, previous, signal, publish, emit, fail };
-      const result = await this.#factory({ ...context, sleep: (ms) => sleep(CLOCK, ms, signal) });
+      const context = {
+        ...{ key, epoch, previous, signal, publish, emit, fail },
+        sleep: (ms: number) => sleep(CLOCK, ms, signal),
+        resumed: () => this.#page.post({ type: 'resumed' }),
+      };
+      const result = await this.#factory(context);
       const hasCleanup = typeof result === 'function';
       const cleanUp = (): void => {
         this.#cleanup = (result as () => unknown)();

@@ -83,6 +83,8 @@ export type WorkerMessage =
   /** Nothing will start any more. The reason follows. */
   | { type: 'stopped' }
   | { type: 'publish' | 'emit'; value: unknown }
+  /** The factory has called `resumed()`. */
+  | { type: 'resumed' }
   /** Events were dropped because the page had fallen behind. */
   | { type: 'gap' }
   /** Asks the page to confirm that it has read the values and events so far, which cost this much. */

@@ -179,6 +179,8 @@ export class WorkerHost extends Delegate {
         return publish(message.value);
       case 'emit':
         return emit(message.value);
+      case 'resumed':
+        return this.#context.resumed();
       case 'gap':
         return this.#context.reportGap();
       case 'flush':

@@ -153,7 +153,7 @@ describe.runIf(process.platform === 'linux').each([
       .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
   });
 
-  it('H14, H15: events reach every tab, and only a terminated worker is a gap', async () => {
+  it('H14, H15: events reach every tab, and with resumed() only a terminated worker is a gap', async () => {
     const leader = await open('events');
     const caller = await open('events');
     const heard = () => expect.poll(() => caller.evaluate(() => page.heard), EVENTUALLY);

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import { type SharedContext, shared } from '../../src/features/shared/index.ts';
+import { fakeTabsAndTime } from './fake-time.ts';
+
+/** A connection that takes a second to open. Another tab leads. */
+async function setUp() {
+  const time = fakeTabsAndTime();
+  const server = { isDown: false, replays: false };
+  const runs: SharedContext[] = [];
+  const log: string[] = [];
+  const feed = shared(crypto.randomUUID(), async (context: SharedContext) => {
+    runs.push(context);
+    await context.sleep(1000);
+    if (server.isDown) return context.fail(new Error('Refused'));
+    if (server.replays) context.resumed();
+    log.push('up');
+  });
+  const page = time.tabs.open();
+  const using = page.use(feed);
+  await time.pass(500);
+  feed.listen(() => undefined, { onGap: () => log.push('gap') });
+  await time.finish(using);
+  await time.pass(100);
+  const first = runs[0] as SharedContext;
+  const breaks = {
+    drops: () => first.fail(new Error('Dropped')),
+    closes: () => page.close(),
+    crashes: () => page.crash(),
+  };
+  return { ...time, server, runs, first, log, feed, breaks };
+}
+
+describe('a reconnect', () => {
+  it.each(['drops', 'closes', 'crashes'] as const)(
+    'H18: after the leader %s, calls onGap once, when the outage is over',
+    async (fault) => {
+      const { server, log, breaks, pass } = await setUp();
+      server.isDown = true;
+      breaks[fault]();
+      await pass(20_000);
+      server.isDown = false;
+      await pass(20_000);
+      expect(log).toEqual(['up', 'up', 'gap']);
+    },
+  );
+
+  it.each(['drops', 'closes'] as const)(
+    'H18: after the leader %s, is no gap with resumed()',
+    async (fault) => {
+      const { server, log, breaks, pass } = await setUp();
+      server.replays = true;
+      breaks[fault]();
+      await pass(5000);
+      expect(log).toEqual(['up', 'up']);
+    },
+  );
+
+  it('H18: ignores resumed() from a run that has ended', async () => {
+    const { first, log, breaks, pass } = await setUp();
+    breaks.drops();
+    await pass(1000);
+    first.resumed();
+    await pass(5000);
+    expect(log).toEqual(['up', 'up', 'gap']);
+  });
+});
