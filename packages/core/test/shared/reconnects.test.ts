@@ -64,3 +64,38 @@ describe('a reconnect', () => {
     expect(log).toEqual(['up', 'up', 'gap']);
   });
 });
+
+describe('watchdog()', () => {
+  it('H19: fails a run only after it has been silent for the whole duration', async () => {
+    const { first, feed, pass } = await setUp();
+    const alive = first.watchdog(5000);
+    for (let round = 0; round < 4; round++) {
+      alive();
+      await pass(4800);
+    }
+    expect(first.signal.aborted).toBe(false);
+    await pass(400);
+    expect(feed.getSnapshot()).toMatchObject({
+      status: 'connecting',
+      error: { cause: { code: 'timeout' } },
+    });
+  });
+
+  it('H19: ends with its run', async () => {
+    const { first, runs, breaks, pass } = await setUp();
+    const alive = first.watchdog(5000);
+    breaks.drops();
+    alive();
+    first.watchdog(5000);
+    await pass(20_000);
+    expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+  });
+
+  it('rejects a duration that is not positive', async () => {
+    const { first } = await setUp();
+    for (const ms of [0, -1, NaN, '5', undefined])
+      expect(() => first.watchdog(ms as number)).toThrow(
+        'watchdog(): ms must be a positive number',
+      );
+  });
+});

@@ -24,6 +24,7 @@ import { shouldRetry } from './fail-options.ts';
 import { SharedWorkerPreference } from './prefer-shared-worker.ts';
 import { resourceError } from './resource-error.ts';
 import type { FailOptions, SharedSnapshot } from './types.ts';
+import { watchdogOf } from './watchdog.ts';
 
 /** What each tab says about itself. */
 interface Meta {
@@ -294,6 +295,7 @@ export class Participant {
         },
         reportGap: () => this.#events.skip(),
         fail,
+        watchdog: watchdogOf({ sleep, fail }, this.node.engine.host),
         name,
         cluster: this.node.cluster,
         openTimeoutMs,

@@ -51,6 +51,15 @@ export interface SharedContext<Value = undefined, Event = unknown> {
    * `code` and `reason`.
    */
   readonly fail: (error: unknown, options?: FailOptions) => void;
+  /**
+   * Detects a silent connection. It calls `fail()` unless the returned function is called at least every
+   * `ms` milliseconds, starting now. It is on time in a hidden tab, and ends when `signal` aborts.
+   *
+   * @throws TypeError or RangeError if `ms` is not a positive number.
+   * @example
+   * socket.addEventListener('message', watchdog(20_000));
+   */
+  readonly watchdog: (ms: number) => () => void;
 }
 
 /** Options for `fail()`. */

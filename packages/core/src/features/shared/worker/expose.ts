@@ -6,6 +6,7 @@ import type { CallScope } from '../../service/index.ts';
 import { shouldRetry } from '../fail-options.ts';
 import { resourceError } from '../resource-error.ts';
 import type { FactoryResult, FailOptions, SharedFactory } from '../types.ts';
+import { watchdogOf } from '../watchdog.ts';
 import {
   type BatchMessage,
   type CallMessage,
@@ -137,7 +138,10 @@ class WorkerServer {
         sleep: (ms: number) => sleep(CLOCK, ms, signal),
         resumed: () => this.#page.post({ type: 'resumed' }),
       };
-      const result = await this.#factory(context);
+      const result = await this.#factory({
+        ...context,
+        watchdog: watchdogOf(context, performance),
+      });
       const hasCleanup = typeof result === 'function';
       const cleanUp = (): void => {
         this.#cleanup = (result as () => unknown)();
