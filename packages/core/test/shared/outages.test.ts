@@ -208,7 +208,7 @@ describe('a stop', () => {
     await pass(500);
     server.goDown(4401);
     await pass(500);
-    expect(reader.end).toMatchObject(REJECTED);
+    server.send();
     pages[0]?.crash();
     await pass(5000);
     window.dispatchEvent(new Event('online'));
@@ -219,6 +219,10 @@ describe('a stop', () => {
       await expect(finish(api.ping())).rejects.toMatchObject(REJECTED);
     }
     expect(server.attempts).toHaveLength(1);
+    server.refusal = null;
+    last.reopen();
+    await pass(1000);
+    expect(reader).toEqual({ items: [1], end: undefined });
   });
 
   it.each(['stays', 'crashes', 'closes'])(

@@ -66,7 +66,8 @@ export interface SharedContext<Value = undefined, Event = unknown> {
 export interface FailOptions {
   /**
    * `false` keeps the resource closed until a tab calls `reopen()`, as a rejected login requires. Every
-   * tab's `status` is then `error`, and calls and streams reject with `resource-failed`.
+   * tab's `status` is then `error`, and calls reject with `resource-failed`. Resumable streams wait, and
+   * continue with whatever login the factory uses next, so key the resource by user.
    * @defaultValue true
    */
   readonly retry?: boolean;
@@ -205,7 +206,6 @@ export interface Shared<Api, Value, Event = unknown> {
   /**
    * Makes the leader reopen the resource now, instead of after its backoff or never, for example after
    * logging in again. It works in any tab, and without `force` does nothing while the resource is open.
-   * Streams that `fail(error, { retry: false })` has ended must be started again.
    */
   // The first signature lets it be used as an event handler.
   readonly reopen: { (): void; (options: ReopenOptions): void };

@@ -212,8 +212,8 @@ export class Call {
 
   /** Whether the call keeps waiting although its service is down for this reason. */
   outlasts(kind: FailureKind): boolean {
-    if (kind !== 'threw') return kind !== 'stopped';
-    return this.#isSubscription || this.init.target.mayRecover?.() === true;
+    if (this.#isSubscription) return true;
+    return kind === 'threw' ? this.init.target.mayRecover?.() === true : kind !== 'stopped';
   }
 
   fail(error: unknown): void {
