@@ -8,6 +8,8 @@ export class Backlog {
   readonly #onCaughtUp: () => void;
   #length = 0;
   #sizeBytes = 0;
+  /** How much of the largest item does not count. Otherwise one large value would cost the next event. */
+  #exemptBytes = 0;
   #isFull = false;
 
   /** @param onCaughtUp - Called when a full backlog has been emptied. */
@@ -27,21 +29,23 @@ export class Backlog {
   add(sizeBytes: number): void {
     this.#length += 1;
     this.#sizeBytes += sizeBytes;
-    this.#isFull ||= this.#sizeBytes >= MAX_BACKLOG_BYTES;
+    this.#exemptBytes = Math.max(this.#exemptBytes, sizeBytes - MAX_COST_BYTES);
+    this.#isFull ||= this.#sizeBytes - this.#exemptBytes >= MAX_BACKLOG_BYTES;
   }
 
   remove(sizeBytes: number): void {
     this.#length -= 1;
     this.#sizeBytes -= sizeBytes;
+    if (this.#length === 0) this.#exemptBytes = 0;
     if (!this.#isFull || this.#length > 0) return;
     this.#isFull = false;
     this.#onCaughtUp();
   }
 }
 
-/** What a payload counts toward a backlog. The cap keeps one large value from costing the next event. */
+/** What a payload counts toward a backlog. */
 export function costOf(payload: Payload): number {
-  return OVERHEAD_BYTES + Math.min(sizeOfPayload(payload, MAX_COST_BYTES), MAX_COST_BYTES);
+  return OVERHEAD_BYTES + sizeOfPayload(payload, MAX_BACKLOG_BYTES);
 }
 
 const MAX_BACKLOG_BYTES = 32 * 1024 * 1024;
