@@ -208,7 +208,8 @@ export class Lead {
     // A fence has ended the term, and the next starts above its epoch. Only a fence that stays ahead
     // needs a backoff, or the node would be reelected in a tight loop.
     if (term.signal.aborted && ++this.#fencedTerms <= IMMEDIATE_FENCED_RESTARTS) return;
-    this.#backoff.onRunEnded(ranMs);
+    // An overloaded server takes seconds to refuse a request, so a shorter run proves no recovery.
+    if (ranMs >= HEALTHY_RUN_MS) this.#backoff.reset();
     this.#cancelRestart = engine.host.alarm(() => {
       this.#cancelRestart = null;
       changed();
@@ -244,6 +245,7 @@ function describe(error: unknown): string {
 }
 
 const FENCE_TIMEOUT_MS = 10_000;
+const HEALTHY_RUN_MS = 10_000;
 const BACKOFF_MEMORY_MS = 60_000;
 const IMMEDIATE_FENCED_RESTARTS = 3;
 /** Some errors quote a whole response, and `inspect()` keeps recent messages. */

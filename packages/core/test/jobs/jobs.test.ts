@@ -382,15 +382,27 @@ describe('a lone member', () => {
     expect([leadership.isSelf, leadership.epoch]).toEqual([true, 1]);
   });
 
-  it('J1a: a run that lasts 2 s resets the backoff', async () => {
+  it('J1a: a run that lasts 10 s resets the backoff', async () => {
     const { sim, leadership } = await alone();
     let runs = 0;
     void leadership.lead(async ({ sleep }) => {
-      if (++runs === 8) await sleep(2000);
+      if (++runs === 8) await sleep(10_000);
       throw new Error('HTTP 503');
     });
     await sim.runUntil(() => runs === 8);
-    await sim.runUntil(() => runs === 9, { withinMs: 2601 });
+    await sim.runUntil(() => runs === 9, { withinMs: 10_601 });
+  });
+
+  it('J1a: work backs off from a server that takes 2 s to fail', async () => {
+    const { sim, leadership } = await alone();
+    let runs = 0;
+    void leadership.lead(async ({ sleep }) => {
+      runs += 1;
+      await sleep(2100);
+      throw new Error('HTTP 503');
+    });
+    await sim.run(10 * MINUTE);
+    expect(runs).toBeLessThan(60);
   });
 
   it('J1: aborting the call from a fault listener gives up', async () => {
