@@ -27,7 +27,7 @@ export class EventSender {
   readonly #backlogs = new WeakMap<Session, Backlog>();
   /** The events that wait for the term to be confirmed. */
   readonly #held = new Backlog(() => this.#announceAll());
-  /** The values that an event has paid for. */
+  /** Published values whose size is already part of an event's cost, so that none is counted twice. */
   readonly #counted = new WeakSet<object>();
   #emittedCount = 0;
   /** Lags behind `#emittedCount` while events are held. */

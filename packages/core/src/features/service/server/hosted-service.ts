@@ -112,7 +112,10 @@ export class HostedService {
     return this.#turn && this.#failure ? this.#turn.endsAt - this.#turn.attemptMs : Infinity;
   }
 
-  /** Turns at something else would otherwise keep a slow service from ever opening (A6b). */
+  /**
+   * Delays handovers while this service opens (A6b). Otherwise another service that keeps failing would
+   * move leadership every 20 s, and a 30-second migration would never finish.
+   */
   get busyUntil(): number {
     if (!this.#term || this.#turn || this.isStopped) return 0;
     return this.activation ? this.#openedAt + (this.#openedAt - this.#attemptedAt) : Infinity;
