@@ -6,6 +6,9 @@ interface Status {
   readonly error: Error | undefined;
 }
 
+/** Stands in for the id of the signed-in user. */
+export const user = 'ada';
+
 export function element<Type extends HTMLElement>(selector: string): Type {
   const found = document.querySelector<Type>(selector);
   if (!found) throw new Error(`The page has no ${selector}.`);
@@ -37,6 +40,11 @@ export function showLogin(resource: {
 
 export function listItem(textContent: string): HTMLLIElement {
   return Object.assign(document.createElement('li'), { textContent });
+}
+
+/** A real application would refetch instead. */
+export function showGap(): void {
+  element('#error').textContent = 'This tab may have missed some messages.';
 }
 
 /** Runs an action and shows its error, if any. */

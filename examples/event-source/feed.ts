@@ -1,16 +1,32 @@
 import { type SharedContext, shared } from '@doyen/core/shared';
-import { type Message, readEvents } from './read-events.ts';
+import { EventSource } from 'eventsource';
 
 /** Runs in the leading tab only. It emits each event, and publishes its ID for the next run. */
-async function connect({ previous, emit, publish, fail, signal }: SharedContext<string, Message>) {
-  await readEvents(previous, {
-    signal,
-    onMessage(message) {
-      emit(message);
-      publish(message.id);
-    },
-    onError: (error, code) => fail(error, { retry: code !== 401 }),
+async function connect(context: SharedContext<string, string>) {
+  const { previous, emit, publish, resumed, watchdog, fail, signal } = context;
+  // The browser's own EventSource cannot start from an ID, so this one comes from npm.
+  const cursor = previous ? { 'Last-Event-ID': previous } : {};
+  const source = new EventSource('/api/events', {
+    fetch: (url, init) => fetch(url, { ...init, headers: { ...cursor, ...init.headers } }),
   });
+  if (previous) resumed(); // delete this line if your server does not replay
+
+  let alive: (() => void) | undefined;
+  source.addEventListener('ping', () => {
+    alive ??= watchdog(20_000); // longer than the time between your server's pings
+    alive();
+  });
+  source.onmessage = ({ data, lastEventId }) => {
+    alive?.();
+    emit(data);
+    if (lastEventId) publish(lastEventId);
+  };
+  source.onerror = ({ code, message }) => {
+    if (code === 410) publish(''); // the ID is too old to replay, so start over with a gap
+    fail(new Error(message), { retry: code !== 401 });
+  };
+  signal.onabort = () => source.close();
+  await new Promise((resolve) => (source.onopen = resolve));
 }
 
-export const feed = shared('feed', connect, { initial: '' });
+export const feed = shared('feed', connect, { keyed: true, initial: '' });

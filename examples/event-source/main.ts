@@ -1,7 +1,6 @@
-import { element, listItem, showLogin, showStatus } from '../page.ts';
+import { element, listItem, showGap, showLogin, showStatus, user } from '../page.ts';
 import { feed } from './feed.ts';
-import { follow } from './follow.ts';
 
-feed.subscribe(showStatus);
-showLogin(feed);
-follow((data) => element('#list').append(listItem(data)));
+feed(user).subscribe(showStatus);
+showLogin(feed(user));
+feed(user).listen((data) => element('#list').append(listItem(data)), { onGap: showGap });

@@ -1,13 +1,13 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { attempt, element, showLogin, showStatus } from '../page.ts';
+import { attempt, element, showLogin, showStatus, user } from '../page.ts';
 import { graphql } from './graphql.ts';
 import { useMessages } from './use-messages.ts';
 
 function Chat() {
-  const { data = [], error } = useMessages();
-  const sayHello = () => graphql.api.request({ query: 'mutation { post(text: "Hello") }' });
+  const { data = [], error } = useMessages(user);
+  const sayHello = () => graphql(user).api.request({ query: 'mutation { post(text: "Hello") }' });
   return (
     <>
       <button type="button" onClick={() => attempt(sayHello)}>
@@ -23,8 +23,8 @@ function Chat() {
   );
 }
 
-graphql.subscribe(showStatus);
-showLogin(graphql);
+graphql(user).subscribe(showStatus);
+showLogin(graphql(user));
 createRoot(element('#app')).render(
   <StrictMode>
     <QueryClientProvider client={new QueryClient()}>

@@ -1,18 +1,14 @@
-import { useShared } from '@doyen/react';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect } from 'react';
 import type { Message } from '../chat-room.ts';
 import { graphql } from './graphql.ts';
 
-const queryKey = ['messages'];
-
-export function useMessages() {
+export function useMessages(user: string) {
   const queries = useQueryClient();
-  // A rejected token ends the subscription, so start it again after a login.
-  const isStopped = useShared(graphql).status === 'error';
+  const { api, subscribe } = graphql(user);
 
   useEffect(() => {
-    if (isStopped) return;
+    const queryKey = ['messages', user];
     const mounted = new AbortController();
     let isStale = false;
     let isRefetching = false;
@@ -30,18 +26,22 @@ export function useMessages() {
     }
     async function follow() {
       const options = { signal: mounted.signal, onRestart: refetch };
-      const changes = graphql.api.subscribe({ query: 'subscription { posted }' }, options);
+      const changes = api.subscribe({ query: 'subscription { posted }' }, options);
       for await (const _ of changes) void refetch();
     }
     follow().catch((error) => mounted.signal.aborted || console.warn(error));
-    void refetch();
-    return () => mounted.abort();
-  }, [queries, isStopped]);
+    // If the page loaded while its token was rejected, the first fetch has failed.
+    const unsubscribe = subscribe(({ status }) => status === 'ready' && void refetch());
+    return () => {
+      unsubscribe();
+      mounted.abort();
+    };
+  }, [queries, api, subscribe, user]);
 
   return useQuery({
-    queryKey,
+    queryKey: ['messages', user],
     async queryFn({ signal }) {
-      const data = await graphql.api.request({ query: '{ messages { seq text } }' }, { signal });
+      const data = await api.request({ query: '{ messages { seq text } }' }, { signal });
       return (data as { messages: Message[] }).messages;
     },
   });

@@ -22,9 +22,10 @@ async function connect({ fail, signal }: SharedContext) {
   };
 }
 
-export const chat = shared('chat', connect, { idempotent: ['send'] });
+export const chat = shared('chat', connect, { keyed: true, idempotent: ['send'] });
 
-/** Yields each of a topic's messages once and in order, through outages and failovers. */
-export function messages(topic: string, after = 0) {
-  return chat.api.read({ topic, after }, { resume: (last) => ({ topic, after: last.seq }) });
+/** Yields each of a topic's messages once and in order, through outages, failovers and logins. */
+export function messages(user: string, topic: string) {
+  const resume = ({ seq }: Message) => ({ topic, after: seq });
+  return chat(user).api.read({ topic, after: 0 }, { resume });
 }

@@ -36,7 +36,8 @@ const SNIPPET_SCOPE = `
   import { showStatus } from '../page.ts';
   const url = location.origin.replace('http', 'ws');
   const button = document.createElement('button');
-  const refetch = () => undefined;
+  globalThis.gaps = 0;
+  const refetch = () => gaps++;
   const item = document.querySelector('li');
   const render = (value) => (item.textContent = [value].flat().at(-1));`;
 const MOUNT_PRICE = `
@@ -101,7 +102,7 @@ function app(folder: string, handle: string) {
     script: `
       import '../${folder}/${/main\.tsx?/.exec(page)}';
       import { ${handle} } from '../${folder}/${handle}.ts';
-      globalThis.resource = ${handle};`,
+      globalThis.resource = ${handle}('ada');`,
     shows: 'all',
     hasKeepAlive: true,
   } as const;

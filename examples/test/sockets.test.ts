@@ -56,6 +56,8 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
       }
     });
     await run.expectMessages();
+    if (example.script.includes('onGap: refetch'))
+      for (const page of run.pages) expect(await page.evaluate('gaps')).toBeGreaterThanOrEqual(3);
     // The same client loses nothing without Doyen, so the other tests expect that too.
     await plain?.expectNoLoss();
     await run.expectCaughtUp();

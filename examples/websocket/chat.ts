@@ -2,7 +2,7 @@ import { type CallContext, eventStream, type SharedContext, shared } from '@doye
 import type { Cursor, Draft, Message } from '../chat-room.ts';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal }: SharedContext) {
+async function connect({ fail, signal, sleep, watchdog }: SharedContext) {
   const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/chat`);
   socket.onclose = (event) => fail(event, { retry: event.code !== 4401 });
   signal.onabort = () => socket.close();
@@ -11,19 +11,16 @@ async function connect({ fail, signal }: SharedContext) {
   const request = (body: object) => signal.aborted || socket.send(JSON.stringify(body));
   const readers = new Map<number, (message: Message) => void>();
   let lastId = 0;
-  let isAlive = true;
   socket.onmessage = (event) => {
     const { id, message } = JSON.parse(event.data);
-    isAlive = true;
     readers.get(id)?.(message);
   };
-  // A page cannot send protocol pings, and takes minutes to notice that its network has gone.
-  const keepAlive = setInterval(() => {
-    if (!isAlive) return fail(new Error('The server has gone silent'));
-    isAlive = false;
-    request({ type: 'ping' });
-  }, 10_000);
-  signal.addEventListener('abort', () => clearInterval(keepAlive));
+  socket.addEventListener('message', watchdog(20_000)); // the server answers each ping
+  const ping = async () => {
+    while (true) await sleep(10_000).then(() => request({ type: 'ping' }));
+  };
+  ping().catch(fail);
+
   return {
     send: (draft: Draft, { id }: CallContext) => void request({ type: 'send', id, draft }),
     read: (cursor: Cursor) =>
@@ -39,9 +36,10 @@ async function connect({ fail, signal }: SharedContext) {
   };
 }
 
-export const chat = shared('chat', connect);
+export const chat = shared('chat', connect, { keyed: true });
 
-/** Yields each of a topic's messages once and in order, through outages and failovers. */
-export function messages(topic: string, after = 0) {
-  return chat.api.read({ topic, after }, { resume: (last) => ({ topic, after: last.seq }) });
+/** Yields each of a topic's messages once and in order, through outages, failovers and logins. */
+export function messages(user: string, topic: string) {
+  const resume = ({ seq }: Message) => ({ topic, after: seq });
+  return chat(user).api.read({ topic, after: 0 }, { resume });
 }

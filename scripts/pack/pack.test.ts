@@ -88,6 +88,7 @@ describe('a blank project', () => {
     // The examples leave these to the application.
     const app = `declare const url: string;
       declare const button: HTMLButtonElement;
+      declare function refetch(): void;
       declare function render(value: unknown): void;
       declare function checkMail(signal: AbortSignal): Promise<void>;`;
     writeFileSync(path.join(folder, 'app.d.ts'), app);

@@ -44,19 +44,6 @@ function shows(page: Page, texts: string[]): Promise<void> {
   return expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual(texts);
 }
 
-/** Chromium discards the messages to a page at a breakpoint, and a closed leader cannot resend them. */
-async function startWithGap(prepare?: () => void) {
-  const run = await start();
-  const [leader, other, paused] = run.trio;
-  if (prepare) await paused.evaluate(prepare);
-  const resume = await run.tabs.inject('hangs', paused);
-  run.post('missed');
-  await shows(other, ['before', 'missed']);
-  await run.tabs.inject('closes', leader);
-  await expect.poll(() => run.server.cursors, PATIENTLY).toContain('2');
-  return { ...run, other, paused, resume };
-}
-
 // A LAN address without HTTPS is an insecure context.
 it('tabs share one EventSource on plain http and lose no events on failover', async () => {
   const { tabs, trio, post, hasOneConnection } = await start(String(external));
@@ -67,73 +54,50 @@ it('tabs share one EventSource on plain http and lose no events on failover', as
   await hasOneConnection();
 });
 
-it('a tab that has missed the latest event fetches it, and then shares the connection again', async () => {
-  const { server, other, paused, resume, post, hasOneConnection } = await startWithGap();
+// Chromium discards the messages to a page at a breakpoint, and a closed leader cannot resend them.
+it('a tab that is paused while the leader closes is told, and carries on', async () => {
+  const { server, tabs, trio, post } = await start();
+  const [leader, other, paused] = trio;
+  const resume = await tabs.inject('hangs', paused);
+  post('missed');
+  await shows(other, ['before', 'missed']);
+  await tabs.inject('closes', leader);
+  await expect.poll(() => server.cursors, PATIENTLY).toContain('2');
   await resume();
-  await shows(paused, ['before', 'missed']);
-  await hasOneConnection();
-  const connections = server.cursors.length;
+  await paused.getByText('may have missed').waitFor();
   post('after');
-  for (const page of [other, paused]) await shows(page, ['before', 'missed', 'after']);
-  expect(server.cursors).toHaveLength(connections);
+  await paused.getByRole('listitem').getByText('after').waitFor();
 });
 
-it('a tab that catches up under steady traffic gets each event once and in order', async () => {
-  const { other, paused, resume, post, hasOneConnection } = await startWithGap();
-  const texts = Array.from({ length: 300 }, (_, index) => String(index));
-  for (const text of texts) {
-    post(text);
-    await (text === '100' ? resume() : sleep(5));
-  }
-  for (const page of [other, paused]) await shows(page, ['before', 'missed', ...texts]);
-  await hasOneConnection();
-});
-
-it('a listener that throws does not interrupt catching up', async () => {
-  const { other, paused, resume, post } = await startWithGap(() => {
-    const list = document.querySelector('#list') as Element;
-    list.append = () => {
-      Reflect.deleteProperty(list, 'append');
-      throw new Error('Broken');
-    };
-  });
+it('an ID that is too old to replay is a gap', async () => {
+  const { server, tabs, trio, post } = await start();
+  server.fault = (response) => {
+    server.fault = undefined;
+    response.writeHead(410).end();
+  };
+  await tabs.inject('closes', trio[0]);
+  await trio[1].getByText('may have missed').waitFor();
   post('after');
-  await shows(other, ['before', 'missed', 'after']);
-  const reported = paused.waitForEvent('pageerror');
-  await resume();
-  expect((await reported).message).toBe('Broken');
-  await shows(paused, ['before', 'after']);
+  await shows(trio[1], ['before', 'after']);
+  expect(server.cursors.at(-1)).toBeUndefined();
 });
 
-it.each<[string, (response: ServerResponse) => void]>([
-  ['drops the connection', (response) => response.destroy()],
-  ['answers 429', (response) => response.writeHead(429).end()],
-  ['answers 503', (response) => response.writeHead(503).end()],
-  ['never answers', () => undefined],
-])('a tab warns and tries to catch up again if the server %s', async (_name, fault) => {
-  const { server, paused, resume, hasOneConnection } = await startWithGap();
-  await hasOneConnection();
-  const warnings: string[] = [];
-  paused.on('console', (line) => line.type() === 'warning' && warnings.push(line.text()));
-  server.fault = fault;
-  await resume();
-  await expect.poll(() => server.cursors, PATIENTLY).toContain('1');
-  await sleep(500); // outlasts Chromium's own retry on a fresh socket
-  server.fault = undefined;
-  await shows(paused, ['before', 'missed']);
-  await hasOneConnection();
-  expect(warnings).toContainEqual(expect.stringContaining('Still trying to catch up'));
-});
-
-it.each([401, 410])('a tab logs the loss and carries on if its catch-up gets %i', async (code) => {
-  const { server, paused, resume, post, hasOneConnection } = await startWithGap();
-  await hasOneConnection();
-  server.fault = (response) => response.writeHead(code).end();
-  const logged = paused.waitForEvent('console', (line) => line.text().includes('missed events'));
-  await resume();
-  await logged;
-  post('after');
-  await shows(paused, ['before', 'after']);
+it('a busy connection stays open although the server pings only when it is idle', async () => {
+  const { server, tabs, trio } = await start();
+  const [leader, ...others] = trio;
+  for (const page of others) await tabs.inject('closes', page);
+  server.fault = (response) => {
+    response
+      .writeHead(200, { 'content-type': 'text/event-stream' })
+      .write('event: ping\ndata:\n\n');
+    const timer = setInterval(() => response.write('data: x\n\n'), 1000);
+    response.on('close', () => clearInterval(timer));
+  };
+  await leader.reload();
+  await leader.getByRole('listitem').first().waitFor();
+  server.cursors.length = 0;
+  await sleep(22_000);
+  expect(server.cursors).toEqual([]);
 });
 
 it('no tab resumes from its old ID after site data is cleared', async () => {

@@ -43,7 +43,7 @@ it('the list keeps up with events that come faster than its query, and errors ar
   const posted = room.lastSeq;
   await expect.poll(() => follower?.locator('li').count(), PATIENTLY).toBeGreaterThan(posted + 10);
   const thrown = await follower?.evaluate(`import('./graphql.ts')
-    .then(({ graphql }) => graphql.api.request({ query: '{ nope }' }))
+    .then(({ graphql }) => graphql('ada').api.request({ query: '{ nope }' }))
     .catch((error) => error instanceof Error && error.message)`);
   expect(thrown).toContain('Cannot query field "nope"');
 });

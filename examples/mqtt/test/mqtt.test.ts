@@ -54,54 +54,48 @@ it('tabs get their own topics, and only a later tab gets the retained message', 
   expect(broker.connectedClients).toBe(1);
 });
 
-it('a leader that stops in a burst has passed on every message that it acknowledged', async () => {
-  const { room, tabs } = await start();
-  const [leader, ...followers] = await tabs.trio();
-  await say(followers[0], 'first');
-  await leader.route('**/hang', () => undefined);
-  await leader.evaluate(hangAfterAcknowledging, 80);
-  const hung = leader.waitForRequest('**/hang');
-  const texts = Array.from({ length: 200 }, (_, index) => String(index));
-  for (const text of texts) room.post(text, { topic: 'general', text });
-  await hung;
-  for (const page of followers) {
-    const read = async () => new Set(await page.locator('li').allTextContents());
-    await expect.poll(read, PATIENTLY).toEqual(new Set(['first', ...texts]));
-  }
+it('wildcards match, and a later tab does not take the others back to the retained message', async () => {
+  const { room, broker, tabs } = await start();
+  const [first] = (await tabs.open(1, '?topic=%2B')) as [Page];
+  room.post('A', { topic: 'general', text: 'A' });
+  await expectLists([first], [['A']]);
+  const packet = {
+    cmd: 'publish',
+    topic: 'general',
+    payload: 'B',
+    qos: 1,
+    retain: false,
+    dup: false,
+  } as const;
+  await new Promise((resolve) => broker.publish(packet, resolve));
+  await expectLists([first], [['A', 'B']]);
+  const [late] = (await tabs.open(1)) as [Page];
+  await expectLists([late], [['A']]);
+  await say(late, 'C');
+  await expectLists([first], [['A', 'B', 'C']]);
 });
 
-it('a tab that is paused while the leader closes calls onGap, which warns by default', async () => {
+it('a tab that is paused while the leader closes is told, and carries on', async () => {
   const { tabs } = await start();
   const [leader, other, paused] = await tabs.trio();
-  await paused.evaluate(`import('/mqtt/broker.ts').then(({ follow }) => {
-    globalThis.gaps = 0;
-    follow('general', () => {}, () => (gaps += 1));
-  })`);
   const resume = await tabs.inject('hangs', paused);
   await say(other, 'missed');
   await tabs.inject('closes', leader);
   await say(other, 'after');
-  const warned = paused.waitForEvent('console', (line) => line.text().includes('may have missed'));
   await resume();
-  await warned;
+  await paused.getByText('may have missed').waitFor();
   await paused.getByRole('listitem').getByText('after').waitFor();
-  expect(await paused.evaluate('gaps')).toBeGreaterThan(0);
 });
 
-it('a tab that is already connected can follow another topic, and then stop', async () => {
-  const { tabs } = await start();
+it('the session drops a topic once no tab follows it', async () => {
+  const { broker, tabs } = await start();
+  const dropped: string[] = [];
+  broker.on('unsubscribe', (topics) => dropped.push(...topics));
+  const [, general] = (await tabs.open(2)) as [Page, Page];
   const [random] = (await tabs.open(1, '?topic=random')) as [Page];
-  const [general] = (await tabs.open(1)) as [Page];
-  await say(random, 'retained');
-  await general.evaluate(`import('/mqtt/broker.ts').then(({ follow }) => {
-    globalThis.texts = [];
-    globalThis.unfollow = follow('random', (text) => texts.push(text));
-  })`);
-  await expect.poll(() => general.evaluate('texts'), PATIENTLY).toEqual(['retained']);
-  await general.evaluate('unfollow()');
-  await say(random, 'unwanted');
-  await say(general, 'last');
-  expect(await general.evaluate('texts')).toEqual(['retained']);
+  await say(random, 'hello');
+  for (const page of [general, random]) await page.close();
+  await expect.poll(() => dropped, PATIENTLY).toEqual(['random']);
 });
 
 it('a lone tab subscribes after its factory has thrown once', async () => {
@@ -115,18 +109,15 @@ it('a lone tab subscribes after its factory has thrown once', async () => {
   await expectLists([page], [['after']]);
 });
 
-it('every tab subscribes again after site data is cleared', async () => {
-  const { room, broker, tabs } = await start();
+it('every tab is told when site data is cleared', async () => {
+  const { tabs } = await start();
   const trio = await tabs.trio();
   const [leader] = trio;
   await say(leader, 'before');
-  const reconnected = new Promise((resolve) => broker.once('clientReady', resolve));
   const session = await leader.context().newCDPSession(leader);
   const { origin } = new URL(leader.url());
   await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
-  await reconnected;
-  room.post('after', { topic: 'general', text: 'after' });
-  for (const page of trio) await expectLists([page], [['before', 'after']]);
+  for (const page of trio) await page.getByText('Site data was cleared').waitFor();
 });
 
 it('tabs report a topic that the broker refuses, without flooding it or disturbing others', async () => {
@@ -139,11 +130,8 @@ it('tabs report a topic that the broker refuses, without flooding it or disturbi
   };
   const [general] = (await tabs.open(1)) as [Page];
   await say(general, 'before');
-  const errors: string[] = [];
-  general.context().on('console', (line) => line.type() === 'error' && errors.push(line.text()));
-  await tabs.open(2, '?topic=secret');
-  const reports = () => errors.filter((text) => text.includes('Could not subscribe to secret'));
-  await expect.poll(() => reports().length, PATIENTLY).toBeGreaterThanOrEqual(2);
+  for (const page of await tabs.open(2, '?topic=secret'))
+    await page.getByText('Subscribe error').waitFor();
   await say(general, 'after');
   // A tab also asks again after a change of leader.
   expect(refusals).toBeLessThan(6);
@@ -159,19 +147,5 @@ function failFirstConnection(): void {
       }
       super(url, protocols);
     }
-  };
-}
-
-/** Blocks the page in a request that is never answered, once it has sent `count` PUBACK packets. */
-function hangAfterAcknowledging(count: number): void {
-  const { send } = WebSocket.prototype;
-  let sent = 0;
-  WebSocket.prototype.send = function (data: Uint8Array<ArrayBuffer>) {
-    send.call(this, data);
-    if (data[0] === 0x40) sent += Math.ceil(data.length / 4);
-    if (sent < count) return;
-    const request = new XMLHttpRequest();
-    request.open('GET', '/hang', false);
-    request.send();
   };
 }

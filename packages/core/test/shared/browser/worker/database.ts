@@ -44,7 +44,13 @@ function rowsOf(count: number): { id: number; name: string }[] {
   return Array.from({ length: count }, (_, id) => ({ id, name: `Row ${id}` }));
 }
 
-export default expose(async ({ key, previous, publish, emit, fail }: SharedContext<number>) => {
+export default expose(async (context: SharedContext<number>) => {
+  const { key, previous, publish, emit, fail, resumed, watchdog } = context;
+  if (key !== 'silent') resumed();
+  else if (previous === 0) {
+    publish(1);
+    watchdog(300);
+  }
   emit('hello');
   if (key === 'cleanup') return cleanUp as never;
   record('open', key === 'migration' ? 8000 : 0);

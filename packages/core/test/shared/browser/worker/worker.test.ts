@@ -168,6 +168,13 @@ describe.runIf(process.platform === 'linux').each([
     await heard().toEqual(['1', '2', 'hello', 'gap', 'hello']);
   });
 
+  it('H18, H19: a watchdog replaces a silent worker, which is a gap', async () => {
+    const tab = await open('silent');
+    await expect
+      .poll(() => tab.evaluate(() => page.heard), EVENTUALLY)
+      .toEqual(['hello', 'gap', 'hello']);
+  });
+
   it('H1: a cleanup function runs before its worker is terminated', async () => {
     const tab = await open('cleanup');
     await tab.evaluate(() => page.db.reopen({ force: true }));
