@@ -42,6 +42,13 @@ export const sidebar: DefaultTheme.Sidebar = {
       database: 'One database',
       'token-refresh': 'Token refresh',
     }),
+    group('Socket recipes', 'guide', {
+      chat: 'WebSocket with history',
+      'socket-io': 'socket.io',
+      graphql: 'GraphQL',
+      sse: 'Server-sent events',
+      mqtt: 'MQTT',
+    }),
     group('Build a room', 'guide', {
       coordinator: 'Multiplayer coordinator',
       yjs: 'Yjs',

@@ -51,7 +51,7 @@ test('a reader follows the guides during the build, and continues on the built s
   await page.getByRole('link', { name: 'Get started', exact: true }).click();
   await expect(page.locator('h1')).toContainText('Leader election');
 
-  await page.getByRole('navigation').getByRole('link', { name: 'One WebSocket' }).click();
+  await page.getByRole('navigation').getByRole('link', { name: 'WebSocket with history' }).click();
   const group = page.locator('.vp-code-group').first();
   await group.getByText('server.ts', { exact: true }).click();
   await expect(group.locator('pre:visible')).toContainText('function createBackend');

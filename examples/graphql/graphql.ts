@@ -8,7 +8,8 @@ async function connect({ fail, signal, sleep, watchdog }: SharedContext) {
   client.on('closed', (event) =>
     fail(event, { retry: Object(event).code !== CloseCode.Forbidden }),
   );
-  signal.onabort = () => client.dispose()?.catch(() => undefined); // rejects if it never connected
+  // dispose() rejects if the connection never opened, which fail() has already reported.
+  signal.onabort = () => client.dispose()?.catch(() => undefined);
   const socket = await new Promise((resolve) => client.on('connected', resolve));
 
   client.on('message', watchdog(20_000));

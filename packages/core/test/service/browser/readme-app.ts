@@ -2,6 +2,7 @@ import { webrtc } from '../../../../webrtc/src/index.ts';
 import { join as joinTabs } from '../../../src/engines/tabs/index.ts';
 import { replicated } from '../../../src/features/replicated/index.ts';
 import * as service from '../../../src/features/service/index.ts';
+import { state } from '../../../src/features/service/state.ts';
 import { type DoyenNode, join as joinMesh } from '../../../src/index.ts';
 
 const LATENCY_MS = 40;
@@ -61,6 +62,6 @@ const app = {
 
 const show = (value: unknown) => void app.output.push(value);
 console.log = show;
-Object.assign(globalThis, service, { app, show, openDatabase });
+Object.assign(globalThis, service, { app, state, show, openDatabase });
 
 export type App = typeof app;

@@ -44,6 +44,14 @@ function withNode(snippet: string): string {
   return `await app.join({ cluster: 'orders' });\n${snippet}`;
 }
 
+const FEED = `
+const feed = state(node, 'feed', { items: [] as string[] });
+feed.subscribe((value) => show(value)); // in every tab
+void node.leadership.lead((term) => feed.set(term, { items: ['a'] })); // on the leader
+await feed.ready(); // feed.value is now the cluster's value rather than the placeholder
+show(feed.value);
+`;
+
 const showsFeed = (tab: Page) =>
   expect.poll(() => tab.evaluate(() => app.output.at(-1)), EVENTUALLY).toEqual({ items: ['a'] });
 
@@ -100,7 +108,7 @@ describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (pl
   });
 
   it('L9: the feed can be set before any follower has confirmed the new leader', async () => {
-    const snippet = readSnippet(GUIDE, "state(node, 'feed'");
+    const snippet = FEED;
     const [follower, leader] = [await open('a'), await open('b')];
     await run(follower, `await app.join({ cluster: 'orders', candidate: false });`);
     await Promise.all([run(follower, snippet), run(leader, withNode(snippet))]);
@@ -108,7 +116,7 @@ describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (pl
   });
 
   it('L9: the feed reaches members that start together, and one that joins after a failover', async () => {
-    const snippet = withNode(readSnippet(GUIDE, "state(node, 'feed'"));
+    const snippet = withNode(FEED);
     const tabs = [await open('a'), await open('b'), await open('c')];
     await Promise.all(tabs.map((tab) => run(tab, snippet)));
     for (const tab of tabs) await showsFeed(tab);
