@@ -136,7 +136,7 @@ describe('emit()', () => {
     await pass(1000);
     runs[0]?.emit('late');
     await pass(100);
-    expect(heard).toEqual(['hello 2']);
+    expect(heard).toEqual(['gap', 'hello 2']);
   });
 });
 
@@ -152,7 +152,7 @@ describe('reopen()', () => {
     expect(await running).toBe('interrupted');
     expect(stream).toEqual({ items: [1, 1], end: undefined });
     expect(runs.map(({ signal }) => signal.aborted)).toEqual([true, false]);
-    expect(heard).toEqual(['hello 2']);
+    expect(heard).toEqual(['gap', 'hello 2']);
     expect(warn).not.toHaveBeenCalled();
   });
 

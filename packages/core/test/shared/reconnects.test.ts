@@ -77,7 +77,7 @@ describe('watchdog()', () => {
     await pass(400);
     expect(feed.getSnapshot()).toMatchObject({
       status: 'connecting',
-      error: { cause: { code: 'timeout' } },
+      error: { cause: { message: expect.stringContaining('silent for 5 s') } },
     });
   });
 

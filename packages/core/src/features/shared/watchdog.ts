@@ -1,4 +1,3 @@
-import { DoyenError } from '../../base/error.ts';
 import { checkValue, formatDuration, type Rule } from '../../base/validation.ts';
 import type { SharedContext } from './types.ts';
 
@@ -12,12 +11,7 @@ export function watchdogOf(
     let dueAt = clock.now() + ms;
     const watch = async () => {
       for (let leftMs = ms; leftMs > 0; leftMs = dueAt - clock.now()) await sleep(leftMs);
-      fail(
-        new DoyenError(
-          'timeout',
-          `watchdog(): the connection was silent for ${formatDuration(ms)}.`,
-        ),
-      );
+      fail(new Error(`watchdog(): the connection was silent for ${formatDuration(ms)}.`));
     };
     // `sleep()` rejects when the run ends, which ends the watchdog too.
     watch().catch(() => undefined);
