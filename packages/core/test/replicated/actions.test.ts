@@ -234,7 +234,7 @@ test('the value keeps its identity across reads and failovers', async () => {
   expect(await drive(sim, app.actions.read())).toEqual([1, 1]);
   unsubscribe();
   await drive(sim, app.actions.add());
-  expect([...seen]).toEqual([[], [1, 1]]);
+  expect([...seen]).toEqual([[], [], [1, 1]]);
 });
 
 test('R4: slow actions are spread over steps, in which callers take turns', async () => {
@@ -250,7 +250,7 @@ test('R4: slow actions are spread over steps, in which callers take turns', asyn
     },
   });
   const onChange = vi.fn();
-  app('n1').subscribe(onChange);
+  app('n1').addEventListener('change', onChange);
   const flood = Promise.all(range(40).map(() => app('n2').actions.work()));
   await sim.run(50);
   expect(await drive(sim, app('n3').actions.work())).toBeLessThan(15);
@@ -258,18 +258,18 @@ test('R4: slow actions are spread over steps, in which callers take turns', asyn
   expect(onChange.mock.calls.length).toBeGreaterThanOrEqual(20);
 });
 
-test('subscribe() passes the value once ready and after each change, but not immediately', async () => {
+test('subscribe() passes the value immediately, once ready and after each change', async () => {
   const sim = simulateMode('devices');
   const list = listOn(sim, 'n1');
   const [early, late] = [vi.fn(), vi.fn()];
   list.subscribe(early);
-  expect(early).not.toHaveBeenCalled();
+  expect(early.mock.calls).toEqual([[[]]]);
   await drive(sim, list.ready());
   await sim.run(1000);
   list.subscribe(late);
   await drive(sim, list.actions.add('a'));
-  // The call becomes pending, commits, and is saved.
-  expect(late.mock.calls).toEqual([[[]], [['a']], [['a']]]);
+  // After the immediate call, the action becomes pending, commits, and is saved.
+  expect(late.mock.calls).toEqual([[[]], [[]], [['a']], [['a']]]);
   expect(early.mock.calls).toEqual([[[]], ...late.mock.calls]);
 });
 

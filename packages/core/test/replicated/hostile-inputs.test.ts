@@ -193,7 +193,7 @@ async function loseLeaders(mode: Mode, count: number, end: 'pause' | 'leave') {
   let lost = endLeader();
   const call = list('n5').actions.add('item', { timeoutMs: 120_000 });
   let remaining = count - 1;
-  list('n5').subscribe(() => {
+  list('n5').addEventListener('change', () => {
     const isServed = list('n5').status !== 'connecting' && caller.leadership.current?.id !== lost;
     if (isServed && remaining-- > 0) lost = endLeader();
   });

@@ -5,7 +5,7 @@ import { drive, room } from './room.ts';
 test('R14: old members learn that they are outdated, and why they stall without new code', async () => {
   const { sim, list, add } = await room('devices');
   const onChange = vi.fn(() => list('n2').isOutdated);
-  list('n2').subscribe(onChange);
+  list('n2').addEventListener('change', onChange);
   const upgraded = replicated(sim.add('n4'), 'list', [], { actions: {}, version: 2 });
   await drive(sim, upgraded.ready());
   await sim.run(3000);

@@ -11,7 +11,7 @@ describe.each(MODES)('%s', (mode) => {
     const wire = new Wiretap(sim);
     wire.drop = ({ message }) => message.type === 'calls';
     const onChange = vi.fn();
-    replica.subscribe(onChange);
+    replica.addEventListener('change', onChange);
     const calls = ['a', 'a', 'b'].map((item) => outcomeOf(replica.actions.claim(item)));
     const { preview } = replica;
     expect([replica.value, preview, replica.pending]).toEqual([[], ['a', 'b'], 3]);
@@ -35,7 +35,7 @@ describe.each(MODES)('%s', (mode) => {
     const replica = list(followers[0]);
     new Wiretap(sim).drop = () => true;
     const seen: string[] = [];
-    replica.subscribe(() => seen.push(replica.preview.join('')));
+    replica.addEventListener('change', () => seen.push(replica.preview.join('')));
     const controller = new AbortController();
     void outcomeOf(replica.actions.add('a', { signal: controller.signal }));
     void outcomeOf(replica.actions.add('b', { timeoutMs: 1000 }));
@@ -53,7 +53,7 @@ describe.each(MODES)('%s', (mode) => {
     const open = (id: string) => replicated(sim.node(id), 'app', [] as string[], { actions });
     const [app] = sim.ids.map(open) as [ReturnType<typeof open>];
     let { preview } = app;
-    app.subscribe(() => ({ preview } = app));
+    app.addEventListener('change', () => ({ preview } = app));
     void app.actions.sit();
     expect([app.isReady, app.preview.length]).toEqual([false, 1]);
     await Promise.resolve();
@@ -87,7 +87,10 @@ describe.each(MODES)('%s', (mode) => {
     const { sim, list, leader, followers } = await room(mode);
     const replica = list(sim.add('n4').id);
     const seen = [replica.status];
-    replica.subscribe(() => seen.at(-1) === replica.status || seen.push(replica.status));
+    replica.addEventListener(
+      'change',
+      () => seen.at(-1) === replica.status || seen.push(replica.status),
+    );
     await sim.run(3000);
     sim.crash(leader);
     await drive(sim, list(followers[0]).actions.add('a'));
@@ -111,7 +114,7 @@ describe.each(MODES)('%s', (mode) => {
     await sim.run(8000);
     expect([list(id).user, observer.online]).toEqual([user, online]);
     let announced = observer.online;
-    observer.subscribe(() => (announced = observer.online));
+    observer.addEventListener('change', () => (announced = observer.online));
     sim.crash(id);
     await sim.run(8000);
     expect(announced).toEqual(online.filter((each) => mode === 'tabs' || each !== user));
@@ -207,7 +210,7 @@ test('R22: preview hides the gap between a merge and its replays', async () => {
   const items = await addMany(sim, 'n3', 2);
   const guest = list('n3');
   const previews = new Set<string>();
-  guest.subscribe(() => previews.add(guest.preview.join()));
+  guest.addEventListener('change', () => previews.add(guest.preview.join()));
   const wire = new Wiretap(sim);
   wire.drop = ({ message }) => message.type === 'replay';
   await heal(sim);

@@ -32,7 +32,7 @@ describe.each(MODES)('versions (%s)', (mode) => {
     const migrate = vi.fn<Migrate>((items) => ({ items }));
     const next = upgraded(sim.restart(followers[1]), migrate);
     const seen = new Set<unknown>();
-    next.subscribe((value) => seen.add(value));
+    next.addEventListener('change', () => seen.add(next.value));
     await drive(sim, next.ready());
     await add(leader, 'b');
     await sim.run(10_000);

@@ -18,7 +18,7 @@ async function room(options: Partial<SimulateOptions>, stateless = '') {
       if (node.id === stateless) return;
       const shared = state(node, 'value', 'initial');
       seen.set(node.id, []);
-      shared.subscribe(() => seen.get(node.id)?.push(shared.value));
+      shared.addEventListener('change', () => seen.get(node.id)?.push(shared.value));
       node.leadership.addEventListener('change', ({ reason }) => {
         if (reason === 'merged') onMerged.set(node.id, shared.value);
       });

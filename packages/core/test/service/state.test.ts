@@ -31,7 +31,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
   it("L9: the leader's value replicates to every member, including late joiners", async () => {
     const { sim, feed, set, values } = bench();
     await sim.run(5000);
-    let changes = 0;
+    let changes = -1; // the first call is immediate
     const stop = feed('n2').subscribe(() => {
       changes += 1;
     });
@@ -63,7 +63,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     expect(values()).toEqual(['b', 'b']);
   });
 
-  it('subscribe() passes each new value, and does not call the listener immediately', async () => {
+  it('subscribe() passes the current value, and then each new one', async () => {
     const { sim, feed, set } = bench();
     await sim.run(5000);
     set('n1', 'a');
@@ -71,7 +71,10 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     const seen: unknown[] = [];
     for (const id of ['n1', 'n2']) feed(id).subscribe((value) => seen.push([id, value.items]));
     await sim.run(200);
-    expect(seen).toEqual([]);
+    expect(seen.splice(0)).toEqual([
+      ['n1', ['a']],
+      ['n2', ['a']],
+    ]);
     set('n1', 'b');
     await sim.run(200);
     expect(seen).toEqual([
@@ -137,7 +140,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     const { sim, feed, set } = bench();
     await sim.run(5000);
     const seen: string[] = [];
-    feed('n3').subscribe(() => seen.push(feed('n3').value.items.join()));
+    feed('n3').addEventListener('change', () => seen.push(feed('n3').value.items.join()));
     sim.pause('n3');
     for (let count = 1; count <= 100; count += 1) {
       set('n1', `${count}`);
@@ -176,7 +179,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     const { sim, feed, set } = bench(1);
     await sim.run(5000);
     const seen: string[] = [];
-    feed('n1').subscribe(() => seen.push(feed('n1').value.items.join()));
+    feed('n1').addEventListener('change', () => seen.push(feed('n1').value.items.join()));
     sim.pause('n1');
     await sim.run(3000);
     sim.resume('n1');
@@ -191,7 +194,7 @@ describe.each(ENGINES)('state over the %s engine', (engine) => {
     const { sim, feed, set } = bench(2);
     await sim.run(5000);
     let changes = 0;
-    feed('n1').subscribe(() => changes++);
+    feed('n1').addEventListener('change', () => changes++);
     sim.crash('n2');
     for (let second = 1; second <= 30; second += 1) {
       await sim.run(1000);

@@ -27,20 +27,22 @@ it('errors name the invalid option', () => {
     'TypeError: broadcastChannel(): unknown option "nam". Valid options: name, secret, maxLinks, BroadcastChannel, locks.',
   );
   expect(problemOf({ name: 7 })).toMatch(
-    /^TypeError: tabs\(\): name must be 1 to 64 letters.*, got 7$/,
+    /^TypeError: broadcastChannel\(\): name must be 1 to 64 letters.*, got 7$/,
   );
   for (const name of ['', '-x', 'a/b', 'x'.repeat(65)]) {
-    expect(problemOf({ name })).toMatch(/^RangeError: tabs\(\): name must be/);
+    expect(problemOf({ name })).toMatch(/^RangeError: broadcastChannel\(\): name must be/);
   }
   for (const maxLinks of [0, 1.5, Number.NaN]) {
     expect(problemOf({ maxLinks })).toMatch(
-      /^RangeError: tabs\(\): maxLinks must be an integer, 1 or more/,
+      /^RangeError: broadcastChannel\(\): maxLinks must be an integer, 1 or more/,
     );
   }
   expect(problemOf({ BroadcastChannel: {} })).toMatch(
-    /^TypeError: tabs\(\): BroadcastChannel must be/,
+    /^TypeError: broadcastChannel\(\): BroadcastChannel must be/,
   );
-  expect(problemOf({ locks: {} })).toMatch(/^TypeError: tabs\(\): locks must be null or an object/);
+  expect(problemOf({ locks: {} })).toMatch(
+    /^TypeError: broadcastChannel\(\): locks must be null or an object/,
+  );
 });
 
 it('join() names invalid options before checking for browser support', async () => {

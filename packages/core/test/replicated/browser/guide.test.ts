@@ -86,7 +86,11 @@ test("the guide's outbox is sent by a later leader", async () => {
     ...outbox,
     order,
   );
-  const second = await run('one', ...outbox, 'orders.subscribe(() => render(orders.value));');
+  const second = await run(
+    'one',
+    ...outbox,
+    "orders.addEventListener('change', () => render(orders.value));",
+  );
   await first.close();
   await lastOutput(second).toEqual({ outbox: [] });
   expect(await second.evaluate('app.output')).toContainEqual({ id: '1', item: 'tea' });

@@ -81,7 +81,7 @@ export class Member {
     this.log('define state');
     const shared = state(this.node, 'latest', INITIAL);
     this.state = shared;
-    shared.subscribe(() => this.log(`see write ${shared.value.serial}`));
+    shared.addEventListener('change', () => this.log(`see write ${shared.value.serial}`));
     const label = `${this.name} state.ready()`;
     this.pending.add(label);
     shared.ready().then(
