@@ -44,6 +44,11 @@ class WebRtcTransport implements Transport {
     this.#options = options;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Transport';
+  }
+
   start(handler: TransportHandler, options: TransportStartOptions): void {
     checkPlatform(this.#options);
     if (options.signal.aborted) return;

@@ -115,6 +115,11 @@ export class DoyenProvider extends ObservableV2<{
     this.#refresh();
   }
 
+  /** @internal Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'DoyenProvider';
+  }
+
   /** Resumes syncing. Does nothing if already connected or destroyed. */
   connect(): void {
     if (this.#isDestroyed) return;

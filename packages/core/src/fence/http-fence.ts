@@ -48,6 +48,11 @@ class HttpFence implements Fence<RequestInit | Request, Response> {
     this.#fetch = fetch ?? ((request) => globalThis.fetch(request));
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Fence';
+  }
+
   async open(token: FencingToken): Promise<void> {
     await this.#ask({ type: 'open', token: checkToken(token) });
   }

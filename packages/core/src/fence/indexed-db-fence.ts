@@ -65,6 +65,11 @@ class IndexedDbFence implements FunctionFence<IDBTransaction> {
     this.#options = options;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Fence';
+  }
+
   async open(token: FencingToken): Promise<void> {
     await this.admit(token, () => undefined);
   }

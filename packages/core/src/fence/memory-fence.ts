@@ -30,6 +30,11 @@ class MemoryFence implements FunctionFence {
     this.#cluster = cluster;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Fence';
+  }
+
   async open(token: FencingToken): Promise<void> {
     await this.admit(token, () => undefined);
   }

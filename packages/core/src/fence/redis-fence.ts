@@ -67,6 +67,11 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
     this.#options = options;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Fence';
+  }
+
   async open(token: FencingToken): Promise<void> {
     await this.admit(token, []);
   }

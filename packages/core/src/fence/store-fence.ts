@@ -49,6 +49,11 @@ class StoreFence implements FunctionFence {
     this.#options = options;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Fence';
+  }
+
   async open(token: FencingToken): Promise<void> {
     await this.admit(token, () => undefined);
   }

@@ -122,6 +122,11 @@ export class LeadTerm implements Term {
     this.signal = this.#controller.signal;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Term';
+  }
+
   readonly sleep = async (ms: number): Promise<void> => {
     const { engine, tenure } = this.#context;
     await sleep(engine.host, ms, this.signal);

@@ -24,6 +24,11 @@ class MediumStore implements Store {
     this.#medium = medium;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Store';
+  }
+
   async read(key: string): Promise<Uint8Array | null> {
     checkKey(key);
     const found = await this.#enqueue(`${named(key)} cannot be read`, () => this.#medium.read(key));

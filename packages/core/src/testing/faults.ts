@@ -71,6 +71,11 @@ class Faulty implements FaultyTransport, TransportHandler {
     if (inner.redeliver) this.redeliver = inner.redeliver;
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Transport';
+  }
+
   get condition(): 'running' | 'frozen' | 'crashed' {
     return this.#condition;
   }

@@ -38,6 +38,11 @@ const RULES: Rules<MemoryOptions> = {
 export class MemoryNetwork {
   /** @internal */
   readonly transports = new Map<MemoryTransport, TransportStartOptions>();
+
+  /** @internal Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'MemoryNetwork';
+  }
 }
 
 /** One end of a link. */
@@ -57,6 +62,11 @@ class MemoryTransport implements Transport {
 
   constructor(network: MemoryNetwork) {
     this.#network = network;
+  }
+
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Transport';
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {

@@ -92,6 +92,11 @@ class EventIterator<Item> implements AsyncIterator<Item> {
         .catch((error) => this.#close({ error }));
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'EventIterator';
+  }
+
   async next(): Promise<IteratorResult<Item>> {
     if (this.#items.length > 0) return { done: false, value: this.#items.shift() as Item };
     const failure = this.#failure;

@@ -63,6 +63,11 @@ class ChannelTransport implements BroadcastTransport {
     this.#timers = new WorkerTimer((why) => this.#fault('no-worker-timers', why));
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Transport';
+  }
+
   start(handler: TransportHandler, options: TransportStartOptions): void {
     if (this.#start)
       throw new TypeError('broadcastChannel(): already started. Create one transport per node.');

@@ -43,6 +43,11 @@ export class SocketTransport implements Transport {
     this.#timers = new WorkerTimer((why) => this.#start?.handler.fault('no-worker-timers', why));
   }
 
+  /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
+  get [Symbol.toStringTag](): string {
+    return 'Transport';
+  }
+
   start(handler: TransportHandler, own: TransportStartOptions): void {
     if (own.signal.aborted || this.#end.signal.aborted) return;
     own.signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
