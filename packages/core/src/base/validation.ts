@@ -116,6 +116,8 @@ export function parseUrl(text: string): URL | null {
 
 /** The length of a string in UTF-8. */
 export function byteLength(text: string): number {
+  // jsdom has no TextEncoder, and a module-level `shared()` measures its name on import.
+  if (typeof TextEncoder === 'undefined') return new Blob([text]).size;
   return new TextEncoder().encode(text).length;
 }
 

@@ -1,5 +1,6 @@
 import type { DoyenError } from '../../base/error.ts';
 import type { PreferVisible } from '../../node/prefer-visible.ts';
+import { cloneValue } from '../service/delegate.ts';
 import type { Delay } from '../service/handle.ts';
 import type { SharedContext } from './types.ts';
 
@@ -35,4 +36,11 @@ export interface HostContext extends SharedContext<unknown> {
 /** Each name and key elects its own leader. */
 export function clusterOf(name: string, key: string): string {
   return JSON.stringify([name, key]);
+}
+
+/** jsdom has no `structuredClone()`, and a test must be able to import a module that calls `shared()`. */
+export function cloneInitial(initial: unknown): unknown {
+  return typeof structuredClone === 'function'
+    ? cloneValue(initial, 'shared()', 'initial')
+    : initial;
 }

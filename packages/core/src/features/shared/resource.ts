@@ -8,7 +8,7 @@ import {
   type Route,
   type Scope,
 } from '../service/handle.ts';
-import { clusterOf, type Definition } from './definition.ts';
+import { cloneInitial, clusterOf, type Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { Participant } from './participant.ts';
 import { resourceError } from './resource-error.ts';
@@ -165,7 +165,7 @@ export class Resource implements Route {
 
   /** The value is cloned every time, or a change to it would reach other keys and later users. */
   #createInitial(): SharedSnapshot<unknown> {
-    const value = structuredClone(this.#definition.initial);
+    const value = cloneInitial(this.#definition.initial);
     const common = { value, isLeader: false, isOutdated: false };
     const error = this.#fatalError;
     return error

@@ -12,9 +12,8 @@ import {
 } from '../../base/validation.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT } from '../../engines/tabs/options.ts';
 import { checkPreferVisible } from '../../node/prefer-visible.ts';
-import { cloneValue } from '../service/delegate.ts';
 import { DEFAULT_OPEN_TIMEOUT_MS, METHOD_NAMES } from '../service/handle.ts';
-import type { Definition } from './definition.ts';
+import { cloneInitial, type Definition } from './definition.ts';
 import { environment } from './environment.ts';
 import { Family, registry } from './registry.ts';
 import type { FactoryResult, Shared, SharedFactory, SharedOptions } from './types.ts';
@@ -87,7 +86,7 @@ export function shared(name: string, factory: unknown, options: object = {}): un
   const definition = {
     name,
     factory,
-    initial: cloneValue(initial, 'shared()', 'initial'),
+    initial: cloneInitial(initial),
     idempotent,
     version,
     idleTimeoutMs,

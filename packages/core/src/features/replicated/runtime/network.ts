@@ -4,6 +4,7 @@ import type { FeatureHost } from '../../../node/feature.ts';
 import type { Message } from '../protocol/messages.ts';
 import { parsePacket } from '../protocol/schema.ts';
 import { decodeFrame, type Frame } from '../transfer/frames.ts';
+import { decodeUtf8, encodeUtf8 } from '../transfer/utf8.ts';
 
 export function sendPacket(node: FeatureHost, to: Member, state: string, message: Message): void {
   sendBytes(node, to, encodePacket(state, message));
@@ -14,7 +15,7 @@ export function sendBytes(node: FeatureHost, to: Member, data: Uint8Array): void
 }
 
 export function encodePacket(state: string, message: Message): Uint8Array {
-  const data = INPUTS.get(message) ?? encoder.encode(JSON.stringify([state, message]));
+  const data = INPUTS.get(message) ?? encodeUtf8(JSON.stringify([state, message]));
   // Every follower is sent the same input, and its bytes are kept for some time.
   if (message.type === 'input') INPUTS.set(message, data);
   return data;
@@ -22,7 +23,7 @@ export function encodePacket(state: string, message: Message): Uint8Array {
 
 /** Parses the result of a transfer. @throws if it is not a message about this state. */
 export function decodeMessage(state: string, data: Uint8Array): Message {
-  const [name, message] = parsePacket(decoder.decode(data));
+  const [name, message] = parsePacket(decodeUtf8(data));
   if (name !== state) throw new Error('a transfer contains a message about another state');
   return message;
 }
@@ -34,7 +35,7 @@ export function decodePacket(
   data: Uint8Array,
 ): readonly [state: string, content: Message | Frame] | null {
   try {
-    return decodeFrame(data) ?? parsePacket(decoder.decode(data));
+    return decodeFrame(data) ?? parsePacket(decodeUtf8(data));
   } catch (error) {
     reportViolation(node, from.instance, error);
     return null;
@@ -48,5 +49,3 @@ export function reportViolation(node: FeatureHost, instance: string, error: unkn
 }
 
 const INPUTS = new WeakMap<Message, Uint8Array>();
-const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true });

@@ -1,7 +1,9 @@
 // A frame is a line of JSON followed by raw bytes. Other packets are JSON without a line break.
+
 import * as v from 'valibot';
 import { concat } from '../../../base/bytes.ts';
 import { TRANSFER_KINDS, type TransferKind } from '../protocol/messages.ts';
+import { decodeUtf8, encodeUtf8 } from './utf8.ts';
 
 /** A piece of a large message. Without bytes, it only asks for an acknowledgment. */
 export interface Part {
@@ -39,14 +41,14 @@ export interface Source {
 }
 
 export function encodeFrame(state: string, header: Header, bytes?: Uint8Array): Uint8Array {
-  return concat([encoder.encode(`${JSON.stringify([state, header])}\n`), bytes ?? NO_BYTES]);
+  return concat([encodeUtf8(`${JSON.stringify([state, header])}\n`), bytes ?? NO_BYTES]);
 }
 
 /** Returns `null` if the packet is not a frame. @throws if it is a malformed one. */
 export function decodeFrame(data: Uint8Array): readonly [state: string, frame: Frame] | null {
   const end = data.subarray(0, HEADER_BYTES).indexOf(LINE_FEED);
   if (end < 0) return null;
-  const [state, header] = v.parse(frameSchema, JSON.parse(decoder.decode(data.subarray(0, end))));
+  const [state, header] = v.parse(frameSchema, JSON.parse(decodeUtf8(data.subarray(0, end))));
   return [state, { ...(header as Header), bytes: data.slice(end + 1) }];
 }
 
@@ -60,8 +62,6 @@ export const MAX_SOURCES = 8;
 const HEADER_BYTES = 2048;
 const LINE_FEED = 10;
 const NO_BYTES = new Uint8Array(0);
-const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true });
 
 const integer = v.pipe(v.number(), v.safeInteger());
 const size = v.pipe(integer, v.minValue(0), v.maxValue(MAX_TRANSFER_BYTES));

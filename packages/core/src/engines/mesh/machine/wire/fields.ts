@@ -119,9 +119,8 @@ declare const TextDecoder: new (
   options: { fatal: boolean; ignoreBOM: boolean },
 ) => { decode(bytes: Uint8Array): string };
 
-const encoder = /* @__PURE__ */ new TextEncoder();
-// Rejecting invalid bytes and keeping a leading U+FEFF ensures that distinct ids stay distinct.
-const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Created on first use, or importing Doyen would throw in jsdom, which lacks the class. */
+let decoder: InstanceType<typeof TextDecoder> | undefined;
 
 /** A length-prefixed UTF-8 string. `check` rejects a string by throwing or returning false. */
 export function text(maxBytes: number, check = (_text: string): unknown => true): Field<string> {
@@ -129,12 +128,14 @@ export function text(maxBytes: number, check = (_text: string): unknown => true)
   const size = uint(maxBytes);
   return {
     write: (value) => {
-      if (/\P{ASCII}/u.test(value)) return utf8.write(encoder.encode(value));
+      if (/\P{ASCII}/u.test(value)) return utf8.write(new TextEncoder().encode(value));
       // Most strings are short ASCII names, for which `encode()` costs more than the rest of the message.
       size.write(value.length);
       for (let index = 0; index < value.length; index++) byte.write(value.charCodeAt(index));
     },
     read: () => {
+      // Rejecting invalid bytes and keeping a leading U+FEFF ensures that distinct ids stay distinct.
+      decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
       const value = decoder.decode(utf8.read());
       if (!check(value)) throw new CodecError(`invalid string: "${value.slice(0, 32)}"`);
       return value;
