@@ -1,4 +1,5 @@
 import { DoyenError } from '../base/error.ts';
+import { isStorageDenied } from './denied-storage.ts';
 import { randomKey } from './random-key.ts';
 import { requestDatabase } from './request-database.ts';
 
@@ -8,21 +9,34 @@ import { requestDatabase } from './request-database.ts';
  * which nodes share a device.
  *
  * The key does not identify a user. It changes when site data is cleared or a private window
- * closes, and a cross-site frame may get a different one.
+ * closes, and a cross-site frame may get a different one. A page that is denied storage gets a key
+ * of its own, which lasts until it unloads.
  *
  * @returns The key.
- * @throws {@link DoyenError} `unsupported` if IndexedDB is missing or blocked. The next call tries
+ * @throws {@link DoyenError} `unsupported` if IndexedDB is missing or failing. The next call tries
  * again.
  * @example
  * node.setMeta({ device: await browserKey() });
  */
 export function browserKey(): Promise<string> {
+  return storedBrowserKey().catch((error: DoyenError) => {
+    // After a mere outage, a key of its own would keep this tab apart from the others until it reloads.
+    if (!isStorageDenied(error.cause)) throw error;
+    pageKey ??= randomKey();
+    return pageKey;
+  });
+}
+
+let pageKey: string | undefined;
+
+/** Like `browserKey()`, but also rejects if storage is denied. */
+export function storedBrowserKey(): Promise<string> {
   return new Promise((resolve, reject) => {
     const refuse = (cause: unknown) =>
       reject(
         new DoyenError(
           'unsupported',
-          'browserKey() requires IndexedDB, which is missing or blocked.',
+          'browserKey() requires IndexedDB, which is missing or failing.',
           { cause },
         ),
       );

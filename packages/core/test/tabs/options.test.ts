@@ -119,11 +119,11 @@ it.each([
 it('B4: a browser key fails with an error code when storage is unavailable', async () => {
   await expect(browserKey()).rejects.toMatchObject({ name: 'DoyenError', code: 'unsupported' });
   const open = () => {
-    throw new DOMException('denied', 'SecurityError');
+    throw new DOMException('Connection lost', 'UnknownError');
   };
   vi.stubGlobal('indexedDB', { open });
   try {
-    await expect(browserKey()).rejects.toMatchObject({ cause: { name: 'SecurityError' } });
+    await expect(browserKey()).rejects.toMatchObject({ cause: { name: 'UnknownError' } });
   } finally {
     vi.unstubAllGlobals();
   }

@@ -1,6 +1,7 @@
 import { testDouble } from '../../engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
 import type { DoyenNode } from '../../node/node.ts';
+import { openChannel } from '../../platform/denied-storage.ts';
 import { joinCurrentTabs } from './site-data.ts';
 
 /** How resources reach other tabs. Under `fakeTabs()`, those are in an in-memory browser. */
@@ -12,7 +13,7 @@ export const environment = {
   /** Listens on a BroadcastChannel until `signal` aborts. Fake tabs have no workers to hear from. */
   listen(name: string, listener: (data: unknown) => void, signal: AbortSignal): void {
     if (testDouble.join || signal.aborted) return;
-    const channel = new BroadcastChannel(name);
+    const channel = openChannel(name);
     channel.onmessage = ({ data }) => listener(data);
     signal.addEventListener('abort', () => channel.close());
   },

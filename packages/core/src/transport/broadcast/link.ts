@@ -1,3 +1,4 @@
+import type { PageChannel } from '../../platform/denied-storage.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { isLinkMessage, type LinkMessage, type OpenMessage } from './message.ts';
@@ -11,7 +12,7 @@ export interface LinkHost {
   /** Registers the link under a new, unique key. */
   bind(link: Link): string;
   /** Opens the private channel between this node and `seat`. */
-  openChannel(seat: string): BroadcastChannel;
+  openChannel(seat: string): PageChannel;
   /**
    * Calls `free` once the seat's lock is released, unless `signal` aborts first. Returns `false` if
    * Web Locks are unavailable.
@@ -32,7 +33,7 @@ export class Link {
   readonly seat: string;
   readonly #host: LinkHost;
   readonly #attempt = randomKey();
-  readonly #channel: BroadcastChannel;
+  readonly #channel: PageChannel;
   readonly #end = new AbortController();
   #key: string | null = null;
   #theirAttempt: string | null = null;

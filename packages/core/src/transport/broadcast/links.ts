@@ -1,3 +1,4 @@
+import { openChannel, type PageChannel } from '../../platform/denied-storage.ts';
 import { hold, LockNames, type Locks, whenFree } from '../../platform/locks.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { Link, type LinkHost } from './link.ts';
@@ -36,7 +37,7 @@ export class Links implements LinkHost {
   /** By seat. */
   readonly #links = new Map<string, Link>();
   readonly #byKey = new Map<string, Link>();
-  #lobby: BroadcastChannel | null = null;
+  #lobby: PageChannel | null = null;
   #locks: Locks | null;
   #release: (() => void) | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -92,7 +93,7 @@ export class Links implements LinkHost {
     return key;
   }
 
-  openChannel(seat: string): BroadcastChannel {
+  openChannel(seat: string): PageChannel {
     // Both ends derive the same name, which is unique to the pair.
     const ends = [this.#seat, seat].sort().map(encodeURIComponent);
     return this.#channel(`link/${ends.join('/')}`);
@@ -201,8 +202,8 @@ export class Links implements LinkHost {
     this.handler.discovery(pending);
   }
 
-  #channel(name: string): BroadcastChannel {
-    return new this.#options.BroadcastChannel(`${this.#options.root}/${name}`);
+  #channel(name: string): PageChannel {
+    return openChannel(`${this.#options.root}/${name}`, this.#options.BroadcastChannel);
   }
 }
 

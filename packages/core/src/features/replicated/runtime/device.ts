@@ -1,5 +1,5 @@
 import type { FeatureHost } from '../../../node/feature.ts';
-import { browserKey } from '../../../platform/browser-key.ts';
+import { storedBrowserKey } from '../../../platform/browser-key.ts';
 import { shortHash } from '../value/hash.ts';
 
 /**
@@ -16,7 +16,7 @@ export async function identifyDevice({
   if (topology.device !== undefined) return topology.device;
   const key = await new Promise<string | null>((resolve) => {
     const cancel = host.timer(() => resolve(null), BROWSER_KEY_MS);
-    browserKey()
+    storedBrowserKey()
       .then(resolve, () => resolve(null))
       .finally(cancel);
   });

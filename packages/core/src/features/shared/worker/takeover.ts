@@ -1,4 +1,5 @@
 import { withResolvers } from '../../../base/promise.ts';
+import { openChannel, type PageChannel } from '../../../platform/denied-storage.ts';
 import { watchStorage } from '../sentinel.ts';
 import { guardFiles } from './guard-files.ts';
 import { guardIndexedDb } from './guard-indexed-db.ts';
@@ -30,7 +31,7 @@ class Takeover {
   readonly #name: string;
   readonly #epoch: number;
   readonly #listener: TakeoverListener;
-  readonly #channel: BroadcastChannel;
+  readonly #channel: PageChannel;
   readonly #lifetime = new AbortController();
   /** Each settles once its lock has been released, or is no longer requested. */
   readonly #lockRequests: Promise<unknown>[] = [];
@@ -45,7 +46,7 @@ class Takeover {
     this.#name = `doyen-worker/${cluster}`;
     this.#epoch = epoch;
     this.#listener = listener;
-    this.#channel = new BroadcastChannel(this.#name);
+    this.#channel = openChannel(this.#name);
   }
 
   async run(): Promise<void> {
