@@ -57,3 +57,40 @@ it('B8c: a new database is announced even if its creator is terminated before it
   request.onupgradeneeded();
   expect(posted).toEqual([[SENTINEL, createObjectStore.mock.lastCall?.[0]]]);
 });
+
+it.each([
+  { error: 'UnknownError', later: 'before', clearings: [0, 0] },
+  { error: 'UnknownError', later: 'after', clearings: [0, 1] },
+  { error: 'SecurityError', later: 'before', clearings: [1, 1] },
+])(
+  'B8d: an outage is a logout only if data is gone or blocked (%j)',
+  ({ error, later, clearings }) => {
+    vi.useFakeTimers();
+    onTestFinished(() => {
+      forgetSentinel();
+      vi.useRealTimers();
+      vi.unstubAllGlobals();
+    });
+    const database = { objectStoreNames: ['before'], close: vi.fn(), onclose: () => undefined };
+    const request = { result: database, onsuccess: () => undefined };
+    const open = vi.fn(() => request);
+    vi.stubGlobal('indexedDB', { open });
+    const onCleared = vi.fn();
+    watchStorage(onCleared);
+    request.onsuccess();
+
+    open.mockImplementation(() => {
+      throw new DOMException('Cannot open', error);
+    });
+    database.onclose();
+    vi.advanceTimersByTime(60_000);
+    const duringOutage = onCleared.mock.calls.length;
+
+    database.objectStoreNames = [later];
+    request.onsuccess = () => undefined;
+    open.mockReturnValue(request);
+    vi.advanceTimersByTime(60_000);
+    request.onsuccess();
+    expect([duringOutage, onCleared.mock.calls.length]).toEqual(clearings);
+  },
+);

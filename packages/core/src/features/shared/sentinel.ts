@@ -1,3 +1,4 @@
+import { isStorageDenied } from '../../platform/denied-storage.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import { requestDatabase } from '../../platform/request-database.ts';
 
@@ -49,11 +50,11 @@ class Sentinel {
       request.onerror = (event) => {
         // Firefox would also report this as an uncaught error.
         event.preventDefault();
-        this.#onFailed(failures);
+        this.#onFailed(failures, request.error);
       };
     } catch (error) {
       if (!(error instanceof DOMException)) throw error;
-      this.#onFailed(failures);
+      this.#onFailed(failures, error);
     }
   }
 
@@ -84,10 +85,11 @@ class Sentinel {
     if (id !== this.#id) this.#onCleared();
   }
 
-  #onFailed(failures: number): void {
-    // The data is out of reach, as after clearing and blocking it, and a logout must not be missed.
-    if (failures >= MAX_RECONNECTS && this.#id !== undefined) return this.#onCleared();
-    // Storage that has failed from the start has nothing to clear yet, but may begin to work.
+  #onFailed(failures: number, error: unknown): void {
+    // Data that was cleared and then blocked can never be checked, and a logout must not be missed.
+    if (failures >= MAX_RECONNECTS && this.#id !== undefined && isStorageDenied(error))
+      return this.#onCleared();
+    // Taking an outage for a logout would drop the value. The id shows which it was once storage works.
     const delayMs = RECONNECT_MS * 2 ** Math.min(failures, MAX_RECONNECTS);
     setTimeout(() => this.#connect(failures + 1), delayMs);
   }
