@@ -36,6 +36,11 @@ import { StateClock } from './state-clock.ts';
  */
 export class Replica {
   readonly client: ActionClient;
+  /**
+   * False while this tab cannot open the browser's journal. As coordinator it would block the tabs that
+   * can, so one of them stands in. Unlike after a disqualification, its own calls carry on (R20b).
+   */
+  hasStorage = true;
   readonly #env: Environment;
   readonly #directory: ReplicaDirectory;
   readonly #mode: Mode;
@@ -225,8 +230,9 @@ export class Replica {
   }
 
   poll(): void {
+    const canCoordinate = this.hasStorage && !this.#disqualification;
     // The user is known only once the device is, and the application can change it.
-    this.#directory.advertise(this.#disqualification ? null : this.#definition.version);
+    this.#directory.advertise(canCoordinate ? this.#definition.version : null);
     const leader = this.#leader;
     if (leader && this.#shouldCoordinate) this.#coordinate(leader);
     else this.#coordinator = null;
@@ -390,6 +396,7 @@ export class Replica {
     if (this.failure) return this.failure.message.replace(/\.$/, '');
     if (!this.#leader) return 'The cluster has no leader';
     const coordinator = this.#chosenCoordinator;
+    if (!coordinator && !this.hasStorage) return this.#mode.stallHint;
     const { version } = this.#definition;
     if (!coordinator || (this.#directory.profileOf(coordinator)?.version ?? version) < version)
       return `No candidate has called replicated() with version ${version} of this state`;

@@ -66,7 +66,7 @@ export class ReplicaDriver implements Environment {
   readonly #node: FeatureHost;
   readonly #transfers: Transfers;
   readonly #ownStorage: Storage;
-  readonly #sharedStorage: Storage | null;
+  readonly #sharedStorage: JournalStorage | null;
   readonly #departed: ReadonlySet<string>;
   readonly #copies: Copies | null;
   #definition: Definition;
@@ -118,6 +118,8 @@ export class ReplicaDriver implements Environment {
       if (!this.replica.current)
         this.#bestProgress = Math.max(this.#bestProgress, this.#downloadProgress ?? 0);
       this.replica.poll();
+      // Only a coordinator sends requests to the journal, so this tab would never notice its return.
+      if (!this.replica.hasStorage) this.#sharedStorage?.reopen();
       this.#savedCopies?.correctSkew(this.#skewMs);
       this.listener?.onUpdate();
       const { failure } = this.replica;
@@ -397,7 +399,7 @@ export class ReplicaDriver implements Environment {
     });
   }
 
-  #createSharedStorage(open: (key: string) => Journal): Storage {
+  #createSharedStorage(open: (key: string) => Journal): JournalStorage {
     return new JournalStorage({
       open: () => open(`${this.#node.cluster}\n${this.name}`),
       createVoter: () => SHARED_STORAGE,
@@ -405,6 +407,11 @@ export class ReplicaDriver implements Environment {
       onStored: (request, state) =>
         this.receive(SHARED_STORAGE, replyTo(request as Request, state)),
       onInvalid: this.#onInvalid,
+      onOpenAttempt: (isOpen) => {
+        if (isOpen && this.replica.hasStorage) return;
+        this.replica.hasStorage = isOpen;
+        this.loop.schedule();
+      },
       onFull: ({ ballot, sequence }, { message }) =>
         this.receive(SHARED_STORAGE, {
           type: 'full',

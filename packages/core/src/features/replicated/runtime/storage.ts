@@ -45,6 +45,8 @@ export interface JournalStorageOptions extends StorageListener {
   now(): number;
   /** Replaces `onStored()` for an uncommitted step that exceeds the quota. The journal keeps its vote. */
   onFull?(request: Message<'accept'>, cause: Error): void;
+  /** Called after every attempt to open the journal. */
+  onOpenAttempt?(isOpen: boolean): void;
   /** Called once per outage. */
   onFailure(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void;
 }
@@ -63,7 +65,7 @@ type Entry =
  */
 export class JournalStorage implements Storage {
   readonly #options: JournalStorageOptions;
-  readonly #queue: Write[] = [];
+  readonly #queue: (Write | 'reopen')[] = [];
   #state = emptyAcceptor(null);
   #journal: Journal | null = null;
   #reopenAt = -Infinity;
@@ -80,9 +82,14 @@ export class JournalStorage implements Storage {
   }
 
   /** A request that does not fit is dropped, like a lost message. */
-  submit(request: Write): void {
+  submit(request: Write | 'reopen'): void {
     if (this.#queue.length >= MAX_QUEUED_WRITES) return;
     if (this.#queue.push(request) === 1) this.#drained = this.#drain();
+  }
+
+  /** Retries a failed journal without waiting for a request. */
+  reopen(): void {
+    if (this.#queue.length === 0) this.submit('reopen');
   }
 
   close(): void {
@@ -99,9 +106,11 @@ export class JournalStorage implements Storage {
 
   async #drain(): Promise<void> {
     for (let request = this.#queue[0]; request && !this.#isClosed; request = this.#queue[0]) {
-      if (!this.#journal && this.#options.now() >= this.#reopenAt)
+      if (!this.#journal && this.#options.now() >= this.#reopenAt) {
         await this.#load().catch(this.#fail);
-      await this.#apply(request);
+        this.#options.onOpenAttempt?.(this.#journal !== null);
+      }
+      if (request !== 'reopen') await this.#apply(request);
       await this.#compactIfDue().catch(this.#onCompactionFailed);
       this.#queue.shift();
     }
