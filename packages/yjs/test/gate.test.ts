@@ -231,6 +231,18 @@ describe('guests', () => {
     expect(guard.counts).toMatchObject({ leaders: 1, guests: 0 });
   });
 
+  test('Y7c: the newest guest is promoted, and then fences older leaders', () => {
+    const { guard, connect } = open();
+    const leader = connect({ epoch: 5, holder: 'c' });
+    connect({ epoch: 3, holder: 'a', guest: true });
+    const newest = connect({ epoch: 4, holder: 'b', guest: true });
+    leader.end(4000);
+    expect(guard.counts).toMatchObject({ leaders: 1, guests: 1 });
+    expect(connect({ epoch: 3, holder: 'a' }).closed?.code).toBe(4409);
+    newest.end();
+    expect(guard.counts).toMatchObject({ leaders: 0, guests: 1, remembered: 1 });
+  });
+
   test('Y7: guests beyond maxGuests are rejected with 4429', () => {
     const { connect } = open({ maxGuests: 1 });
     connect({ epoch: 5, holder: 'b' });

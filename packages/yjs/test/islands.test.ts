@@ -66,6 +66,19 @@ test('Y7: with fallback, one side connects as a guest and both converge', async 
   expect(cluster.gate?.counts).toMatchObject({ leaders: 1, guests: 0 });
 });
 
+test('Y7c: a guest becomes the leader without reconnecting once the other side has gone', async () => {
+  const cluster = await start({ fallback: true });
+  const { old, others } = await divide(cluster);
+  await cluster.sim.runUntil(() => cluster.gate?.counts.guests === 1 && old.provider.synced);
+  const [socket] = cluster.wires.of(old.id);
+  for (const { id } of others) cluster.crash(id);
+  await cluster.sim.run(5_000);
+  expect(cluster.gate?.counts).toMatchObject({ leaders: 0, guests: 1, remembered: 1 });
+  await cluster.sim.run(25_000);
+  expect(cluster.gate?.counts).toMatchObject({ leaders: 1, guests: 0, remembered: 0 });
+  expect(cluster.wires.of(old.id)[0]).toBe(socket);
+});
+
 test('Y7: without fallback, the sides alternate slowly and lose no edits', async () => {
   const cluster = await start();
   await divide(cluster);

@@ -7,6 +7,8 @@ import { Storm } from './storm.ts';
 const FIRST = Number(process.env['DOYEN_YJS_SEED'] ?? 1);
 const COUNT = 2 * SCHEDULES;
 const SEEDS = Array.from({ length: COUNT }, (_, at) => FIRST + at);
+/** In seed 100, the only remaining leader is connected as a guest (Y7c). */
+const PINNED_SEEDS = [100];
 
 const labs: ProviderCluster[] = [];
 afterEach(() => {
@@ -27,7 +29,7 @@ function clientsIn(awareness: Awareness): string {
   return String([...awareness.getStates().keys()].sort());
 }
 
-test.each(SEEDS)(
+test.each([...new Set([...SEEDS, ...PINNED_SEEDS])])(
   'Y2, Y3, Y4: all replicas converge after random faults (seed %d)',
   async (seed) => {
     const { cluster, weather } = await storm(seed, { fallback: seed % 2 === 0 });

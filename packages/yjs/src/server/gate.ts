@@ -205,9 +205,8 @@ export class Gate<
     slot.leader = null;
     slot.since = performance.now();
     // The cluster has ended, and the next one with this name restarts its epochs.
-    if (isLast) slot.mark = null;
+    if (isLast) this.#forgetMark(key, slot);
     else this.#vacant.set(key, slot);
-    this.#drop(key, slot);
     this.#evict();
   }
 
@@ -217,14 +216,16 @@ export class Gate<
       socket.close(CLOSE.crowded, 'too many guests');
       return false;
     }
-    if (former) dismiss(former, CLOSE.replaced, 'replaced');
+    if (former) dismiss(former.socket, CLOSE.replaced, 'replaced');
     else this.#guests += 1;
-    slot.guests.set(token.holder, socket);
-    socket.on('close', () => {
-      if (slot.guests.get(token.holder) !== socket) return;
+    slot.guests.set(token.holder, { token, socket });
+    socket.on('close', (code) => {
+      // Marks expire lazily. Without this, a guest that is due for promotion would leave no mark behind.
+      this.#evict();
+      this.#onLeaderClose(key, slot, { socket, isLast: code === CLOSE.last });
+      if (slot.guests.get(token.holder)?.socket !== socket) return;
       slot.guests.delete(token.holder);
       this.#guests -= 1;
-      this.#drop(key, slot);
     });
     return true;
   }
@@ -236,13 +237,22 @@ export class Gate<
     for (const [key, slot] of this.#vacant) {
       if (this.#vacant.size <= maxRooms && now - slot.since < rememberMs) return;
       this.#vacant.delete(key);
-      slot.mark = null;
-      this.#drop(key, slot);
+      this.#forgetMark(key, slot);
     }
   }
 
-  #drop(key: string, { mark, leader, guests }: Slot): void {
-    if (mark === null && leader === null && guests.size === 0) this.#slots.delete(key);
+  /**
+   * Promotes the newest guest, or deletes the slot if it has none (Y7c). A sole leader that stayed a guest
+   * would have no mark, so the gate would admit older leaders beside it and never close it for a newer one.
+   */
+  #forgetMark(key: string, slot: Slot): void {
+    const [newest] = [...slot.guests.values()].sort((a, b) => b.token.epoch - a.token.epoch);
+    if (!newest) return void this.#slots.delete(key);
+    slot.guests.delete(newest.token.holder);
+    slot.mark = newest.token;
+    slot.leader = newest.socket;
+    this.#guests -= 1;
+    this.#leaders += 1;
   }
 
   #refusal({ mark, leader, since }: Slot, verdict: 'stale' | 'conflict'): string {
@@ -268,7 +278,7 @@ interface Slot {
   mark: FencingToken | null;
   leader: GateSocket | null;
   /** By holder. */
-  readonly guests: Map<string, GateSocket>;
+  readonly guests: Map<string, Arrival>;
   /** When the leader's connection ended. */
   since: number;
 }
