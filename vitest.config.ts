@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
 import { PROJECTS, type Suite } from './scripts/suites.mjs';
-import { SCHEDULES } from './test-support/fault-schedules/schedule-count.ts';
+import { BATCH, SCHEDULES } from './test-support/fault-schedules/schedule-count.ts';
 
 /** These projects test the built packages, so they do not inherit the settings of the root. */
 const END_TO_END = ['examples', 'pglite', 'pack'];
@@ -38,6 +38,7 @@ export function workerSettings({
     execArgv: ['--min-semi-space-size=16', '--trace-sigint'],
     setupFiles: [
       source('test-support/register-worker.ts'),
+      ...(BATCH > 0 ? [source('test-support/report-batch.ts')] : []),
       ...(isolate ? [] : [source('test-support/guard-shared-worker.ts')]),
       ...[setupFiles].flat(),
     ],

@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
-  # The nightly run searches many more random fault schedules.
+  # The nightly run searches many more random fault schedules, with new seeds every day.
   schedule:
     - cron: "17 3 * * *"
 
@@ -22,12 +22,17 @@ jobs:
     timeout-minutes: 5
     outputs:
       suites: ${{ steps.list.outputs.suites }}
+      batch: ${{ steps.seeds.outputs.batch }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - id: list
         run: echo "suites=$(node scripts/matrix.mjs)" >> "$GITHUB_OUTPUT"
+      # Chosen here, so that rerunning a failed job on a later day keeps its seeds.
+      - id: seeds
+        if: github.event_name == 'schedule'
+        run: echo "batch=$(( $(date +%s) / 86400 * 32 ))" >> "$GITHUB_OUTPUT"
 
   test:
     name: ${{ matrix.name }}
@@ -49,5 +54,6 @@ jobs:
       - run: .ci/run ${{ matrix.name }}
         env:
           DOYEN_SCHEDULES: ${{ github.event_name == 'schedule' && '32' || '1' }}
+          DOYEN_BATCH: ${{ needs.plan.outputs.batch || '0' }}
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { heapBytes } from '../../bench/heap.mjs';
-import { SCHEDULES } from '../fault-schedules/schedule-count.ts';
+import { BATCH, SCHEDULES } from '../fault-schedules/schedule-count.ts';
 import { Attacker, type Target } from './attacker.ts';
 import { Dice } from './dice.ts';
 
-const SEED = 1;
+const SEED = 1 + BATCH;
 /** Allows for late JIT compilation. It does not scale, so longer runs find smaller leaks. */
 const MAX_GROWTH_BYTES = 2_000_000;
 /** This share of the messages compiles most code and fills the bounded tables. */

@@ -1,12 +1,9 @@
 import { afterEach, expect, test } from 'vitest';
 import type { Awareness } from 'y-protocols/awareness';
-import { SCHEDULES } from '../../../test-support/fault-schedules/schedule-count.ts';
+import { seeds } from '../../../test-support/fault-schedules/schedule-count.ts';
 import { ProviderCluster, type ProviderClusterOptions } from './provider-cluster.ts';
 import { Storm } from './storm.ts';
 
-const FIRST = Number(process.env['DOYEN_YJS_SEED'] ?? 1);
-const COUNT = 2 * SCHEDULES;
-const SEEDS = Array.from({ length: COUNT }, (_, at) => FIRST + at);
 /** In seed 100, the only remaining leader is connected as a guest (Y7c). */
 const PINNED_SEEDS = [100];
 
@@ -29,7 +26,7 @@ function clientsIn(awareness: Awareness): string {
   return String([...awareness.getStates().keys()].sort());
 }
 
-test.each([...new Set([...SEEDS, ...PINNED_SEEDS])])(
+test.each([...new Set([...seeds(2), ...PINNED_SEEDS])])(
   'Y2, Y3, Y4: all replicas converge after random faults (seed %d)',
   async (seed) => {
     const { cluster, weather } = await storm(seed, { fallback: seed % 2 === 0 });
@@ -56,11 +53,8 @@ test.each([...new Set([...SEEDS, ...PINNED_SEEDS])])(
   },
 );
 
-test.each(SEEDS.slice(0, COUNT / 4))(
-  'Y2: all replicas converge without a server (seed %d)',
-  async (seed) => {
-    const { cluster, weather } = await storm(seed, { hasServer: false });
-    await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 120_000 });
-    expect(weather.misplaced(), cluster.shown()).toEqual([]);
-  },
-);
+test.each(seeds(1))('Y2: all replicas converge without a server (seed %d)', async (seed) => {
+  const { cluster, weather } = await storm(seed, { hasServer: false });
+  await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 120_000 });
+  expect(weather.misplaced(), cluster.shown()).toEqual([]);
+});

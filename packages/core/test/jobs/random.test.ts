@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { recordSeed, searchOrder } from '../../../../test-support/fault-schedules/mutant-seeds.ts';
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../sim/failures.ts';
 import { MUTANTS } from './mutants.ts';
 import { MODES, PROFILE_COUNT, runSchedule } from './schedule.ts';
@@ -16,7 +16,7 @@ const SEARCHED_SEEDS = process.env['DOYEN_RECORD_SEEDS'] ? 20 * PROFILE_COUNT : 
 describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, () => {
   it.each(MODES)('J1, J2, J3, J4: one member runs it after the last fault (%s)', async (mode) => {
     const problems: string[] = [];
-    for (let seed = 1; seed <= 3 * PROFILE_COUNT * SCHEDULES; seed += 1)
+    for (const seed of seeds(3 * PROFILE_COUNT))
       problems.push(...(await runSchedule(mode, seed)).problems);
     expect(problems).toEqual([]);
   });

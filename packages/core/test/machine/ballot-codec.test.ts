@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { BATCH, SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   decodeBallot,
   encodeBallot,
@@ -113,7 +113,7 @@ describe('ballot codec', () => {
   });
 
   it('M11: mutated bytes either decode without growing or throw CodecError', () => {
-    const random = seededRandom(1, 0);
+    const random = seededRandom(1 + BATCH, 0);
     const wholes = fc.sample(ballots, { numRuns: 200, seed: 3 }).map(encodeBallot);
     let taken = 0;
     for (let round = 0; round < 20_000 * SCHEDULES; round++) {
@@ -121,7 +121,7 @@ describe('ballot codec', () => {
       taken += Number(isTaken(mutated(whole, random)));
     }
     expect(taken).toBeGreaterThan(1000);
-    expect(taken).toBeLessThan(90_000);
+    expect(taken).toBeLessThan(18_000 * SCHEDULES);
   });
 });
 

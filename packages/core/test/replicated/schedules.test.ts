@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { SCHEDULES, seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { buildReplicated } from './schedules/build.ts';
 import { PROFILE_NAMES, PROFILES } from './schedules/profiles.ts';
 import { runSchedule } from './schedules/run-schedule.ts';
@@ -9,8 +9,8 @@ const build = await buildReplicated();
 describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
   it.each(PROFILE_NAMES)('%s keeps its guarantees', async (profile) => {
     // Devices have the most profiles, and the longest schedules.
-    const seeds = PROFILES[profile].mode === 'devices' ? Math.max(2, SCHEDULES) : 2 * SCHEDULES;
-    for (let seed = 1; seed <= seeds; seed++) {
+    const perBatch = PROFILES[profile].mode === 'devices' ? 1 : 2;
+    for (const seed of seeds(perBatch, { minCount: 2 })) {
       const { history } = await runSchedule(build, profile, seed);
       expect(history.violations, `npm run sim:replicated -- --replay ${profile}:${seed}`).toEqual(
         [],

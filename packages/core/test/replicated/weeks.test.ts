@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { SCHEDULES, seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { buildReplicated, type Edit } from './schedules/build.ts';
-import { range } from './story.ts';
 import type { App } from './weeks/apps.ts';
 import { runWeek } from './weeks/week.ts';
 
 const build = await buildReplicated();
-const SEEDS = range(3 * SCHEDULES).map((at) => at + 1);
+const SEEDS = seeds(3);
 
 // The limits keep a check that rejects everything from passing.
 test.each<[App, number]>([

@@ -1,6 +1,6 @@
 // CPU-bound work stalls its own node. That alone must not restart the work in a loop.
 import { describe, expect, it } from 'vitest';
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { highestId, oldestNode } from '../../src/engines/mesh/machine/election/strategy.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 import {
@@ -87,11 +87,11 @@ describe('in quorum mode', () => {
   const election = () => quorum({ voters: ['n1', 'n2', 'n3'] });
 
   it.each([1500, 1900, 2500])('E8, Q6: work that computes for %d ms runs once', async (ms) => {
-    for (let seed = 1; seed <= 6 * SCHEDULES; seed++) {
+    for (const seed of seeds(6)) {
       const sim = simulate({ seed, nodes: 3, election });
-      const { runs, ends } = employ(sim, ms, seed * 37);
+      const { runs, ends } = employ(sim, ms, (seed % 200) * 37);
       await sim.run(60_000);
-      expect([runs.length, ends]).toEqual([1, []]);
+      expect([runs.length, ends], `seed ${seed}`).toEqual([1, []]);
       expect(sim.node(runs[0] as string).leadership.isSelf).toBe(true);
     }
   });

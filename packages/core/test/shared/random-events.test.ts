@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { TIMEOUT_MS } from '../sim/failures.ts';
 import { simulateFeed } from './simulated-feed.ts';
 
-const SEEDS = Array.from({ length: 12 * SCHEDULES }, (_, index) => index + 1);
+const SEEDS = seeds(12);
 
 it.each(SEEDS)(
   'H14, H15: under random faults, events follow one another or a gap (seed %i)',

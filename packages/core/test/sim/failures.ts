@@ -1,4 +1,4 @@
-import { SCHEDULES } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { runSchedule } from '../../../../test-support/fault-schedules/schedule-run.ts';
 
 /**
@@ -7,16 +7,15 @@ import { runSchedule } from '../../../../test-support/fault-schedules/schedule-r
  */
 export async function failures(options: {
   readonly nodes: number;
-  readonly from: number;
   readonly count: number;
   /** Use quorum mode and also inject storage faults. */
   readonly voting?: boolean;
   /** The nodes are tabs of one browser. */
   readonly tabs?: boolean;
 }): Promise<string[]> {
-  const { nodes, from, voting = false, tabs = false } = options;
+  const { nodes, voting = false, tabs = false } = options;
   const failed: string[] = [];
-  for (let seed = from; seed < from + options.count * SCHEDULES; seed += 1) {
+  for (const seed of seeds(options.count)) {
     const { error } = await runSchedule({ seed, nodes, forMs: 60_000, voting, tabs });
     if (error !== null) failed.push(error.message.split('\n').slice(0, 2).join('; '));
   }

@@ -1,7 +1,7 @@
 // To replay one schedule and print its trace:
 //   DOYEN_REPLAY=mesh:17 npx vitest run service/random
 import { describe, expect, it } from 'vitest';
-import { SCHEDULES } from '../../../../../test-support/fault-schedules/schedule-count.ts';
+import { seeds } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../../sim/failures.ts';
 import type { History } from './history.ts';
 import { COMBINATIONS, ENGINES, type Plan, planFor } from './plan.ts';
@@ -36,7 +36,7 @@ describe.skipIf(REPLAY)('services and state under random faults', { timeout: TIM
   it.each(ENGINES)('L2, L3, L4, L5, L6, L7, L9, H6: every guarantee holds (%s)', async (engine) => {
     const failures: string[] = [];
     const uncovered = new Set(REQUIRED_COVERAGE);
-    for (let seed = 1; seed <= COMBINATIONS * SCHEDULES; seed += 1) {
+    for (const seed of seeds(COMBINATIONS)) {
       const plan = planFor(engine, seed);
       const history = await runSchedule(plan);
       failures.push(...report(plan, history));
