@@ -82,6 +82,7 @@ export const PROJECTS = [
       'demo/test/sync-server.test.ts',
       'packages/core/test/conformance/platform.test.ts',
       'packages/core/test/fence/{guard,http-fence}.test.ts',
+      'packages/core/test/formats/{names,stored}.test.ts',
       'packages/core/test/jobs/page.test.ts',
       'packages/core/test/node/{import,system-host}.test.ts',
       'packages/core/test/shared/frameworks.test.ts',
