@@ -5,7 +5,8 @@ import type { App } from './weeks/apps.ts';
 import { runWeek } from './weeks/week.ts';
 
 const build = await buildReplicated();
-const SEEDS = seeds(3);
+// The first three always run, because a few other weeks may not contain a single conflict.
+const SEEDS = [...new Set([1, 2, 3, ...seeds(3)])];
 
 // The limits keep a check that rejects everything from passing.
 test.each<[App, number]>([

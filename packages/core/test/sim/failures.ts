@@ -1,4 +1,4 @@
-import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
+import { SCHEDULES, seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { runSchedule } from '../../../../test-support/fault-schedules/schedule-run.ts';
 
 /**
@@ -22,5 +22,5 @@ export async function failures(options: {
   return failed;
 }
 
-/** Only guards against hangs: even ten times as many seeds take a minute or two on one core. */
-export const TIMEOUT_MS = 600_000;
+/** Only guards against hangs: the slowest batch of seeds takes half a minute on a busy machine. */
+export const TIMEOUT_MS = 60_000 * Math.max(10, SCHEDULES);
