@@ -56,7 +56,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     }),
     group('In your app', 'guide', {
       'choosing-an-api': 'Choosing an API',
-      frameworks: 'React, Next.js, Svelte and Vue',
+      frameworks: 'React, Svelte, Vue and Angular',
       lifecycle: 'Logout, hot reload and deploys',
       testing: 'Testing',
       troubleshooting: 'Troubleshooting',
