@@ -90,6 +90,7 @@ export class Application {
     const id = observer.onCall();
     if (action === 'fail') world.history.withoutEffect.add(id);
     if (action === 'buy') world.history.seats.set(id, Math.floor(world.sim.now / SEAT_MS));
+    const eventCount = this.node.events.length;
     try {
       const isLarge = action === 'add' && world.has('slow') && world.chance(0.08);
       const input = isLarge
@@ -102,7 +103,7 @@ export class Application {
       return true;
     } catch (error) {
       if ((error as Error).message === `taken ${id}`) observer.onRefusal(id);
-      else this.#onError(id, error as Error);
+      else if (!this.#isGivenUp(error as Error, eventCount)) this.#onError(id, error as Error);
       return false;
     } finally {
       observer.pending.delete(id);
@@ -141,6 +142,17 @@ export class Application {
     const controller = new AbortController();
     world.later(this.node, timeoutMs, () => controller.abort(ABORTED));
     return { signal: controller.signal };
+  }
+
+  /** R7a: a call may give up, but only once it has seen two leaders go. */
+  #isGivenUp({ message }: Error, eventCount: number): boolean {
+    const losses = this.node.events
+      .slice(eventCount)
+      .filter(({ type, previous }) => type === 'change' && previous);
+    // The changes that a lying election invents are not among the node's events.
+    return (
+      message.includes('was not sent again') && (losses.length >= 2 || this.#world.has('lying'))
+    );
   }
 
   #onError(id: string, { code = '', message }: Error & { code?: string }): void {
