@@ -7,7 +7,7 @@ type Message = { topic: string; text: string };
 
 /** Runs in the leading tab only, once per connection. */
 async function connect(context: SharedContext<undefined, Message & { isReplay: boolean }>) {
-  const { key, emit, resumed, sleep, fail, signal } = context;
+  const { key, emit, sleep, fail, signal } = context;
   // Every leader resumes the same session, so the broker queues what arrives between connections.
   const clientId = `${await browserKey()}-${key}`;
   signal.throwIfAborted();
@@ -15,7 +15,6 @@ async function connect(context: SharedContext<undefined, Message & { isReplay: b
   const client = mqtt.connect(url, { clientId, clean: false, keepalive: 10, reconnectPeriod: 0 });
   let hasSubscribed = false; // before that, some brokers flag queued messages as retained
   client.on('packetreceive', (packet) => {
-    if (packet.cmd === 'connack' && packet.sessionPresent) resumed();
     if (packet.cmd === 'suback') hasSubscribed = true;
   });
   client.on('message', (topic, payload, { retain }) => {
@@ -28,11 +27,11 @@ async function connect(context: SharedContext<undefined, Message & { isReplay: b
 
   const filters: string[] = [];
   return {
-    /** Stays subscribed while a tab reads this stream, which has no items. */
+    /** Stays subscribed while a tab reads this stream, whose one item confirms it. */
     hold: (filter: string) =>
-      eventStream((_, reject) => {
+      eventStream((confirm, reject) => {
         filters.push(filter);
-        client.subscribeAsync(filter, { qos: 1 }).catch(reject);
+        client.subscribeAsync(filter, { qos: 1 }).then(confirm, reject);
         return () => {
           filters.splice(filters.indexOf(filter), 1);
           // The wait keeps the subscription through a reload or a handover.
@@ -54,23 +53,25 @@ export async function follow(
   listener: (message: Message) => void,
   { onGap, ...options }: { onGap(): void; signal?: AbortSignal },
 ) {
-  const seen = new Set<string>();
-  const stop = broker(user).listen(
-    ({ topic, text, isReplay }) => {
-      // The broker replays the retained message whenever any tab subscribes.
-      if (!matches(filter, topic) || (isReplay && seen.has(topic))) return;
-      seen.add(topic);
-      listener({ topic, text });
+  const latest = new Map<string, string>();
+  const current = new Set<string>(); // the topics that have had a message since the last gap
+  function receive({ topic, text, isReplay }: Message & { isReplay: boolean }) {
+    // The broker replays the retained message whenever any tab subscribes.
+    const isRepeat = isReplay && (current.has(topic) || latest.get(topic) === text);
+    current.add(topic);
+    if (isRepeat || !matches(filter, topic)) return;
+    latest.set(topic, text);
+    listener({ topic, text });
+  }
+  const stop = broker(user).listen(receive, {
+    onGap: () => {
+      current.clear();
+      onGap();
     },
-    {
-      onGap: () => {
-        seen.clear();
-        onGap();
-      },
-    },
-  );
+  });
   try {
-    for await (const _ of broker(user).api.hold(filter, options));
+    let count = 0; // a broker that has lost the session also drops messages until this resubscribes
+    for await (const _ of broker(user).api.hold(filter, options)) if (count++ > 0) onGap();
   } finally {
     stop();
   }

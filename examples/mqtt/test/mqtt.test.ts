@@ -87,6 +87,18 @@ it('a tab that is paused while the leader closes is told, and carries on', async
   await paused.getByRole('listitem').getByText('after').waitFor();
 });
 
+it('a retained QoS 0 message that is published during a reconnect arrives, after a gap', async () => {
+  const { broker, tabs } = await start();
+  const [page] = (await tabs.open(1)) as [Page];
+  await say(page, 'closed');
+  const [client] = Object.values<{ close(done: unknown): void }>(Reflect.get(broker, 'clients'));
+  await new Promise((resolve) => client?.close(resolve));
+  const packet = { cmd: 'publish', topic: 'general', payload: 'open', dup: false } as const;
+  await new Promise((resolve) => broker.publish({ ...packet, qos: 0, retain: true }, resolve));
+  await expect.poll(() => page.locator('li').last().textContent(), PATIENTLY).toBe('open');
+  await page.getByText('may have missed').waitFor();
+});
+
 it('the session drops a topic once no tab follows it', async () => {
   const { broker, tabs } = await start();
   const dropped: string[] = [];
