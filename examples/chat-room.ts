@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { IncomingHttpHeaders, RequestListener } from 'node:http';
+import type { IncomingMessage, RequestListener } from 'node:http';
 
 export interface Draft {
   readonly topic: string;
@@ -19,6 +19,8 @@ export interface Cursor {
 
 /** Stands in for the database and login behind each chat server. It knows nothing about tabs. */
 export class ChatRoom {
+  /** Whose login the cookie is. */
+  user = 'ada';
   readonly #history = new Map<string, Message>();
   readonly #readers = new Set<{ topic: string; deliver: (message: Message) => void }>();
   #token: string | undefined;
@@ -48,7 +50,13 @@ export class ChatRoom {
     response.writeHead(204, { 'set-cookie': `token=${this.#token}; Path=/; HttpOnly` }).end();
   };
 
-  accepts({ cookie = '' }: IncomingHttpHeaders): boolean {
+  accepts({
+    url = '',
+    headers: { cookie = '' },
+  }: Pick<IncomingMessage, 'url' | 'headers'>): boolean {
+    // A tab that the previous user has left open must not continue with the next user's cookie.
+    const expected = new URLSearchParams(url.split('?')[1]).get('user');
+    if (expected !== null && expected !== this.user) return false;
     return !this.#token || cookie.split('; ').includes(`token=${this.#token}`);
   }
 

@@ -3,10 +3,10 @@ import { EventSource } from 'eventsource';
 
 /** Runs in the leading tab only. It emits each event, and publishes its ID for the next run. */
 async function connect(context: SharedContext<string, string>) {
-  const { previous, emit, publish, resumed, watchdog, fail, signal } = context;
+  const { key, previous, emit, publish, resumed, watchdog, fail, signal } = context;
   // The browser's own EventSource cannot start from an ID, so this one comes from npm.
   const cursor = previous ? { 'Last-Event-ID': previous } : {};
-  const source = new EventSource('/api/events', {
+  const source = new EventSource(`/api/events?user=${encodeURIComponent(key)}`, {
     fetch: (url, init) => fetch(url, { ...init, headers: { ...cursor, ...init.headers } }),
   });
   if (previous) resumed(); // delete this line if your server does not replay

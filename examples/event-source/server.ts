@@ -4,7 +4,7 @@ import { ChatRoom } from '../chat-room.ts';
 export function createBackend(room = new ChatRoom()) {
   const handle: RequestListener = (request, response) => {
     if (request.url === '/login') return room.logIn(request, response);
-    if (!room.accepts(request.headers)) return void response.writeHead(401).end();
+    if (!room.accepts(request)) return void response.writeHead(401).end();
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     const ping = () => response.write('event: ping\ndata:\n\n');
     const timer = setInterval(ping, 5000);

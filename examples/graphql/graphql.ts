@@ -2,8 +2,8 @@ import { type SharedContext, shared } from '@doyen/core/shared';
 import { CloseCode, createClient, type SubscribePayload } from 'graphql-ws';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal, sleep, watchdog }: SharedContext) {
-  const url = `${location.origin.replace('http', 'ws')}/api/graphql`;
+async function connect({ key, fail, signal, sleep, watchdog }: SharedContext) {
+  const url = `${location.origin.replace('http', 'ws')}/api/graphql?user=${encodeURIComponent(key)}`;
   const client = createClient({ url, lazy: false, retryAttempts: 0, onNonLazyError: fail });
   client.on('closed', (event) =>
     fail(event, { retry: Object(event).code !== CloseCode.Forbidden }),

@@ -31,14 +31,11 @@ export function createBackend(room = new ChatRoom(), queryMs = 0) {
     subscription: { posted: () => on(changes, 'posted') },
   };
   const sockets = new WebSocketServer({ noServer: true });
-  serveGraphql(
-    { schema, roots, onConnect: ({ extra }) => room.accepts(extra.request.headers) },
-    sockets,
-  );
+  serveGraphql({ schema, roots, onConnect: ({ extra }) => room.accepts(extra.request) }, sockets);
   const attach = (server: Server) =>
     server.on('upgrade', (request, stream, head) => {
       // Vite has its own WebSocket on the same port.
-      if (request.url !== '/api/graphql') return;
+      if (request.url?.split('?')[0] !== '/api/graphql') return;
       sockets.handleUpgrade(request, stream, head, (socket) => {
         sockets.emit('connection', socket, request);
       });

@@ -11,7 +11,7 @@ async function connect(context: SharedContext<undefined, Message & { isReplay: b
   // Every leader resumes the same session, so the broker queues what arrives between connections.
   const clientId = `${await browserKey()}-${key}`;
   signal.throwIfAborted();
-  const url = `${location.origin.replace('http', 'ws')}/api/mqtt`;
+  const url = `${location.origin.replace('http', 'ws')}/api/mqtt?user=${encodeURIComponent(key)}`;
   const client = mqtt.connect(url, { clientId, clean: false, keepalive: 10, reconnectPeriod: 0 });
   let hasSubscribed = false; // before that, some brokers flag queued messages as retained
   client.on('packetreceive', (packet) => {

@@ -7,7 +7,7 @@ import { ChatRoom } from '../chat-room.ts';
 export async function startBroker(room: ChatRoom): Promise<Aedes> {
   const broker = await Aedes.createBroker({
     authenticate({ req }, _username, _password, done) {
-      if (room.accepts(req?.headers ?? {})) return done(null, true);
+      if (req && room.accepts(req)) return done(null, true);
       done(Object.assign(new Error('Unauthorized'), { returnCode: 5 }) as AuthenticateError, false);
     },
   });
@@ -23,7 +23,7 @@ export function createBackend(room = new ChatRoom(), broker = startBroker(room))
   const attach = (server: Server) =>
     server.on('upgrade', async (request, stream, head) => {
       // Vite has its own WebSocket on the same port.
-      if (request.url !== '/api/mqtt') return;
+      if (request.url?.split('?')[0] !== '/api/mqtt') return;
       const { handle } = await broker;
       sockets.handleUpgrade(request, stream, head, (socket) => {
         handle(createWebSocketStream(socket), request);

@@ -3,8 +3,8 @@ import { io } from 'socket.io-client';
 import type { Cursor, Draft, Message } from '../chat-room.ts';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal }: SharedContext) {
-  const socket = io({ transports: ['websocket'], reconnection: false });
+async function connect({ key, fail, signal }: SharedContext) {
+  const socket = io({ query: { user: key }, transports: ['websocket'], reconnection: false });
   socket.on('connect_error', (error) => fail(error, { retry: error.message !== 'Unauthorized' }));
   socket.on('disconnect', (reason) => fail(new Error(reason))); // also when pings stop
   signal.onabort = () => socket.close();

@@ -10,7 +10,7 @@ export function createBackend(room = new ChatRoom()) {
     pingTimeout: 10_000,
   });
   io.use(({ handshake }, next) =>
-    next(room.accepts(handshake.headers) ? undefined : new Error('Unauthorized')),
+    next(room.accepts(handshake) ? undefined : new Error('Unauthorized')),
   );
   io.on('connection', (socket) => serve(socket, room));
   return { io, attach: (server: HttpServer) => io.attach(server), handle: room.logIn };

@@ -126,8 +126,8 @@ function snippet(file: string, handle: string, mount = ''): SocketExample {
 /** Sends the latest message to each new connection, and then every new one. */
 function createTicker(room: ChatRoom) {
   const attach = (server: Server) =>
-    new WebSocketServer({ server }).on('connection', (socket, { headers }) => {
-      if (!room.accepts(headers)) return socket.close(4401, 'Unauthorized');
+    new WebSocketServer({ server }).on('connection', (socket, request) => {
+      if (!room.accepts(request)) return socket.close(4401, 'Unauthorized');
       const after = room.lastSeq - 1;
       const unsubscribe = room.subscribe({ topic: 'general', after }, ({ text }) =>
         socket.send(text),

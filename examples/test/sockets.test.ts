@@ -109,6 +109,17 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
     await run.expectCaughtUp();
   });
 
+  if (example.rejection) {
+    it("when another user's login has come and gone", IN_TURN, async () => {
+      run.server.room.user = 'bob';
+      await run.server.dropConnections();
+      await run.expectEveryTab({ status: 'error', cause: example.rejection });
+      run.server.room.user = 'ada';
+      await run.pages[0]?.evaluate(() => resource.reopen());
+      await run.expectCaughtUp();
+    });
+  }
+
   it.each(FAULTS)('when the leader %s', IN_TURN, async (fault) => {
     const [leader, ...followers] = await run.tabs.trio();
     run.pages = followers;

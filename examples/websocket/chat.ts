@@ -2,8 +2,9 @@ import { type CallContext, eventStream, type SharedContext, shared } from '@doye
 import type { Cursor, Draft, Message } from '../chat-room.ts';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ fail, signal, sleep, watchdog }: SharedContext) {
-  const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/chat`);
+async function connect({ key, fail, signal, sleep, watchdog }: SharedContext) {
+  const url = `${location.origin.replace('http', 'ws')}/api/chat?user=${encodeURIComponent(key)}`;
+  const socket = new WebSocket(url);
   socket.onclose = (event) => fail(event, { retry: event.code !== 4401 });
   signal.onabort = () => socket.close();
   await new Promise((resolve) => socket.addEventListener('open', resolve));

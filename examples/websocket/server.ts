@@ -7,11 +7,11 @@ export function createBackend(room = new ChatRoom()) {
   const attach = (server: Server) =>
     server.on('upgrade', (request, stream, head) => {
       // Vite has its own WebSocket on the same port.
-      if (request.url !== '/api/chat') return;
+      if (request.url?.split('?')[0] !== '/api/chat') return;
       sockets.handleUpgrade(request, stream, head, (socket) => {
         socket.on('error', console.error);
         // A page cannot see the HTTP status of a refused upgrade, but it can see a close code.
-        if (room.accepts(request.headers)) serve(socket, room);
+        if (room.accepts(request)) serve(socket, room);
         else socket.close(4401, 'Unauthorized');
       });
     });

@@ -153,7 +153,7 @@ function failFirstConnection(): void {
   let hasFailed = false;
   globalThis.WebSocket = class extends WebSocket {
     constructor(url: string | URL, protocols?: string | string[]) {
-      if (!hasFailed && String(url).endsWith('/api/mqtt')) {
+      if (!hasFailed && String(url).includes('/api/mqtt')) {
         hasFailed = true;
         throw new Error('Broken');
       }

@@ -67,7 +67,8 @@ export interface FailOptions {
   /**
    * `false` keeps the resource closed until a tab calls `reopen()`, as a rejected login requires. Every
    * tab's `status` is then `error`, and calls reject with `resource-failed`. Resumable streams wait, and
-   * continue with whatever login the factory uses next, so key the resource by user.
+   * continue with whatever login the factory uses next, so key the resource by user, and have the
+   * server check that key against the login.
    * @defaultValue true
    */
   readonly retry?: boolean;
