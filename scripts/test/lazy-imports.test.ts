@@ -4,6 +4,8 @@ import { files, isProduct, parse, visit } from './source.ts';
 
 /** A download can fail, so each of these must be awaited by a call that then rejects (ADR 12). */
 const AWAITED_BY_A_CALLER = [
+  // The Worker's own startup. The module is built into the runtime.
+  'packages/core/src/cloudflare/room-object.ts',
   // `join()`
   'packages/core/src/engines/tabs/join.ts',
   // The `doyen-signaling` command, before it starts serving.
