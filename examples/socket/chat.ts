@@ -7,7 +7,10 @@ async function connect({ key, fail, signal }: SharedContext) {
   const socket = io({ query: { user: key }, transports: ['websocket'], reconnection: false });
   socket.on('connect_error', (error) => fail(error, { retry: error.message !== 'Unauthorized' }));
   socket.on('disconnect', (reason) => fail(new Error(reason))); // also when pings stop
-  signal.onabort = () => socket.close();
+  signal.onabort = () => {
+    socket.close();
+    socket.io.engine.transport.close(); // a pending handshake would hold up the next connection
+  };
   await new Promise<void>((resolve) => socket.once('connect', resolve));
 
   let lastId = 0;
