@@ -216,7 +216,7 @@ describe('the single-file module', () => {
 });
 
 const SINGLE_FILE_PAGE = `<!doctype html><link rel="icon" href="data:,"><script type="module">
-import { join, replicated, service, shared, state } from '/doyen.js';
+import { join, replicated, service, shared } from '/doyen.js';
 const visits = replicated(await join({ cluster: 'blank' }), 'visits', { count: 0 }, {
   actions: { add: (draft) => ++draft.count },
 });

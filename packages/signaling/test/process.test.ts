@@ -276,7 +276,7 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
   const file = await bundle(
     'lifetime',
     `import { WebSocket } from 'ws';
-     import { connectSignaling } from './index.ts';
+     import { connectSignaling } from './internal.ts';
      import { createSignalingServer } from './node/server.ts';
      const server = createSignalingServer();
      server.listen().then(({ url }) => {

@@ -133,7 +133,7 @@ it("the README's feed keeps one socket for all tabs, across a failover", async (
   await followers[1]?.dispatchEvent('body', 'click');
   for (const tab of followers) await output(tab).toEqual(['Hello']);
   await leader.close();
-  for (const tab of followers) await output(tab).toEqual(['Hello', 'greeting 2']);
+  for (const tab of followers) await output(tab).toEqual(['Hello', 'gap', 'greeting 2']);
   await expect.poll(() => server.clients.size, EVENTUALLY).toBe(1);
   expect(connections).toBe(2);
 });
@@ -154,5 +154,5 @@ it("the guide's chat escapes its key and keeps its messages across a reconnect",
   const greeting = '/chat?user=a%26b';
   await output(tab).toEqual([greeting]);
   await tab.dispatchEvent('body', 'click');
-  await output(tab).toEqual([greeting, 'Hello', greeting]);
+  await output(tab).toEqual([greeting, 'Hello', 'gap', greeting]);
 });
