@@ -214,18 +214,22 @@ describe('tabs in a simulated browser', () => {
     expect(leaders.slice(-2)).toEqual([next, null]);
   });
 
-  it('Q7: a lock query answered before the leader hung does not confirm leadership', async () => {
-    const { sim, leader } = await led({ nodes: 2, latencyMs: [10, 10] });
-    const confirmed = sim.node(leader).engine.confirm();
-    // The browser has responded, but the page has not received the response yet.
-    await sim.run(15);
-    sim.pause(leader);
-    await sim.run(10_000);
-    expect(sim.ids.some((id) => id !== leader && sim.node(id).leadership.isSelf)).toBe(true);
-    sim.resume(leader);
-    await sim.run(100);
-    expect(await confirmed).toBe(false);
-  });
+  it.each(['the answer', 'another callback'])(
+    'Q7: a lock query answered before the leader hung does not confirm leadership, if %s runs first',
+    async (first) => {
+      const { sim, leader } = await led({ nodes: 2, latencyMs: [10, 10] });
+      const confirmed = sim.node(leader).engine.confirm();
+      // The browser has responded, but the page has not received the response yet.
+      await sim.run(15);
+      sim.pause(leader);
+      await sim.run(10_000);
+      expect(sim.ids.some((id) => id !== leader && sim.node(id).leadership.isSelf)).toBe(true);
+      sim.resume(leader);
+      if (first === 'another callback') sim.node(leader).engine.keepAlive();
+      await sim.run(100);
+      expect(await confirmed).toBe(false);
+    },
+  );
 
   it('B7: a tab resuming from a stall does not displace a healthy leader', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {

@@ -104,10 +104,9 @@ export class LeaderLock {
 
   /**
    * Must run first in every browser callback, because locks may have been stolen during a stall.
-   * After one, a leader confirms its lock and a waiting tab requeues. Returns whether this tab
-   * stalled.
+   * After one, a leader confirms its lock and a waiting tab requeues.
    */
-  detectStall(): boolean {
+  detectStall(): void {
     const now = this.#browser.now();
     const isLate = now - this.#ranAt >= this.#stallMs;
     this.#ranAt = now;
@@ -119,17 +118,18 @@ export class LeaderLock {
       this.#isInDoubt = true;
       void this.confirm();
     } else if (isLate && this.#isRequesting) this.#lost('stalled');
-    return isLate;
   }
 
   /** Queries whether this tab still holds the leader lock, and ends its term if not. */
   async confirm(): Promise<boolean> {
-    const epoch = this.epoch;
+    const { epoch, resumedAt } = this;
     if (epoch === 0) return false;
     // A failed query proves nothing, so it counts as a lost lock and ends the term.
     const { held = [] } = await this.#browser.locks.query().catch((): LockManagerSnapshot => ({}));
-    // After a stall, the result may be stale.
-    if (this.detectStall()) return this.confirm();
+    // The lock may have been stolen during a stall, after the browser had answered. Another callback
+    // can be the first to notice that stall, so compare with the time of the query.
+    this.detectStall();
+    if (this.resumedAt !== resumedAt) return this.confirm();
     if (this.epoch !== epoch) return false;
     const holder = (name: string) => held.find((lock) => lock.name === name)?.clientId;
     const isHeld = holder(`${this.#root}leader`) === (holder(this.#tab.ownLock) ?? null);
