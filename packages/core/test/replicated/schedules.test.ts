@@ -23,6 +23,7 @@ describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
     ['R23: reports a rejected call that has left the log of its author', 'rooms-overflow', 2028],
     ['R23: reports such a call after a crash', 'rooms-overflow', 3109],
     ['R8: does not replay a call that the other fork ran earlier and forgot', 'rooms-merges', 2002],
+    ['R34: keeps the calls of two forks that overwrite one large value', 'rooms-slow', 666121],
   ] as const)('%s', async (_, profile, seed) => {
     const { history } = await runSchedule(build, profile, seed);
     expect(history.violations).toEqual([]);

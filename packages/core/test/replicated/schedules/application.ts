@@ -194,6 +194,8 @@ function openLog(world: World, node: SimNode, version: number) {
   const initialValue: State = { version, log: [], sold: [] };
   return build.replicated(node, 'log', initialValue, {
     version,
+    // Large calls replace the document, so two forks that have each made one would conflict (R34).
+    overwrite: world.has('slow') ? ['add'] : [],
     migrate(previous: State, previousVersion) {
       const isUpgrade = previous.version === previousVersion && previousVersion < version;
       history.check(isUpgrade, 'wrong-version', `migration to ${version}`);
