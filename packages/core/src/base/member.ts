@@ -20,7 +20,7 @@ export interface Member {
 
 /** What a member tells the leader about its `lead()` calls. */
 export interface JobStatus {
-  /** Whether it has a pending `lead()` call. */
+  /** Whether it has a pending `lead()` call, or a canceled one whose work is finishing. */
   readonly hasJob: boolean;
   /** The number of its terms in which the work kept failing, since the job last recovered. */
   readonly failedTurns: number;

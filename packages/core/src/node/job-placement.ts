@@ -164,7 +164,12 @@ export class JobPlacement implements Feature {
 
   #publish(change: Partial<JobStatus>): void {
     this.#status = { ...this.#status, ...change };
-    this.#engine.setJobStatus(this.#status);
+    // A leader that has no job is preempted without a handover, which would overlap with canceled work (J3).
+    const finishing = this.#status.hasJob
+      ? undefined
+      : [...this.#leads].find((lead) => lead.isJob && lead.drained)?.drained;
+    if (finishing) void finishing.then(() => this.#publish({}));
+    else this.#engine.setJobStatus(this.#status);
   }
 
   get #job(): Lead[] {

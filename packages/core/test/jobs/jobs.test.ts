@@ -345,6 +345,17 @@ it('J2e: under highestId(), the job moves to each higher id that wants it, witho
   expect(log.slice(5)).toEqual(['stop n3', 'start n2']);
 });
 
+it('J2e, J3: under highestId(), a higher id waits for canceled work to finish', async () => {
+  const { sim, log, lead } = await start('devices', { nodes: 1, election: highestId });
+  const { cancel } = lead('n1', { cleanupMs: 4000 });
+  sim.add('n2');
+  await sim.run(10_000);
+  cancel();
+  lead('n2');
+  await sim.run(10_000);
+  expect(log).toEqual(['start n1', 'stop n1', 'start n2']);
+});
+
 describe('a lone member', () => {
   async function alone() {
     const sim = simulate({ seed: 1, engine: 'tabs', nodes: 1 });

@@ -21,6 +21,10 @@ describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, ()
     expect(problems).toEqual([]);
   });
 
+  it('J3: a preemption does not overlap with canceled work', async () => {
+    expect((await runSchedule('devices', 13_988_543)).problems).toEqual([]);
+  });
+
   it.each(MUTANTS)('J4: a schedule fails if $when', async (mutant) => {
     onTestFinished(() => void vi.restoreAllMocks());
     mutant.apply();
