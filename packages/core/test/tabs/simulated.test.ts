@@ -26,6 +26,18 @@ describe('tabs in a simulated browser', () => {
     }
   });
 
+  it('B7: tabs that have queued many writes on a slow disk have a leader soon after it recovers', async () => {
+    for (let seed = 1; seed <= 5; seed += 1) {
+      const { sim, leader } = await led({ seed, nodes: 8 });
+      sim.browser.failCounter('slow');
+      sim.pause(leader);
+      await sim.run(15_000);
+      sim.browser.failCounter(null);
+      const isReplaced = () => sim.awake.some((id) => sim.node(id).leadership.isSelf);
+      expect(await sim.runUntil(isReplaced)).toBeLessThan(5000);
+    }
+  });
+
   it('B5c: a tab leads while its epoch cannot be stored, and stores epochs again afterward', async () => {
     const sim = simulate({ seed: 1, engine: 'tabs', nodes: 1 });
     const faults = () => sim.node('n1').events.filter(({ type }) => type === 'fault');

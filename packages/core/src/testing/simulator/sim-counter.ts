@@ -11,8 +11,9 @@ export type CounterFailure = 'full' | 'refused' | 'slow' | null;
 export class SimCounter {
   readonly #scheduler: Scheduler;
   readonly #random: Random;
+  /** Each completes one write. The first is under way. */
+  readonly #writes: (() => void)[] = [];
   #last = 0;
-  #freeAt = 0;
   failure: CounterFailure = null;
 
   constructor(scheduler: Scheduler, random: Random) {
@@ -22,9 +23,18 @@ export class SimCounter {
 
   /** Increments the counter past `above`, then passes the new value or an error to `answer`. */
   count(above: number, answer: (outcome: number | DOMException) => void): void {
+    this.#writes.push(() => answer(this.#next(above)));
+    if (this.#writes.length === 1) this.#startWrite();
+  }
+
+  /** The duration is chosen only now, or queued writes would stay slow after the disk has recovered. */
+  #startWrite(): void {
     const takesMs = between(this.#random, this.failure === 'slow' ? SLOW_MS : WRITE_MS);
-    this.#freeAt = Math.max(this.#freeAt, this.#scheduler.now) + takesMs;
-    this.#scheduler.schedule(this.#freeAt, () => answer(this.#next(above)));
+    this.#scheduler.schedule(this.#scheduler.now + takesMs, () => {
+      const complete = this.#writes.shift();
+      if (this.#writes.length > 0) this.#startWrite();
+      complete?.();
+    });
   }
 
   #next(above: number): number | DOMException {
