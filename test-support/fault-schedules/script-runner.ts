@@ -132,9 +132,10 @@ export class ScriptRunner {
     const nodes = running.filter(
       (node) => this.#initialVoters.length === 0 || node.voters.role === 'voter',
     );
-    const [first] = nodes;
-    const isAble = nodes.some(({ instance }) => !this.#nonCandidates.has(instance));
-    if (first !== undefined && !isAble) await this.execute(`candidacy ${first.id} on`);
+    if (nodes.some(({ instance }) => !this.#nonCandidates.has(instance))) return;
+    // Voters are observers until they have retried a failed store, so there may be none to choose from yet.
+    for (const { id } of nodes.length > 0 ? nodes.slice(0, 1) : running)
+      await this.execute(`candidacy ${id} on`);
   }
 
   /** E1, E7, E13: describes the violation if there is no leader, or the wrong one. */

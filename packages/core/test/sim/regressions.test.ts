@@ -50,6 +50,13 @@ it('M18: stale gossip from a waking node does not let a dead instance replace it
   expect((await runSchedule({ seed: 5326, nodes: 4, forMs: 60_000, without })).error).toBeNull();
 });
 
+it.each([
+  ['B5: tabs elect a leader once a slow disk recovers', { seed: 4_662_829, nodes: 8, tabs: true }],
+  ['Q1: a lone voter leads once its store recovers', { seed: 1_998_383, nodes: 1, voting: true }],
+])('%s', async (_, options) => {
+  expect((await runSchedule({ ...options, forMs: 60_000 })).error).toBeNull();
+});
+
 /** Runs a script on five nodes and checks that they converge. */
 async function play(seed: number, script: readonly string[]): Promise<void> {
   const sim = simulate({ seed, nodes: 5 });
