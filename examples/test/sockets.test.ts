@@ -18,7 +18,7 @@ const IN_TURN = { concurrent: false };
 const browser = await chromium.launch(headlessOptions());
 afterAll(() => browser.close());
 
-/** Opened first, so that the long outage overlaps all the other tests. */
+/** Opened first, so that the long outage overlaps the other faults. */
 const longRuns = new Map<string, Run>();
 beforeAll(() =>
   Promise.all(
@@ -63,17 +63,7 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
     await run.expectCaughtUp();
   });
 
-  if (example.hasKeepAlive) {
-    it('when the connection goes silent', IN_TURN, async () => {
-      await run.withTraffic(async () => {
-        run.server.silenceConnections();
-        await run.expectProgress();
-      });
-      await run.expectCaughtUp();
-    });
-
-    it('when every tab reloads', IN_TURN, () => run.reload());
-  }
+  if (example.hasKeepAlive) it('when every tab reloads', IN_TURN, () => run.reload());
 
   if (example.shows === 'new') {
     it('when another listener throws in every tab', IN_TURN, () => run.throwInListeners());
@@ -131,6 +121,20 @@ describe.concurrent.each(SOCKET_EXAMPLES)('$name recovers', (example) => {
     await run.expectMessages();
     await recover();
     await run.adopt(await run.tabs.trio());
+  });
+});
+
+// Noticing the silence takes most of the time allowed. Beside the tests above, whose hung and crashing
+// tabs stall the browser for seconds, the rest would not be enough to reconnect.
+describe('when the connection goes silent', () => {
+  const examples = SOCKET_EXAMPLES.filter(({ hasKeepAlive }) => hasKeepAlive);
+  it.concurrent.each(examples)('$name recovers', async ({ name }) => {
+    const run = longRuns.get(name) as Run;
+    await run.withTraffic(async () => {
+      run.server.silenceConnections();
+      await run.expectProgress();
+    });
+    await run.expectCaughtUp();
   });
 });
 
