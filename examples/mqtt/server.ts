@@ -1,5 +1,5 @@
 import type { Server } from 'node:http';
-import { Aedes, type AuthenticateError } from 'aedes';
+import { Aedes, type AedesPublishPacket, type AuthenticateError } from 'aedes';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { ChatRoom } from '../chat-room.ts';
 
@@ -11,11 +11,23 @@ export async function startBroker(room: ChatRoom): Promise<Aedes> {
       done(Object.assign(new Error('Unauthorized'), { returnCode: 5 }) as AuthenticateError, false);
     },
   });
+  clearRetainInQueues(broker);
   room.subscribe({ topic: 'general', after: 0 }, ({ topic, text: payload }) => {
     const packet = { cmd: 'publish', topic, payload, qos: 1, retain: true, dup: false } as const;
     broker.publish(packet, (error) => error && console.error(error));
   });
   return broker;
+}
+
+/**
+ * Aedes leaves the retain flag on queued messages, against MQTT 3.1.1 [MQTT-3.3.1-9]. Tabs would take the
+ * end of a long queue for repeats of the retained message.
+ */
+function clearRetainInQueues(broker: Aedes): void {
+  const store = Reflect.get(broker, 'persistence');
+  const enqueue = store.outgoingEnqueueCombi.bind(store);
+  store.outgoingEnqueueCombi = (subscriptions: unknown, packet: AedesPublishPacket) =>
+    enqueue(subscriptions, { ...packet, retain: false });
 }
 
 export function createBackend(room = new ChatRoom(), broker = startBroker(room)) {

@@ -1,3 +1,4 @@
+import type { Aedes } from 'aedes';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../chat-room.ts';
@@ -14,6 +15,11 @@ async function say(page: Page, text: string): Promise<void> {
 async function expectLists(pages: Page[], lists: string[][]): Promise<void> {
   const read = () => Promise.all(pages.map((page) => page.locator('li').allTextContents()));
   await expect.poll(read, PATIENTLY).toEqual(lists);
+}
+
+async function disconnect(broker: Aedes): Promise<void> {
+  const [client] = Object.values<{ close(done: unknown): void }>(Reflect.get(broker, 'clients'));
+  await new Promise((resolve) => client?.close(resolve));
 }
 
 async function start() {
@@ -91,12 +97,22 @@ it('a retained QoS 0 message that is published during a reconnect arrives, after
   const { broker, tabs } = await start();
   const [page] = (await tabs.open(1)) as [Page];
   await say(page, 'closed');
-  const [client] = Object.values<{ close(done: unknown): void }>(Reflect.get(broker, 'clients'));
-  await new Promise((resolve) => client?.close(resolve));
+  await disconnect(broker);
   const packet = { cmd: 'publish', topic: 'general', payload: 'open', dup: false } as const;
   await new Promise((resolve) => broker.publish({ ...packet, qos: 0, retain: true }, resolve));
   await expect.poll(() => page.locator('li').last().textContent(), PATIENTLY).toBe('open');
   await page.getByText('may have missed').waitFor();
+});
+
+it('a queue that outlasts the new subscription arrives in full', async () => {
+  const { room, broker, tabs } = await start();
+  const [page] = (await tabs.open(1)) as [Page];
+  await say(page, 'before');
+  await disconnect(broker);
+  const texts = Array.from({ length: 1000 }, (_, index) => String(index));
+  for (const text of texts) room.post(text, { topic: 'general', text });
+  const shown = async () => new Set(await page.locator('li').allTextContents());
+  await expect.poll(shown, PATIENTLY).toEqual(new Set(['before', ...texts]));
 });
 
 it('the session drops a topic once no tab follows it', async () => {
