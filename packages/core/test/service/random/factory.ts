@@ -69,15 +69,18 @@ function chooseBehavior({ world: { plan, history }, node, rng }: Member, name: S
 function createMethods(member: Member, term: Term) {
   const { history } = member.world;
   const run = Symbol();
+  const started = new Set<string>();
   const lastStarted = new Map<string, number>();
 
   async function execute(request: Request, call: CallContext) {
     const key = keyOf(request);
     member.log(`start ${key}`);
     const last = lastStarted.get(request.caller) ?? 0;
-    if (request.sequence < last)
+    // A caller that was evicted retries on the same leader, which may have started its later calls.
+    if (request.sequence < last && !started.has(key))
       history.fail('order', `${member.name} started ${key} after #${last}`);
-    lastStarted.set(request.caller, request.sequence);
+    started.add(key);
+    lastStarted.set(request.caller, Math.max(last, request.sequence));
     const firstId = history.callIds.get(key) ?? call.id;
     if (firstId !== call.id) history.fail('call-id', `${key} had ${firstId}, then ${call.id}`);
     history.callIds.set(key, call.id);

@@ -46,6 +46,11 @@ describe.skipIf(REPLAY)('services and state under random faults', { timeout: TIM
     expect([...uncovered]).toEqual([]);
   });
 
+  it('L2, L3: a caller that was evicted retries on the same leader', async () => {
+    const plan = planFor('quorum', 26_645_455);
+    expect(report(plan, await runSchedule(plan))).toEqual([]);
+  });
+
   it('L3: catches a caller that retries an at-most-once method', async () => {
     for (let seed = 1; seed <= COMBINATIONS; seed += 1) {
       const plan: Plan = { ...planFor('tabs', seed), profile: 'crashes' };
