@@ -22,7 +22,8 @@ describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, ()
   });
 
   it('J3: a preemption does not overlap with canceled work', async () => {
-    expect((await runSchedule('devices', 13_988_543)).problems).toEqual([]);
+    for (const seed of [13_988_543, 13_988_907])
+      expect((await runSchedule('devices', seed)).problems).toEqual([]);
   });
 
   it.each(MUTANTS)('J4: a schedule fails if $when', async (mutant) => {

@@ -53,6 +53,7 @@ it('M18: stale gossip from a waking node does not let a dead instance replace it
 it.each([
   ['B5: tabs elect a leader once a slow disk recovers', { seed: 4_662_829, nodes: 8, tabs: true }],
   ['Q1: a lone voter leads once its store recovers', { seed: 1_998_383, nodes: 1, voting: true }],
+  ['Q1: the same, after other faults', { seed: 1_998_402, nodes: 1, voting: true }],
 ])('%s', async (_, options) => {
   expect((await runSchedule({ ...options, forMs: 60_000 })).error).toBeNull();
 });
