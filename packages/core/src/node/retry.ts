@@ -3,7 +3,7 @@ import type { Engine } from './engine.ts';
 import { RestartBackoff } from './restart-backoff.ts';
 
 export interface RetryOptions {
-  readonly host: Pick<Engine['host'], 'alarm' | 'random'>;
+  readonly host: Pick<Engine['host'], 'alarm' | 'random' | 'wallNow'>;
   /** Ends the retries. An attempt in progress still runs to its end. */
   readonly signal: AbortSignal;
   /** Called for the first failure only, or an outage would report a fault every few seconds. */

@@ -39,8 +39,10 @@ export interface Term {
   readonly evidence: unknown;
 
   /**
-   * Waits between two rounds of work. Unlike `setTimeout()`, it is on time in a hidden tab, and uses
-   * virtual time in `simulate()`. If the node was paused meanwhile, it resolves only once the node knows
+   * Waits between two rounds of work. Unlike `setTimeout()`, it is on time in a hidden tab, counts
+   * the time that the computer sleeps, and uses virtual time in `simulate()`.
+   *
+   * If the node was paused meanwhile, it resolves only once the node knows
    * that it still leads. It does not need `this`.
    *
    * @param ms - The delay in milliseconds. `Infinity` waits for the end of the term.

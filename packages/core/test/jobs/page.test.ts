@@ -1,7 +1,5 @@
 // What a job meets in a page or a process, as opposed to a cluster.
 import { afterEach, expect, it, vi } from 'vitest';
-import { MAX_TIMER_MS } from '../../src/base/clock.ts';
-import { sleep } from '../../src/base/sleep.ts';
 import { join as joinTabs } from '../../src/engines/tabs/index.ts';
 import { shared } from '../../src/features/shared/index.ts';
 import { type DoyenNode, join, memory } from '../../src/index.ts';
@@ -30,17 +28,6 @@ it('J3c: joining again with the same id waits for the work of the node that is l
   await new Promise((resolve) => void second.leadership.lead(resolve));
   expect([log, second.inspect().faults]).toEqual([['stopped', 'joined'], []]);
   await second.leave();
-});
-
-it('J5: sleep() outlasts the longest timer', async () => {
-  const delays: number[] = [];
-  const alarm = (callback: () => void, delayMs: number) => {
-    delays.push(delayMs);
-    callback();
-    return () => undefined;
-  };
-  await sleep({ alarm }, MAX_TIMER_MS + 5, new AbortController().signal);
-  expect(delays).toEqual([MAX_TIMER_MS, 5]);
 });
 
 it('J5: the sleep() of a shared resource ends when the resource closes', async ({

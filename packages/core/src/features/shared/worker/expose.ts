@@ -292,6 +292,7 @@ class WorkerServer {
 
 /** Browsers do not throttle the timers of a worker. */
 const CLOCK = {
+  wallNow: () => Date.now(),
   alarm(callback: () => void, delayMs: number) {
     const timer = setTimeout(callback, delayMs);
     return () => clearTimeout(timer);
