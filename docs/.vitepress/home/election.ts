@@ -17,7 +17,8 @@ const NAMES = ['Ada', 'Bob', 'Eve'];
 const REQUIRED_FEATURES = ['Worker', 'BroadcastChannel', 'indexedDB', 'structuredClone'] as const;
 /** Long enough for the visitor to see that the member was gone. */
 const REJOIN_MS = 1500;
-const HANG_MS = 6000;
+/** Outlasts the hang timeout even after one hang has doubled it. */
+const HANG_MS = 7500;
 const HANG_WITHOUT_LOCKS_MS = 9000;
 
 /** Runs three members in workers. The page only injects faults and watches; it is not a member. */
@@ -135,7 +136,7 @@ export class Election {
     const { victim, fault, startedAt } = this.#failover;
     this.#failover = undefined;
     if (leader === victim) {
-      this.view.news = `${victim.name} recovered before anyone took over.`;
+      this.view.news = `${victim.name} recovered before anyone took over. Each hang in a row doubles the timeout.`;
       return;
     }
     const elapsedMs = performance.now() - startedAt;

@@ -10,6 +10,7 @@ import { LeaderLock, type LeaderLockListener } from './leader-lock.ts';
 import type { HereMessage } from './message.ts';
 import { type Page, pageOf } from './page.ts';
 import type { ClockListener } from './page-clock.ts';
+import { Patience } from './patience.ts';
 import type { Peer } from './peer.ts';
 import { isOlder, Presence, type PresenceListener } from './presence.ts';
 
@@ -46,6 +47,9 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
   /** Doubles after each steal that produces no leader, to prevent livelock. */
   #stealBackoffMs: number;
   readonly #ownHangTimeoutMs: number;
+  readonly #patience: Patience;
+  /** While this tab is replacing a hung leader, the timeout that has passed. Otherwise 0. */
+  #exceededTimeoutMs = 0;
   readonly #heartbeatMs: number;
   #lastPingAt = 0;
   #lastTickAt = 0;
@@ -71,6 +75,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     this.createdAt = browser.now();
     this.#events = new EventQueue(browser, (event) => this.#listener(event));
     this.#ownHangTimeoutMs = hangTimeoutMs;
+    this.#patience = new Patience(hangTimeoutMs);
     this.#stealBackoffMs = hangTimeoutMs;
     this.#heartbeatMs = Math.min(HEARTBEAT_MS, hangTimeoutMs / 6);
     this.#leaderSeenAt = browser.now();
@@ -233,9 +238,15 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
   }
 
   onTermStart(epoch: number): void {
+    if (this.#exceededTimeoutMs) {
+      this.#patience.extend(this.#exceededTimeoutMs, this.host.now());
+      // The work may block this tab as soon as it starts. Unless the others know of this term by then,
+      // each takes its turn at replacing the old leader, and blocks too.
+      this.#presence.announce();
+    }
     this.#listener({ type: 'termstart', epoch });
     this.#onLeader('elected');
-    // Announce after the work has started, because waking the other tabs competes for the CPU.
+    // Normally the work starts first, because waking the other tabs competes for the CPU.
     this.#presence.announce();
     this.onDiscoveryComplete();
     this.#page.clock.reschedule();
@@ -248,6 +259,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
   onTermEnd(epoch: number, reason: TermEndReason): void {
     // Abort the term's signals before any other tab or listener learns that it has ended.
     this.#listener({ type: 'termend', epoch, reason });
+    this.#patience.reset();
     // A leaving tab sends `bye` instead.
     if (reason !== 'left') this.#presence.announce();
     this.#publish(reason === 'resigned' || reason === 'transferred' ? reason : 'vacated');
@@ -263,7 +275,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     return {
       epoch: this.epoch,
       leads: this.#lock.epoch > 0,
-      hangTimeoutMs: this.#ownHangTimeoutMs,
+      hangTimeoutMs: this.#patience.timeoutMs,
       job: this.#job,
     };
   }
@@ -319,6 +331,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
   #markLeaderAlive(): void {
     this.#leaderSeenAt = this.host.now();
     this.#stealBackoffMs = this.#ownHangTimeoutMs;
+    this.#exceededTimeoutMs = 0;
   }
 
   /** Emits `change` if the leader or its epoch differs from the last one published. */
@@ -362,6 +375,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     this.#presence.checkPage();
     const at = this.host.now();
     if (this.#lock.epoch) this.#markLeaderAlive();
+    if (this.#patience.hasExpired(at)) {
+      this.#patience.reset();
+      this.#presence.announce();
+    }
     const leader = this.#leadingPeer;
     if (leader) this.#pingIfDue(leader, at);
     this.#presence.watch(this.#isSilent(QUIET_MS) ? undefined : this.#leadingPeer);
@@ -372,6 +389,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     this.#nextStealAt = at + (1 + rank) * this.#stealBackoffMs;
     this.#stealBackoffMs *= 2;
     this.#hasDeposedUnknownTab = !leader;
+    this.#exceededTimeoutMs = this.#hangTimeoutMs;
     this.#lock.steal(() => this.#isSilent(this.#hangTimeoutMs));
   }
 
@@ -393,6 +411,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
   onStall(): void {
     for (const peer of this.#presence.peers) peer.pingedAt = Infinity;
     this.#leaderSeenAt = this.host.now();
+    this.#patience.renew(this.host.now());
     this.#presence.refresh();
   }
 

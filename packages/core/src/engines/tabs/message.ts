@@ -19,7 +19,7 @@ export interface HereMessage {
   readonly epoch: number;
   /** Whether it leads, in that epoch. */
   readonly leads: boolean;
-  /** The sender's `hangTimeoutMs` option. */
+  /** How long the sender may be silent while it leads (B7, B7d). */
   readonly hangTimeoutMs: number;
   readonly job: JobStatus;
   /** The sender's URL path. Only `inspect()` uses it, so it is checked there. */

@@ -22,6 +22,8 @@ export interface JoinTabsOptions {
    * least 1000). Raise it above your longest synchronous task, such as a database migration. If the
    * leader and a follower disagree, the larger value applies. Closed and crashed tabs are still
    * replaced immediately.
+   *
+   * The successor of a hung leader gets twice as long, up to 30 s, until it has gone two minutes without blocking.
    * @defaultValue 3000
    */
   readonly hangTimeoutMs?: number;
