@@ -8,6 +8,7 @@ const ENDLESS_WORK = '?tile=16&iterations=100000';
 
 for (const fault of ['Close', 'Crash', 'Hang']) {
   test(`${fault} on a leading peer causes a failover that loses no tile`, async ({ tabs }) => {
+    if (fault === 'Hang') tabs.expectedErrors = /leader-stalled/;
     const tab = await tabs.open({ query: ENDLESS_WORK });
     const [victim, survivor] = [await tab.addPeer(), await tab.addPeer()];
     await tab.page.evaluate((id) => globalThis.doyen?.leadership.transfer(id), victim);

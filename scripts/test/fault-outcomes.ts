@@ -45,6 +45,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/jobs/jobs.test.ts',
     'J2c: a member whose job is vetoed is told why, and runs it once that is fixed',
   ),
+  'leader-stalled': recovers(
+    'core/test/jobs/blocking.test.ts',
+    'J7: reports how long it was blocked, and follows its successor',
+  ),
   'work-stuck': recovers(
     'core/test/service/failures.test.ts',
     'L18: a node whose earlier work is stuck reports it and yields until the work settles',

@@ -19,6 +19,8 @@ export type ClusterEvent = Readonly<
   | { type: 'termstart'; epoch: number }
   /** This node's term ended. Precedes every event that this causes. */
   | { type: 'termend'; epoch: number; reason: TermEndReason }
+  /** The term that has just ended was lost to a stall of this node's thread. */
+  | { type: 'termstall'; stalledMs: number }
   /** Another member's job status changed. */
   | { type: 'jobchange' }
   /** The unreachable peers changed, or discovery completed for the first time. */

@@ -17,6 +17,8 @@
  *   job itself. Provide what the message names, or give the job a cluster of its own.
  * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one. Make it
  *   return when `term.signal` aborts.
+ * - `leader-stalled`: this member lost leadership because its thread was blocked or suspended. Unless a debugger
+ *   or system sleep caused that, move long synchronous work to a worker, or raise the option that the message names.
  * - `internal-error`: a part of Doyen failed, and was skipped. Report the message and the `cause` as a bug.
  *
  * Storage:
@@ -71,6 +73,7 @@ export type FaultCode =
   | 'work-failed'
   | 'work-blocked'
   | 'work-stuck'
+  | 'leader-stalled'
   | 'internal-error'
   | 'storage-failed'
   | 'storage-corrupt'

@@ -312,6 +312,11 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
     return this.#features.flush();
   }
 
+  /** @internal Whether a term on this node runs `lead()` work or services. */
+  get hasWork(): boolean {
+    return this.#leads.size > 0 || this.#features.canDrain;
+  }
+
   /** Whether work from an earlier term keeps a `lead()` call from running in this one (L18). */
   get #isStuck(): boolean {
     return [...this.#leads].some((lead) => lead.isStuck);

@@ -28,6 +28,7 @@ import type { Inspection } from './inspection.ts';
 import { Inspector } from './inspector.ts';
 import { Leadership } from './leadership.ts';
 import { plainMeta } from './meta.ts';
+import { stallMessage } from './stall-message.ts';
 import { Tenure } from './tenure.ts';
 
 /** Events of a {@link DoyenNode}. Nothing is replayed for late listeners: read the state. */
@@ -295,6 +296,9 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
         return;
       case 'fault':
         return this.#fault(event.code, event.message, event.cause);
+      case 'termstall':
+        if (!this.leadership.hasWork) return;
+        return this.#fault('leader-stalled', stallMessage(event.stalledMs, this.#engine.topology));
       case 'closing':
         return void this.leadership.retire();
       case 'statechange':

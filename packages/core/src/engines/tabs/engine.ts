@@ -265,6 +265,10 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     this.#publish(reason === 'resigned' || reason === 'transferred' ? reason : 'vacated');
   }
 
+  onTermStall(stalledMs: number): void {
+    this.emit({ type: 'termstall', stalledMs });
+  }
+
   fault(code: FaultCode, message: string, cause?: unknown): void {
     this.emit({ type: 'fault', code, message, cause });
   }

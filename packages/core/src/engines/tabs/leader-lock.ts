@@ -17,6 +17,8 @@ export interface LeaderLockListener {
   /** The term has survived a stall. */
   onTermConfirm(): void;
   onTermEnd(epoch: number, reason: TermEndReason): void;
+  /** The term that has just ended was lost to a stall. */
+  onTermStall(stalledMs: number): void;
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 
@@ -42,6 +44,8 @@ export class LeaderLock {
   #ranAt: number;
   /** This tab stalled as the leader, and has not yet confirmed that it still holds the lock. */
   #isInDoubt = false;
+  /** How long this tab stalled, counting every stall that has kept its term in doubt. */
+  #stalledMs = 0;
   #hasFailed = false;
   /** After a pause this long, another tab may have taken the lock. */
   readonly #stallMs: number;
@@ -108,13 +112,15 @@ export class LeaderLock {
    */
   detectStall(): void {
     const now = this.#browser.now();
-    const isLate = now - this.#ranAt >= this.#stallMs;
+    const gapMs = now - this.#ranAt;
+    const isLate = gapMs >= this.#stallMs;
     this.#ranAt = now;
     if (isLate) {
       this.resumedAt = now;
       this.#tab.onStall();
     }
     if (isLate && this.epoch > 0) {
+      this.#stalledMs = gapMs + (this.#isInDoubt ? this.#stalledMs : 0);
       this.#isInDoubt = true;
       void this.confirm();
     } else if (isLate && this.#isRequesting) this.#lost('stalled');
@@ -143,6 +149,11 @@ export class LeaderLock {
 
   get #isRequesting(): boolean {
     return !this.#attempt.signal.aborted;
+  }
+
+  /** Outlasts the doubt, because another tab may have decided to steal just before this one resumed. */
+  get #hasJustStalled(): boolean {
+    return this.#isInDoubt || this.#browser.now() < this.resumedAt + this.#stallMs;
   }
 
   #request(shouldSteal: () => boolean): void {
@@ -182,6 +193,7 @@ export class LeaderLock {
         const ended = new Promise((end) => attempt.addEventListener('abort', end));
         this.epoch = this.highestEpoch = epoch;
         this.#isInDoubt = false;
+        this.#stalledMs = 0;
         this.#tab.onTermStart(epoch);
         resolve(true);
         await ended;
@@ -199,8 +211,7 @@ export class LeaderLock {
   /** A steal is expected during a handover or after a stall. Any other steal is a fault. */
   #onStolen(): void {
     this.detectStall();
-    // Another tab may have decided to steal just before this one resumed.
-    const hasStalled = this.#isInDoubt || this.#browser.now() < this.resumedAt + this.#stallMs;
+    const hasStalled = this.#hasJustStalled;
     const isExpected = hasStalled || this.#tab.isHandingOver;
     if (!isExpected)
       this.#tab.fault(
@@ -212,7 +223,11 @@ export class LeaderLock {
 
   /** Ends this tab's term or wait, and requeues. */
   #lost(reason: TermEndReason): void {
-    this.release(this.#tab.isHandingOver ? 'transferred' : reason);
+    const { isHandingOver } = this.#tab;
+    // `reason` would not tell: the successor's announcement often arrives before the news of the steal.
+    const stalledMs = this.epoch > 0 && this.#hasJustStalled ? this.#stalledMs : 0;
+    this.release(isHandingOver ? 'transferred' : reason);
+    if (stalledMs && !isHandingOver) this.#tab.onTermStall(stalledMs);
     this.queue();
   }
 

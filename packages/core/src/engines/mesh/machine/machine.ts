@@ -65,6 +65,7 @@ export class Machine {
     const view = this.#view;
     view.now = now;
     const gapMs = view.stall.input(now, lateMs);
+    this.election.noteGap();
     if (gapMs > 0) this.#stalled(gapMs);
     act(this);
     this.#report();

@@ -27,6 +27,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
     let browser: TestBrowser;
     let cluster: ElectionObserver;
     let count = 0;
+    let expectedFaults: string[];
 
     beforeAll(async () => {
       site = await openSite(new URL('page.ts', import.meta.url), {
@@ -42,13 +43,14 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
 
     beforeEach(() => {
       count += 1;
+      expectedFaults = [];
       cluster = new ElectionObserver({ browser, origin: site.origin, name: `${name}-${count}` });
     });
 
     afterEach(async () => {
       const { faults, maxLeaders, timeline } = cluster;
       await browser.closeTabs();
-      expect(faults).toEqual([]);
+      expect(faults).toEqual(expectedFaults);
       expect(maxLeaders, timeline).toBe(1);
     });
 
@@ -74,6 +76,7 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
     });
 
     it('B7, X1: a hung leader is replaced, detects it immediately, and is fenced off', async () => {
+      expectedFaults = ['fault leader-stalled'];
       const { one, two, three, epoch } = await cluster.openThree();
       expect(await one.evaluate(() => page.write())).toBe(`admitted ${epoch}`);
       const beganMs = performance.timeOrigin + performance.now();

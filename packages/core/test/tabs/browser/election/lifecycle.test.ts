@@ -14,6 +14,7 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
   let browser: TestBrowser<Tab>;
   let cluster: ElectionObserver<Tab>;
   let count = 0;
+  let expectedFaults: string[];
 
   beforeAll(async () => {
     site = await openSite(new URL('page.ts', import.meta.url), {
@@ -29,12 +30,13 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
 
   beforeEach(() => {
     count += 1;
+    expectedFaults = [];
     cluster = new ElectionObserver({ browser, origin: site.origin, name: `lifecycle-${count}` });
   });
 
   afterEach(async () => {
     await browser.closeTabs();
-    expect(cluster.faults).toEqual([]);
+    expect(cluster.faults).toEqual(expectedFaults);
   });
 
   it('B2: a frozen tab gives up leadership and its place in the queue, and resumes as a follower', async () => {
@@ -48,6 +50,7 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
   });
 
   it('B7: a leader whose process is suspended is replaced, and resumes as a follower', async () => {
+    expectedFaults = ['fault leader-stalled'];
     const { one, two, three, epoch } = await cluster.openThree();
     expect(await one.evaluate(() => page.write())).toBe(`admitted ${epoch}`);
     await one.stop();
@@ -60,11 +63,26 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
   });
 
   it('B7c: a leader at a breakpoint is replaced, and resumes as a follower', async () => {
+    expectedFaults = ['fault leader-stalled'];
     const { one, epoch } = await cluster.openThree();
     const resume = await one.stopAtBreakpoint();
     const next = await cluster.ledAbove(epoch, ['two', 'three']);
     await resume();
     expect(await cluster.led(next.id)).toBe(next.epoch);
+  });
+
+  it('B7d, J7: a job that blocks for 10 s as soon as it starts runs three times in four tabs', async () => {
+    expectedFaults = Array(2).fill('fault leader-stalled');
+    const { one, two, three } = await cluster.openThree();
+    const four = await cluster.open('four');
+    const reports = (name: string) =>
+      cluster.ids.flatMap((id) => cluster.log(id)).filter(({ event }) => event === name);
+    for (const tab of [four, three, two, one])
+      await tab.evaluate(() => page.hangInEachTerm(10_000));
+    await cluster.until(() => reports('hung').length === 3);
+    const last = reports('begin').sort((a, b) => a.epoch - b.epoch)[2];
+    expect(await cluster.led(last?.id ?? '')).toBe(last?.epoch);
+    expect(reports('begin')).toHaveLength(3);
   });
 
   it('B2: preferVisible moves leadership to the visible tab', async () => {

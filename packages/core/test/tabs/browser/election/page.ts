@@ -72,6 +72,10 @@ function hang(ms: number): boolean | undefined {
   return isSelf;
 }
 
+function hangInEachTerm(ms: number): void {
+  void node?.leadership.lead(() => void hang(ms));
+}
+
 /** Sends one byte to a member, or broadcasts it if `to` is omitted. */
 function send(byte: number, to?: string): string | undefined {
   const news = node?.channel('news');
@@ -148,6 +152,7 @@ function wallMs(): number {
 const page = {
   enter,
   hang,
+  hangInEachTerm,
   send,
   write,
   forget,

@@ -1,6 +1,6 @@
 import type { Member, Tiebreak } from '../../../../base/member.ts';
 import type { ChangeReason, LeaveReason, TermEndReason } from '../../../../base/reasons.ts';
-import { wake } from '../context.ts';
+import { emit, wake } from '../context.ts';
 import type { Link } from '../links/links.ts';
 import { epochOf, observeEpoch, type View } from '../members/view.ts';
 import type { Message } from '../wire/message.ts';
@@ -13,6 +13,7 @@ import {
   isEligible,
   markIneligible,
   RESIGNED_MS,
+  STEADY_MS,
 } from './eligibility.ts';
 import { Transfer } from './transfer.ts';
 
@@ -39,6 +40,8 @@ export abstract class Election {
   protected readonly view: View;
   protected readonly ineligibility: Ineligibility = new Map();
   protected readonly offer: Transfer;
+  /** The last gap in this term that was long enough to end it. */
+  #stall: { readonly stalledMs: number; readonly endedAt: number } | null = null;
 
   /** `transferMs` is the timeout for a leadership transfer. */
   constructor(view: View, transferMs: number) {
@@ -108,6 +111,14 @@ export abstract class Election {
 
   // Inputs from the machine.
 
+  /** Remembers a long gap before the current input, in case it turns out to have cost the term (J7). */
+  noteGap(): void {
+    const { stall, self, now } = this.view;
+    // Phones suspend a hidden page without warning, which no application can fix.
+    if (stall.gapMs > this.harmlessGapMs && this.isInTerm && !self.record.hidden)
+      this.#stall = { stalledMs: stall.gapMs, endedAt: now };
+  }
+
   /** Sets or clears an ineligibility reason. Setting one makes a leader step down. */
   setIneligible(
     reason: 'unwilling' | (IneligibilityReason & TermEndReason),
@@ -143,6 +154,23 @@ export abstract class Election {
   /** Handles a competing claim to the current epoch. */
   protected abstract rival(record: MemberRecord, link: Link): void;
 
+  /** A leader that pauses for no longer than this keeps its term. */
+  protected get harmlessGapMs(): number {
+    return this.view.options.detection.minLeaderSuspicionMs;
+  }
+
+  protected emitTermEnd(reason: TermEndReason): void {
+    const { view } = this;
+    const stall = this.#stall;
+    this.#stall = null;
+    emit(view, { type: 'termend', epoch: epochOf(view), reason });
+    // A voter that keeps stalling hands over by itself (Q13).
+    const isForced =
+      reason === 'transferred' ? this.ineligibility.has('stalled') : DEPOSED.includes(reason);
+    if (stall && isForced && view.now < stall.endedAt + STEADY_MS)
+      emit(view, { type: 'termstall', stalledMs: stall.stalledMs });
+  }
+
   /** Adopts another member's newer claim. */
   protected adopt(claim: MemberRecord, reason: ChangeReason = 'elected'): void {
     clearIneligible(this.view, this.ineligibility, 'yielding');
@@ -153,3 +181,6 @@ export abstract class Election {
     wake(this.view);
   }
 }
+
+/** How a term can end after a stall, depending on what the leader notices first. */
+const DEPOSED: readonly TermEndReason[] = ['stalled', 'higher-epoch', 'quorum-lost', 'fenced'];

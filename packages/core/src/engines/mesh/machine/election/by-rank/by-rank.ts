@@ -1,6 +1,6 @@
 import type { Tiebreak } from '../../../../../base/member.ts';
 import type { LeaveReason, TermEndReason } from '../../../../../base/reasons.ts';
-import { emit, isDue, isPlausible, violation, wake } from '../../context.ts';
+import { isDue, isPlausible, violation, wake } from '../../context.ts';
 import type { Link } from '../../links/links.ts';
 import { isInGracePeriod } from '../../members/detector.ts';
 import { type Entry, isAlly, isSuspect } from '../../members/entry.ts';
@@ -360,7 +360,7 @@ export class RankElection extends Election {
     this.#outbid = null;
     // The record keeps its claim after the term. With a weight, that claim could still win a merge.
     changeSelf(this.view, WEIGHTLESS);
-    emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
+    this.emitTermEnd(reason);
     this.offer.end(reason === 'transferred');
   }
 

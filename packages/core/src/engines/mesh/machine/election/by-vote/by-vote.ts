@@ -2,7 +2,7 @@ import type { LeaveReason, TermEndReason } from '../../../../../base/reasons.ts'
 import { emit, violation, wake } from '../../context.ts';
 import type { Link } from '../../links/links.ts';
 import { others } from '../../members/roster.ts';
-import { epochOf, observeEpoch, type View } from '../../members/view.ts';
+import { observeEpoch, type View } from '../../members/view.ts';
 import type { MemberRecord } from '../../wire/record.ts';
 import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage } from '../election.ts';
@@ -284,11 +284,15 @@ export class QuorumElection extends Election implements Voting {
     this.#asCandidate.end();
     this.#durable.stepDown();
     if (isAnnounced) {
-      emit(this.view, { type: 'termend', epoch: epochOf(this.view), reason });
+      this.emitTermEnd(reason);
       this.current.relinquish(reason);
     }
     // Give the other voters time to campaign first.
     this.#asFollower.open(this.#settings.electionTimeoutMs[0]);
+  }
+
+  protected override get harmlessGapMs(): number {
+    return Math.min(super.harmlessGapMs, this.#settings.leaseMs);
   }
 
   protected override adopt(claim: MemberRecord): void {
