@@ -304,6 +304,17 @@ class ScheduleBuilder {
     this.#begin(id);
   }
 
+  /** Wipes a voter's store, and replaces the leader at about the time that it swaps the voter back in. */
+  swap(): void {
+    if (!this.#mayForget) return;
+    // Bootstrap cannot complete if a store is lost halfway through it (Q0d).
+    this.lines.push('heal', 'run 5000');
+    this.crash();
+    this.amnesia();
+    const verb = this.#pick(['leave', 'resign', 'crash']);
+    this.lines.push(`run ${this.#integer(3_000, 12_000)}`, `${verb} leader`);
+  }
+
   store(): void {
     const id = this.#pick(this.#initialVoters);
     this.lines.push(`store ${id} ${this.#pick(['read', 'write', 'lost-ack', 'ok', 'ok', 'ok'])}`);
@@ -414,6 +425,8 @@ const RANK_FAULTS = [
 /** Additional faults for quorum elections. */
 const VOTING_FAULTS = [
   'amnesia',
+  'swap',
+  'swap',
   'store',
   'store',
   'voters',

@@ -30,6 +30,8 @@ export class ScriptRunner {
   readonly #lineage: Lineage;
   /** The initial voters. Empty without a quorum. */
   readonly #initialVoters: readonly string[];
+  /** Ids that the script has asked to remove from the voters. */
+  readonly #removedVoters = new Set<string>();
   /** Instances that have withdrawn their candidacy. */
   readonly #nonCandidates = new Set<string>();
   /** The latest term of each node that works on a fence. */
@@ -71,7 +73,8 @@ export class ScriptRunner {
   }
 
   async #perform(line: string): Promise<void> {
-    const [verb, id = '', on] = line.trim().split(/\s+/);
+    const [verb, id = '', on, voter = ''] = line.trim().split(/\s+/);
+    if (verb === 'voters' && on === 'remove') this.#removedVoters.add(voter);
     const isDone = verb === 'candidacy' && this.sim.awake.includes(id);
     if (verb === 'write') this.#write(id);
     else await perform(this.sim, line);
@@ -100,6 +103,10 @@ export class ScriptRunner {
     const isAgreed = () => agrees(sim) && isFullyConnected(sim);
     await sim.runUntil(isAgreed, { withinMs });
     await sim.run(INELIGIBLE_MS);
+    // No fault may cost the cluster a voter (Q12b).
+    const voters = this.#initialVoters.filter((id) => !this.#removedVoters.has(id));
+    const isVoter = (id: string) => sim.node(id).voters.role === 'voter';
+    await sim.runUntil(() => voters.every(isVoter), { withinMs });
     // Messages queued during a pause may have mentioned a node that has since stopped.
     await sim.runUntil(isAgreed, { withinMs });
     this.#fail(this.#lineage.violation ?? this.#violation());

@@ -98,7 +98,7 @@ function stepOf(voterState: VoterState, input: Input, rules: SafetyRules): Voter
     case 'step-down':
       return { voterState: stepDown(voterState), effects: [] };
     case 'reconfigure':
-      return reconfigure(voterState, input.voters, rules);
+      return reconfigure(voterState, { voters: input.voters }, rules);
     case 'stored':
       return stored(voterState, rules);
     case 'fail':
@@ -143,7 +143,7 @@ function receive(
 function add(voterState: VoterState, voter: Voter, rules: SafetyRules): VoterStep {
   const voters = voterState.record.config?.voters ?? [];
   if (voters.some((one) => isSameVoter(one, voter))) return { voterState, effects: [] };
-  return reconfigure(voterState, [...voters, voter], rules);
+  return reconfigure(voterState, { voters: [...voters, voter] }, rules);
 }
 
 /** A late denial from an old campaign, which conveys only the voter's epoch. */

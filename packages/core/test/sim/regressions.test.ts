@@ -55,7 +55,7 @@ it.each([
   ['Q1: a lone voter leads once its store recovers', { seed: 1_998_383, nodes: 1, voting: true }],
   ['Q1: the same, after other faults', { seed: 1_998_402, nodes: 1, voting: true }],
 ])('%s', async (_, options) => {
-  expect((await runSchedule({ ...options, forMs: 60_000 })).error).toBeNull();
+  expect((await runSchedule({ ...options, forMs: 60_000, without: ['swap'] })).error).toBeNull();
 });
 
 /** Runs a script on five nodes and checks that they converge. */

@@ -50,7 +50,7 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
   }
 
   /**
-   * Removes a voter, even an offline one.
+   * Removes a voter, even an offline one. Unlike after an automatic removal, no leader adds it back.
    *
    * With `evidence`, waits while voters that are behind the leader would form a majority. After 10
    * s the change is refused with the rule `voters-behind`.

@@ -16,7 +16,7 @@ import {
 import { MAX_BALLOT_BYTES, MAX_NAME_BYTES, name } from '../../wire/message.ts';
 import { compareText } from '../../wire/record.ts';
 import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
-import { MAX_VOTERS, type Voter, type VoterConfig } from './voter-config.ts';
+import { MAX_VOTERS, seatsOf, sortVoters, type Voter, type VoterConfig } from './voter-config.ts';
 import type { CandidateId } from './voter-record.ts';
 
 /** Encodes a voter message. See docs/internals/PROTOCOL.md for the layout. */
@@ -50,11 +50,30 @@ export const candidateId = /* @__PURE__ */ fields<CandidateId>({
   instance: name,
 });
 
-export const config = /* @__PURE__ */ fields<VoterConfig>({
+/** A config in which each returning id is listed as a voter with an empty storage id. */
+const flatConfig = /* @__PURE__ */ fields<Omit<VoterConfig, 'returning'>>({
   epoch,
   version: configVersion,
-  voters: inOrder(list(voter, MAX_VOTERS), ({ id }) => id, 1),
+  voters: inOrder(
+    list(fields<Voter>({ id: name, storageId: text(MAX_NAME_BYTES) }), MAX_VOTERS),
+    ({ id }) => id,
+  ),
 });
+
+export const config: Field<VoterConfig> = {
+  write: ({ returning, ...rest }) => {
+    if (!returning) return flatConfig.write(rest);
+    const vacant = returning.map((id) => ({ id, storageId: '' }));
+    flatConfig.write({ ...rest, voters: sortVoters([...rest.voters, ...vacant]) });
+  },
+  read: () => {
+    const flat = flatConfig.read();
+    const voters = flat.voters.filter(({ storageId }) => storageId !== '');
+    if (voters.length === 0) throw new CodecError('the voter list is empty');
+    const returning = flat.voters.flatMap(({ id, storageId }) => (storageId === '' ? id : []));
+    return { ...flat, ...seatsOf(voters, returning) };
+  },
+};
 
 /** The id assigned at bootstrap, or '' before it. */
 const group = /* @__PURE__ */ text(MAX_NAME_BYTES);
@@ -102,7 +121,7 @@ const MESSAGE = /* @__PURE__ */ messages<BallotMessage>(VERSION, {
   ack: { group, epoch, round: count, voter, configEpoch: epoch, configVersion, evidence },
   introduce: {
     voter,
-    founders: inOrder(list(name, MAX_VOTERS), (id) => id, 0),
+    founders: inOrder(list(name, MAX_VOTERS), (id) => id),
     wantsAnswer: flag,
   },
   config: { group, voter, config, isComplete: flag, wantsAnswer: flag },
@@ -119,11 +138,7 @@ export function optional<T>(field: Field<T>): Field<T | null> {
 }
 
 /** Requires strictly ascending ids, because a voter listed twice would count twice (Q8). */
-function inOrder<T>(
-  field: Field<readonly T[]>,
-  idOf: (value: T) => string,
-  minCount: number,
-): Field<readonly T[]> {
+function inOrder<T>(field: Field<readonly T[]>, idOf: (value: T) => string): Field<readonly T[]> {
   return {
     write: field.write,
     read: () => {
@@ -132,8 +147,7 @@ function inOrder<T>(
         const before = values[index - 1];
         return before === undefined || compareText(idOf(before), idOf(value)) < 0;
       });
-      if (!isSorted || values.length < minCount)
-        throw new CodecError('the voter list is empty, unsorted or has duplicates');
+      if (!isSorted) throw new CodecError('the voter list is unsorted or has duplicates');
       return values;
     },
   };

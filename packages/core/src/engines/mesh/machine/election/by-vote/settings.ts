@@ -58,8 +58,8 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly preVote?: boolean;
   /**
-   * The leader removes a voter that is no longer a member and has been silent for this long. If it
-   * returns, the application must add it again. `null` disables automatic removal.
+   * The leader removes a voter that is no longer a member and has been silent for this long, and adds
+   * it back if it returns. `null` disables automatic removal.
    * @defaultValue 12 000
    */
   readonly removeAfterMs?: number | null;

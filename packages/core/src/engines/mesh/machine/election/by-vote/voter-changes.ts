@@ -3,7 +3,14 @@ import type { View } from '../../members/view.ts';
 import type { AckTracker } from './ack-tracker.ts';
 import type { Evidence } from './evidence.ts';
 import type { QuorumSettings } from './settings.ts';
-import { isSameVoter, majorityOf, type Voter, type VoterConfig } from './voter-config.ts';
+import {
+  isSameVoter,
+  MAX_VOTERS,
+  majorityOf,
+  type Seats,
+  type Voter,
+  type VoterConfig,
+} from './voter-config.ts';
 import { isConfigCommitted, refusalOf, type VoterState } from './voter-state.ts';
 import type { ChangeDone, ChangeRefusal, VotersChange } from './voting.ts';
 
@@ -12,7 +19,7 @@ interface ChangesParts {
   readonly settings: QuorumSettings;
   readonly acks: AckTracker;
   readonly evidence: Evidence;
-  reconfigure(voters: readonly Voter[]): void;
+  reconfigure(seats: Seats): void;
 }
 
 interface Request extends VotersChange {
@@ -33,8 +40,6 @@ interface Request extends VotersChange {
 export class VoterChanges {
   readonly #parts: ChangesParts;
   readonly #requests: Request[] = [];
-  /** Ids of voters that lost their storage and will be added back with their new storage id. */
-  readonly #returning = new Set<string>();
   readonly #begunAt: number;
   #changedAt: number;
   /** Consecutive automatic changes that were refused. */
@@ -75,8 +80,8 @@ export class VoterChanges {
     const refusal = this.#advance(request, voterState, config, isHandingOver);
     const isAutomatic = request.done === null;
     // Catching up can take arbitrarily long, so an automatic change makes way for the application's.
-    const isPreempted = isAutomatic && this.#requests.length > 1 && BEHIND.includes(refusal);
-    const isOpen = TRANSIENT.includes(refusal) || (BEHIND.includes(refusal) && !isPreempted);
+    const isPreempted = isAutomatic && this.#requests.length > 1 && !request.isWritten;
+    const isOpen = TRANSIENT.includes(refusal) && !isPreempted;
     if (isOpen && view.now < request.until) {
       return wake(view, Math.min(request.until, view.now + POLL_MS));
     }
@@ -97,7 +102,7 @@ export class VoterChanges {
     if (request.isWritten)
       return !voterState.isStoring && isConfigCommitted(voterState) ? null : 'config-quorum';
     if (isHandingOver) return 'transfer-pending';
-    const { kind, id, done } = request;
+    const { kind, id } = request;
     const voters = kind === 'add' ? this.#with(id, config) : without(id, config);
     if (voters === null || typeof voters === 'string') return voters;
     const refusal = refusalOf(voterState, voters);
@@ -107,11 +112,9 @@ export class VoterChanges {
     if (this.#hasActiveQuorum(voters)) {
       const lag = this.#checkEvidence(request, voterState.self, config, voters);
       if (lag) return lag;
-      this.#parts.reconfigure(voters);
+      this.#parts.reconfigure({ voters, returning: returningAfter(request, config) });
       this.#changedAt = this.#parts.view.now;
       request.isWritten = true;
-      // An explicit removal cancels the automatic re-add.
-      if (kind === 'remove' && done) this.#returning.delete(id);
     }
     return 'config-quorum';
   }
@@ -148,6 +151,7 @@ export class VoterChanges {
     const known = config.voters.find((voter) => voter.id === id);
     // New storage makes it a different voter, so the old one must be removed first (Q2).
     if (known) return this.#isReplaced(known) ? 'one-at-a-time' : null;
+    if (config.voters.length >= MAX_VOTERS) return 'too-many';
     const answer = acks.of(id);
     if (!answer) return 'no-storage';
     const isReady = acks.holds(id, config) && answer.count >= LEARNER_ROUNDS;
@@ -167,19 +171,12 @@ export class VoterChanges {
   }
 
   /** Yields the automatic changes that are due, most urgent first. */
-  *#wanted({ voters }: VoterConfig, now: number): Generator<VotersChange> {
+  *#wanted({ voters, returning = [] }: VoterConfig, now: number): Generator<VotersChange> {
     // Remove before adding. Otherwise the majority would immediately depend on the new voter (Q9).
     const replaced = voters.find((voter) => this.#isReplaced(voter));
-    if (replaced) {
-      this.#returning.add(replaced.id);
-      yield { kind: 'remove', id: replaced.id };
-    }
-    for (const id of this.#returning) {
-      if (id === replaced?.id) continue;
-      if (voters.some((voter) => voter.id === id)) this.#returning.delete(id);
-      // An unreachable node is added when it returns, and does not block other changes.
-      else if (this.#isReachable(id)) yield { kind: 'add', id };
-    }
+    if (replaced) yield { kind: 'remove', id: replaced.id };
+    // An unreachable node is added when it returns, and does not block other changes.
+    for (const id of returning) if (this.#isReachable(id)) yield { kind: 'add', id };
     const { removeAfterMs, minVoters } = this.#parts.settings;
     if (removeAfterMs === null || voters.length <= minVoters) return;
     const gone = voters.find((voter) => this.#isGone(voter, now - removeAfterMs));
@@ -210,20 +207,29 @@ export class VoterChanges {
   }
 }
 
-/** Returns the voters without `id`, or `null` if it is not a voter. */
-function without(id: string, { voters }: VoterConfig): readonly Voter[] | null {
+/** Returns the voters without `id`, or `null` if the config does not mention it. */
+function without(id: string, { voters, returning }: VoterConfig): readonly Voter[] | null {
   const others = voters.filter((voter) => voter.id !== id);
-  return others.length < voters.length ? others : null;
+  return others.length < voters.length || returning?.includes(id) ? others : null;
 }
 
-/** Refusals that clear once the nodes involved reply. */
+/**
+ * An automatic removal is temporary, and the application's is permanent. The config records which it
+ * was, or a leader elected halfway through a swap would leave the cluster one voter short (Q12b).
+ */
+function returningAfter({ kind, id, done }: Request, { returning = [] }: VoterConfig): string[] {
+  const others = returning.filter((other) => other !== id);
+  return kind === 'remove' && done === null ? [...others, id] : others;
+}
+
+/** Refusals that clear once the nodes involved reply, or the application has replicated its state. */
 const TRANSIENT: readonly (ChangeRefusal | null)[] = [
   'no-storage',
   'not-following',
   'config-quorum',
+  'learner-behind',
+  'voters-behind',
 ];
-/** Refusals that clear once the application has replicated its state. */
-const BEHIND: readonly (ChangeRefusal | null)[] = ['learner-behind', 'voters-behind'];
 /** Timeout for one change. */
 const CHANGE_MS = 10_000;
 const POLL_MS = 250;

@@ -16,6 +16,19 @@ export interface VoterConfig {
   readonly version: number;
   /** Nonempty and sorted by id, without duplicates. */
   readonly voters: readonly Voter[];
+  /**
+   * The sorted ids of former voters that a leader removed by itself, because they were absent or had lost
+   * their storage. Any leader adds them back once they respond (Q12b). Omitted if there are none.
+   */
+  readonly returning?: readonly string[];
+}
+
+/** The part of a config that a voter change replaces. Together, its lists hold at most `MAX_VOTERS` ids. */
+export type Seats = Pick<VoterConfig, 'voters' | 'returning'>;
+
+export function seatsOf(voters: readonly Voter[], returning: readonly string[] = []): Seats {
+  const ids = returning.slice(0, MAX_VOTERS - voters.length).sort(compareText);
+  return { voters: sortVoters(voters), ...(ids.length > 0 && { returning: ids }) };
 }
 
 export function isSameVoter(a: Voter, b: Voter): boolean {

@@ -11,6 +11,8 @@ import {
   hasVoter,
   isSameVoter,
   majorityOf,
+  type Seats,
+  seatsOf,
   sortVoters,
   type Voter,
   type VoterConfig,
@@ -307,7 +309,7 @@ export function isConfigCommitted(
 /** Writes a new config unless `refusalOf()` forbids it. */
 export function reconfigure(
   voterState: VoterState,
-  voters: readonly Voter[],
+  { voters, returning }: Seats,
   rules: SafetyRules = SAFETY_RULES,
 ): VoterStep {
   const { config, epoch } = voterState.record;
@@ -318,7 +320,7 @@ export function reconfigure(
     { ...voterState, holders },
     {
       ...voterState.record,
-      config: { ...next, voters: sortVoters(voters) },
+      config: { ...next, ...seatsOf(voters, returning) },
     },
     [],
   );

@@ -60,7 +60,7 @@ export type ChangeRefusal =
   | 'voters-behind'
   /** A leadership transfer is in progress. */
   | 'transfer-pending'
-  /** Too many changes are already queued. */
+  /** Eight changes are already queued, or there are already 15 voters. */
   | 'too-many'
   /** The term ended first. Check the config to see whether the change took effect. */
   | 'lost';
