@@ -57,10 +57,10 @@ export const PROJECTS = [
     isRandomized: true,
     include: [
       'packages/core/test/service/random/*.test.ts',
-      'packages/core/test/jobs/{jobs,random}.test.ts',
+      'packages/core/test/jobs/{blocking,jobs,random}.test.ts',
       'packages/core/test/machine/{ballot-codec,random-lies}.test.ts',
       'packages/core/test/node/handover.test.ts',
-      'packages/core/test/quorum/candidacy.test.ts',
+      'packages/core/test/quorum/{candidacy,lost-voters}.test.ts',
       'packages/core/test/sim/{random-faults*,regressions}.test.ts',
       'packages/core/test/rules/{busy-work,forgotten,large-clusters,storms}.test.ts',
       'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks}.test.ts',

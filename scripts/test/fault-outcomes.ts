@@ -37,6 +37,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/rules/epochs.test.ts',
     'E11: an implausible minEpoch is ignored and reported',
   ),
+  'no-leader': recovers(
+    'core/test/quorum/lost-voters.test.ts',
+    'Q15: names the unreachable voters once per outage, and recovers when they return',
+  ),
   'work-failed': recovers(
     'core/test/jobs/jobs.test.ts',
     'J1: runs again after a short outage, on the same member',

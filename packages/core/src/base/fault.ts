@@ -11,6 +11,7 @@
  *   Check the `cause`, because the node cannot lead until `minEpoch()` answers.
  * - `epoch-out-of-reach`: an implausibly high epoch was ignored. Check the system clock, and the value held
  *   by the fence or store.
+ * - `no-leader`: a `quorum()` cluster stays without a leader. Restore the voters that the message names.
  * - `work-failed`: `lead()` work threw, or one of its fences could not be opened. It runs again after a
  *   backoff. Check the `cause`.
  * - `work-blocked`: this member wants the job, but the leader cannot hand over to it, and does not run the
@@ -70,6 +71,7 @@ export type FaultCode =
   | 'other-version'
   | 'callback-failed'
   | 'epoch-out-of-reach'
+  | 'no-leader'
   | 'work-failed'
   | 'work-blocked'
   | 'work-stuck'

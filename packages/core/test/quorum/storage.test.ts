@@ -91,8 +91,8 @@ describe('a store that recovers', () => {
       for (const id of ['n2', 'n3']) sim.store(id).fail(null);
       await nextLeader(sim, undefined, 13_000);
       const faults = ['n2', 'n3'].flatMap((id) => eventsOf(sim, id, 'fault'));
-      expect(new Set(faults.map(({ code }) => code))).toEqual(new Set(['storage-failed']));
-      expect(faults.length).toBeLessThanOrEqual(2);
+      // Only the voter that campaigns writes, so the other knows only that nobody leads.
+      expect(faults.map(({ code }) => code).sort()).toEqual(['no-leader', 'storage-failed']);
     },
   );
 

@@ -21,6 +21,7 @@ import { DurableVoter, type ElectionEffect } from './durable-voter.ts';
 import { Evidence } from './evidence.ts';
 import { FollowerRole } from './follower.ts';
 import { LeaderRole } from './leader.ts';
+import { OutageReporter } from './outage.ts';
 import type { QuorumSettings } from './settings.ts';
 import type { VoterConfig } from './voter-config.ts';
 import { VoterMessages } from './voter-messages.ts';
@@ -49,6 +50,7 @@ export class QuorumElection extends Election implements Voting {
   readonly #asFollower: FollowerRole;
   readonly #asCandidate: CandidateRole;
   readonly #asLeader: LeaderRole;
+  readonly #outage: OutageReporter;
   /** The config and role that were last reported to the application. */
   #emitted: { readonly config: VoterConfig | null; readonly role: VoterRole };
   /** When this node's last long stall ended. */
@@ -72,6 +74,7 @@ export class QuorumElection extends Election implements Voting {
       asFollower: this.#asFollower,
     };
     this.#bootstrap = new Bootstrap(parts);
+    this.#outage = new OutageReporter(parts);
     this.#asCandidate = new CandidateRole(parts);
     this.#asLeader = new LeaderRole({
       ...parts,
@@ -148,6 +151,7 @@ export class QuorumElection extends Election implements Voting {
     // Restart the lease: after a clock jump, this voter could otherwise vote earlier than it
     // promised (Q6).
     this.#asFollower.renewLease(this.#asFollower.leader);
+    this.#outage.postpone();
     const { view, ineligibility } = this;
     if (gapMs <= view.options.detection.minLeaderSuspicionMs) return;
     const isRepeated = view.now - gapMs < this.#resumedAt + STEADY_MS;
@@ -176,6 +180,7 @@ export class QuorumElection extends Election implements Voting {
     if (this.current.poll() && isAway) this.#asFollower.expedite();
     this.#asLeader.poll(now);
     this.#asCandidate.poll(now);
+    this.#outage.poll(this.current.leader !== undefined);
   }
 
   // Messages from other nodes.
@@ -191,6 +196,7 @@ export class QuorumElection extends Election implements Voting {
     const group = this.#durable.voterState?.record.group ?? '';
     const message = this.#messages.read(own.payload, sender, group, link.peer);
     if (!message) return;
+    if ('voter' in message) this.#outage.observe(message.voter);
     this.#durable.whenStored(() => this.#dispatch(message, from));
     wake(this.view);
   }
