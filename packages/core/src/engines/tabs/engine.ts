@@ -458,6 +458,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
       this.#presence.change({ status: 'suspect' });
       this.#lock.release('frozen');
       if (event === 'cached') this.#presence.hide();
+      else this.#presence.freeze();
     } else if (this.#presence.self.status !== 'alive') {
       this.detectStall();
       this.#presence.resume();

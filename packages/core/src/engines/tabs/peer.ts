@@ -11,6 +11,8 @@ export class Peer {
   /** The peer's latest announcement, or `null` before the first. */
   here: HereMessage | null = null;
   member: Member | null = null;
+  /** Whether the peer held its freeze lock at the last discovery. */
+  wasFrozen = false;
   rttMs: number | undefined;
   /** When the oldest unanswered ping was sent to the peer. */
   pingedAt = Infinity;

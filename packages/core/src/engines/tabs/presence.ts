@@ -1,6 +1,7 @@
 import type { FaultCode } from '../../base/fault.ts';
 import type { SendResult } from '../../base/link.ts';
 import type { Member } from '../../base/member.ts';
+import { withResolvers } from '../../base/promise.ts';
 import type { FailureCode } from '../../base/reasons.ts';
 import type { EngineEvent, OutgoingMessage } from '../../node/engine.ts';
 import { whenFree } from '../../platform/locks.ts';
@@ -30,7 +31,7 @@ export interface PresenceListener {
   /** A peer started or canceled a handover to this tab. */
   onHandover(by: Peer, isChosen: boolean): void;
   onPeerGone(peer: Peer, reason: 'leave' | 'gone'): void;
-  /** Every open tab has introduced itself. */
+  /** Every open tab has introduced itself or is frozen. */
   onDiscoveryComplete(): void;
   /** This tab can no longer be a member. */
   onFailure(code: FailureCode, message: string): void;
@@ -63,6 +64,7 @@ export class Presence implements HeartbeatListener {
   #seat = '';
   #lobby: TabChannel | null = null;
   #release = (): void => undefined;
+  #releaseFreezeLock = (): void => undefined;
   #hasFound = false;
   #announcedEpoch = 0;
   #page: string | undefined;
@@ -76,9 +78,12 @@ export class Presence implements HeartbeatListener {
     this.#updateMembers();
   }
 
-  /** Whether every tab that holds a liveness lock has introduced itself. */
+  /**
+   * Whether every tab that holds a liveness lock has introduced itself or is frozen. A frozen tab's
+   * answer would change nothing: it cannot lead, and neither its version (H3) nor its state is waited for.
+   */
   get isComplete(): boolean {
-    return this.#hasFound && [...this.peers].every(({ here }) => here);
+    return this.#hasFound && [...this.peers].every(({ here, wasFrozen }) => here || wasFrozen);
   }
 
   get isOpen(): boolean {
@@ -164,8 +169,25 @@ export class Presence implements HeartbeatListener {
     this.close();
   }
 
+  /**
+   * Holds a lock that tells new tabs not to wait for this one (B8e). Once its process is suspended,
+   * it cannot tell them itself, and would look like a busy tab that is about to answer.
+   */
+  freeze(): void {
+    // `freeze` also follows `pagehide`, where a lock would keep the page out of the back/forward cache.
+    if (!this.#lobby) return;
+    const { promise: released, resolve: release } = withResolvers<void>();
+    this.#releaseFreezeLock();
+    this.#releaseFreezeLock = release;
+    // If the request fails, new tabs only wait longer.
+    this.#browser.locks
+      .request(this.#freezeLockOf(this.#seat), () => released)
+      .catch(() => undefined);
+  }
+
   /** Ends a freeze, or a stay in the back/forward cache. */
   resume(): void {
+    this.#releaseFreezeLock();
     // The others saw a cached page leave. With its old age, it would make a tab fail that has
     // rightly taken over its id since (B4c).
     const rejoined = this.#lobby ? {} : { startedAt: this.#browser.wallNow() };
@@ -187,6 +209,7 @@ export class Presence implements HeartbeatListener {
     lobby.close();
     pageOf(this.#browser).heartbeat.delete(this);
     this.#release();
+    this.#releaseFreezeLock();
   }
 
   /** Sends this tab's record and leader status to every peer. */
@@ -259,6 +282,10 @@ export class Presence implements HeartbeatListener {
 
   #lockOf(seat: string): string {
     return `${this.#root}alive/${seat}`;
+  }
+
+  #freezeLockOf(seat: string): string {
+    return `${this.#root}frozen/${seat}`;
   }
 
   #listen(name: string, onMessage: (data: unknown) => void): TabChannel {
@@ -335,9 +362,11 @@ export class Presence implements HeartbeatListener {
     this.#broadcastHello();
     const { held = [] } = await this.#browser.locks.query();
     const prefix = this.#lockOf('');
-    for (const { name = '' } of held) {
+    const names = new Set(held.map(({ name = '' }) => name));
+    for (const name of names) {
       if (name.startsWith(prefix)) this.#connect(name.slice(prefix.length));
     }
+    for (const peer of this.peers) peer.wasFrozen = names.has(this.#freezeLockOf(peer.seat));
     this.#hasFound = true;
     this.#checkComplete();
   }
