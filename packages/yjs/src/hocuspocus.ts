@@ -34,8 +34,8 @@ export interface HocuspocusOptions
  * @param options - The node, the document name and the server settings.
  * @returns The same kind of provider as `doyenProvider()`. It is already connecting unless `connect`
  * is `false`. If the server rejects the token, it emits a `refused` fault on every member.
- * @throws TypeError or RangeError if an argument is invalid or the room is already open on this
- * node.
+ * @throws TypeError or RangeError if an argument is invalid or another provider on this node is
+ * connected to the room.
  * @throws `DoyenError` `unsupported` if there is no `WebSocket` class, or `left` if the node has left.
  * @example
  * const provider = hocuspocusProvider(doc, { node, room: 'notes', url: 'wss://sync.example', token });

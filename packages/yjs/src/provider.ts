@@ -31,8 +31,8 @@ export interface ProviderEvents {
  * @param doc - The document to sync.
  * @param options - The node, the room name and the server settings.
  * @returns The provider, which is already connecting unless `connect` is `false`.
- * @throws TypeError or RangeError if an argument is invalid or the room is already open on this
- * node.
+ * @throws TypeError or RangeError if an argument is invalid or another provider on this node is
+ * connected to the room.
  * @throws {@link DoyenError} `unsupported` if there is no `WebSocket` class, or `left` if the node
  * has left.
  * @example
@@ -53,7 +53,7 @@ export function openProvider(
   { endpoint, caller }: { readonly endpoint: Endpoint | null; readonly caller: string },
 ): DoyenProvider {
   checkValue('doc', doc, DOC, caller);
-  const { node, room, WebSocket = globalThis.WebSocket } = options;
+  const { node, WebSocket = globalThis.WebSocket } = options;
   if (endpoint && typeof WebSocket !== 'function') {
     throw new DoyenError(
       'unsupported',
@@ -62,13 +62,7 @@ export function openProvider(
   }
   if (hasEnded(node))
     throw new DoyenError('left', `${caller}: the node has left. Join again first.`);
-  const rooms = openRooms.get(node) ?? new Set();
-  if (rooms.has(room)) {
-    throw new TypeError(
-      `${caller}: room "${room}" is already open on this node. Destroy its provider first.`,
-    );
-  }
-  openRooms.set(node, rooms.add(room));
+  checkRoomIsFree(options, caller);
   return new DoyenProvider(doc, options, endpoint);
 }
 
@@ -111,6 +105,7 @@ export class DoyenProvider extends ObservableV2<{
     doc.on('destroy', this.#destroy);
     const changed = (): void => (hasEnded(node) ? this.destroy() : this.#refresh());
     node.addEventListener('statechange', changed, { signal: this.#controller.signal });
+    this.#activate();
     if (options.connect ?? true) this.#session.connect();
     this.#refresh();
   }
@@ -120,9 +115,15 @@ export class DoyenProvider extends ObservableV2<{
     return 'DoyenProvider';
   }
 
-  /** Resumes syncing. Does nothing if already connected or destroyed. */
+  /**
+   * Resumes syncing. Does nothing if already connected or destroyed.
+   *
+   * @throws TypeError if another provider on this node is connected to the room.
+   */
   connect(): void {
-    if (this.#isDestroyed) return;
+    if (this.#isDestroyed || this.shouldConnect) return;
+    checkRoomIsFree(this, 'connect()');
+    this.#activate();
     this.#session.connect();
     this.#refresh();
   }
@@ -130,7 +131,7 @@ export class DoyenProvider extends ObservableV2<{
   /**
    * Stops syncing with the server and with other members. A leader hands leadership over to a
    * connected member. Edits made while disconnected count as `unsynced` and are sent after
-   * `connect()`. Idempotent.
+   * `connect()`. Until then, another provider on this node can use the room. Idempotent.
    */
   disconnect(): void {
     this.#session.disconnect();
@@ -226,10 +227,24 @@ export class DoyenProvider extends ObservableV2<{
     this.#controller.abort();
     this.doc.off('destroy', this.#destroy);
     if (!this.#options.awareness) this.awareness.destroy();
-    openRooms.get(this.node)?.delete(this.room);
+    const rooms = activeProviders.get(this.node);
+    if (rooms?.get(this.room) === this) rooms.delete(this.room);
     for (const done of [...this.#waiters]) done({ reason: destroyed() });
     this.#refresh();
     super.destroy();
+  }
+
+  /**
+   * Takes the room from a disconnected provider (Y8c). That one must stay usable, because React's
+   * StrictMode calls an initializer twice and may keep the first result.
+   */
+  #activate(): void {
+    const rooms = activeProviders.get(this.node) ?? new Map<string, DoyenProvider>();
+    const previous = rooms.get(this.room);
+    if (previous === this) return;
+    if (previous) previous.#session.deactivate();
+    activeProviders.set(this.node, rooms.set(this.room, this));
+    this.#session.activate();
   }
 
   /** Resolves on the next refresh. Rejects on `destroy()` or when `signal` aborts. */
@@ -284,6 +299,16 @@ const DOC: Rule = {
   isMet: (value) => hasMethods(value, 'getText', 'transact'),
 };
 
+function checkRoomIsFree(
+  { node, room }: Pick<ProviderOptions, 'node' | 'room'>,
+  caller: string,
+): void {
+  if (!activeProviders.get(node)?.get(room)?.shouldConnect) return;
+  throw new TypeError(
+    `${caller}: room "${room}" is already open on this node. Disconnect or destroy its provider first.`,
+  );
+}
+
 function hasEnded({ state }: DoyenNode): boolean {
   return state === 'left' || state === 'failed';
 }
@@ -292,5 +317,5 @@ function destroyed(): DoyenError {
   return new DoyenError('left', 'whenSynced(): the provider was destroyed, or its node has left.');
 }
 
-/** A node opens a room at most once (Y8), because peers could not tell two providers apart. */
-const openRooms = new WeakMap<DoyenNode, Set<string>>();
+/** By node and room. Only one talks to other members (Y8), because they could not tell two apart. */
+const activeProviders = new WeakMap<DoyenNode, Map<string, DoyenProvider>>();

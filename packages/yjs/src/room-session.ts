@@ -38,8 +38,8 @@ export class RoomSession {
   readonly #replica: Replica;
   readonly #presence: Presence;
   readonly #upstream: LeaderConnection<ChangeCounts> | null;
-  /** Without a server, it does not matter who leads. */
-  readonly #handover: Handover | null;
+  /** `null` while inactive, and without a server, where it does not matter who leads. */
+  #handover: Handover | null = null;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
   #ticker: ReturnType<typeof setInterval> | undefined;
@@ -73,7 +73,24 @@ export class RoomSession {
       forget: (clients) => this.#upstream?.forget(clients),
     });
     this.#upstream = this.#createUpstream();
-    this.#handover = this.#upstream && new Handover(node, this.#room);
+  }
+
+  /** Makes this the session that speaks for its node in the room. Call it before `connect()`. */
+  activate(): void {
+    this.#room.open();
+    this.#handover = this.#upstream && new Handover(this.#context.options.node, this.#room);
+  }
+
+  /**
+   * Makes way for another session. One that is only disconnected would answer every member with
+   * `bye`, and would hand leadership away although its successor is connected.
+   */
+  deactivate(): void {
+    const others = [...this.#room.participants.keys()];
+    this.disconnect();
+    this.#room.close();
+    this.#handover?.close(others);
+    this.#handover = null;
   }
 
   /** Idempotent, like `disconnect()`. */
@@ -119,11 +136,8 @@ export class RoomSession {
   }
 
   close(): void {
-    const others = [...this.#room.participants.keys()];
-    this.disconnect();
+    this.deactivate();
     this.#replica.close();
-    this.#room.close();
-    this.#handover?.close(others);
   }
 
   get isConnected(): boolean {

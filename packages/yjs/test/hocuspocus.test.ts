@@ -182,6 +182,19 @@ describe('syncing', () => {
     expect([tabs[1].provider.isReadOnly, tabs[1].provider.unsynced]).toEqual([true, 1]);
   });
 
+  test('Y8c: a new provider takes the place of a disconnected one', async () => {
+    const page = { node: await joinAs(), WebSocket: newPage() };
+    const [first, other] = [await open(page), await open()];
+    write(first, 'before');
+    await saved(first, other);
+    first.provider.disconnect();
+    const second = await open(page);
+    await saved(second);
+    write(second, 'after ');
+    await saved(second, other);
+    expect([second, other].map(textOf)).toEqual(['after before', 'after before']);
+  });
+
   test('Y8: invalid options are rejected by name', async () => {
     const options = { node: await joinAs(), room: 'room', WebSocket };
     const attempt = (more: object) => () =>

@@ -87,7 +87,7 @@ describe('options', () => {
     );
   });
 
-  test('Y8: a room can only be reopened on a node after destroy()', async () => {
+  test('Y8: a room cannot be opened again on a node while its provider is connected', async () => {
     const { node } = await lone();
     const first = doyenProvider(new Y.Doc(), { node, room: 'r' });
     expect(() => doyenProvider(new Y.Doc(), { node, room: 'r' })).toThrow(TypeError);

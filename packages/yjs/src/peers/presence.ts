@@ -40,7 +40,12 @@ export class Presence {
   }
 
   open(): void {
-    this.#context.awareness.on('update', this.#onUpdate);
+    const { awareness } = this.#context;
+    // A document's next provider has the same client ID, but a new awareness whose clock starts at 0.
+    // Other members would ignore its cursor until that clock had passed the one that they remember.
+    const meta = awareness.meta.get(awareness.clientID);
+    if (meta) meta.clock = Math.max(meta.clock, lastClocks.get(awareness.doc) ?? 0);
+    awareness.on('update', this.#onUpdate);
     this.renew();
   }
 
@@ -48,6 +53,7 @@ export class Presence {
   close(): void {
     const { awareness, origin } = this.#context;
     awareness.off('update', this.#onUpdate);
+    lastClocks.set(awareness.doc, awareness.meta.get(awareness.clientID)?.clock ?? 0);
     const others = [...awareness.getStates().keys()].filter((id) => id !== awareness.clientID);
     removeAwarenessStates(awareness, others, origin);
     // Drop their clocks too, so that the same states are accepted after reconnecting.
@@ -202,6 +208,9 @@ function clientsOf(update: Uint8Array): number[] {
   if (decoding.hasContent(decoder)) throw new Error('unexpected trailing bytes');
   return clients;
 }
+
+/** The clock of each document's local state when it last disconnected. */
+const lastClocks = new WeakMap<Awareness['doc'], number>();
 
 /** States expire after 30 s, and owners normally renew them after 15 s. */
 const OUTDATED_MS = 20_000;

@@ -52,7 +52,8 @@ export class Room {
   session = 0;
   readonly #node: DoyenNode;
   readonly #listener: RoomListener;
-  readonly #closed = new AbortController();
+  /** Aborts when the room closes. */
+  #subscription: AbortController | undefined;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
 
@@ -65,7 +66,12 @@ export class Room {
     this.name = parts.name;
     this.channel = parts.node.channel(CHANNEL_PREFIX + parts.name);
     this.#listener = parts.listener;
-    const { signal } = this.#closed;
+  }
+
+  /** Starts to answer other members. A closed room can be opened again. */
+  open(): void {
+    this.#subscription = new AbortController();
+    const { signal } = this.#subscription;
     this.channel.addEventListener('message', (event) => this.#receive(event), { signal });
   }
 
@@ -84,7 +90,7 @@ export class Room {
   }
 
   close(): void {
-    this.#closed.abort();
+    this.#subscription?.abort();
   }
 
   /** Sends to every other cluster member, whether or not it is a known participant. */
