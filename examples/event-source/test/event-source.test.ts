@@ -100,6 +100,20 @@ it('a busy connection stays open although the server pings only when it is idle'
   expect(server.cursors).toEqual([]);
 });
 
+it('a stream that sends its headers and then nothing is replaced', async () => {
+  const { server, tabs, trio, post } = await start();
+  const [leader, ...followers] = trio;
+  server.fault = (response) => {
+    server.fault = undefined;
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).flushHeaders();
+  };
+  await tabs.inject('closes', leader);
+  await expect.poll(() => server.fault, PATIENTLY).toBeUndefined();
+  post('after');
+  await sleep(20_000); // the recipe's watchdog
+  for (const page of followers) await shows(page, ['before', 'after']);
+});
+
 it('no tab resumes from its old ID after site data is cleared', async () => {
   const { server, trio, post } = await start();
   const [leader] = trio;
