@@ -15,13 +15,19 @@ const PARALLEL = 32;
 const FULL = { runs: 5, calls: 4000, events: 30_000, failoverTabs: 50 };
 const SMOKE = { runs: 1, calls: 32, events: 100, failoverTabs: 2 };
 
-/** Measures `shared()`: throughput, large results, events and failover among many tabs. */
+/** Measures `shared()`: the only tab, throughput, large results, events and failover among many tabs. */
 export async function run({ isSmoke }) {
   const browser = await launchBrowser();
   const site = await openSite();
   const openTab = (page = 'resource') => browser.open(site.url(page), () => undefined);
   try {
-    for (const print of [printThroughput, printLargeResults, printEvents, printFailover]) {
+    for (const print of [
+      printOnlyTab,
+      printThroughput,
+      printLargeResults,
+      printEvents,
+      printFailover,
+    ]) {
       await print(openTab, isSmoke ? SMOKE : FULL);
       await browser.closeTabs();
     }
@@ -34,6 +40,38 @@ export async function run({ isSmoke }) {
 /** Calls a method of `bench` in tabs/page/resource.mjs or events.mjs. */
 function ask(tab, ...args) {
   return tab.evaluate((method, ...rest) => globalThis.bench[method](...rest), ...args);
+}
+
+/**
+ * Each run loads a new tab once the previous one has closed. The setups share one bundle, so the time to
+ * the first answer starts after the page has loaded. It leaves out the library's download and parsing.
+ */
+async function printOnlyTab(openTab, { runs, calls }) {
+  const rows = Object.keys(SETUPS).map((setup) => ({ setup, times: [], rates: [[], []] }));
+  for (let turn = 0; turn < runs; turn += 1) {
+    for (const { setup, times, rates } of rows) {
+      const tab = await openTab();
+      // A broker that outlived its tab would send the next tab's calls to the closed one.
+      const name = `${setup}-${turn}`;
+      times.push(await ask(tab, 'timeOpen', setup, name));
+      rates[0].push(await ask(tab, 'callRate', name, calls / 4, 1));
+      rates[1].push(await ask(tab, 'callRate', name, calls, PARALLEL));
+      await tab.close();
+    }
+  }
+  table(
+    [
+      'the only tab',
+      'ms from load to the first answer',
+      'sequential calls per second',
+      `${PARALLEL} in flight`,
+    ],
+    rows.map(({ setup, times, rates }) => [
+      SETUPS[setup],
+      ...[times, ...rates].map((values) => spread(values)),
+    ]),
+  );
+  console.log();
 }
 
 async function printThroughput(openTab, { runs, calls }) {

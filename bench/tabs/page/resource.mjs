@@ -50,6 +50,11 @@ globalThis.bench = {
     apis.set(name, await setups[setup](name));
     await apis.get(name).echo(0);
   },
+  async timeOpen(setup, name) {
+    const startedAt = performance.now();
+    await this.open(setup, name);
+    return performance.now() - startedAt;
+  },
   callRate: (name, ...args) => measureRate(apis.get(name).echo, ...args),
   async timeRows(name, count) {
     const startedAt = performance.now();
