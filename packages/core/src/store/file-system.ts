@@ -40,11 +40,12 @@ export function placeOf(path: string): FilePlace | null {
   const paths = process?.getBuiltinModule?.('node:path') as NodePath | undefined;
   if (!process || !files || !paths) return null;
   const absolute = paths.resolve(path);
+  const isWindows = process.platform === 'win32';
   return {
-    files,
+    files: isWindows ? withRenameRetries(files) : files,
     folder: paths.dirname(absolute),
     name: paths.basename(absolute),
-    hasFolderSync: process.platform !== 'win32',
+    hasFolderSync: !isWindows,
   };
 }
 
@@ -81,6 +82,28 @@ export function syncFolder({ files, folder, hasFolderSync }: FilePlace): Promise
 export function isMissing(error: unknown): boolean {
   return (error as { readonly code?: unknown } | null)?.code === 'ENOENT';
 }
+
+/**
+ * Windows refuses to replace a file that is open, so a reader or a virus scanner would fail a write.
+ * A refused rename changes nothing, which makes a retry equivalent to a writer that was paused.
+ */
+function withRenameRetries(files: FileSystem): FileSystem {
+  async function rename(from: string, to: string): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await files.rename(from, to);
+      } catch (error) {
+        const isInUse = ['EPERM', 'EACCES', 'EBUSY'].includes(Object(error).code);
+        if (!isInUse || attempt === MAX_RENAME_ATTEMPTS) throw error;
+      }
+      await new Promise((resolve) => setTimeout(resolve, RENAME_RETRY_MS));
+    }
+  }
+  return { ...files, rename };
+}
+
+const MAX_RENAME_ATTEMPTS = 100;
+const RENAME_RETRY_MS = 10;
 
 interface NodeProcess {
   readonly platform?: string;

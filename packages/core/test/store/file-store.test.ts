@@ -1,9 +1,9 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import files, { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileStore } from '@doyen/core/store';
 import { storeContract } from '@doyen/core/testing';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 describe('fileStore()', () => {
   let folder: string;
@@ -93,7 +93,8 @@ describe('fileStore()', () => {
 
   it('Q1: two paths to the same directory share one record', async () => {
     await mkdir(join(folder, 'real'));
-    await symlink(join(folder, 'real'), join(folder, 'link'));
+    // On Windows, any other type of link needs administrator rights. Other systems ignore the type.
+    await symlink(join(folder, 'real'), join(folder, 'link'), 'junction');
     await fileStore(join(folder, 'real', 'record')).write('k', Uint8Array.of(1), null);
     const other = fileStore(join(folder, 'link', 'record'));
     expect(await other.read('k')).toEqual(Uint8Array.of(1));
@@ -111,6 +112,20 @@ describe('fileStore()', () => {
       process.chdir(before);
     }
     expect(await readdir(folder)).toEqual(['record']);
+  });
+
+  it('Q1: on Windows, a write waits for a reader to close the file, but not forever', async () => {
+    onTestFinished(() => void vi.restoreAllMocks());
+    const inUse = Object.assign(new Error('operation not permitted'), { code: 'EPERM' });
+    vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+    const rename = vi.spyOn(files, 'rename').mockRejectedValueOnce(inUse);
+    const store = fileStore(join(folder, 'record'));
+    await store.write('k', Uint8Array.of(1), null);
+
+    rename.mockRejectedValue(inUse);
+    const failed = store.write('k', Uint8Array.of(2), Uint8Array.of(1));
+    await expect(failed).rejects.toMatchObject({ code: 'storage-failed', cause: inUse });
+    expect(await store.read('k')).toEqual(Uint8Array.of(1));
   });
 
   it('Q1: a path must name a file', () => {
