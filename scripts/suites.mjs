@@ -87,7 +87,7 @@ export const PROJECTS = [
       'packages/core/test/node/{import,system-host}.test.ts',
       'packages/core/test/shared/frameworks.test.ts',
       'packages/core/test/store/file-{race,store}.test.ts',
-      'packages/core/test/tabs/{contract,links,secret,threads,without-locks}.test.ts',
+      'packages/core/test/tabs/{contract,links,node-locks,secret,threads,without-locks}.test.ts',
       'packages/core/test/testing/{faults,faulty-nodes,guide-failover}.test.ts',
       'packages/core/test/transport/{combine,guide,memory}.test.ts',
       'packages/core/test/websocket/*.test.ts',

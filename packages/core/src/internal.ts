@@ -23,6 +23,7 @@ export { adviseHandover, runOnLeader } from './node/advise.ts';
 export type { Advisor, Proposal } from './node/feature.ts';
 export { Backoff } from './platform/backoff.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
+export { isBrowser } from './platform/runtime.ts';
 export { Alarm } from './platform/worker-timer.ts';
 export { declareSecret } from './transport/declare-secret.ts';
 export type { SharedSecret } from './transport/proof.ts';

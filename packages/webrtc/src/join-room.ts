@@ -16,6 +16,7 @@ import {
   checkRequired,
   checkSecret,
   FUNCTION,
+  isBrowser,
   isWebSocketUrl,
   OBJECT,
   type Rules,
@@ -174,9 +175,6 @@ function tabsOf(user: string | undefined): Transport {
     user === undefined ? {} : { name: `doyen.${shortHash(JSON.stringify(user))}` },
   );
 }
-
-/** Includes workers, which have no `document`. */
-const isBrowser = (): boolean => 'indexedDB' in globalThis;
 
 const NO_SERVER =
   "joinRoom(): pass signaling ('wss://signal.example/v1'), server (the URL of a durableRoom() Worker), or both.";

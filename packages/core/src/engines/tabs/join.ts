@@ -14,6 +14,7 @@ import { awaitMinEpoch } from '../../node/min-epoch.ts';
 import { DoyenNode } from '../../node/node.ts';
 import { checkPreferVisible, preferVisible } from '../../node/prefer-visible.ts';
 import { rejoin } from '../../node/rejoin.ts';
+import { isBrowser, webLocks } from '../../platform/runtime.ts';
 import type { Browser } from './browser.ts';
 import { TabsEngine } from './engine.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT, type JoinTabsOptions } from './options.ts';
@@ -41,18 +42,21 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkRequired(RULES, options, ['cluster'], 'join()');
   checkPreferVisible(options.preferVisible);
   if (testDouble.join) return testDouble.join(options);
-  if (!globalThis.indexedDB)
+  if (!isBrowser())
     throw new DoyenError(
       'unsupported',
       'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering. In tests, use fakeTabs().',
     );
-  const locks = globalThis.navigator?.locks;
+  const locks = webLocks();
   // In a document with an opaque origin, the API exists but rejects every call.
   const hasLocks = await locks?.query().catch(() => false);
-  const fallback = hasLocks ? null : await import('./without-locks.ts');
+  const start =
+    locks && hasLocks
+      ? () => createTabsNode(options, systemBrowser(locks))
+      : (await import('./without-locks.ts')).joinWithoutLocks;
   return rejoin(options, () => {
     options.signal?.throwIfAborted();
-    return fallback?.joinWithoutLocks(options) ?? createTabsNode(options, systemBrowser(locks));
+    return start(options);
   });
 }
 

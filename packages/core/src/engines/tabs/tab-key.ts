@@ -2,6 +2,7 @@ import { DoyenError } from '../../base/error.ts';
 import { hold, type Locks } from '../../platform/locks.ts';
 import { watchPage } from '../../platform/page-lifecycle.ts';
 import { randomKey } from '../../platform/random-key.ts';
+import { webLocks } from '../../platform/runtime.ts';
 
 /**
  * Returns a key for this tab that survives reloads, for use as a node's `id` or in its `meta`.
@@ -75,7 +76,7 @@ async function isHeld(locks: Locks, lock: string): Promise<boolean> {
 }
 
 function platform(): { readonly storage: Storage; readonly locks: Locks } {
-  const locks = globalThis.navigator?.locks;
+  const locks = webLocks();
   if (!locks) throw unsupported('Web Locks are unavailable. Serve the page over HTTPS');
   try {
     if (globalThis.sessionStorage) return { storage: sessionStorage, locks };

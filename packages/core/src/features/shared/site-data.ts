@@ -3,6 +3,7 @@ import { createTabsNode, join } from '../../engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
 import { systemBrowser } from '../../engines/tabs/system-browser.ts';
 import type { DoyenNode } from '../../node/node.ts';
+import { webLocks } from '../../platform/runtime.ts';
 import { forgetSentinel, watchStorage } from './sentinel.ts';
 
 const listeners = new Set<() => void>();
@@ -29,7 +30,7 @@ export function reportSiteDataCleared(): void {
  */
 export async function joinCurrentTabs(options: JoinTabsOptions): Promise<DoyenNode> {
   watchStorage(reportSiteDataCleared);
-  if (!wasCleared || !navigator.locks) return join(options);
+  if (!wasCleared || !webLocks()) return join(options);
   const view = openFrame();
   // Of two tabs that cannot see each other's locks, the one whose clock started first is taken for
   // the stale one. This page is old but its locks are the frame's, so it uses the frame's clock.

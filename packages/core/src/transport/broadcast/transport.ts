@@ -1,6 +1,7 @@
 import { DoyenError } from '../../base/error.ts';
 import type { FaultCode } from '../../base/fault.ts';
 import { watchPage } from '../../platform/page-lifecycle.ts';
+import { webLocks } from '../../platform/runtime.ts';
 import { WorkerTimer } from '../../platform/worker-timer.ts';
 import { declareSecret } from '../declare-secret.ts';
 import { RoomScope } from '../room-scope.ts';
@@ -25,7 +26,7 @@ import { type BroadcastChannelOptions, type ResolvedOptions, resolveOptions } fr
  *
  * If another of the node's transports has a `secret`, only nodes with the same secrets are linked.
  *
- * Without Web Locks (in an insecure context, or Node), the transport reports `no-web-locks` and
+ * In Node, or without Web Locks (as over plain HTTP), the transport reports `no-web-locks` and
  * failures are detected by timeout. A worker whose page enters the back/forward cache is not
  * notified, so it goes silent but keeps its lock.
  *
@@ -110,7 +111,7 @@ class ChannelTransport implements BroadcastTransport {
     if (!this.#scope || !this.#start || this.#end.signal.aborted) return;
     const scope = this.#scope.name;
     const { handler, options, channelClass } = this.#start;
-    const { name, maxLinks, locks = globalThis.navigator?.locks ?? null } = this.#options;
+    const { name, maxLinks, locks = webLocks() ?? null } = this.#options;
     this.#openCount += 1;
     this.#links = new Links({
       root: `${name}/${encodeURIComponent(options.cluster)}${scope && `#${scope}`}`,

@@ -1,0 +1,65 @@
+import threads from 'node:worker_threads';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { join as joinTabs, tabKey } from '../../src/engines/tabs/index.ts';
+import { shared } from '../../src/features/shared/index.ts';
+import { join } from '../../src/index.ts';
+import { broadcastChannel } from '../../src/transport/index.ts';
+
+const createLocks = () => ({
+  request: vi.fn(async (_name: string, _options: unknown, take: () => unknown) => take()),
+  query: vi.fn(async () => ({ held: [] })),
+});
+
+let builtIn: ReturnType<typeof createLocks>;
+
+// The globals of Node 26, whichever version runs this. threads.test.ts uses the real ones.
+beforeEach(() => {
+  const real = Reflect.get(threads, 'locks');
+  builtIn = createLocks();
+  Reflect.set(threads, 'locks', builtIn);
+  vi.stubGlobal('navigator', { userAgent: 'Node.js/26', locks: builtIn });
+  vi.stubGlobal('sessionStorage', { getItem: () => null, setItem: () => undefined });
+  return () => {
+    Reflect.set(threads, 'locks', real);
+    vi.unstubAllGlobals();
+  };
+});
+
+async function joinAndLeave(): Promise<void> {
+  const node = await join({ cluster: 'node-locks', transport: broadcastChannel() });
+  await node.leave();
+}
+
+it("B6a: broadcastChannel() does not use Node's locks", async () => {
+  await joinAndLeave();
+  expect(builtIn.request).not.toHaveBeenCalled();
+});
+
+it.each([
+  ['a polyfill in Node', 'Node.js/26', createLocks],
+  ['Deno', 'Deno/2.9.6', () => builtIn],
+  ['an Electron renderer', 'Mozilla/5.0 Electron/40.0.0', createLocks],
+])('B6a: broadcastChannel() uses the locks of %s', async (_, userAgent, getLocks) => {
+  const locks = getLocks();
+  vi.stubGlobal('navigator', { userAgent, locks });
+  await joinAndLeave();
+  expect(locks.request).toHaveBeenCalled();
+});
+
+it("B6a: join() does not use Node's locks beside an IndexedDB polyfill", async () => {
+  vi.stubGlobal('indexedDB', { open: () => ({}) });
+  const node = await joinTabs({ cluster: 'node-locks' });
+  await node.leave();
+  expect(builtIn.request).not.toHaveBeenCalled();
+});
+
+it('B6a: tabKey() is unsupported in Node', async () => {
+  await expect(tabKey()).rejects.toMatchObject({ code: 'unsupported' });
+});
+
+it('B9b: locks and sessionStorage do not make Node a browser', async () => {
+  await expect(joinTabs({ cluster: 'node-locks' })).rejects.toMatchObject({ code: 'unsupported' });
+  const resource = shared('node-locks', () => ({ ping: () => 'pong' }));
+  onTestFinished(resource.subscribe(() => undefined));
+  await expect(resource.api.ping()).rejects.toMatchObject({ code: 'unsupported' });
+});
