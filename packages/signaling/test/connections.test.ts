@@ -1,8 +1,8 @@
-import { createServer, type Server } from 'node:http';
+import { createServer, Server } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { roomIdOf } from '../src/index.ts';
 import { createSignalingServer, type SignalingServerOptions } from '../src/node/server.ts';
 import { until } from './once.ts';
@@ -39,6 +39,8 @@ test('S10: a partial request times out after helloTimeoutMs', async () => {
 });
 
 test('S10: one address cannot exhaust the connection limit', async () => {
+  const listen = vi.spyOn(Server.prototype, 'listen');
+  undo.push(() => listen.mockRestore());
   const { port } = await listening({ limits: { maxSocketsPerIp: 2 } });
   let refused = 0;
   for (let i = 0; i < 6; i += 1)
@@ -46,7 +48,11 @@ test('S10: one address cannot exhaust the connection limit', async () => {
       refused += 1;
     });
   await until(() => refused === 2);
-  const other = caller(port, { localAddress: '127.0.0.2' });
+  // No second loopback address exists everywhere: macOS lacks 127.0.0.2, and many containers lack ::1.
+  (listen.mock.contexts[0] as Server).prependOnceListener('connection', (socket) =>
+    Object.defineProperty(socket, 'remoteAddress', { value: '192.0.2.7' }),
+  );
+  const other = caller(port);
   other.write('GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n');
   const answer = await new Promise((resolve) => other.once('data', resolve));
   expect(String(answer)).toContain('200 OK');
