@@ -14,7 +14,8 @@ async function run(script: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'doyen-import-'));
   const outfile = join(folder, 'script.mjs');
   await build({
-    stdin: { contents: script.replaceAll('@doyen/core', entry), resolveDir: '.', loader: 'ts' },
+    stdin: { contents: script, resolveDir: '.', loader: 'ts' },
+    alias: { '@doyen/core': entry },
     bundle: true,
     minify: true,
     outfile,
