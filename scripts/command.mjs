@@ -17,7 +17,7 @@ const hasProcessGroups = process.platform !== 'win32';
  * @param {number} options.limitMs
  * @param {string} [options.cwd]
  * @param {Record<string, string | undefined>} [options.env]
- * @param {boolean} [options.shell]
+ * @param {boolean} [options.shell] Runs it through a shell, without escaping the arguments.
  * @param {boolean} [options.quiet] Captures the output instead of printing it.
  * @param {(line: string) => void} [options.onLine] Receives each captured line.
  * @param {() => Promise<void>} [options.onTimeout] Runs after `limitMs`, while the program is still alive.
@@ -25,7 +25,8 @@ const hasProcessGroups = process.platform !== 'win32';
  */
 export function command(file, args, options) {
   const { limitMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
-  const child = spawn(file, args, {
+  // With a shell, Node 24 and later print a deprecation warning for separate arguments.
+  const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
     cwd,
     env: { ...process.env, ...env },
     stdio: ['ignore', quiet ? 'pipe' : 'inherit', quiet ? 'pipe' : 'inherit'],
