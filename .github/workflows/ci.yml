@@ -57,3 +57,22 @@ jobs:
           DOYEN_BATCH: ${{ needs.plan.outputs.batch || '0' }}
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root
+
+  # What a newcomer runs in a fresh clone. Each version of Node adds globals that only browsers had.
+  node:
+    name: npm test on Node ${{ matrix.node }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["20.19", "22", "24", "26"]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          package-manager-cache: false
+      - run: npm test

@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -8,13 +8,30 @@ import { root } from './source.ts';
 const folder = mkdtempSync(path.join(tmpdir(), 'doyen-ci-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs `.ci/run` with a stub npm that prints `lines` and exits with `code`. */
-async function ciRun(lines: readonly string[], code: number) {
-  const stub = `#!/bin/sh\nprintf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')}\nexit ${code}\n`;
-  writeFileSync(path.join(folder, 'npm'), stub);
-  chmodSync(path.join(folder, 'npm'), 0o755);
+function stub(name: string, script: string): void {
+  writeFileSync(path.join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+}
+
+/** Runs one suite with a stub npm that prints `lines` and exits with `code`. */
+function ciRun(lines: readonly string[], code: number) {
+  stub('npm', `printf '%s\\n' ${lines.map((line) => `'${line}'`).join(' ')}\nexit ${code}`);
+  stub('micromamba', 'exit 127');
+  return run(['unit']);
+}
+
+/** Runs everything. Twelve tests pass, and then the installed Node's npm runs `script`. */
+function fullRun(script: string, { canInstall = true } = {}) {
+  stub('npm', 'echo 12 passed, 0 failed');
+  stub('newer-npm', `[ "$*" = 'test -- unit isolated io' ] || exit 2\n${script}`);
+  const install = `while [ "$1" != --prefix ]; do shift; done
+    mkdir -p "$2/bin" && cp '${folder}/newer-npm' "$2/bin/npm"`;
+  stub('micromamba', canInstall ? install : 'exit 1');
+  return run([]);
+}
+
+async function run(suites: string[]) {
   const PATH = `${folder}:${process.env['PATH']}`;
-  const ended = await command(path.join(root, '.ci/run'), [], {
+  const ended = await command(path.join(root, '.ci/run'), suites, {
     limitMs: 60_000,
     quiet: true,
     env: { PATH },
@@ -50,5 +67,20 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
 
   test('fails when nothing was run', async () => {
     expect((await ciRun(['0 passed, 0 failed'], 0)).code).toBe(1);
+  });
+
+  test.each([
+    ['echo 5 passed, 0 failed', 0, '17 passed, 0 failed'],
+    ['echo 5 passed, 1 failed, 1 skipped; exit 1', 1, '17 passed, 2 failed'],
+    ['exit 137', 1, '12 passed, 1 failed'],
+  ])('a full run adds the results of the newest Node: %s', async (script, code, last) => {
+    expect(await fullRun(script)).toEqual({ code, last });
+  });
+
+  test('a full run fails if the newest Node cannot be installed', async () => {
+    expect(await fullRun('', { canInstall: false })).toEqual({
+      code: 1,
+      last: '12 passed, 1 failed',
+    });
   });
 });
