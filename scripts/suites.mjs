@@ -94,6 +94,7 @@ export const PROJECTS = [
       'packages/react/test/**/*.test.ts',
       'packages/signaling/test/{connections,metrics,node,options,permission,restart}.test.ts',
       'packages/webrtc/test/{,native/}*.test.ts',
+      'packages/yjs/test/refused-socket.test.ts',
       'scripts/test/{ci,command}.test.ts',
     ],
   },

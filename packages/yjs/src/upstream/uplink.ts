@@ -80,7 +80,7 @@ export class Uplink<ChangeCounts> {
       this.#isTimedOut = event === null;
       listener.socketClosed(event);
     });
-    this.#provider.on('connection-error', (event) => listener.socketFailed(event));
+    this.#provider.on('connection-error', (event) => this.#onError(event));
     this.#provider.on('closed', (closing) => {
       if (!this.#isClosed) listener.closed(closing);
     });
@@ -197,6 +197,15 @@ export class Uplink<ChangeCounts> {
       });
     }
     this.#changed();
+  }
+
+  #onError(event: Event): void {
+    this.#listener.socketFailed(event);
+    const { ws } = this.#provider;
+    if (ws === null || ws.readyState >= OPEN) return;
+    // Node 22 leaves a refused socket connecting and fires no `close`, so the attempt would never end.
+    const fields = { code: ABNORMAL_CLOSURE, reason: '', wasClean: false };
+    ws.onclose?.(Object.assign(new Event('close'), fields));
   }
 
   /** Catches errors caused by server messages, which would otherwise crash a Node process. */
