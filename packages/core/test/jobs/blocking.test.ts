@@ -40,9 +40,12 @@ async function start(mode: Mode, options: Partial<SimulateOptions> = {}) {
 }
 
 /** Runs the job on every member, and returns the ids of those that have started a round. */
-function runJob(sim: Simulation, { blockMs = 10_000, everyMs = 60 * MINUTE } = {}): string[] {
+function runJob(
+  sim: Simulation,
+  { blockMs = 10_000, everyMs = 60 * MINUTE, ids = sim.ids } = {},
+): string[] {
   const rounds: string[] = [];
-  for (const id of sim.ids) {
+  for (const id of ids) {
     void sim.node(id).leadership.lead(async ({ sleep }) => {
       while (true) {
         rounds.push(id);
@@ -145,6 +148,17 @@ describe('among tabs', () => {
       expect(rounds.length).toBeLessThanOrEqual(3);
       expect(faults).toHaveLength(rounds.length - 1);
     }
+  });
+
+  it('B7d: tabs that open while the leader is blocked honor its longer timeout', async () => {
+    const { sim } = await start('tabs', { nodes: 1 });
+    const rounds = [runJob(sim)];
+    for (let index = 2; index <= 8; index++) {
+      await sim.run(5000);
+      rounds.push(runJob(sim, { ids: [sim.add(`n${index}`).id] }));
+    }
+    await sim.run(MINUTE);
+    expect(rounds.flat().length).toBeLessThanOrEqual(3);
   });
 
   it('B7d: a job that blocks twice a minute stays in one tab', async () => {

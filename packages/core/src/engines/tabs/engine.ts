@@ -75,7 +75,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     this.createdAt = browser.now();
     this.#events = new EventQueue(browser, (event) => this.#listener(event));
     this.#ownHangTimeoutMs = hangTimeoutMs;
-    this.#patience = new Patience(hangTimeoutMs);
+    this.#patience = new Patience(hangTimeoutMs, (ms) => this.#presence.markPatience(ms));
     this.#stealBackoffMs = hangTimeoutMs;
     this.#heartbeatMs = Math.min(HEARTBEAT_MS, hangTimeoutMs / 6);
     this.#leaderSeenAt = browser.now();
@@ -437,7 +437,11 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
 
   /** The leader relies on its own timeout to decide when it is safe, so a follower never undercuts it. */
   get #hangTimeoutMs(): number {
-    return Math.max(this.#ownHangTimeoutMs, this.#leadingPeer?.here?.hangTimeoutMs || 0);
+    const announced = this.#leadingPeer?.here;
+    if (announced) return Math.max(this.#ownHangTimeoutMs, announced.hangTimeoutMs || 0);
+    // The leader may be a tab that has been blocked ever since this one opened.
+    const unmet = [...this.#presence.peers].filter(({ here }) => !here);
+    return Math.max(this.#ownHangTimeoutMs, ...unmet.map(({ patienceMs }) => patienceMs));
   }
 
   /** The number of older candidates, which get to replace a hung leader first. */

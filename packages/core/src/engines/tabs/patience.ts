@@ -7,15 +7,20 @@
 export class Patience {
   timeoutMs: number;
   readonly #baseMs: number;
+  readonly #mark: (timeoutMs: number) => () => void;
+  #unmark = (): void => undefined;
   #expiresAt = 0;
 
-  constructor(baseMs: number) {
+  /** `mark` shows an extended timeout to tabs that open later, until its result is called. */
+  constructor(baseMs: number, mark: (timeoutMs: number) => () => void) {
+    this.#mark = mark;
     this.timeoutMs = this.#baseMs = baseMs;
   }
 
   /** This tab has replaced a leader that was silent for `timeoutMs`. */
   extend(timeoutMs: number, now: number): void {
     this.timeoutMs = Math.max(this.#baseMs, Math.min(2 * timeoutMs, MAX_TIMEOUT_MS));
+    this.#unmark = this.#mark(this.timeoutMs);
     this.renew(now);
   }
 
@@ -26,6 +31,7 @@ export class Patience {
 
   reset(): void {
     this.timeoutMs = this.#baseMs;
+    this.#unmark();
   }
 
   hasExpired(now: number): boolean {

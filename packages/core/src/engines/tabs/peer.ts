@@ -13,6 +13,8 @@ export class Peer {
   member: Member | null = null;
   /** Whether the peer held its freeze lock at the last discovery. */
   wasFrozen = false;
+  /** The extended hang timeout that its locks showed at the last discovery, or 0. */
+  patienceMs = 0;
   rttMs: number | undefined;
   /** When the oldest unanswered ping was sent to the peer. */
   pingedAt = Infinity;

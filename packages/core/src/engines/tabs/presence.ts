@@ -176,13 +176,13 @@ export class Presence implements HeartbeatListener {
   freeze(): void {
     // `freeze` also follows `pagehide`, where a lock would keep the page out of the back/forward cache.
     if (!this.#lobby) return;
-    const { promise: released, resolve: release } = withResolvers<void>();
     this.#releaseFreezeLock();
-    this.#releaseFreezeLock = release;
-    // If the request fails, new tabs only wait longer.
-    this.#browser.locks
-      .request(this.#freezeLockOf(this.#seat), () => released)
-      .catch(() => undefined);
+    this.#releaseFreezeLock = this.#holdMarker(this.#freezeLockOf(this.#seat));
+  }
+
+  /** Holds a lock that tells new tabs this one's hang timeout while it is blocked (B7d). Returns its release. */
+  markPatience(timeoutMs: number): () => void {
+    return this.#holdMarker(this.#patienceLockOf(this.#seat) + timeoutMs);
   }
 
   /** Ends a freeze, or a stay in the back/forward cache. */
@@ -284,6 +284,17 @@ export class Presence implements HeartbeatListener {
     return `${this.#root}alive/${seat}`;
   }
 
+  #holdMarker(name: string): () => void {
+    const { promise: released, resolve: release } = withResolvers<void>();
+    // If the request fails, new tabs only fall back on their usual timeouts.
+    this.#browser.locks.request(name, () => released).catch(() => undefined);
+    return release;
+  }
+
+  #patienceLockOf(seat: string): string {
+    return `${this.#root}patience/${seat}/`;
+  }
+
   #freezeLockOf(seat: string): string {
     return `${this.#root}frozen/${seat}`;
   }
@@ -366,7 +377,12 @@ export class Presence implements HeartbeatListener {
     for (const name of names) {
       if (name.startsWith(prefix)) this.#connect(name.slice(prefix.length));
     }
-    for (const peer of this.peers) peer.wasFrozen = names.has(this.#freezeLockOf(peer.seat));
+    for (const peer of this.peers) {
+      peer.wasFrozen = names.has(this.#freezeLockOf(peer.seat));
+      const marker = this.#patienceLockOf(peer.seat);
+      const name = [...names].find((each) => each.startsWith(marker));
+      peer.patienceMs = Number(name?.slice(marker.length)) || 0;
+    }
     this.#hasFound = true;
     this.#checkComplete();
   }
