@@ -39,6 +39,8 @@ export interface DevicesTopology {
   isLost(instance: string): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */
   isDiscovering(): boolean;
+  /** Whether a member has no direct link yet, but is expected to have one shortly. No event reports a change. */
+  isConnecting(instance: string): boolean;
   /** Whether the cluster may be continuing among peers that this node cannot reach (R24a). */
   isCutOff(): boolean;
   /** Makes the node weigh each side of a partition by its devices instead of its members (M10, E16). */

@@ -28,6 +28,7 @@ export function topologyOf(
     scope,
     isLost: (instance) => machine.isLost(instance),
     isDiscovering: () => !machine.isDiscovered,
+    isConnecting: (instance) => machine.isConnecting(instance),
     isCutOff: () => machine.isCutOff,
     groupByDevice: (deviceOf) => machine.groupByDevice(deviceOf),
   };

@@ -17,7 +17,13 @@ import {
 import { hasMetAll, pollHello, pollSelfUpdate } from './members/gossip.ts';
 import { handlePing, open } from './members/inbox.ts';
 import { beginLeave, pollLeave } from './members/leave.ts';
-import { isCutOff, pollListing, setListing, unreachablePeers } from './members/listing.ts';
+import {
+  isConnecting,
+  isCutOff,
+  pollListing,
+  setListing,
+  unreachablePeers,
+} from './members/listing.ts';
 import { merge } from './members/merge.ts';
 import { pingNow, pollPing } from './members/pinger.ts';
 import type { Redeliver, Redelivery } from './members/redelivery.ts';
@@ -231,6 +237,10 @@ export class Machine {
   isLost(instance: string): boolean {
     const entry = entryOf(this.#view, instance);
     return entry !== undefined && isLost(this.#view, entry);
+  }
+
+  isConnecting(instance: string): boolean {
+    return isConnecting(this.#view, instance);
   }
 
   /** Makes members on the same device count once (M10, E16). */

@@ -18,6 +18,8 @@ export interface Link extends Pings {
   /** Why the peer is rejected as a member. A refused link carries only hellos. */
   refused: Refusal | null;
   helloAt: number;
+  /** How many hellos have been sent without an acknowledgment. */
+  helloCount: number;
   /** When this link last received a message. */
   heardAt: number;
   /** The earliest time for the next roster reconciliation with this peer. */
@@ -49,6 +51,7 @@ export function createLink(peer: string, cost: number, now: number, instance = '
     known: false,
     refused: null,
     helloAt: now,
+    helloCount: 0,
     heardAt: now,
     recordsAt: now,
     mismatches: 0,

@@ -126,7 +126,7 @@ export function confirmSuspicion(view: View, target: string, asker: string): voi
  * Suspends verdicts after a local stall, and discounts the stall from each member's silence (M9).
  */
 export function beginGracePeriod(view: View, gapMs: number): void {
-  view.graceSince = view.now;
+  view.graceSince = view.runningSince = view.now;
   for (const link of view.links.values()) restartPings(link, view.now);
   for (const entry of others(view)) {
     restartPings(entry.indirect, view.now);

@@ -1,5 +1,5 @@
 import type { Member } from '../../../../base/member.ts';
-import { createLink, type Link } from '../links/links.ts';
+import { createLink, type Link, type Links, linksOf } from '../links/links.ts';
 import type { MemberRecord } from '../wire/record.ts';
 
 /** The record and local failure detector state of a current or former member instance. */
@@ -11,6 +11,8 @@ export interface Entry {
   heardAt: number;
   /** The route through other members. It is idle while a direct link works. */
   readonly indirect: Link;
+  /** The key of the link that brought the member's first record. Its peer had heard of the member earlier. */
+  introducer: string;
   /** `Infinity` while this node does not suspect the member. */
   suspectedAt: number;
   /** When the member was last on this node's side: `Infinity` if it still is, `-Infinity` if it never was. */
@@ -67,6 +69,7 @@ export function createEntry(
     member: memberOf(record, 'alive', 'self'),
     heardAt: now,
     indirect: createLink('', Infinity, now, record.instance),
+    introducer: '',
     suspectedAt: Infinity,
     alliedUntil: before?.alliedUntil ?? -Infinity,
     overdueAt: null,
@@ -93,6 +96,10 @@ export const isSuspect = (entry: Entry): boolean => entry.suspectedAt < Infinity
  * before the links fail, but a member that keeps answering has only lost its socket (M17d).
  */
 export const isAway = ({ heardAt, awayAt }: Entry): boolean => heardAt < awayAt + AWAY_MS;
+
+/** Whether this node has or has had a direct link to a member. */
+export const hasBeenLinked = (links: Links, { instance, lastPeer }: Entry): boolean =>
+  lastPeer !== null || linksOf(links, instance).length > 0;
 
 /** Whether a member is on this node's side of any partition. */
 export const isAlly = (entry: Entry): boolean => entry.alliedUntil === Infinity;

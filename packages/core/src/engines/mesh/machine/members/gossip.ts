@@ -1,7 +1,7 @@
 // Spreads member records until rosters converge. Each link starts with a hello that carries the
 // sender's identity, election fingerprint and recent records. Where SWIM piggybacks updates on
 // pings, Doyen broadcasts them and repairs losses by comparing roster digests.
-import { violation, wake } from '../context.ts';
+import { backoffMs, violation, wake } from '../context.ts';
 import { bindLink, type Link } from '../links/links.ts';
 import * as wire from '../wire/message.ts';
 import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
@@ -24,9 +24,10 @@ import type { View } from './view.ts';
 export function pollHello(view: View, link: Link): void {
   if (link.known) return;
   if (view.now >= link.helloAt) {
-    link.helloAt = view.now + view.intervalMs;
-    // A refused link is not pinged, so count unanswered hellos instead.
+    // A refused link is not pinged, so its hellos keep their pace and count as pings.
     if (link.refused) link.misses++;
+    const rounds = link.refused ? 0 : Math.floor(link.helloCount++ / HELLOS_PER_ROUND);
+    link.helloAt = view.now + backoffMs(view, rounds);
     sendHello(view, link);
   }
   wake(view, link.helloAt);
@@ -134,3 +135,5 @@ const isLed = (records: readonly MemberRecord[]) => records.some(({ claimed }) =
 const NEWEST_FACTOR = 8;
 /** Covers a small cluster's whole roster. Without a cap, joining a large one would be quadratic. */
 const MAX_HELLO_RECORDS = 32;
+/** Hellos back off slowly, because repeating them is how a deaf node reveals itself (M20). */
+const HELLOS_PER_ROUND = 5;

@@ -1,7 +1,8 @@
 // Compares the peers that signaling lists with those that this node can reach. Without this, a node
 // behind a firewall could not tell itself from the first to arrive (R24a).
 import type { ListedPeer } from '../../../../base/link.ts';
-import { emit } from '../context.ts';
+import { emit, isDue } from '../context.ts';
+import { linksOf } from '../links/links.ts';
 import { isAway, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import { countDevices, type Listed, type View } from './view.ts';
@@ -30,6 +31,24 @@ export function unreachablePeers(view: View): Listed[] {
   // Until then, the peers that were there first still have time to connect.
   if (!view.isSettled || !view.listing) return [];
   return [...view.listing.values()].filter((peer) => isUnreachable(view, peer));
+}
+
+/** Whether a link to a member is probably about to open, because it has just arrived, or this node has just woken. */
+export function isConnecting(view: View, instance: string): boolean {
+  const peer = view.listing?.get(instance);
+  if (!peer || peer.isAway || linksOf(view, instance).length > 0) return false;
+  return view.now < Math.max(peer.listedAt, view.runningSince) + ATTEMPT_MS;
+}
+
+/**
+ * Whether this node knows of no leader, but is still connecting to a peer that was there first. On a
+ * slow network it would otherwise lead alone, and then force a new term on the real leader (E9a).
+ */
+export function awaitsElder(view: View): boolean {
+  if (view.claim || !view.listing) return false;
+  const isUnmet = ({ listedAt, isAway, instance }: Listed) =>
+    listedAt === -Infinity && !isAway && !view.known.has(instance);
+  return [...view.listing.values()].some(isUnmet) && !isDue(view, view.options.now + ATTEMPT_MS);
 }
 
 /** Whether the cluster may be continuing among peers that this node cannot reach. */
@@ -62,3 +81,5 @@ const isAlone = (view: View): boolean =>
 
 /** How long a newcomer has to connect, so that an ordinary join never counts as unreachable. */
 const CONNECT_MS = 5000;
+/** How long a connection attempt can take on a slow network or a busy device. */
+const ATTEMPT_MS = 10_000;

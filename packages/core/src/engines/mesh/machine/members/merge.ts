@@ -125,7 +125,7 @@ function admit(view: View, record: MemberRecord, from: string, link: Link): void
     // The new instance may be dead too. If not, it refutes this record directly.
     else if (isSuspect(sameId)) roster.store(view, { ...record, status: 'dead' });
     else vouch(view, sameId, record);
-  } else if (view.alive.size < MAX_MEMBERS) roster.addMember(view, record);
+  } else if (view.alive.size < MAX_MEMBERS) roster.addMember(view, record, link.peer);
   else violation(view, link.peer, 'M11', `more than ${MAX_MEMBERS} members`);
 }
 

@@ -1,7 +1,7 @@
 // Probes members directly and indirectly (SWIM, section 3.1). Instead of SWIM's random targets,
 // each member has a fixed set of watchers on a ring.
-import { isDue, wake } from '../context.ts';
-import { isAccepted, type Link, linksOf } from '../links/links.ts';
+import { backoffMs, isDue, wake } from '../context.ts';
+import { isAccepted, isIndirect, type Link, linksOf } from '../links/links.ts';
 import {
   dueAtOf,
   expedite,
@@ -13,6 +13,7 @@ import {
 } from '../links/pings.ts';
 import { sendsBeats } from './beats.ts';
 import { type Entry, isSuspect } from './entry.ts';
+import { isConnecting } from './listing.ts';
 import { announce, digestOf, entryOf, others } from './roster.ts';
 import { send } from './router.ts';
 import type { View } from './view.ts';
@@ -24,7 +25,7 @@ export function pollPing(view: View, link: Link): void {
     if (isPingDue(link, view.now)) {
       const sequence = ++view.sequence;
       const entry = entryOf(view, link.instance);
-      notePing(link, { sequence, at: view.now }, intervalOf(view, entry));
+      notePing(link, { sequence, at: view.now }, intervalOf(view, link, entry));
       const type = pingTypeOf(view, link, entry);
       send(view, link, { type, sequence, digest: digestOf(view) });
     }
@@ -54,10 +55,26 @@ export function alignPing(view: View, link: Link): void {
 }
 
 /** Pings a member through others once its direct links start failing, like SWIM's ping-req. */
-export function pollIndirectProbe(view: View, { instance, indirect }: Entry): void {
+export function pollIndirectProbe(view: View, entry: Entry): void {
+  const { instance, indirect } = entry;
   const isAnswered = linksOf(view, instance).some(({ misses }) => misses < INDIRECT_PROBE_MISSES);
   if (isAnswered) restartPings(indirect, view.now);
-  else pollPing(view, indirect);
+  else if (!canAwaitLink(view, entry)) pollPing(view, indirect);
+}
+
+/**
+ * When a crowd joins, nearly every pair lacks a link for a moment, and probes between them would swamp
+ * the few members that can relay. Until someone reports a problem, only the leader's routes matter (M23a).
+ */
+function canAwaitLink(view: View, entry: Entry): boolean {
+  if (others(view).length <= MAX_WATCHERS || !isConnecting(view, entry.instance)) return false;
+  // A failover would wait for a successor that nobody has noticed is gone too.
+  const isLeaderLost = view.claim && entryOf(view, view.claim.instance)?.suspectedAt !== Infinity;
+  return !isLeaderLost && entry.accusers.size === 0 && !involvesLeader(view, entry);
+}
+
+function involvesLeader({ claim, self }: View, { instance }: Entry): boolean {
+  return claim?.instance === instance || claim?.instance === self.instance;
 }
 
 /** Schedules an immediate ping on every route to `entry`, or on all links if it is omitted. */
@@ -95,9 +112,13 @@ function pingTypeOf(view: View, link: Link, entry: Entry | undefined) {
   return isWatchedByAll && sendsBeats(view, link, entry) ? 'beat' : 'ping';
 }
 
-function intervalOf(view: View, entry: Entry | undefined): number {
+function intervalOf(view: View, link: Link, entry: Entry | undefined): number {
   if (!entry) return DEAD_PING_INTERVAL_MS;
   if (entry.hint === 'away' && !isSuspect(entry)) return AWAY_PING_INTERVAL_MS;
+  // Each indirect probe costs several relays and their replies. When half of a room locks its phones,
+  // that would be most of the traffic. A member that wakes pings everyone itself (M9, M23b).
+  if (isIndirect(link) && isSuspect(entry) && !involvesLeader(view, entry))
+    return backoffMs(view, link.misses);
   // Everyone watches an accused member, because each node reaches its own verdict.
   const isWatched = isSuspect(entry) || entry.accusers.size > 0 || watches(view, entry);
   return isWatched ? view.intervalMs : UNWATCHED_PING_INTERVAL_MS;

@@ -1,4 +1,4 @@
-import { wake } from '../context.ts';
+import { backoffMs, isDue, wake } from '../context.ts';
 import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
 import { expedite, MAX_MISSES, MIN_PROBE_SEQUENCE, timeoutOf } from '../links/pings.ts';
 import { encode, MAX_DATA_BYTES } from '../wire/message.ts';
@@ -12,8 +12,8 @@ export type Redeliver = (view: View) => Redelivery;
 
 /** Unacknowledged messages to one member. */
 interface Backlog {
-  /** The keys of the links that the backlog was last sent on. */
-  route: string;
+  /** The links that the backlog was last sent on. */
+  route: Link[];
   /** In send order. */
   messages: { readonly number: number; readonly bytes: Uint8Array }[];
   sizeBytes: number;
@@ -21,6 +21,8 @@ interface Backlog {
   probeAt: number;
   /** When the oldest unanswered probe was sent, or `Infinity` if there is none. */
   awaitedSince: number;
+  /** How many probes in a row have gone unanswered. */
+  unanswered: number;
 }
 
 /**
@@ -69,6 +71,9 @@ export class Redelivery {
     const backlog = this.#backlogs.get(entry);
     if (!backlog || sequence < MIN_PROBE_SEQUENCE) return;
     backlog.awaitedSince = Infinity;
+    backlog.unanswered = 0;
+    backlog.probeAt = Math.min(backlog.probeAt, this.#view.now + PROBE_INTERVAL_MS);
+    wake(this.#view, backlog.probeAt);
     backlog.messages = backlog.messages.filter(({ number }) => number > sequence);
     backlog.sizeBytes = backlog.messages.reduce((sum, { bytes }) => sum + bytes.length, 0);
   }
@@ -88,7 +93,7 @@ export class Redelivery {
 function begin(view: View): Backlog {
   const probeAt = view.now + PROBE_INTERVAL_MS;
   wake(view, probeAt);
-  return { route: '', messages: [], sizeBytes: 0, probeAt, awaitedSince: Infinity };
+  return { route: [], messages: [], sizeBytes: 0, probeAt, awaitedSince: Infinity, unanswered: 0 };
 }
 
 function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number): void {
@@ -98,22 +103,27 @@ function pollBacklog(view: View, to: string, backlog: Backlog, sequence: number)
   if (links.length === 0) return;
   move(view, to, backlog, links);
   if (view.now >= backlog.probeAt) {
-    backlog.probeAt = view.now + PROBE_INTERVAL_MS;
+    // A member that is busy or suspended does not answer sooner for being asked more often.
+    backlog.probeAt = view.now + backoffMs(view, backlog.unanswered++);
     backlog.awaitedSince = Math.min(backlog.awaitedSince, view.now);
     sendVia(view, encode({ type: 'ping', sequence, digest: digestOf(view) }), to, links, 'data');
   }
   wake(view, backlog.probeAt);
 }
 
-/**
- * Keeps a large backlog on its direct link for a while after pings start to time out, because it delays
- * them itself. Copies through relays would compete with it for the same bandwidth, and with the
- * heartbeats to every relay (M14c).
- */
+/** Every change of route resends the backlog, so this keeps the old route where a change would only add load. */
 function routeOf(view: View, to: string, backlog: Backlog | undefined): Link[] {
-  const isLarge = backlog && backlog.sizeBytes > MAX_FAST_FAILOVER_BYTES;
-  const link = isLarge && !bestLink(view, to) && view.links.get(backlog.route);
-  return link && link.instance === to && link.misses < MAX_BUSY_MISSES ? [link] : routeTo(view, to);
+  const links = routeTo(view, to);
+  if (!backlog?.route[0] || bestLink(view, to)) return links;
+  const { route, sizeBytes, probeAt } = backlog;
+  if (route.some((link) => view.links.get(link.peer) !== link)) return links;
+  // A large backlog delays the pings on its own link. Copies through relays would compete with it for
+  // the same bandwidth, and with the heartbeats to every relay (M14c).
+  const isBusy = (link: Link) => link.instance === to && link.misses < MAX_BUSY_MISSES;
+  if (sizeBytes > MAX_FAST_FAILOVER_BYTES && route.every(isBusy)) return route;
+  // Several relays are only a guess, which changes whenever a link opens. The next guess waits for
+  // the next probe, and so backs off with it.
+  return links.length > 1 && view.now < probeAt && route.every(isUsable) ? route : links;
 }
 
 /**
@@ -123,9 +133,9 @@ function routeOf(view: View, to: string, backlog: Backlog | undefined): Link[] {
  */
 function abandonSlowLink(view: View, to: string, { awaitedSince, sizeBytes }: Backlog): void {
   const link = bestLink(view, to);
-  if (!link || view.now < awaitedSince + timeoutOf(link) || sizeBytes > MAX_FAST_FAILOVER_BYTES)
-    return;
+  if (!link || sizeBytes > MAX_FAST_FAILOVER_BYTES) return;
   if (linksOf(view, to).filter(isUsable).length < 2) return;
+  if (!isDue(view, awaitedSince + timeoutOf(link))) return;
   link.misses = MAX_MISSES;
   expedite(link, view.now);
   wake(view);
@@ -133,9 +143,9 @@ function abandonSlowLink(view: View, to: string, { awaitedSince, sizeBytes }: Ba
 
 /** Resends the backlog if the route has changed. */
 function move(view: View, to: string, backlog: Backlog, links: Link[]): void {
-  const route = links.map(({ peer }) => peer).join();
-  if (backlog.route === route) return;
-  backlog.route = route;
+  const { route } = backlog;
+  if (route.length === links.length && route.every((link, index) => link === links[index])) return;
+  backlog.route = links;
   backlog.awaitedSince = Infinity;
   for (const { bytes } of backlog.messages) sendVia(view, bytes, to, links, 'data');
 }

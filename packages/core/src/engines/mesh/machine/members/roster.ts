@@ -81,9 +81,11 @@ export function setClaim(view: View, claim: MemberRecord): void {
   view.cache.digest = 0;
 }
 
-export function addMember(view: View, record: MemberRecord): void {
+export function addMember(view: View, record: MemberRecord, introducer = ''): void {
   const { now, intervalMs, options } = view;
-  emit(view, { type: 'memberjoin', member: store(view, record).member });
+  const entry = store(view, record);
+  entry.introducer = introducer;
+  emit(view, { type: 'memberjoin', member: entry.member });
   view.change ??= 'update';
   for (const link of linksOf(view, record.instance)) {
     // Evicted instances are pinged less often. Return to the normal rate, with jitter.

@@ -5,8 +5,9 @@
 import type { Lane } from '../../../../base/link.ts';
 import { emit, wake } from '../context.ts';
 import { bestLink, isAccepted, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
-import { dueAtOf, expedite, MAX_TIMEOUT_MS } from '../links/pings.ts';
+import { dueAtOf, expedite, MAX_MISSES, MAX_TIMEOUT_MS } from '../links/pings.ts';
 import { encode, type Message } from '../wire/message.ts';
+import { hasBeenLinked, isSuspect } from './entry.ts';
 import { entryOf, others } from './roster.ts';
 import type { View } from './view.ts';
 
@@ -85,11 +86,11 @@ export function forward(view: View, message: Message<'relay'>, from: Link): bool
     return true;
   }
   const entry = entryOf(view, target);
-  // If the direct link is dead and no other route is known, flooding would only multiply the
-  // message.
-  const isLost = linksOf(view, target).length > 0 || entry?.hint === 'closed';
-  if (!entry || hops % DATA_LANE === 0 || (isLost && !learnedRoute(view, target, from)))
-    return false;
+  if (!entry || hops % DATA_LANE === 0) return false;
+  // This node is already probing for a route to a member that it has lost. Until it finds one, copies
+  // to its neighbors, who have usually lost the member too, would only multiply the message.
+  const isLost = hasBeenLinked(view, entry) || isSuspect(entry);
+  if (isLost && !learnedRoute(view, target, from)) return false;
   const route = nextHops(view, target, from);
   sendBytes(view, route, encode({ ...message, hops: hops - 1 }), lane);
   return route.length > 0;
@@ -109,7 +110,7 @@ function probeIfStale(view: View, link: Link): void {
 }
 
 function nextHops(view: View, target: string, from?: Link): Link[] {
-  const known = learnedRoute(view, target, from);
+  const known = learnedRoute(view, target, from) ?? introducerOf(view, target, from);
   if (known) return [known];
   const helpers = [...view.links.values()].filter((link) => canHelp(link, target, from));
   return helpers.length <= HELPERS_ALL ? helpers : helpers.slice(0, MAX_HELPERS);
@@ -118,6 +119,18 @@ function nextHops(view: View, target: string, from?: Link): Link[] {
 /** Returns the link that last relayed a message from `target`, if it is still usable. */
 function learnedRoute(view: View, target: string, from?: Link): Link | undefined {
   const link = view.links.get(entryOf(view, target)?.indirect.peer ?? '');
+  return link && canHelp(link, target, from) ? link : undefined;
+}
+
+/**
+ * A newcomer is in every roster before most of its links have opened. If each message to it were
+ * copied to several neighbors, which copy it again, a crowd would drown in relays. The path that its
+ * record took leads back to it, so that is the route until probes along it go unanswered (M23).
+ */
+function introducerOf(view: View, target: string, from?: Link): Link | undefined {
+  const entry = entryOf(view, target);
+  if (!entry || hasBeenLinked(view, entry) || entry.indirect.misses >= MAX_MISSES - 1) return;
+  const link = view.links.get(entry.introducer);
   return link && canHelp(link, target, from) ? link : undefined;
 }
 

@@ -1,6 +1,5 @@
-import { linksOf } from '../links/links.ts';
 import { isDeaf } from './deafness.ts';
-import { type Entry, isAway, isSuspect } from './entry.ts';
+import { type Entry, hasBeenLinked, isAway, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import type { View } from './view.ts';
 
@@ -18,8 +17,8 @@ export function isLost(view: View, entry: Entry): boolean {
  * Whether this node knows a member only from the rosters of others. A page that reloads inherits the
  * pages that closed just before it opened, and the server never reports on those (M21a).
  */
-function isHearsay(view: View, { instance, indirect, lastPeer }: Entry): boolean {
-  return lastPeer === null && indirect.peer === '' && linksOf(view, instance).length === 0;
+function isHearsay(view: View, entry: Entry): boolean {
+  return !hasBeenLinked(view, entry) && entry.indirect.peer === '';
 }
 
 /** When this node gives up on a suspected leader. Links recover one by one, so leaving isolation restarts the window (M10). */

@@ -37,6 +37,8 @@ export interface View extends Context, Links {
   readonly relayed: RateLimiter;
 
   // detector.ts
+  /** When this node started, or its last stall ended. */
+  runningSince: number;
   /** When the grace period after a stall began, or `null` outside of one (M9). */
   graceSince: number | null;
   /** Whether this node suspects most devices, and so is probably disconnected itself (M10). */
@@ -105,6 +107,7 @@ export function createView(options: NodeOptions): View {
     sequence: 0,
     seen: new Set(),
     relayed: new RateLimiter(MAX_RELAYED),
+    runningSince: now,
     graceSince: null,
     isIsolated: false,
     lastIsolatedAt: -Infinity,
