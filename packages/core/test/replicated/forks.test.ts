@@ -65,12 +65,11 @@ describe('a shrinking room', () => {
     await healTo(sim, ['kept']);
   });
 
-  test('R11: creating the state waits up to 10 s for discovery', async () => {
+  test('R11: creating the state waits up to 13 s for discovery', async () => {
     const sim = simulateMode('devices', { nodes: 1 });
     Object.assign(sim.node('n1').engine.topology, { isDiscovering: () => true });
     const list = listOn(sim, 'n1');
-    await sim.runUntil(() => sim.node('n1').leadership.isSelf);
-    expect(await sim.runUntil(() => list.isReady)).toBeCloseTo(10_000, -2);
+    expect(await sim.runUntil(() => list.isReady)).toBeCloseTo(13_000, -2);
   });
 });
 

@@ -27,6 +27,8 @@ export class ReplicaDirectory {
   readonly #env: Environment;
   readonly #peers = new Map<string, Peer>();
   #members: readonly Member[] = [];
+  /** The earliest time for another greeting to a member that is still connecting. */
+  #nextRelayAt = -Infinity;
   #advertised: Pick<Profile, 'version' | 'user'> | undefined;
   #online:
     | { users: readonly string[]; members: readonly Member[]; changeCount: number }
@@ -137,19 +139,33 @@ export class ReplicaDirectory {
       });
   }
 
-  /** @param standIn - A coordinator that is not the leader. The election would not notice if it hung. */
-  poll(standIn: string | null): void {
+  poll(leader: string | null, coordinator: string | null): void {
     this.#syncMembers();
+    const hosts = [leader, coordinator];
     for (const { instance, status } of this.#members) {
       const peer = this.#peers.get(instance);
       if (!peer || peer.profile === null || status !== 'alive') continue;
-      const isProbed = (instance === standIn || peer.missedProbes > 0) && this.#probe(peer);
-      if (
-        isProbed ||
-        (peer.acknowledgedRevision !== this.#env.counters.revision && peer.greeting.attempt())
-      )
+      // The election would not notice if a coordinator that is not the leader hung.
+      const isStandIn = instance === coordinator && instance !== leader;
+      const isProbed = (isStandIn || peer.missedProbes > 0) && this.#probe(peer);
+      if (isProbed || this.#greet(instance, peer, hosts))
         this.#env.send(instance, { type: 'hello', profile: this.#profile });
     }
+  }
+
+  /**
+   * Returns whether a greeting is due. Guests that arrive together would all greet each other through
+   * the few members that have links, just before their own links open. They pace those greetings
+   * instead of holding them back, because some links never open (R40).
+   */
+  #greet(instance: string, peer: Peer, hosts: readonly (string | null)[]): boolean {
+    const env = this.#env;
+    if (peer.acknowledgedRevision === env.counters.revision) return false;
+    const isUrgent = hosts.includes(instance) || hosts.includes(env.self);
+    if (isUrgent || !env.isConnecting(instance)) return peer.greeting.attempt();
+    if (!env.isDue(this.#nextRelayAt) || !peer.greeting.attempt()) return false;
+    this.#nextRelayAt = env.now() + this.#peers.size * RELAY_SPACING_MS;
+    return true;
   }
 
   get #profile(): Profile {
@@ -166,7 +182,8 @@ export class ReplicaDirectory {
   #probe(peer: Peer): boolean {
     if (!this.#env.isDue(peer.probeAt)) return false;
     peer.missedProbes += 1;
-    peer.probeAt = this.#env.now() + PROBE_MS;
+    const doublings = Math.max(0, peer.missedProbes - HUNG_AFTER_PROBES);
+    peer.probeAt = this.#env.now() + Math.min(PROBE_MS * 2 ** doublings, MAX_PROBE_MS);
     this.#env.wakeAt(peer.probeAt);
     return true;
   }
@@ -192,5 +209,9 @@ export class ReplicaDirectory {
   }
 }
 
+/** Multiplied by the number of peers, so a room of any size relays about 30 greetings a second. */
+const RELAY_SPACING_MS = 30;
 const PROBE_MS = 500;
+/** Probes back off once the member counts as hung. */
+const MAX_PROBE_MS = 4000;
 const HUNG_AFTER_PROBES = 6;

@@ -46,6 +46,8 @@ export interface Environment {
   rollBack(rollback: Rollback): void;
   /** Whether a member is known to have left or crashed. */
   hasDeparted(instance: string): boolean;
+  /** Whether messages to a member are relayed only because its link has yet to open. */
+  isConnecting(instance: string): boolean;
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
 

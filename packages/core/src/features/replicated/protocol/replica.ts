@@ -237,7 +237,7 @@ export class Replica {
     if (leader && this.#shouldCoordinate) this.#coordinate(leader);
     else this.#coordinator = null;
     const chosen = this.#chosenCoordinator;
-    this.#directory.poll(chosen === leader ? null : chosen);
+    this.#directory.poll(leader, chosen);
     if (chosen && chosen !== this.#env.self) this.#follow(chosen);
     const { failure } = this;
     if (failure) this.client.rejectUnsent(failure);

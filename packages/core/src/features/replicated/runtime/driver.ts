@@ -317,6 +317,11 @@ export class ReplicaDriver implements Environment {
     return this.#departed.has(instance);
   }
 
+  isConnecting(instance: string): boolean {
+    const { topology } = this.#node.engine;
+    return topology.kind === 'devices' && topology.isConnecting(instance);
+  }
+
   fault(code: FaultCode, message: string, cause?: unknown): void {
     this.#node.fault(code, message, cause);
   }

@@ -36,12 +36,14 @@ export class DevicesMode implements Mode {
   readonly #env: Environment;
   readonly #directory: ReplicaDirectory;
   readonly #presence: Presence;
+  readonly #openedAt: number;
   #wasCutOff = false;
 
   constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
     this.#env = env;
     this.#directory = directory;
     this.#presence = presence;
+    this.#openedAt = env.now();
   }
 
   /**
@@ -136,7 +138,7 @@ export class DevicesMode implements Mode {
     const suspects = missing.filter(({ status }) => status === 'suspect');
     const mustWait = winner
       ? this.#isOutnumbered(reported, suspects)
-      : suspects.length > 0 || this.#isDiscovering(survey);
+      : suspects.length > 0 || this.#isDiscovering();
     if (mustWait) return null;
     const awaited = votersOf(winner?.header)
       .filter(([voter]) => !this.#directory.hasDeparted(voter))
@@ -178,8 +180,8 @@ export class DevicesMode implements Mode {
   }
 
   /** A node that is slow to connect leads alone at first, but the room may already have a state. */
-  #isDiscovering({ startedAt }: Survey): boolean {
-    return this.#presence.isDiscovering() && !this.#env.isDue(startedAt + DISCOVERY_MS);
+  #isDiscovering(): boolean {
+    return this.#presence.isDiscovering() && !this.#env.isDue(this.#openedAt + DISCOVERY_MS);
   }
 
   #voterSetOf(instances: readonly string[]): VoterSet {
@@ -205,5 +207,6 @@ const PATIENCE_MS = 3000;
 const UNRESPONSIVE_MS = 20_000;
 /** Voters can pass health checks and still not answer, for example over a one-way link. */
 const STALLED_MS = 10_000;
-const DISCOVERY_MS = 10_000;
+/** One connection attempt, and the time to reach the signaling server. */
+const DISCOVERY_MS = 13_000;
 const PRESENCE_POLL_MS = 250;
