@@ -208,7 +208,9 @@ export const PROJECTS = [
     seconds: 135,
     workers: 2,
     isRandomized: true,
-    include: ['packages/core/test/replicated/{schedules,mutants,slow-links,stalls,weeks}.test.ts'],
+    include: [
+      'packages/core/test/replicated/{crowds,schedules,mutants,slow-links,stalls,weeks}.test.ts',
+    ],
   },
   {
     name: 'fuzz',
