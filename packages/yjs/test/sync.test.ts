@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { ProviderCluster, type ProviderClusterOptions, type Tab } from './provider-cluster.ts';
+import { CLOSING } from './wire.ts';
 
 const labs: ProviderCluster[] = [];
 afterEach(() => {
@@ -71,7 +72,9 @@ describe('the connection', () => {
     const leader = leaderOf(cluster);
     void cluster.sim.node(leader.id).leadership.resign();
     await cluster.sim.runUntil(() => {
-      most = Math.max(most, cluster.wires.open);
+      // The server's view depends on which of two packets is faster, which is what the gate is for.
+      const live = [...cluster.wires.all].filter(({ near }) => near.readyState < CLOSING);
+      most = Math.max(most, live.length);
       return cluster.leader !== undefined && cluster.leader !== leader && isReady(cluster);
     });
     expect(most).toBe(1);

@@ -4,12 +4,14 @@ import type { Simulation } from '@doyen/core/testing';
 
 // Import this before any module that captures the platform clock, as lib0 does.
 
+type VirtualClock = Pick<Simulation, 'ids' | 'now' | 'sleep'>;
+
 const tab = new AsyncLocalStorage<string>();
 const { setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
 const dateNow = Date.now;
 const performanceNow = performance.now.bind(performance);
 
-let current: Simulation | null = null;
+let current: VirtualClock | null = null;
 Date.now = () => (current ? EPOCH + Math.floor(current.now) : dateNow());
 performance.now = () => (current ? current.now : performanceNow());
 
@@ -17,7 +19,7 @@ performance.now = () => (current ? current.now : performanceNow());
  * Switches timers to a simulation's virtual time. A tab's timers run on its node, so they are
  * throttled, paused and killed along with it.
  */
-export function enter(sim: Simulation): void {
+export function enter(sim: VirtualClock): void {
   current = sim;
   pending.clear();
   Object.assign(globalThis, {
@@ -69,7 +71,7 @@ class Timer {
   readonly tab = tab.getStore();
   readonly #stop = new AbortController();
 
-  constructor(sim: Simulation, callback: () => void, ms: number, isRepeated: boolean) {
+  constructor(sim: VirtualClock, callback: () => void, ms: number, isRepeated: boolean) {
     // An outside client has no node. On an unknown one, its timer to reconnect would never fire.
     const node = sim.ids.find((id) => id === this.tab);
     pending.add(this);

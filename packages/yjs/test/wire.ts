@@ -241,5 +241,5 @@ export class ServerSocket extends EventEmitter {
 
 const CONNECTING = 0;
 const OPEN = 1;
-const CLOSING = 2;
+export const CLOSING = 2;
 const CLOSED = 3;

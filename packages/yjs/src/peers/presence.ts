@@ -34,6 +34,8 @@ export class Presence {
   readonly #context: PresenceContext;
   /** Client IDs of departed participants, kept in case the server missed their removal. */
   readonly #departed = new Set<number>();
+  /** Set during `renew()`. */
+  #renewal: { readonly memberId: string | undefined; readonly state: object | null } | null = null;
 
   constructor(context: PresenceContext) {
     this.#context = context;
@@ -61,10 +63,18 @@ export class Presence {
     this.#departed.clear();
   }
 
-  /** Advances the local state's clock, so that receivers accept it as new, and sends it to every member. */
-  renew(): void {
+  /**
+   * Advances the local state's clock, so that receivers accept it as new, and sends it to one member or
+   * all. If each member answered each newcomer with a broadcast, 30 arrivals would cost 27,000 messages.
+   */
+  renew(memberId?: string): void {
     const { awareness } = this.#context;
-    awareness.setLocalState(awareness.getLocalState());
+    this.#renewal = { memberId, state: awareness.getLocalState() };
+    try {
+      awareness.setLocalState(this.#renewal.state);
+    } finally {
+      this.#renewal = null;
+    }
   }
 
   /** Makes the member that has this client ID renew its state. */
@@ -91,7 +101,7 @@ export class Presence {
   /** Sends the local state to a new participant. The leader adds those of outside clients. */
   welcome({ id }: Participant): void {
     const { room } = this.#context;
-    this.renew();
+    this.renew(id);
     const message = room.isLeader && this.#outsidePresences();
     if (message) room.send(id, message);
   }
@@ -104,7 +114,7 @@ export class Presence {
   }
 
   received(participant: Participant, message: RoomMessage): void {
-    if (message.type === 'renew') this.renew();
+    if (message.type === 'renew') this.renew(participant.id);
     if (message.type === 'presence' || message.type === 'presences') {
       this.#handleUpdate(participant, message);
     }
@@ -137,7 +147,10 @@ export class Presence {
     const changed = [...changes.added, ...changes.updated, ...changes.removed];
     if (changed.includes(awareness.clientID)) {
       const update = encodeAwarenessUpdate(awareness, [awareness.clientID]);
-      room.broadcast({ type: 'presence', update });
+      // A listener can change the state during a renewal, and everyone needs that.
+      const to = this.#renewal?.state === awareness.getLocalState() && this.#renewal.memberId;
+      if (to) room.send(to, { type: 'presence', update });
+      else room.broadcast({ type: 'presence', update });
     }
     const others = changed.filter((id) => id !== awareness.clientID);
     if (others.length > 0 && isFromServer(origin)) {

@@ -47,6 +47,8 @@ export class Replica {
   #caughtUpWith: string | null = null;
   /** Whether replies to `discover()` may still be in flight. */
   #isDiscovering = false;
+  /** The most participants that a summary has reported since this replica last settled. */
+  #expectedCount = 0;
   #hasSettled = false;
   #settleTimer: ReturnType<typeof setTimeout> | undefined;
   #isUnsettled = false;
@@ -211,9 +213,11 @@ export class Replica {
     const { room, changed, unconfirmed } = this.#context;
     participant.server = summary.server;
     if (summary.wantsAnswer) this.sendSummary(participant);
-    // The sender knows more participants, so a discovery message must have been lost.
-    if (summary.participants > room.participants.size + 1) {
-      room.sendToNonParticipants(this.#summary({ wantsAnswer: true }));
+    // The sender knows more participants, so a discovery message is lost or on its way. In a crowd it is
+    // the latter, and asking again for each summary would multiply the traffic that delays it.
+    if (summary.participants > Math.max(room.participants.size + 1, this.#expectedCount)) {
+      this.#expectedCount = summary.participants;
+      this.#settleSoon();
     }
     if (summary.digest === this.#currentDigest()) {
       this.#recordChanges(participant, summary.changes);
@@ -348,6 +352,9 @@ export class Replica {
     this.#isUnsettled = false;
     this.#isDiscovering = false;
     this.#hasSettled = true;
+    if (this.#expectedCount > room.participants.size + 1)
+      room.sendToNonParticipants(this.#summary({ wantsAnswer: true }));
+    this.#expectedCount = 0;
     for (const participant of room.participants.values()) {
       if (!room.leader || participant === room.leader || participant.isBehind) {
         this.sendSummary(participant);
