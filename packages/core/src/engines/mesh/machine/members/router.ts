@@ -113,7 +113,13 @@ function nextHops(view: View, target: string, from?: Link): Link[] {
   const known = learnedRoute(view, target, from) ?? introducerOf(view, target, from);
   if (known) return [known];
   const helpers = [...view.links.values()].filter((link) => canHelp(link, target, from));
-  return helpers.length <= HELPERS_ALL ? helpers : helpers.slice(0, MAX_HELPERS);
+  if (helpers.length <= HELPERS_ALL) return helpers;
+  // The oldest link usually leads to a well-connected member, such as a server. The others vary with
+  // the target and each missed probe, or the same few would carry every relay, and might all lack a route.
+  const rest = helpers.splice(1);
+  const position = others(view).findIndex(({ instance }) => instance === target) + 1;
+  const turn = position + (entryOf(view, target)?.indirect.misses ?? 0);
+  return [...helpers, ...rest.slice(turn % rest.length), ...rest].slice(0, MAX_HELPERS);
 }
 
 /** Returns the link that last relayed a message from `target`, if it is still usable. */
