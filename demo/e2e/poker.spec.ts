@@ -5,6 +5,8 @@ import { expect, test } from './browsers.ts';
 const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const players = (page: Page) => page.locator('.players .name');
 const saved = (page: Page) => expect(page.getByText('Nothing pending')).toBeVisible();
+const connected = (page: Page) =>
+  expect(page.locator('.status[data-status]')).not.toHaveAttribute('data-status', 'connecting');
 
 async function submit(page: Page, label: string, text: string): Promise<void> {
   await page.getByLabel(label).fill(text);
@@ -34,6 +36,7 @@ test('a round of poker survives an outage, its host and a reload of everyone, an
   await secondTab.goto(ada.url());
   await expect(secondTab.getByRole('button', { pressed: true })).toHaveText('5');
   await expect(players(secondTab)).toHaveText(['Ada', 'Bob']);
+  await connected(secondTab);
   await secondTab.close();
 
   await click(bob, 'Go offline');
@@ -48,6 +51,7 @@ test('a round of poker survives an outage, its host and a reload of everyone, an
   await expect(bob.getByText('This tab is the host')).toBeVisible();
   await ada.getByRole('link', { name: 'Rejoin' }).click();
   await expect(ada.getByText('This tab is a guest')).toBeVisible();
+  await connected(ada);
   await Promise.all([ada, bob].map(saved));
   await Promise.all([
     ada.waitForEvent('load'),
@@ -86,7 +90,7 @@ test('a player is shown a call that a merge has rejected', async ({ browser, dem
     await saved(page);
     await page.close();
   }
-  await visit(0);
+  await connected(await visit(0));
   const bob = await visit(1);
   await expect(bob.getByRole('alert')).toContainText('was undone in a merge');
   for (const context of contexts) await context.close();

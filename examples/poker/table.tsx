@@ -45,8 +45,10 @@ function Countdown({ room, endsAt }: { room: PokerRoom; endsAt: number }) {
   );
 }
 
-function Players({ preview: { players, round }, online, user }: Poker) {
-  const seated = Object.keys(players).filter((id) => online.includes(id) || round?.votes[id]);
+function Players({ preview: { players, round }, online, user, isReady }: Poker) {
+  // A saved copy does not say who is online, and the table would look deserted.
+  const isPresent = (id: string) => !isReady || online.includes(id);
+  const seated = Object.keys(players).filter((id) => isPresent(id) || round?.votes[id]);
   return (
     <ul className="players" aria-label="Players">
       {seated.map((id) => {
@@ -59,7 +61,7 @@ function Players({ preview: { players, round }, online, user }: Poker) {
               {face === 'up' && vote}
             </span>
             <span className="name">{players[id]}</span>
-            <small>{id === user ? 'you' : !online.includes(id) && 'away'}</small>
+            <small>{id === user ? 'you' : !isPresent(id) && 'away'}</small>
           </li>
         );
       })}

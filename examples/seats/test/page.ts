@@ -64,4 +64,5 @@ const customer = {
 };
 
 export type Customer = typeof customer;
+await seats.ready();
 Object.assign(globalThis, { customer });

@@ -2,7 +2,7 @@ import type { DoyenNode, FaultEvent } from '@doyen/core';
 import type { Replicated, RollbackEvent } from '@doyen/core/replicated';
 
 type Observed = (typeof OBSERVED)[number];
-type Source = Pick<Replicated<unknown>, Observed | 'subscribe'> & {
+type Source = Pick<Replicated<unknown>, Observed | 'ready' | 'subscribe'> & {
   readonly actions: object;
   readonly node: DoyenNode;
 };
@@ -14,6 +14,8 @@ export class RoomStore<Room extends Source> {
   readonly #listeners = new Set<() => void>();
   #actions: Record<string, Call> = {};
   #error: Error | undefined;
+  /** Why the room could not be joined. Unlike `#error`, it outlasts the next call. */
+  #failure: Error | undefined;
   /** The call whose rejection in a merge is `#error`. A later merge may restore it. */
   #rejectedCall: string | undefined;
   #fields: Record<string, unknown> = {};
@@ -26,6 +28,7 @@ export class RoomStore<Room extends Source> {
     room.subscribe(() => {
       const isBack = status !== 'connected' && room.status === 'connected';
       status = room.status;
+      if (status !== 'connecting') this.#failure = undefined;
       if (isBack && this.#isDenied) this.#setError(undefined);
       else this.#notify();
     });
@@ -36,6 +39,7 @@ export class RoomStore<Room extends Source> {
         this.#setError(Object.assign(new Error(message), { code }));
     });
     room.node.addEventListener('statechange', () => this.#notify());
+    room.ready().catch((error) => this.#setFailure(error));
   }
 
   readonly subscribe = (listener: () => void): (() => void) => {
@@ -77,7 +81,7 @@ export class RoomStore<Room extends Source> {
     const next: Record<string, unknown> = {
       ...Object.fromEntries(OBSERVED.map((name) => [name, this.room[name]])),
       actions: this.#actions,
-      error: this.#error,
+      error: this.#failure ?? this.#error,
       room: this.room,
     };
     if (Object.keys(next).every((name) => next[name] === this.#fields[name])) return this.#snapshot;
@@ -112,6 +116,11 @@ export class RoomStore<Room extends Source> {
     this.#notify();
   }
 
+  #setFailure(error: Error | undefined): void {
+    this.#failure = error;
+    this.#notify();
+  }
+
   #notify(): void {
     for (const listener of this.#listeners) listener();
   }
@@ -123,6 +132,7 @@ const OBSERVED = [
   'preview',
   'pending',
   'status',
+  'isReady',
   'progress',
   'user',
   'online',

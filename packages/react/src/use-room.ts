@@ -13,6 +13,8 @@ export interface AnyRoom
     | 'preview'
     | 'pending'
     | 'status'
+    | 'isReady'
+    | 'ready'
     | 'progress'
     | 'user'
     | 'online'
@@ -36,13 +38,15 @@ export interface RoomJoinOptions {
 
 /** The result of {@link useRoom}: the room's properties as of this render. */
 export interface RoomSnapshot<Room extends AnyRoom> {
-  /** The committed value. */
+  /** The committed value, or this device's saved copy until `isReady`. */
   readonly value: Room['value'];
   /** `value` with this page's pending calls applied. Render this for an immediate interface. */
   readonly preview: Room['preview'];
   /** How many calls `preview` is ahead of `value`. */
   readonly pending: number;
   readonly status: Room['status'];
+  /** `false` while `value` is a saved copy, which can be stale. Effects that act on `value` should wait for it. */
+  readonly isReady: boolean;
   /** Below 1 while a large change is arriving. For the first download, see {@link useRoomProgress}. */
   readonly progress: number;
   readonly user: string;
@@ -56,6 +60,7 @@ export interface RoomSnapshot<Room extends AnyRoom> {
    * Why the latest call failed, why a merge later rejected or lost one, or that the server denies
    * access, with the `code` `access-denied`. The next call through
    * `actions` clears it. If no component reads it, a merge's changes are logged with `console.warn`.
+   * It also says why a room that shows its saved copy could not be joined.
    */
   readonly error: Error | undefined;
   /** The room itself, for `useNow()`, `forget()` and `node`. */
@@ -70,7 +75,7 @@ export interface RoomSnapshot<Room extends AnyRoom> {
  * secrets different names. To change the user, remount all of the room's components, as `key={user}` does.
  * @param join - Calls `joinRoom()` with the options that it receives. It may be inline. Only the
  * first component's function is used.
- * @returns A {@link RoomSnapshot}, or `null` in a component's first render, until the room is ready,
+ * @returns A {@link RoomSnapshot}, or `null` in a component's first render, until `join` resolves,
  * after `forget()` and during server rendering.
  * @throws To the nearest error boundary if `join` rejects, or if the node fails later.
  * @example

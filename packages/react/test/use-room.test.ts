@@ -1,6 +1,7 @@
 // @vitest-environment jsdom
-import { MemoryNetwork, memory } from '@doyen/core';
+import { MemoryNetwork, memory, type TransportHandler } from '@doyen/core';
 import type { ActionContext } from '@doyen/core/replicated';
+import { memoryStore } from '@doyen/core/store';
 import { type RoomJoinOptions, useNow, useRoom, useRoomProgress } from '@doyen/react';
 import { joinRoom } from '@doyen/webrtc/room';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
@@ -237,6 +238,27 @@ test('a denial becomes the error', async () => {
   const fault = Object.assign(new Event('fault'), { code: 'access-denied', message: 'Sign in.' });
   act(() => void latest().room.node.dispatchEvent(fault));
   expect(latest().error).toMatchObject({ code: 'access-denied', message: 'Sign in.' });
+});
+
+/** Mounts a room whose device has saved a count of 1, and whose transport the test controls. */
+async function mountSaved() {
+  const device = { id: 'phone', store: memoryStore(), initial: { count: 0 } };
+  const actions = { add: (draft: { count: number }, amount: number) => (draft.count += amount) };
+  const room = { cluster, ...settings(), ...device, actions };
+  const earlier = await joinRoom(room);
+  await earlier.actions.add(1);
+  await earlier.node.leave();
+  const start = vi.fn<(handler: TransportHandler) => void>();
+  const wrapTransport = () => Object.assign(memory({ network }), { start });
+  const { latest } = await mount((options) => joinRoom({ ...room, ...options, wrapTransport }));
+  return { latest, handler: start.mock.lastCall?.[0] ?? expect.fail('Not started') };
+}
+
+test('R36: shows the saved copy before it is ready', async () => {
+  const { latest, handler } = await mountSaved();
+  expect(latest()).toMatchObject({ value: { count: 1 }, status: 'connecting', isReady: false });
+  handler.discovery(0);
+  await waitFor(() => expect(latest().isReady).toBe(true));
 });
 
 function Counter({ join }: { join: ReturnType<typeof counterOf> }) {

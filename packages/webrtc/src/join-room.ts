@@ -23,6 +23,8 @@ import {
   roomServer,
   SIGNAL,
   shortHash,
+  showSavedCopy,
+  withResolvers,
 } from '@doyen/core/internal';
 import {
   type Actions,
@@ -56,7 +58,7 @@ export interface RoomOptions<State, A extends Actions<State>>
    */
   readonly wrapTransport?: (transport: Transport) => Transport;
   /**
-   * Called with the room's `progress`, from 0 to 1, whenever that changes before `joinRoom()` resolves.
+   * Called with the room's `progress`, from 0 to 1, whenever that changes until the room is ready.
    * The last call has 1. A small state arrives in one piece, so that call can be the only one.
    */
   readonly onProgress?: (progress: number) => void;
@@ -77,8 +79,8 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
 }
 
 /**
- * Joins a room and waits for its state. This is `join()` with `combine(broadcastChannel(), webrtc())`, followed by
- * `replicated()` with the name `room`.
+ * Joins a room and waits until it has a state to show. This is `join()` with
+ * `combine(broadcastChannel(), webrtc())`, followed by `replicated()` with the name `room`.
  *
  * Each device saves the state, so the room outlives its host and its pages. It stays available in a
  * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
@@ -92,7 +94,8 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  *
  * @param options - See {@link RoomOptions}. `cluster`, `initial` and `actions` are required, and
  * `signaling`, `server` or both.
- * @returns The room, once it is ready. A page that finds nobody continues from this device's copy, or
+ * @returns The room, once it is ready or this device's saved copy has been read. That copy can be stale, so
+ * await `ready()` before you act on `value`. A page that finds nobody continues from its copy, or
  * from `initial`. There is no timeout: pass `signal` to give up, or to leave later.
  * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
  * @throws `DoyenError` as from `join()`, `replicated()` and `ready()`, such as `unsupported`,
@@ -124,7 +127,7 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   const node = isKept ? kept.node : await joinCluster(options);
   try {
     const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
-    await whenReady(state, options);
+    await whenShown(state, options);
     if (isKept) return state as Room<State, A>;
     if (!isBrowser() && !options.store && options.persist !== false) console.warn(NOT_SAVED);
     OPEN_ROOMS.set(node, { node, identity });
@@ -137,17 +140,27 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   }
 }
 
-async function whenReady(
+/** Waits until the state is ready, or shows a saved copy (R36). */
+async function whenShown(
   state: Pick<Replicated<unknown>, 'progress' | 'ready' | 'subscribe'>,
-  { signal, onProgress }: Pick<AnyOptions, 'signal' | 'onProgress'>,
+  { secret, signal, onProgress }: Pick<AnyOptions, 'secret' | 'signal' | 'onProgress'>,
 ): Promise<void> {
+  signal?.throwIfAborted();
+  const hasCopy = showSavedCopy(state, { isPublic: secret === undefined });
+  const shown = withResolvers<void>();
   let reported = state.progress;
   const unsubscribe = state.subscribe(() => {
+    if (hasCopy()) shown.resolve();
     if (state.progress === reported) return;
     reported = state.progress;
     onProgress?.(reported);
   });
-  await state.ready(signal && { signal }).finally(unsubscribe);
+  const ready = state.ready(signal && { signal }).finally(unsubscribe);
+  await Promise.race([ready, shown.promise]);
+  // It is too late to reject, and a page that only renders would show its copy forever without a hint.
+  ready.catch((error) => {
+    if (!signal?.aborted && error.code !== 'left') console.warn(NOT_JOINED, error);
+  });
 }
 
 function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
@@ -178,6 +191,7 @@ function tabsOf(user: string | undefined): Transport {
 
 const NO_SERVER =
   "joinRoom(): pass signaling ('wss://signal.example/v1'), server (the URL of a durableRoom() Worker), or both.";
+const NOT_JOINED = '[doyen] joinRoom(): the saved copy is shown, but joining has failed.';
 const NOT_SAVED =
   '[doyen] joinRoom(): the state is not saved in this process, because it has no IndexedDB. Pass an id and a store such as fileStore(), or persist: false to keep it in memory only.';
 

@@ -67,7 +67,7 @@ function cinema(options: CrowdOptions) {
 const SEEDS = seeds(1).filter((_, index) => index % 4 === 0);
 
 describe.each(SEEDS)('a crowd (seed %i)', { timeout: 300_000 }, (seed) => {
-  it('M23, R40: 30 phones join at once, act, lose their host, lock, unlock and reload', async () => {
+  it('M23, R37: 30 phones join at once, act, lose their host, lock, unlock and reload', async () => {
     const { crowd, arrive, act, reload } = cinema({ seed });
     await arrive(1);
     expectWithin(await arrive(29), { ms: 5000, messages: 30_000, terms: 0 });
@@ -93,7 +93,7 @@ describe.each(SEEDS)('a crowd (seed %i)', { timeout: 300_000 }, (seed) => {
     expectWithin(await arrive(30), { ms: 15_000, messages: 40_000, terms: 1 });
   });
 
-  it('M23a, R40: 30 phones join although a third cannot reach each other', async () => {
+  it('M23a, R37: 30 phones join although a third cannot reach each other', async () => {
     const { crowd, arrive } = cinema({ seed, hasStrictNats: true });
     await arrive(1);
     expectWithin(await arrive(29), { ms: 5000, messages: 30_000, terms: 0 });

@@ -30,7 +30,12 @@ async function load(tab: Tab, path: string): Promise<Tab> {
 }
 
 const openDevice = async () => load(await browser.open('about:blank'), '/');
-const itemsOn = (tab: Tab) => tab.evaluate(async () => (await lobby.join()).value);
+const itemsOn = (tab: Tab) =>
+  tab.evaluate(async () => {
+    const room = await lobby.join();
+    await room.ready();
+    return room.value;
+  });
 
 test('R21: a page that is cached while it creates its databases does not keep the next from saving', async () => {
   const names = await (await openDevice()).evaluate(async () => {

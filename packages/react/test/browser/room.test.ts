@@ -101,7 +101,7 @@ test('M18b: a lone host keeps its room when it opens a second tab with the same 
   await refused;
   await bid(host, 2);
   await shows(host, 'Bid 3');
-  await shows(second, 'Connecting');
+  await shows(second, '0 online');
   await host.close();
   await shows(second, 'Bid 3');
 });

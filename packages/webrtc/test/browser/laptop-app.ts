@@ -12,6 +12,7 @@ const app = {
       actions,
       overwrite: ['add'],
     });
+    await room.ready();
   },
   add: () => room.actions.add(),
   count: () => room.value.count,

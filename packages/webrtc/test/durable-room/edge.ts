@@ -47,6 +47,7 @@ export async function startEdge({ onTestFinished }: TestContext) {
         ...{ id: user, user, store: stores[user], initial: [] as string[], actions },
         ...options,
       });
+      await room.ready();
       const events: string[] = [];
       room.node.addEventListener('fault', ({ code }) => events.push(code));
       room.addEventListener('rollback', () => events.push('rollback'));

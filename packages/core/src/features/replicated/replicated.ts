@@ -18,6 +18,7 @@ import {
 } from '../../base/validation.ts';
 import { type Listener, type ListenerOptions, TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
+import { SavedView } from './protocol/client/saved-view.ts';
 import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
 import { RollbackQueue } from './rollbacks.ts';
 import type { ReplicaDriver } from './runtime/driver.ts';
@@ -144,12 +145,13 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /**
-   * The latest committed value known here, or the initial value until the state is ready. It is
-   * deeply frozen, and may lag behind other members' actions. For a fresh read, call an action that
-   * changes nothing.
+   * The latest committed value known here. Until the state is ready, it is the initial value or, with
+   * `joinRoom()`, this device's saved copy. It is deeply frozen, and may lag behind other members' actions.
+   * For a fresh read, call an action that changes nothing.
    */
   get value(): Immutable<State> {
-    return (this.isReady ? this.#published : this.#initial).value as Immutable<State>;
+    const placeholder = this.#driver.replica.shownCopy?.snapshot ?? this.#initial;
+    return (this.isReady ? this.#published : placeholder).value as Immutable<State>;
   }
 
   /**
@@ -166,7 +168,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** How many of this page's calls have not settled, plus the calls that it is replaying after a merge. */
   get pending(): number {
     const { closed, replica } = this.#driver;
-    return closed ? 0 : replica.client.pendingCount + replica.client.backlog.calls.length;
+    const backlog = replica.shownCopy?.backlog ?? replica.client.backlog.calls;
+    return closed ? 0 : replica.client.pendingCount + backlog.length;
   }
 
   /** Whether calls can commit. It is `connecting` once the state has closed. */
@@ -200,7 +203,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return this.isReady && !this.#driver.closed ? this.#driver.unreachableCount : 0;
   }
 
-  /** Whether `value` is the cluster's value rather than the local placeholder. */
+  /** Whether `value` is the cluster's value rather than the initial value or a saved copy. */
   get isReady(): boolean {
     return this.#published.version >= this.#initial.version;
   }
@@ -288,6 +291,14 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     await this.#driver.started;
   }
 
+  /** @internal See `showSavedCopy()`. */
+  showSavedCopy(isPublic: boolean): () => boolean {
+    const { replica } = this.#driver;
+    const { client } = replica;
+    if (!client.published) client.savedView ??= new SavedView(this.#driver, isPublic);
+    return () => replica.shownCopy !== null;
+  }
+
   /** @internal Applies the latest code. Existing functions in `actions` keep their identity. */
   define(definition: Definition): void {
     const { initialValue: value, version } = definition;
@@ -355,7 +366,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     ];
     const previous = this.#announced;
     this.#announced = current;
-    const isFirst = previous.length === 0 && !isReady && pending === 0;
+    const isFirst = previous.length === 0 && !isReady && pending === 0 && !replica.shownCopy;
     if (!isFirst && !equalFlat(previous, current)) this.dispatchEvent(new Event('change'));
   }
 

@@ -106,7 +106,8 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
   readonly version?: number;
   /**
    * Synchronously converts a copy of an older state to this version. If it throws, the state is
-   * unchanged. Without it, the value carries over as it is.
+   * unchanged. Without it, the value carries over as it is. `joinRoom()` also calls it to show a saved
+   * copy, so it must have no side effects.
    */
   // biome-ignore lint/suspicious/noExplicitAny: only the application knows its earlier shapes.
   readonly migrate?: (previous: any, previousVersion: number) => NoInfer<State>;

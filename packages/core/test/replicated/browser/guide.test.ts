@@ -55,7 +55,12 @@ test('a seat in the guide stays sold after its buyer has closed', async () => {
 });
 
 test("R34: the guide's list merges separate visits, and tells the author of a conflict", async () => {
-  const list = ['const notify = render;', guide('// list.ts'), 'globalThis.list = list;'];
+  const list = [
+    'const notify = render;',
+    guide('// list.ts'),
+    'await list.ready();',
+    'globalThis.list = list;',
+  ];
   const visit = async (device: string, script: string) => {
     const tab = await run(device, ...list, `const { add, remove, like } = list.actions;`, script);
     await tab.close();

@@ -54,6 +54,22 @@ it('R26a: deletes the rooms of earlier page loads, which then save again', async
   for (const room of rooms) expect(await visit(tab, 'newer', room)).toEqual(['new']);
 });
 
+it.each([{}, { secret: createSecret() }])(
+  'R36: a copy shows before the room connects, only to its user and until logout (%#)',
+  async (room) => {
+    const tab = await browser.open();
+    const showTo = async (user: string) => {
+      await browser.load(tab);
+      return tab.evaluate((given) => page.show(given), { ...room, user });
+    };
+    await visit(tab, 'old', { ...room, user: 'ada' });
+    expect(await showTo('ada')).toEqual({ value: ['old'], status: 'connecting' });
+    expect((await showTo('eve')).value).toEqual([]);
+    await forgetAll(tab);
+    expect((await showTo('ada')).value).toEqual([]);
+  },
+);
+
 it.each([1, 2])(
   'R26a: a busy tab carries on without saving after %i tabs call it',
   async (count) => {

@@ -40,7 +40,13 @@ const page = {
   },
   async join(visit: Visit): Promise<readonly string[]> {
     room = await open(visit);
+    await room.ready();
     return room.value;
+  },
+  /** Returns what the page can render first. */
+  async show(visit: Visit) {
+    room = await open(visit);
+    return { value: room.value, status: room.status };
   },
   add: (item: string) => room.actions.add(item),
   value: () => room.value,

@@ -156,7 +156,7 @@ export class ReplicaDirectory {
   /**
    * Returns whether a greeting is due. Guests that arrive together would all greet each other through
    * the few members that have links, just before their own links open. They pace those greetings
-   * instead of holding them back, because some links never open (R40).
+   * instead of holding them back, because some links never open (R37).
    */
   #greet(instance: string, peer: Peer, hosts: readonly (string | null)[]): boolean {
     const env = this.#env;

@@ -77,7 +77,7 @@ export class Replica {
   /** This member's estimate of the state's clock. */
   get time(): number {
     const { published } = this.client;
-    if (!published) return Math.floor(this.#env.wallNow());
+    if (!published) return Math.floor(this.#env.wallNow() + (this.shownCopy?.skewMs ?? 0));
     return Math.floor(Math.max(this.#mode.minTime(), this.#clock.time, published.time));
   }
 
@@ -85,6 +85,11 @@ export class Replica {
   get current(): Snapshot | null {
     const { published } = this.client;
     return published && published.version >= this.#definition.version ? published : null;
+  }
+
+  /** The saved copy that stands in for `current`, if there is one (R36). */
+  get shownCopy(): Saved | null {
+    return this.client.savedView?.shown ?? null;
   }
 
   get status(): ReplicatedStatus {
@@ -102,11 +107,14 @@ export class Replica {
     return this.#mode.isCutOff(current.voters) || current.provisional ? 'provisional' : 'connected';
   }
 
-  /** The value, or until it is ready `initialValue`, with the backlog and the pending calls applied (R22). */
+  /** The value, or `initialValue` without one, with the backlog and the pending calls applied (R22). */
   preview(initialValue: Json): Json {
-    const { current, time } = this;
+    const { current, shownCopy, time } = this;
     const definition = this.#definition;
-    const base = current ?? initialSnapshot({ ...definition, initialValue }, NO_BALLOT, time);
+    const base =
+      current ??
+      shownCopy?.snapshot ??
+      initialSnapshot({ ...definition, initialValue }, NO_BALLOT, time);
     const { members, self, user } = this.#env;
     const member = members.find(({ instance }) => instance === self);
     // Old actions must not run on a newer state, even as a trial (R14).
@@ -115,7 +123,7 @@ export class Replica {
     return this.#preview.valueOf({
       base,
       definition,
-      backlog: current ? backlog.calls : [],
+      backlog: shownCopy?.backlog ?? (current ? backlog.calls : []),
       pending,
       self: callerOf(member, user),
       online: this.#directory.online,

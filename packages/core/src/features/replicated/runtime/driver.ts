@@ -154,6 +154,7 @@ export class ReplicaDriver implements Environment {
     }
     if (isNewUser) this.loop.schedule();
     this.#definition = definition;
+    this.replica.client.savedView?.define(definition);
     this.loop.defer(() => this.replica.redefine(definition));
   }
 
@@ -353,6 +354,8 @@ export class ReplicaDriver implements Environment {
   /** A newer copy is left for the code that wrote it. If it won a merge, no member could run the state. */
   #inheritCopies(hasStopped: (page: string) => boolean): void {
     const { version } = this.replica;
+    const { savedView } = this.replica.client;
+    savedView?.offer(this.#savedCopies?.peek(savedView.isPublic) ?? [], this.#definition);
     let newest = 0;
     const copies = this.#savedCopies?.take((page, { snapshot }) => {
       newest = Math.max(newest, snapshot.version);

@@ -13,6 +13,7 @@ import { Retry } from '../retry.ts';
 import type { Call, Invocation, Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
 import type { OwnCall } from './preview.ts';
+import type { SavedView } from './saved-view.ts';
 
 export interface Waiter {
   readonly timeoutMs: number;
@@ -50,6 +51,8 @@ interface PendingCall extends Waiter {
 export class ActionClient {
   /** The newest snapshot that the application has seen. */
   published: Snapshot | null = null;
+  /** In a room, what the application sees until the first snapshot is published. */
+  savedView: SavedView | null = null;
   readonly backlog: Backlog;
   readonly #env: Environment;
   readonly #mode: Mode;
@@ -128,6 +131,7 @@ export class ActionClient {
   publish(snapshot: Snapshot): void {
     const previous = this.published;
     this.published = snapshot;
+    this.savedView = null;
     const isNewBallot = snapshot.ballot !== previous?.ballot;
     if (isNewBallot) this.#sentId = this.#probedId = 0;
     // Within a fork this finds nothing to replay, unless a voter has forgotten the state and voted again.

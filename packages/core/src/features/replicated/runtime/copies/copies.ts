@@ -21,6 +21,11 @@ export interface Copies {
   /** Returns the eligible copies that `load()` has found, each version once. Cheap. */
   take(isEligible: (page: string, saved: Saved) => boolean): Saved[];
   /**
+   * Returns the copies that have yet to be taken. Unless the room is known to be public, they are held back
+   * while a transport could still declare a secret, because they may be those of another room.
+   */
+  peek(isPublic: boolean): Saved[];
+  /**
    * Saves this page's copy, which replaces the copies taken so far unless they are stronger. Saves
    * during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
    */
@@ -109,6 +114,10 @@ class DeviceCopies implements Copies {
     const copies = this.#offers.take(isEligible);
     this.#scope.isBound ||= copies.length > 0;
     return copies;
+  }
+
+  peek(isPublic: boolean): Saved[] {
+    return this.#followScope() && (isPublic || this.#scope.isSettled) ? this.#offers.peek() : [];
   }
 
   save(saved: Saved): Promise<void> {

@@ -1,0 +1,54 @@
+import { migrate } from '../actions.ts';
+import type { Definition } from '../definition.ts';
+import type { Environment } from '../environment.ts';
+import { compareHistories } from '../modes/forks.ts';
+import type { Saved } from '../snapshot.ts';
+import { Backlog } from './backlog.ts';
+
+/**
+ * What a room shows of its device's copies until it is ready (R36). The protocol never reads it, so
+ * showing a copy affects neither who hosts nor what is saved.
+ */
+export class SavedView {
+  /** The strongest copy in the current code's version, with the calls that it lacks as its backlog. */
+  shown: Saved | null = null;
+  /** Whether the room has no secret, so that there is none to wait for. */
+  readonly isPublic: boolean;
+  readonly #env: Environment;
+  #original: Saved | null = null;
+
+  constructor(env: Environment, isPublic: boolean) {
+    this.#env = env;
+    this.isPublic = isPublic;
+  }
+
+  /** Takes the first copies that this code can read, and ignores later ones. */
+  offer(copies: readonly Saved[], definition: Definition): void {
+    if (this.#original) return;
+    const ranked = copies
+      .filter(({ snapshot }) => snapshot.version <= definition.version)
+      .sort((a, b) => compareHistories(a.snapshot, b.snapshot));
+    const best = ranked.at(-1);
+    if (!best) return;
+    const backlog = new Backlog(this.#env);
+    for (const copy of ranked) backlog.inherit(copy.snapshot, copy.backlog);
+    backlog.reconcile(best.snapshot);
+    this.#original = { ...best, backlog: backlog.calls };
+    this.define(definition);
+  }
+
+  /** Applies the latest code, which must never see the shape of another version. */
+  define(definition: Definition): void {
+    const original = this.#original;
+    if (this.shown?.snapshot.version === definition.version) return;
+    const isReadable = original && original.snapshot.version <= definition.version;
+    try {
+      this.shown = isReadable
+        ? { ...original, snapshot: migrate(original.snapshot, definition) }
+        : null;
+    } catch {
+      // Another member may have migrated the room already. If not, the real migration reports the error.
+      this.shown = null;
+    }
+  }
+}
