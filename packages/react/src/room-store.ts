@@ -38,7 +38,9 @@ export class RoomStore<Room extends Source> {
       if (code === 'access-denied' && !this.#isDenied)
         this.#setError(Object.assign(new Error(message), { code }));
     });
-    room.node.addEventListener('statechange', () => this.#notify());
+    room.node.addEventListener('statechange', ({ error }) =>
+      this.#setFailure(error ?? this.#failure),
+    );
     room.ready().catch((error) => this.#setFailure(error));
   }
 

@@ -1,4 +1,4 @@
-import type { DoyenNode } from '@doyen/core';
+import type { DoyenError, DoyenNode } from '@doyen/core';
 import { useCallback, useState, useSyncExternalStore } from 'react';
 
 /** The nodes or the rooms that components are using. */
@@ -10,6 +10,8 @@ export interface Pool<Joined> {
   readonly nodeOf: (joined: Joined) => DoyenNode;
   /** Whether a remount joins again with the previous result, to update its code or its user. */
   readonly canReload?: boolean;
+  /** Whether the result reports this failure of its node itself, so that it is not thrown. */
+  readonly reports?: (error: DoyenError) => boolean;
   /** Waits for work that leaving would cut short. Never rejects. */
   readonly drain?: (joined: Joined) => Promise<void>;
 }
@@ -82,7 +84,9 @@ class Entry<Joined> {
   get isSpent(): boolean {
     const { outcome } = this;
     if (this.#users.size > 0 || outcome === null) return false;
-    return outcome instanceof Error || this.#pool.nodeOf(outcome).state === 'left';
+    return (
+      outcome instanceof Error || ['left', 'failed'].includes(this.#pool.nodeOf(outcome).state)
+    );
   }
 
   /**
@@ -152,7 +156,11 @@ class Entry<Joined> {
       throw new Error(`${this.#pool.hook}: the node for "${this.#cluster}" failed while joining.`);
     }
     const { signal } = this.#end;
-    node.addEventListener('statechange', ({ error }) => error && this.#publish(error), { signal });
+    node.addEventListener(
+      'statechange',
+      ({ error }) => error && !this.#pool.reports?.(error) && this.#publish(error),
+      { signal },
+    );
   }
 
   #publish(outcome: Joined | Error): void {

@@ -60,7 +60,7 @@ export interface RoomSnapshot<Room extends AnyRoom> {
    * Why the latest call failed, why a merge later rejected or lost one, or that the server denies
    * access, with the `code` `access-denied`. The next call through
    * `actions` clears it. If no component reads it, a merge's changes are logged with `console.warn`.
-   * It also says why a room that shows its saved copy could not be joined.
+   * It also says why a room that shows its saved copy could not be joined, such as `room-full`.
    */
   readonly error: Error | undefined;
   /** The room itself, for `useNow()`, `forget()` and `node`. */
@@ -77,7 +77,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
  * first component's function is used.
  * @returns A {@link RoomSnapshot}, or `null` in a component's first render, until `join` resolves,
  * after `forget()` and during server rendering.
- * @throws To the nearest error boundary if `join` rejects, or if the node fails later.
+ * @throws To the nearest error boundary if `join` rejects, or if the node fails later with
+ * any code but `room-full`.
  * @example
  * const counter = useRoom('counter', (options) =>
  *   joinRoom({ ...options, signaling, initial: { count: 0 }, actions: { add: (draft) => ++draft.count } }),
@@ -171,6 +172,8 @@ const rooms: Pool<RoomStore<AnyRoom>> = {
   entries: new Map(),
   nodeOf: ({ room }) => room.node,
   canReload: true,
+  // An error boundary would take away the saved copy, which the user can still read.
+  reports: ({ code }) => code === 'room-full',
   drain: (store) => store.drain(),
 };
 const ignore = () => () => undefined;

@@ -261,6 +261,14 @@ test('R36: shows the saved copy before it is ready', async () => {
   await waitFor(() => expect(latest().isReady).toBe(true));
 });
 
+test('W20: keeps showing the saved copy of a full room, with an error', async () => {
+  const { latest, handler } = await mountSaved();
+  handler.fail('room-full', 'Full.');
+  await waitFor(() => expect(latest().error).toMatchObject({ code: 'room-full' }));
+  act(() => void latest().actions.add(1));
+  expect(latest()).toMatchObject({ preview: { count: 1 }, error: { code: 'room-full' } });
+});
+
 function Counter({ join }: { join: ReturnType<typeof counterOf> }) {
   const counter = useRoom(cluster, join);
   return `${counter} at ${useNow(counter?.room)}`;

@@ -99,7 +99,8 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * from `initial`. There is no timeout: pass `signal` to give up, or to leave later.
  * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
  * @throws `DoyenError` as from `join()`, `replicated()` and `ready()`, such as `unsupported`,
- * `duplicate-id` or `migration-failed`. A rejected call leaves no new node open.
+ * `room-full`, `duplicate-id` or `migration-failed`. A rejected call leaves no new node open. If it has
+ * already resolved with a copy, `ready()` rejects instead, and the error is logged.
  * @example
  * const room = await joinRoom({
  *   cluster: 'counter',

@@ -195,6 +195,8 @@ export class Links implements ContactHost, AccessListener {
       for (const contact of earlier) contact.restart();
     });
     signaling.addEventListener('error', ({ code, ref }) => {
+      const isNewcomer = !this.#reported && !this.#warmup;
+      if (code === 'room_full' && isNewcomer) this.handler.fail('room-full', FULL);
       if (ref !== undefined && UNDELIVERED.has(code)) this.#routes.get(ref)?.routeFailed(ref);
     });
     signaling.addEventListener('signal', ({ from, data }) => {
@@ -266,6 +268,7 @@ export class Links implements ContactHost, AccessListener {
   }
 }
 
+const FULL = "The room is full. Try again later, or raise the signaling server's maxRoomPeers.";
 const REMOVED = 'The signaling server removed this member from its room.';
 const DENIED =
   'The signaling server denied a fresh token too (unauthorized), so this member is offline until it is admitted again. Ask the user to sign in.';

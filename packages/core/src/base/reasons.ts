@@ -59,6 +59,7 @@ export type TermEndReason =
  *
  * - `duplicate-id`: another node uses this id. Join again with a unique one.
  * - `removed`: the application's server removed this member. Tell the user, and call `forget()` on a room.
+ * - `room-full`: the signaling server has no slot for this newcomer. Join again later, or raise its `maxRoomPeers`.
  * - `storage-cleared`: site data was cleared, so newer tabs cannot see this one. Reload the page.
  * - `storage-corrupt`: a stored record is unreadable, and was left untouched. Inspect it, then replace the store.
  * - `storage-conflict`: another node wrote the same record. Run one node per id and store.
@@ -66,6 +67,7 @@ export type TermEndReason =
 export type FailureCode =
   | 'duplicate-id'
   | 'removed'
+  | 'room-full'
   | 'storage-cleared'
   | 'storage-corrupt'
   | 'storage-conflict';

@@ -96,6 +96,9 @@ export interface TransportHandler {
   lifecycle(kind: Lifecycle): void;
   /** Reports a problem that does not stop the node. `cause` is the underlying error, if there is one. */
   fault(code: FaultCode, message: string, cause?: unknown): void;
-  /** Ends the node, whose `state` becomes `failed`. The node then closes its transport. */
+  /**
+   * Ends the node, whose `state` becomes `failed`. The node then closes its transport. After `room-full`,
+   * keep retrying until then, because a node that has another way in carries on.
+   */
   fail(code: FailureCode, message: string): void;
 }

@@ -89,13 +89,16 @@ class CombinedTransport implements Transport {
     await Promise.all(closing);
   }
 
+  get #hasFallback(): boolean {
+    return this.#transports.some(({ isFallback }) => isFallback);
+  }
+
   #startOne(transport: Transport, handler: TransportHandler, options: TransportStartOptions): void {
     try {
       transport.start(handler, options);
     } catch (error) {
       const { code, message } = Object(error);
-      const hasFallback = this.#transports.some(({ isFallback }) => isFallback);
-      if (code !== 'unsupported' || transport.isFallback || !hasFallback) throw error;
+      if (code !== 'unsupported' || transport.isFallback || !this.#hasFallback) throw error;
       handler.fault('peer-unreachable', `Continuing over WebSockets only. ${message}`, error);
       handler.discovery(0);
     }
@@ -111,7 +114,10 @@ class CombinedTransport implements Transport {
       hint: (peer, kind) => handler.hint(keyOf(peer), kind),
       lifecycle: (kind) => handler.lifecycle(kind),
       fault: (code, message, cause) => handler.fault(code, message, cause),
-      fail: (code, message) => handler.fail(code, message),
+      fail: (code, message) => {
+        // A WebSocket server is another way in, even if it takes longer to answer than signaling (W20a).
+        if (code !== 'room-full' || !this.#hasFallback) handler.fail(code, message);
+      },
       discovery: (pending, listed) => {
         this.#pending[index] = pending;
         if (listed) this.#listed[index] = listed;

@@ -216,7 +216,12 @@ export class MeshEngine implements Engine {
       this.driver.input((machine) => machine.lifecycle(kind));
     },
     fault: (code, message, cause) => this.driver.fault(code, message, cause),
-    fail: (code, message) => this.driver.input((machine) => machine.fail({ code, message })),
+    fail: (code, message) =>
+      this.driver.input((machine) =>
+        code === 'room-full'
+          ? machine.turnAway({ code, message })
+          : machine.fail({ code, message }),
+      ),
   };
 
   #onEvent(event: MachineEvent): void {

@@ -28,7 +28,7 @@ import { merge } from './members/merge.ts';
 import { pingNow, pollPing } from './members/pinger.ts';
 import type { Redeliver, Redelivery } from './members/redelivery.ts';
 import { isDuplicate, isOutnumbered } from './members/refusals.ts';
-import { announce, changeSelf, entryOf, membersOf } from './members/roster.ts';
+import { announce, changeSelf, entryOf, membersOf, others } from './members/roster.ts';
 import { isLost } from './members/suspicion.ts';
 import { createView, epochOf, type View } from './members/view.ts';
 import type { NodeOptions } from './options.ts';
@@ -53,6 +53,8 @@ export class Machine {
   readonly #redelivery: Redelivery | undefined;
   #state: NodeState = 'joining';
   #isFrozen = false;
+  /** Set from a full room's refusal until this node is admitted or has found a leader. */
+  #turnedAway: { readonly failure: Failure; readonly at: number } | null = null;
 
   constructor(options: MachineOptions) {
     this.#view = createView(options);
@@ -123,6 +125,7 @@ export class Machine {
     if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
     pollListing(view);
     this.election.poll(now);
+    this.#pollAdmission(view);
     if (pollLeave(view)) this.#enter('left');
   }
 
@@ -136,6 +139,17 @@ export class Machine {
       code: 'duplicate-id',
       message: `Another node already uses the id "${view.options.id}". Give each node a unique id.`,
     });
+  }
+
+  /**
+   * A tab can enter a full room through a sibling that has a slot. Siblings that were turned away too
+   * are not candidates, so they do not keep each other waiting (W20).
+   */
+  #pollAdmission(view: View): void {
+    const refusal = this.#turnedAway;
+    if (!refusal || view.leave || !isDue(view, refusal.at + OTHER_WAY_IN_MS)) return;
+    if (this.leader) this.#turnedAway = null;
+    else if (!others(view).some(({ record }) => record.candidate)) this.fail(refusal.failure);
   }
 
   #enter(state: NodeState, error?: Failure): void {
@@ -214,8 +228,19 @@ export class Machine {
 
   /** Reports a discovery result. `pending` discovered peers are still connecting. */
   discovery(pending: number, listed: readonly ListedPeer[] = []): void {
+    this.#turnedAway = null;
+    this.election.setIneligible('unadmitted', false);
     setListing(this.#view, listed);
     this.#view.isDiscovered = pending === 0;
+    wake(this.#view);
+  }
+
+  /** Reports that the room is full. The next discovery result means that this node has been admitted. */
+  turnAway(failure: Failure): void {
+    // A page that returns from the back/forward cache has a new signaling session, but is still a member.
+    if (this.#view.listing) return;
+    this.#turnedAway ??= { failure, at: this.#view.now };
+    this.election.setIneligible('unadmitted', true);
     wake(this.#view);
   }
 
@@ -357,5 +382,7 @@ export class Machine {
 
 /** No browser keeps more connections than this (Chromium stops at 500). */
 const MAX_LINKS = 512;
+/** A nearby server can refuse a tab before its siblings have answered. */
+const OTHER_WAY_IN_MS = 400;
 /** Maximum polls per input. */
 const MAX_TURNS = 8;

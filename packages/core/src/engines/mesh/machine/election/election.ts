@@ -121,12 +121,12 @@ export abstract class Election {
 
   /** Sets or clears an ineligibility reason. Setting one makes a leader step down. */
   setIneligible(
-    reason: 'unwilling' | (IneligibilityReason & TermEndReason),
+    reason: 'unwilling' | 'unadmitted' | (IneligibilityReason & TermEndReason),
     isIneligible: boolean,
   ): void {
     if (!isIneligible) return clearIneligible(this.view, this.ineligibility, reason);
     markIneligible(this.view, this.ineligibility, reason);
-    this.relinquish(reason === 'unwilling' ? 'resigned' : reason);
+    this.relinquish(reason === 'unwilling' || reason === 'unadmitted' ? 'resigned' : reason);
   }
 
   /** `change` is the reason the leader was removed, or `update` for any other change. */

@@ -13,6 +13,8 @@ export type IneligibilityReason =
   | 'stalled'
   /** Most linked nodes reject this one, so it must not compete with their leader (M18, E12). */
   | 'outnumbered'
+  /** A full room has turned this node away, and it must not start a second one (W20). */
+  | 'unadmitted'
   /** The `minEpoch` option has not answered yet (E14). */
   | 'minEpoch'
   /** The store of a rank-based election is unread, failing or slow (E4c). */
