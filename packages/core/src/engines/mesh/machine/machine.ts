@@ -118,8 +118,7 @@ export class Machine {
     this.#redelivery?.poll();
     pollDetector(view);
     this.#report();
-    view.isSettled ||=
-      (view.isDiscovered && hasMetAll(view)) || isDue(view, options.now + options.joinGraceMs);
+    view.isSettled ||= hasMetAll(view) || isDue(view, options.now + options.joinGraceMs);
     // Even an isolated node passes through `joined`, because the application waits for that state.
     const isIsolated = view.isIsolated && this.#state !== 'joining';
     if (view.isSettled) this.#enter(isIsolated ? 'isolated' : 'joined');
@@ -246,7 +245,7 @@ export class Machine {
 
   /** A link opens a round trip before its peer is a member. Until then, the node would look alone. */
   get isDiscovered(): boolean {
-    return this.#view.isDiscovered && hasMetAll(this.#view);
+    return hasMetAll(this.#view);
   }
 
   /** The ids of the listed peers that no route reaches (R24a). */

@@ -60,11 +60,12 @@ export function handleHello(view: View, hello: wire.Message<'hello'>, link: Link
 }
 
 /**
- * Whether every linked peer is known or refused. A new node sends its record shortly after its
- * hello.
+ * Whether discovery has finished, and every linked peer is known or refused. A new node sends its
+ * record shortly after its hello.
  */
 export function hasMetAll(view: View): boolean {
-  return [...view.links.values()].every((link) => link.refused || recordOf(view, link.instance));
+  const isMet = (link: Link) => link.refused || recordOf(view, link.instance);
+  return view.isDiscovered && [...view.links.values()].every(isMet);
 }
 
 /** Broadcasts this node's record if it has changed. */

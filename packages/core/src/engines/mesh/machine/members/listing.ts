@@ -41,13 +41,14 @@ export function isConnecting(view: View, instance: string): boolean {
 }
 
 /**
- * Whether this node knows of no leader, but is still connecting to a peer that was there first. On a
+ * Whether this node knows of no leader, but has yet to meet a peer that was there first. On a
  * slow network it would otherwise lead alone, and then force a new term on the real leader (E9a).
  */
 export function awaitsElder(view: View): boolean {
   if (view.claim || !view.listing) return false;
-  const isUnmet = ({ listedAt, isAway, instance }: Listed) =>
-    listedAt === -Infinity && !isAway && !view.known.has(instance);
+  // A node that has restarted may still be listed as its previous instance.
+  const isUnmet = ({ id, listedAt, isAway, instance }: Listed) =>
+    listedAt === -Infinity && !isAway && !view.known.has(instance) && id !== view.options.id;
   return [...view.listing.values()].some(isUnmet) && !isDue(view, view.options.now + ATTEMPT_MS);
 }
 

@@ -4,6 +4,7 @@ import { isDue, isPlausible, violation, wake } from '../../context.ts';
 import type { Link } from '../../links/links.ts';
 import { isInGracePeriod } from '../../members/detector.ts';
 import { type Entry, isAlly, isSuspect } from '../../members/entry.ts';
+import { hasMetAll } from '../../members/gossip.ts';
 import { awaitsElder } from '../../members/listing.ts';
 import { answeredAt, pingNow } from '../../members/pinger.ts';
 import { changeSelf, others, recordOf, unsuspected } from '../../members/roster.ts';
@@ -271,7 +272,9 @@ export class RankElection extends Election {
     if (this.isInTerm && this.#unconfirmedSince === null) this.#pollOutbid(view);
     if (!isDue(view, this.#batchUntil ?? view.now)) return;
     this.#batchUntil = null;
-    if (this.isInTerm || !this.#mayLead || awaitsElder(view)) return;
+    if (this.isInTerm || !this.#mayLead) return;
+    // A server that is down stays listed, although nothing is connecting to it.
+    if (awaitsElder(view) && !hasMetAll(view)) return;
     // Preempting a running job would overlap with it, so its leader hands over instead (J2e).
     if (leader && (leader.record.hasJob || !this.#preempts(own, leader.record))) return;
     const isBefore = (other: Entry) => compareInQueue(other.record, own, this.#strategy) < 0;
