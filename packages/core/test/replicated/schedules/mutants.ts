@@ -109,7 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R3: a recovered snapshot counts as committed',
     profile: 'quorum-lying',
-    seed: 2,
+    seed: 8,
     edits: [
       [
         PROPOSER,
@@ -160,7 +160,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R6: recovery counts the voters of the election',
     profile: 'quorum-lying',
-    seed: 5,
+    seed: 3,
     edits: [
       [
         DURABLE,
@@ -193,7 +193,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
-    seed: 30,
+    seed: 22,
     edits: [[CALLERS, 'Math.max(table.horizon, oldest.index)', '0']],
   },
   {
@@ -229,7 +229,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 7,
+    seed: 16,
     edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
   },
   {
@@ -247,7 +247,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
-    seed: 3,
+    seed: 1,
     edits: [[FORKS, 'a.stake - b.stake ||', 'compareStamps(a, b) ||']],
   },
   {
@@ -369,7 +369,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a newcomer does not fetch the log',
     profile: 'rooms-newcomer',
-    seed: 3,
+    seed: 1,
     edits: [[REPLICA, 'this.#logFetcher.poll(current, this.#directory.replicas);', '']],
   },
   {
@@ -408,7 +408,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 7,
+    seed: 1,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
