@@ -73,8 +73,6 @@ export class Contact {
   #failureCause: unknown;
   /** Why the last attempt found no network path, if the peer answered it. */
   #diagnosis: string | undefined;
-  /** When the other end last called for an offer while the link still looked healthy from here. */
-  #declinedCallAtMs = -Infinity;
 
   constructor(host: ContactHost, { instance, id }: Introduction, isOfferer: boolean) {
     this.#host = host;
@@ -163,6 +161,8 @@ export class Contact {
    * timeout, although its signals were lost with a socket, or it lacks ICE servers that have now arrived.
    */
   restart(): void {
+    // The peer may have given up on the link while its calls could not reach this node.
+    this.#open?.link.verify();
     if (!this.#attempt?.link.hasPath) this.#endAttempt();
     this.#backoff.reset();
     this.#dial();
@@ -251,7 +251,7 @@ export class Contact {
    * Replaces the link only if it has stalled at both ends: one end calls, and the other offers.
    * A paused peer does neither, so it keeps its link and costs no connections (W10).
    */
-  #stalled({ key, link }: Attempt): void {
+  #stalled({ key, link }: Attempt, isInDoubt: boolean): void {
     this.#host.pathFailed();
     if (!this.#host.isInRoom || this.#route === undefined) return;
     // Not when the link opens: the node ignores hints until it knows the member behind a link.
@@ -261,7 +261,7 @@ export class Contact {
       if (link.isStale && this.key === key) this.#host.handler.hint(key, 'silent');
     });
     this.#backoff.reset();
-    if (!this.#offers || performance.now() - this.#declinedCallAtMs < OFFER_MS) this.#dial();
+    if (!this.#offers || isInDoubt) this.#dial();
   }
 
   /**
@@ -271,10 +271,7 @@ export class Contact {
   #handleRequest(route: string, signal: Signal): void {
     const isCall = signal.kind === 'call';
     if (isCall !== this.#offers) return;
-    if (!this.#mayReplace(route, isCall)) {
-      if (isCall) this.#declinedCallAtMs = performance.now();
-      return;
-    }
+    if (!this.#mayReplace(route, isCall)) return this.#open?.link.verify();
     if (!this.#mayStart(signal.attempt, route)) return;
     this.#endAttempt();
     if (isCall) this.#startAttempt(nextNumber(), route);
@@ -314,7 +311,7 @@ export class Contact {
         open: () => this.#opened(attempt),
         message: (bytes) => host.handler.message(attempt.key, bytes),
         unauthenticated: () => host.unauthenticated(this.id),
-        stalled: () => this.#stalled(attempt),
+        stalled: (isInDoubt) => this.#stalled(attempt, isInDoubt),
         unreachable: () => host.handler.hint(attempt.key, 'unreachable'),
         down: (why, cause) =>
           this.#attempt === attempt ? this.#failed(cause) : this.#down(attempt, why),

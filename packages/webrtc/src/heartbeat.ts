@@ -19,6 +19,7 @@ export class Heartbeat {
   readonly #events: HeartbeatEvents;
   #state: 'alive' | 'pinged' | 'stalled' = 'alive';
   #receivedAtMs = 0;
+  #isInDoubt = false;
   #isStopped = false;
 
   constructor(events: HeartbeatEvents) {
@@ -29,15 +30,30 @@ export class Heartbeat {
     return this.#state === 'stalled';
   }
 
+  /** Whether the ping of `verify()` is still unanswered. */
+  get isInDoubt(): boolean {
+    return this.#isInDoubt;
+  }
+
   get receivedAtMs(): number {
     return this.#receivedAtMs;
   }
 
   /** Records activity from the other end. The first call starts the heartbeat. */
-  received(): void {
-    this.#state = 'alive';
+  received({ isPong = false } = {}): void {
+    if (isPong) this.#isInDoubt = false;
+    this.#state = this.#isInDoubt ? 'pinged' : 'alive';
     this.#receivedAtMs = performance.now();
     this.#checkAt(this.#receivedAtMs + IDLE_MS);
+  }
+
+  /**
+   * Pings now, and accepts only a pong as the answer. A device that wakes first reads the frames that
+   * were queued while it slept, so a link that the peer closed long ago would otherwise look alive.
+   */
+  verify(): void {
+    this.#isInDoubt = true;
+    if (this.#state === 'alive') this.#check();
   }
 
   stop(): void {
@@ -48,7 +64,8 @@ export class Heartbeat {
   readonly #check = (): void => {
     if (this.#state === 'alive') {
       this.#state = 'pinged';
-      this.#checkAt(performance.now() + PONG_TIMEOUT_MS);
+      // After `verify()`, the gap between two of the peer's heartbeats must not count as a stall.
+      this.#checkAt(Math.max(performance.now() + PONG_TIMEOUT_MS, this.#receivedAtMs + IDLE_MS));
       this.#events.idle();
     } else {
       this.#state = 'stalled';

@@ -33,8 +33,8 @@ export interface LinkEvents {
   message(bytes: Uint8Array): void;
   /** The peer opened the channel but failed authentication. `down` follows. */
   unauthenticated(): void;
-  /** A ping went unanswered: the path is dead, or the other end is paused. */
-  stalled(): void;
+  /** A ping went unanswered: the path is dead, or the other end is paused. `isInDoubt` follows `verify()`. */
+  stalled(isInDoubt: boolean): void;
   /** ICE is disconnected but may still recover. */
   unreachable(): void;
   /** Called once when the link is lost, but not after `close()`. `cause` is absent if it timed out or found no path. */
@@ -61,7 +61,7 @@ export class Link {
   readonly #lanes: Lanes;
   readonly #heartbeat = new Heartbeat({
     idle: () => this.#sendByte(PING),
-    stalled: () => this.#events.stalled(),
+    stalled: () => this.#events.stalled(this.#heartbeat.isInDoubt),
   });
   readonly #report: IceReport = { servers: [], candidateTypes: new Set(), isTurnRejected: false };
   #route = 'WebRTC';
@@ -111,6 +111,11 @@ export class Link {
       this.#binding?.described('other', signal.sdp);
     }
     void this.#connecting.then(() => attempt(() => this.#peer?.signal(signal)));
+  }
+
+  /** Checks immediately that the peer still has this link, which stalls otherwise. */
+  verify(): void {
+    this.#heartbeat.verify();
   }
 
   send(bytes: Uint8Array, lane: Lane): SendResult {
@@ -257,9 +262,10 @@ export class Link {
     this.#connected();
     if (this.#state === 'connecting') return this.#verifyProof(chunk);
     if (this.#state !== 'open') return;
-    this.#heartbeat.received();
+    const isPong = isByte(chunk, PONG);
+    this.#heartbeat.received({ isPong });
     if (isByte(chunk, PING)) return this.#sendByte(PONG);
-    if (isByte(chunk, PONG)) return;
+    if (isPong) return;
     const message = this.#reassembler.push(chunk);
     if (message === 'malformed') this.#fail();
     else if (message !== 'partial') this.#events.message(message);

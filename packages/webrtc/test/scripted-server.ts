@@ -26,8 +26,8 @@ export async function startScripted(options: Partial<WebRtcOptions> = {}) {
   const { signal } = new AbortController();
   transport.start(recorder, { cluster: 'room', id: 'self', instance: 'self', signal });
   onTestFinished(async () => {
-    await transport.close();
-    await run();
+    // An open link lingers.
+    await Promise.all([transport.close(), run(500)]);
     vi.useRealTimers();
   });
   await run();
