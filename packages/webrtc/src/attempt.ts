@@ -31,7 +31,8 @@ export class Attempt {
   /** When the attempt succeeded or failed, or 0 while it is in progress. */
   endedAtMs = 0;
   readonly #options: AttemptOptions;
-  #sent = 0;
+  readonly #sent: Signal[] = [];
+  #sentAtMs = 0;
   #highestSeq = -1;
   #isDescribed = false;
   #remoteCandidates = 0;
@@ -63,6 +64,13 @@ export class Attempt {
       this.#isDescribed = true;
       this.link.signal({ type: signal.kind, sdp: signal.sdp });
     }
+  }
+
+  /** Sends the signals again, in case they were lost. The peer ignores those that it already has. */
+  repeat(): void {
+    if (performance.now() - this.#sentAtMs < REPEAT_MS) return;
+    this.#sentAtMs = performance.now();
+    for (const signal of this.#sent) this.#options.post(this.route, signal);
   }
 
   /** Stops signaling once the attempt has succeeded or failed. */
@@ -99,8 +107,10 @@ export class Attempt {
 
   #post(body: SignalBody): void {
     const { id, route, self, other, post } = this.#options;
-    post(route, { attempt: id, from: self, to: other, seq: this.#sent, ...body });
-    this.#sent += 1;
+    const signal = { attempt: id, from: self, to: other, seq: this.#sent.length, ...body };
+    this.#sent.push(signal);
+    this.#sentAtMs = performance.now();
+    post(route, signal);
   }
 }
 
@@ -110,6 +120,9 @@ type SignalBody =
 
 /** Batching candidates keeps a full room within the server's rate limit. */
 const BATCH_MS = 50;
+
+/** A phone that wakes reads several calls from each peer. A repeat for each could exceed that limit too. */
+const REPEAT_MS = 1_000;
 
 /** A machine with many interfaces and several ICE servers produces a few dozen. */
 const MAX_REMOTE_CANDIDATES = 100;

@@ -234,8 +234,9 @@ export class Contact {
       return;
     }
     this.#use(route);
-    const { self } = this.#host;
-    this.#host.post(route, { kind: 'call', attempt, from: self, to: this.instance, seq: 0 });
+    const { self, post } = this.#host;
+    const seen = this.#newest.get(this.#sourceOf(route)) ?? 0;
+    post(route, { kind: 'call', attempt, from: self, to: this.instance, seq: 0, seen });
     this.#dialLater();
   }
 
@@ -264,15 +265,16 @@ export class Contact {
     if (!this.#offers || isInDoubt) this.#dial();
   }
 
-  /**
-   * Handles an offer or call. It supersedes the current attempt, which evidently did not reach the
-   * peer.
-   */
+  /** Handles an offer or call, which supersedes an attempt that the peer has given up on. */
   #handleRequest(route: string, signal: Signal): void {
     const isCall = signal.kind === 'call';
     if (isCall !== this.#offers) return;
     if (!this.#mayReplace(route, isCall)) return this.#open?.link.verify();
     if (!this.#mayStart(signal.attempt, route)) return;
+    const current = this.#attempt;
+    // The offer may only be waiting in a busy peer's queue, and a new one would wait behind it.
+    if (isCall && current?.route === route && (signal.seen ?? Infinity) < current.id)
+      return current.repeat();
     this.#endAttempt();
     if (isCall) this.#startAttempt(nextNumber(), route);
     else this.#startAttempt(signal.attempt, route)?.receive(route, signal);
@@ -289,10 +291,14 @@ export class Contact {
 
   /** Applies replay protection and the rate limit to an attempt that the peer initiates. */
   #mayStart(number: number, route: string): boolean {
-    const source = this.#host.isPrivate ? '' : route;
+    const source = this.#sourceOf(route);
     if (number <= (this.#newest.get(source) ?? -1)) return false;
     this.#newest.set(source, number);
     return this.#starts.take(performance.now(), STARTS_MS);
+  }
+
+  #sourceOf(route: string): string {
+    return this.#host.isPrivate ? '' : route;
   }
 
   /** Starts an attempt, or retries later if this node is at capacity. */

@@ -45,3 +45,27 @@ test('W10a: a link that answers the ping is kept, even if its peer pauses later'
   await run(10_000);
   expect(Connection.made).toHaveLength(1);
 });
+
+test('W5i: calls that cross an offer repeat it once, and cost no connection', async () => {
+  await startAs('offerer');
+  await run(2_000);
+  for (const attempt of [1, 2, 3]) await deliver('call', { attempt, seen: 0 });
+  const [offer, ...repeated] = sent('offer');
+  expect(repeated).toEqual([offer]);
+  expect(Connection.made).toHaveLength(1);
+});
+
+test('W5i: a call from a peer that has given up on the offer gets a new one', async () => {
+  await startAs('offerer');
+  await deliver('call', { attempt: 1, seen: sent('offer')[0]?.attempt });
+  expect(Connection.made.map(({ isClosed }) => isClosed)).toEqual([true, false]);
+});
+
+test('W5i: an answerer ignores a repeated offer, and its calls name the last one', async () => {
+  await startAs('answerer');
+  await run(2_300);
+  for (const attempt of [7, 7]) await deliver('offer', { attempt });
+  await run(14_000);
+  expect(sent('call')).toMatchObject([{ seen: 0 }, { seen: 7 }]);
+  expect(Connection.made).toHaveLength(1);
+});
