@@ -69,6 +69,8 @@ export class Contact {
   #isOverdue = false;
   /** Failed attempts since then. */
   #failures = 0;
+  /** The number of the last attempt that failed. */
+  #failedId: number | undefined;
   /** The error that ended the last attempt, if any. */
   #failureCause: unknown;
   /** Why the last attempt found no network path, if the peer answered it. */
@@ -177,6 +179,8 @@ export class Contact {
     const { kind, attempt } = signal;
     const isStart = kind === 'call' || (kind === 'offer' && attempt !== this.#attempt?.id);
     if (isStart) this.#handleRequest(route, signal);
+    // The peer has woken. It is now waiting for an attempt that has ended, so it will not call.
+    else if (kind === 'answer' && attempt === this.#failedId) this.#dial();
     else this.#attempt?.receive(route, signal);
   }
 
@@ -365,6 +369,7 @@ export class Contact {
   }
 
   #failed(cause: unknown): void {
+    this.#failedId = this.#attempt?.id;
     this.#failureCause = cause;
     this.#failures += 1;
     this.#diagnosis = this.#attempt?.link.diagnosis;

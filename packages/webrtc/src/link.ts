@@ -71,13 +71,14 @@ export class Link {
   #peer: SimplePeer | null = null;
   #state: 'connecting' | 'open' | 'closed' = 'connecting';
   #ice = 'new';
+  #hasFoundPath = false;
   #hasRemoteDescription = false;
 
   constructor(options: LinkOptions, events: LinkEvents) {
     this.#events = events;
     this.#binding = options.binding;
     this.#lanes = new Lanes(this.#channel());
-    this.#timeout = new Alarm(() => this.#fail(), CONNECT_TIMEOUT_MS);
+    this.#timeout = new Alarm(() => this.#fail(), ANSWER_TIMEOUT_MS);
     this.#connecting = options.iceServers().then((servers) => this.#connect(options, servers));
   }
 
@@ -108,6 +109,7 @@ export class Link {
   signal(signal: LinkSignal): void {
     if (signal.type !== 'candidate') {
       this.#hasRemoteDescription = true;
+      this.#awaitNextStep();
       this.#binding?.described('other', signal.sdp);
     }
     void this.#connecting.then(() => attempt(() => this.#peer?.signal(signal)));
@@ -200,10 +202,19 @@ export class Link {
     peer.on('iceStateChange', (ice) => {
       const isNewOutage = ice === 'disconnected' && this.#ice !== ice && this.#state === 'open';
       this.#ice = ice;
+      if (this.hasPath && !this.#hasFoundPath) this.#awaitNextStep();
+      this.#hasFoundPath ||= this.hasPath;
       if (!isNewOutage) return;
       this.#events.unreachable();
       this.#awaitLoss();
     });
+  }
+
+  /** With one timeout for all steps, a busy device would discard its progress and start over. */
+  #awaitNextStep(): void {
+    if (this.#state !== 'connecting') return;
+    this.#timeout.cancel();
+    this.#timeout = new Alarm(() => this.#fail(), STEP_TIMEOUT_MS);
   }
 
   /**
@@ -328,7 +339,13 @@ function attempt(act: () => void): boolean {
 }
 
 /** Long enough for TURN over TCP on a slow network, even with a hidden tab's throttled timers. */
-const CONNECT_TIMEOUT_MS = 10_000;
+const STEP_TIMEOUT_MS = 10_000;
+
+/**
+ * A peer that has missed an offer calls for it. One that stays silent is busy or asleep, and each
+ * further offer in its queue would cost it a connection.
+ */
+const ANSWER_TIMEOUT_MS = 30_000;
 
 /**
  * Matches Chromium's delay from `disconnected` to `failed`, and lets a link survive a 9 s outage.

@@ -69,3 +69,32 @@ test('W5i: an answerer ignores a repeated offer, and its calls name the last one
   expect(sent('call')).toMatchObject([{ seen: 0 }, { seen: 7 }]);
   expect(Connection.made).toHaveLength(1);
 });
+
+test('W5b: a slow attempt continues while it makes progress', async () => {
+  await startAs('offerer');
+  const connection = Connection.last;
+  await run(9_000);
+  await answer();
+  await run(9_000);
+  connection.setIceState('connected');
+  await run(9_000);
+  expect(connection.isClosed).toBe(false);
+  // Neither a flapping path nor a repeated answer counts.
+  for (const state of ['disconnected', 'connected']) connection.setIceState(state);
+  await answer();
+  await run(1_100);
+  expect(connection.isClosed).toBe(true);
+});
+
+test('W5b: a peer that sleeps for a minute is sent two offers', async () => {
+  await startAs('offerer');
+  await run(60_000);
+  expect(sent('offer')).toHaveLength(2);
+});
+
+test('W5: the late answer of a peer that has woken skips the backoff', async () => {
+  await startAs('offerer');
+  await run(30_010);
+  await answer();
+  expect(sent('offer')).toHaveLength(2);
+});
