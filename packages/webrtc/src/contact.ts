@@ -47,6 +47,8 @@ export class Contact {
    */
   readonly #routes = new Set<string>();
   readonly #backoff = new Backoff();
+  /** Applies after an attempt that the peer answered. Between two strict NATs, all of them will fail. */
+  readonly #noPathBackoff = new Backoff({ baseMs: 1_000, maxMs: MAX_NO_PATH_DELAY_MS });
   /** Keeps one peer from exhausting this node's connection budget. */
   readonly #starts = new RateLimiter(MAX_STARTS);
   /**
@@ -153,7 +155,7 @@ export class Contact {
 
   /** Resets the backoff after the peer or the network comes back. */
   retryNow(): void {
-    this.#backoff.reset();
+    this.#resetBackoff();
     if (this.#offers) this.#dial();
     else this.#dialLater();
   }
@@ -166,7 +168,7 @@ export class Contact {
     // The peer may have given up on the link while its calls could not reach this node.
     this.#open?.link.verify();
     if (!this.#attempt?.link.hasPath) this.#endAttempt();
-    this.#backoff.reset();
+    this.#resetBackoff();
     this.#dial();
   }
 
@@ -244,12 +246,17 @@ export class Contact {
     this.#dialLater();
   }
 
-  #dialLater(): void {
+  #resetBackoff(): void {
+    this.#backoff.reset();
+    this.#noPathBackoff.reset();
+  }
+
+  #dialLater(backoff = this.#backoff): void {
     this.#retry?.cancel();
     const callsForRepair = !this.#offers && this.#open?.link.isStale;
     if (!this.isPending && !callsForRepair) return;
     const offerMs = this.#offers ? 0 : OFFER_MS;
-    this.#retry = new Alarm(() => this.#dial(), offerMs + this.#backoff.nextDelayMs());
+    this.#retry = new Alarm(() => this.#dial(), offerMs + backoff.nextDelayMs());
   }
 
   /**
@@ -265,7 +272,7 @@ export class Contact {
     this.#host.probeSignaling(() => {
       if (link.isStale && this.key === key) this.#host.handler.hint(key, 'silent');
     });
-    this.#backoff.reset();
+    this.#resetBackoff();
     if (!this.#offers || isInDoubt) this.#dial();
   }
 
@@ -360,7 +367,7 @@ export class Contact {
   #down(open: Attempt, why: LinkDownReason): void {
     if (this.#open !== open) return;
     const { key, endedAtMs } = open;
-    if (performance.now() - endedAtMs > SETTLED_MS) this.#backoff.reset();
+    if (performance.now() - endedAtMs > SETTLED_MS) this.#resetBackoff();
     this.#open = null;
     if (this.isPending) this.#awaitLink();
     this.#host.handler.linkDown(key, why);
@@ -375,7 +382,7 @@ export class Contact {
     this.#diagnosis = this.#attempt?.link.diagnosis;
     if (this.#diagnosis) this.#host.pathFailed();
     this.#endAttempt();
-    this.#dialLater();
+    this.#dialLater(this.#diagnosis && cause === undefined ? this.#noPathBackoff : this.#backoff);
     this.#host.changed();
   }
 
@@ -397,6 +404,8 @@ const CHECK_OPTIONS = 'Check that the peer is running, and the webrtc() options 
 
 /** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */
 const OFFER_MS = 2_000;
+
+const MAX_NO_PATH_DELAY_MS = 60_000;
 
 /** A link that lasts this long resets the backoff. */
 const SETTLED_MS = 30_000;

@@ -98,3 +98,19 @@ test('W5: the late answer of a peer that has woken skips the backoff', async () 
   await answer();
   expect(sent('offer')).toHaveLength(2);
 });
+
+test.each([
+  ['offerer', 'offer'],
+  ['answerer', 'call'],
+] as const)('W5j: an %s that never finds a path backs off to a minute', async (role, kind) => {
+  await startAs(role);
+  let gapMs = 0;
+  for (let attempt = 1; attempt <= 10; attempt++) {
+    await (role === 'offerer' ? answer() : deliver('offer', { attempt }));
+    const { length } = sent(kind);
+    for (gapMs = 0; sent(kind).length === length && gapMs < 100_000; gapMs += 1_000)
+      await run(1_000);
+  }
+  expect(gapMs).toBeGreaterThanOrEqual(70_000);
+  expect(gapMs).toBeLessThan(75_000);
+});
