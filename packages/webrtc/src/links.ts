@@ -85,8 +85,13 @@ export class Links implements ContactHost, AccessListener {
 
   /** Retries immediately after the network comes back. */
   retryNow(): void {
-    this.#signaling.reconnectNow();
+    this.checkSignaling();
     for (const contact of this.#all) contact.retryNow();
+  }
+
+  /** Reconnects to the server, unless it answers promptly. */
+  checkSignaling(): void {
+    this.#signaling.reconnectNow();
   }
 
   /** Closes every link and leaves the room without emitting events. */

@@ -91,7 +91,13 @@ class WebRtcTransport implements Transport {
       for (const key of closedKeys) handler.linkDown(key, 'closed');
       this.#links ??= open();
     };
-    watchPage({ hide, show, online: () => this.#links?.retryNow() }, this.#end.signal);
+    // A wall-clock time, because `performance.now()` may stop while the device sleeps.
+    let hiddenAt = Date.now();
+    const visibility = (state: string) => {
+      if (state === 'hidden') hiddenAt = Date.now();
+      else if (Date.now() - hiddenAt >= LONG_ABSENCE_MS) this.#links?.checkSignaling();
+    };
+    watchPage({ hide, show, visibility, online: () => this.#links?.retryNow() }, this.#end.signal);
   }
 }
 
@@ -106,6 +112,9 @@ function checkPlatform(options: CheckedOptions): void {
     throw new DoyenError('unsupported', `webrtc(): ${name} is not available. ${remedy}.`);
   }
 }
+
+/** A phone that was locked this long may need new links, and its socket may have died without an event. */
+const LONG_ABSENCE_MS = 10_000;
 
 /** How long close() waits for final messages to arrive: half of the time that a leaving node waits. */
 const LINGER_MS = 500;

@@ -1,8 +1,8 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { FakeSocket } from '../../signaling/test/fake-socket.ts';
 import { PING, PONG } from '../src/heartbeat.ts';
 import { answer, Connection, deliver, sent, startAs } from './scripted-peer.ts';
-import { run } from './scripted-server.ts';
+import { run, startScripted } from './scripted-server.ts';
 
 async function startLinked() {
   const started = await startAs('offerer');
@@ -113,4 +113,22 @@ test.each([
   }
   expect(gapMs).toBeGreaterThanOrEqual(70_000);
   expect(gapMs).toBeLessThan(75_000);
+});
+
+test.each([
+  ['replaces a dead signaling socket after a lock', 600_000, 2],
+  ['leaves a slow one alone after a glance at another tab', 2_000, 1],
+])('W17a: a page %s', async (_, hiddenMs, socketCount) => {
+  const document = new EventTarget();
+  vi.stubGlobal('document', document);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const become = (visibilityState: string) =>
+    Object.assign(document, { visibilityState }).dispatchEvent(new Event('visibilitychange'));
+  await startScripted();
+  FakeSocket.last.admit();
+  become('hidden');
+  vi.setSystemTime(Date.now() + hiddenMs);
+  become('visible');
+  await run(1_010);
+  expect(FakeSocket.made).toHaveLength(socketCount);
 });
