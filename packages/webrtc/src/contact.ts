@@ -14,6 +14,8 @@ export interface ContactHost {
   readonly handler: TransportHandler;
   /** Whether this node is connected to the signaling server. Otherwise its routes may be out of date. */
   readonly isInRoom: boolean;
+  /** When the newest of this node's links opened. */
+  readonly linkedAtMs: number;
   /** Reserves capacity for a new connection, or returns false if there is none. */
   reserveConnection(): boolean;
   /** Creates a link to the instance `other`. */
@@ -87,6 +89,10 @@ export class Contact {
 
   get key(): string | undefined {
     return this.#open?.key;
+  }
+
+  get linkedAtMs(): number {
+    return this.#open?.endedAtMs ?? -Infinity;
   }
 
   /** The instance is in the room, and there is no link to it. */
@@ -204,12 +210,20 @@ export class Contact {
     this.#failureCause = undefined;
     this.#diagnosis = undefined;
     this.#deadline?.cancel();
+    this.#reportOverdueIn(OVERDUE_MS);
+  }
+
+  #reportOverdueIn(delayMs: number): void {
     this.#deadline = new Alarm(() => {
+      // In a crowd, this link may only be waiting for its turn, and the network would get the blame.
+      const progressedAtMs = this.#attempt?.link.progressedAtMs ?? -Infinity;
+      const quietMs = performance.now() - Math.max(progressedAtMs, this.#host.linkedAtMs);
+      if (quietMs < QUIET_MS) return this.#reportOverdueIn(QUIET_MS - quietMs);
       this.#isOverdue = true;
       // A former peer may have woken just now, and an attempt that has barely started shows nothing.
       if (!this.#lastLink) this.#diagnosis ??= this.#attempt?.link.diagnosis;
       this.#host.changed();
-    }, OVERDUE_MS);
+    }, delayMs);
   }
 
   /** Links outlive a server restart, which changes every route. A crash would otherwise go unreported. */
@@ -397,9 +411,11 @@ export class Contact {
 const UNREACHABLE_FAILURES = 2;
 /** Connecting takes under 2 s on most networks. */
 const OVERDUE_MS = 5_000;
+/** How long connecting must have made no progress before a link counts as overdue. */
+const QUIET_MS = 3_000;
 
 const NO_ANSWER =
-  'the peer did not answer. Its page may be in the background, or its device asleep';
+  'the peer did not answer. Its page may be busy or in the background, or its device asleep';
 const CHECK_OPTIONS = 'Check that the peer is running, and the webrtc() options at both ends';
 
 /** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */

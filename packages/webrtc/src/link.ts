@@ -55,6 +55,8 @@ class SingleChannelPeer extends SimplePeer {
  * permanently.
  */
 export class Link {
+  /** When the link last completed a step toward opening. */
+  progressedAtMs = -Infinity;
   readonly #events: LinkEvents;
   readonly #binding: Binding | undefined;
   readonly #reassembler = new Reassembler();
@@ -213,6 +215,7 @@ export class Link {
   /** With one timeout for all steps, a busy device would discard its progress and start over. */
   #awaitNextStep(): void {
     if (this.#state !== 'connecting') return;
+    this.progressedAtMs = performance.now();
     this.#timeout.cancel();
     this.#timeout = new Alarm(() => this.#fail(), STEP_TIMEOUT_MS);
   }

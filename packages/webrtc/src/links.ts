@@ -74,6 +74,10 @@ export class Links implements ContactHost, AccessListener {
     return this.#signaling.state === 'ready';
   }
 
+  get linkedAtMs(): number {
+    return Math.max(...this.#all.map((contact) => contact.linkedAtMs));
+  }
+
   /** Keys of the open links. */
   get keys(): readonly string[] {
     return this.#all.flatMap((contact) => contact.key ?? []);

@@ -132,3 +132,13 @@ test.each([
   await run(1_010);
   expect(FakeSocket.made).toHaveLength(socketCount);
 });
+
+test('W12: the network is not blamed for an attempt that a busy peer has only just answered', async () => {
+  const { faults } = await startAs('offerer');
+  await run(4_900);
+  await answer();
+  await run(2_900);
+  expect(faults()).toEqual([]);
+  await run(200);
+  expect(faults()).toEqual([expect.stringContaining('STUN server did not answer')]);
+});
