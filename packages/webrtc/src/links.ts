@@ -84,7 +84,9 @@ export class Links implements ContactHost, AccessListener {
   }
 
   send(key: string, bytes: Uint8Array, lane: Lane): SendResult {
-    return this.#all.find((contact) => contact.key === key)?.send(bytes, lane) ?? 'dropped';
+    for (const contact of this.#contacts.values())
+      if (contact.key === key) return contact.send(bytes, lane);
+    return 'dropped';
   }
 
   /** Retries immediately after the network comes back. */
