@@ -4,16 +4,12 @@
 // and a router delays every packet. Loss applies to all of the guest's packets in both directions,
 // including signaling.
 import { randomUUID } from 'node:crypto';
-import { createServer } from 'node:http';
-import { fileURLToPath } from 'node:url';
-import { createSignalingServer } from '@doyen/signaling/node';
-import { build } from 'esbuild';
-import { ExpressPeerServer } from 'peer';
 import { chromium } from 'playwright-core';
 import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
 import { Network, NO_MDNS, SERVER_ADDRESS } from '../scripts/network.mjs';
 import { canCreateNamespaces, iproute2, python } from '../scripts/network-programs.mjs';
 import { provide } from '../scripts/program.mjs';
+import { createServers } from './connect/servers.mjs';
 import { median, quantile, row, spread, table } from './statistics.mjs';
 
 const [HOST, GUEST] = [1, 2];
@@ -91,23 +87,7 @@ function report({ rttMs, lossRate, targets }, times) {
 }
 
 async function startServers(network) {
-  const entryPoints = [fileURLToPath(new URL('connect/page.mjs', import.meta.url))];
-  const { outputFiles } = await build({ entryPoints, bundle: true, write: false });
-  const site = createServer((request, response) => {
-    const isScript = request.url === '/page.js';
-    response.setHeader('content-type', `text/${isScript ? 'javascript' : 'html'}; charset=utf-8`);
-    response.end(isScript ? outputFiles[0].text : '<script src="/page.js"></script>');
-  });
-  const limits = { joinsPerIpPerMin: 100_000 };
-  createSignalingServer({ limits, iceServers: [] }).attachAtNewAddress(site);
-  const peerServer = createServer();
-  // It starts when mounted in an Express app. Only its WebSocket endpoint is needed, so a stub will do.
-  ExpressPeerServer(peerServer).emit('mount', {
-    request: {},
-    response: {},
-    engines: {},
-    settings: {},
-  });
+  const { site, peerServer } = await createServers(new URL('connect/page.mjs', import.meta.url));
   await Promise.all([network.listen(site), network.listen(peerServer)]);
   const url = `http://${SERVER_ADDRESS}:${site.address().port}/`;
   return { url, peerPort: peerServer.address().port };
