@@ -14,6 +14,7 @@ const PARTS = [
   'mesh',
   'crashes',
   'connect',
+  'crowd',
   'networks',
   'tabs',
   'takeover',

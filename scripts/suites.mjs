@@ -330,7 +330,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect and networks only as root)',
-    seconds: 185,
+    seconds: 190,
     isRealTime: true,
     programs: [
       chromium,
