@@ -91,6 +91,10 @@ export class Contact {
     return this.#open?.key;
   }
 
+  get isHealthy(): boolean {
+    return this.#open !== null && !this.#open.link.isStale;
+  }
+
   get linkedAtMs(): number {
     return this.#open?.endedAtMs ?? -Infinity;
   }
@@ -246,8 +250,7 @@ export class Contact {
   /** Sends an offer, or requests one from the peer. */
   #dial(): void {
     const route = this.#route;
-    const isHealthy = this.#open && !this.#open.link.isStale;
-    if (isHealthy || this.#attempt || route === undefined) return;
+    if (this.isHealthy || this.#attempt || route === undefined) return;
     const attempt = nextNumber();
     if (this.#offers) {
       this.#startAttempt(attempt, route);

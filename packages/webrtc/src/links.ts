@@ -139,7 +139,8 @@ export class Links implements ContactHost, AccessListener {
   }
 
   probeSignaling(onAnswer: () => void): void {
-    this.#signaling.probe(PROBE_TIMEOUT_MS, onAnswer);
+    const hasNetwork = this.#all.some((contact) => contact.isHealthy);
+    this.#signaling.probe(hasNetwork ? PATIENT_PROBE_TIMEOUT_MS : PROBE_TIMEOUT_MS, onAnswer);
   }
 
   pathFailed(): void {
@@ -289,6 +290,11 @@ const CONNECT_WINDOW_MS = 10_000;
 
 /** Whatever killed a link's path, such as a new NAT address, may have killed the signaling socket too. */
 const PROBE_TIMEOUT_MS = 2_000;
+/**
+ * While another link works, the socket is more likely congested. Reconnecting would restart this node's
+ * attempts, and the server would report it away, so that every member probed it (M17).
+ */
+const PATIENT_PROBE_TIMEOUT_MS = 10_000;
 
 /** Error codes that mean a signal was not delivered. */
 const UNDELIVERED: ReadonlySet<ClientErrorCode> = new Set(['no_such_peer', 'rate_limited']);

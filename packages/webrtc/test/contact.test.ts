@@ -142,3 +142,16 @@ test('W12: the network is not blamed for an attempt that a busy peer has only ju
   await run(200);
   expect(faults()).toEqual([expect.stringContaining('STUN server did not answer')]);
 });
+
+test('W10b: a slow signaling socket is kept until the last link has stalled too', async () => {
+  const { addPeer } = await startLinked();
+  await addPeer('other');
+  FakeSocket.last.send = () => undefined;
+  for (let second = 0; second < 6; second++) {
+    await Connection.last.receive(PONG);
+    await run(1_000);
+  }
+  expect(FakeSocket.made).toHaveLength(1);
+  await run(3_510);
+  expect(FakeSocket.made).toHaveLength(2);
+});

@@ -4,18 +4,18 @@ import type { Signal } from '../src/signal.ts';
 import { SDP } from './fixtures.ts';
 import { run, startScripted } from './scripted-server.ts';
 
-/** Starts `webrtc()` in virtual time, with the longest backoff delays. The test plays its only peer. */
+/** Starts `webrtc()` in virtual time, with the longest backoff delays. The test plays its peer. */
 export async function startAs(role: 'offerer' | 'answerer') {
   const random = vi.spyOn(Math, 'random').mockReturnValue(0.999);
   onTestFinished(() => random.mockRestore());
   Connection.made = [];
-  const { faults } = await startScripted({ rtc, WebSocket: AnsweringSocket });
+  const { faults, addPeer } = await startScripted({ rtc, WebSocket: AnsweringSocket });
   const startedAt = role === 'offerer' ? Date.now() + 1 : 0;
   const meta = JSON.stringify({ id: 'peer', instance: 'peer', startedAt });
   const admit = () => FakeSocket.last.admit({ peers: [{ peer: 'peer', meta }] });
   admit();
   await run();
-  return { faults, admit };
+  return { faults, addPeer, admit };
 }
 
 /** The signals of one kind that the transport has sent on its current socket. */
