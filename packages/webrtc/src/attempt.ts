@@ -28,6 +28,7 @@ export class Attempt {
   readonly id: number;
   readonly route: string;
   readonly link: Link;
+  readonly startedAtMs = performance.now();
   /** When the attempt succeeded or failed, or 0 while it is in progress. */
   endedAtMs = 0;
   readonly #options: AttemptOptions;

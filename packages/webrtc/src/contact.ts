@@ -280,7 +280,7 @@ export class Contact {
    * Replaces the link only if it has stalled at both ends: one end calls, and the other offers.
    * A paused peer does neither, so it keeps its link and costs no connections (W10).
    */
-  #stalled({ key, link }: Attempt, isInDoubt: boolean): void {
+  #stalled({ key, link, startedAtMs, endedAtMs }: Attempt, isInDoubt: boolean): void {
     this.#host.pathFailed();
     if (!this.#host.isInRoom || this.#route === undefined) return;
     // Not when the link opens: the node ignores hints until it knows the member behind a link.
@@ -290,7 +290,11 @@ export class Contact {
       if (link.isStale && this.key === key) this.#host.handler.hint(key, 'silent');
     });
     this.#resetBackoff();
-    if (!this.#offers || isInDoubt) this.#dial();
+    if (this.#offers) return isInDoubt ? this.#dial() : undefined;
+    // What made a link slow to open soon stalls it too, and a replacement would add to that congestion.
+    const graceMs = endedAtMs + GRACE_FACTOR * (endedAtMs - startedAtMs) - performance.now();
+    this.#retry?.cancel();
+    this.#retry = new Alarm(() => this.#dial(), Math.max(0, graceMs));
   }
 
   /** Handles an offer or call, which supersedes an attempt that the peer has given up on. */
@@ -423,6 +427,9 @@ const CHECK_OPTIONS = 'Check that the peer is running, and the webrtc() options 
 
 /** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */
 const OFFER_MS = 2_000;
+
+/** A link that opens in 0.6 s has outlived its grace period before it can stall. */
+const GRACE_FACTOR = 4;
 
 const MAX_NO_PATH_DELAY_MS = 60_000;
 

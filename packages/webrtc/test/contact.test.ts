@@ -155,3 +155,16 @@ test('W10b: a slow signaling socket is kept until the last link has stalled too'
   await run(3_510);
   expect(FakeSocket.made).toHaveLength(2);
 });
+
+test('W10c: a link that was slow to open is not replaced while that congestion may last', async () => {
+  await startAs('answerer');
+  await deliver('offer', { attempt: 1 });
+  await run(5_000);
+  const connection = Connection.last;
+  connection.ondatachannel?.({ channel: connection.createDataChannel() });
+  await connection.receive(PONG);
+  await run(19_000);
+  expect(sent('call')).toHaveLength(0);
+  await run(13_000);
+  expect(sent('call')).not.toHaveLength(0);
+});

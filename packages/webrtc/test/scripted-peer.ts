@@ -41,6 +41,7 @@ export class Connection extends EventTarget {
   isClosed = false;
   remoteDescription: object | undefined;
   oniceconnectionstatechange?: () => void;
+  ondatachannel?: (event: object) => void;
   readonly #channel = { bufferedAmount: 0, send: vi.fn(), onmessage: vi.fn() };
 
   constructor() {
@@ -71,7 +72,7 @@ export class Connection extends EventTarget {
     this.oniceconnectionstatechange?.();
   }
 
-  /** Delivers a one-byte frame to an offerer. The first one opens its link. */
+  /** Delivers a one-byte frame. The first one opens the link. */
   async receive(byte: number): Promise<void> {
     this.#channel.onmessage({ data: Uint8Array.of(byte).buffer });
     await run();
