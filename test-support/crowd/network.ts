@@ -13,7 +13,10 @@ interface Peer {
 /** Behaves like `webrtc()` and its signaling server: peers are listed at once, and links open one by one. */
 export class Network {
   messageCount = 0;
+  /** How many messages a second the network that all phones share can carry. The rest wait in one queue. */
+  capacity = Infinity;
   readonly #peers = new Set<Peer>();
+  #busyUntil = 0;
 
   transportOf(page: Page): Transport {
     let self: Peer;
@@ -27,7 +30,8 @@ export class Network {
         if (!to) return 'dropped';
         this.messageCount += 1;
         page.spend(SEND_MS);
-        carry(self, to, RECEIVE_MS, () => to.handler.message(self.instance, bytes));
+        this.#busyUntil = Math.max(this.#busyUntil, page.now()) + 1000 / this.capacity;
+        this.#carry(self, to, RECEIVE_MS, () => to.handler.message(self.instance, bytes));
         return 'sent';
       },
       close: async () => this.disconnect(page),
@@ -41,7 +45,7 @@ export class Network {
     if (!self) return;
     this.#peers.delete(self);
     for (const peer of this.#peers) {
-      carry(self, peer, RECEIVE_MS, () => {
+      this.#carry(self, peer, RECEIVE_MS, () => {
         peer.handler.hint(self.instance, 'away');
         if (peer.links.delete(self.instance)) peer.handler.linkDown(self.instance, 'closed');
         this.#list(peer);
@@ -60,7 +64,7 @@ export class Network {
     if (trip < 2) from.page.spend(CONNECTION_MS);
     else if (from.page.phone.hasStrictNat && to.page.phone.hasStrictNat) return;
     const isLast = trip === CONNECTION_TRIPS;
-    carry(from, to, 0, () => {
+    this.#carry(from, to, 0, () => {
       if (trip === 0) this.#list(to);
       if (isLast) this.#open(to, from);
       else this.#connect(to, from, trip + 1);
@@ -81,16 +85,16 @@ export class Network {
     const pending = others.filter(({ instance }) => !self.links.has(instance));
     self.handler.discovery(pending.length, listed);
   }
-}
 
-/** Runs `act` on the receiver, one trip after the sender has finished its current work. */
-function carry({ page: from }: Peer, { page: to }: Peer, costMs: number, act: () => void): void {
-  const queuedMs = Math.max(0, from.busyUntil - from.now());
-  const tripMs = (from.phone.rttMs + to.phone.rttMs) / 4;
-  to.timer(() => {
-    to.spend(costMs);
-    act();
-  }, queuedMs + tripMs);
+  /** Runs `act` on the receiver, one trip after the sender and the network have finished their current work. */
+  #carry({ page: from }: Peer, { page: to }: Peer, costMs: number, act: () => void): void {
+    const queuedMs = Math.max(from.now(), from.busyUntil, this.#busyUntil) - from.now();
+    const tripMs = (from.phone.rttMs + to.phone.rttMs) / 4;
+    to.timer(() => {
+      to.spend(costMs);
+      act();
+    }, queuedMs + tripMs);
+  }
 }
 
 // Main-thread time in Chromium on a 2 GHz core.

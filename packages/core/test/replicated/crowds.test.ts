@@ -104,6 +104,17 @@ describe.each(SEEDS)('a crowd (seed %i)', { timeout: 300_000 }, (seed) => {
     expect(ms).toBeLessThan(5000);
   });
 
+  it('M23c, M23d: 16 phones join on Wi-Fi that carries only twice their idle traffic', async () => {
+    const { crowd, arrive, act } = cinema({ seed });
+    await arrive(1);
+    crowd.network.capacity = 600;
+    expectWithin(await arrive(15), { ms: 20_000, messages: 14_000, terms: 0 });
+    // Someone starts a download, and for three seconds it carries far less.
+    crowd.network.capacity = 100;
+    crowd.after(3000, () => (crowd.network.capacity = 600));
+    expectWithin(await act(), { ms: 15_000, messages: 7000, terms: 0 });
+  });
+
   it.each(SCHEDULES > 1 ? [30, 64] : [30])('M23: %i phones join, three a second', async (size) => {
     const { arrive } = cinema({ seed });
     const overMs = (1000 * size) / 3;

@@ -31,11 +31,6 @@ export function isDue(context: Context, at: number): boolean {
   return context.now >= at;
 }
 
-/** How long to wait for an answer after `failures` unanswered attempts: one to eight intervals (M23b). */
-export function backoffMs({ intervalMs }: Context, failures: number): number {
-  return intervalMs * Math.min(2 ** failures, 8);
-}
-
 export function emit(context: Context, effect: Effect): void {
   context.effects.push(effect);
 }

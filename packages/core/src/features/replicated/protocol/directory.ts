@@ -27,8 +27,8 @@ export class ReplicaDirectory {
   readonly #env: Environment;
   readonly #peers = new Map<string, Peer>();
   #members: readonly Member[] = [];
-  /** The earliest time for another greeting to a member that is still connecting. */
-  #nextRelayAt = -Infinity;
+  /** The earliest time for another greeting that is paced. */
+  #nextPacedAt = -Infinity;
   #advertised: Pick<Profile, 'version' | 'user'> | undefined;
   #online:
     | { users: readonly string[]; members: readonly Member[]; changeCount: number }
@@ -156,15 +156,17 @@ export class ReplicaDirectory {
   /**
    * Returns whether a greeting is due. Guests that arrive together would all greet each other through
    * the few members that have links, just before their own links open. They pace those greetings
-   * instead of holding them back, because some links never open (R37).
+   * instead of holding them back, because some links never open. They also pace repetitions, which
+   * on a congested network would all be due together (R37).
    */
   #greet(instance: string, peer: Peer, hosts: readonly (string | null)[]): boolean {
     const env = this.#env;
     if (peer.acknowledgedRevision === env.counters.revision) return false;
     const isUrgent = hosts.includes(instance) || hosts.includes(env.self);
-    if (isUrgent || !env.isConnecting(instance)) return peer.greeting.attempt();
-    if (!env.isDue(this.#nextRelayAt) || !peer.greeting.attempt()) return false;
-    this.#nextRelayAt = env.now() + this.#peers.size * RELAY_SPACING_MS;
+    const isCheap = !env.isConnecting(instance) && !peer.greeting.hasStarted;
+    if (isUrgent || isCheap) return peer.greeting.attempt();
+    if (!env.isDue(this.#nextPacedAt) || !peer.greeting.attempt()) return false;
+    this.#nextPacedAt = env.now() + this.#peers.size * GREETING_SPACING_MS;
     return true;
   }
 
@@ -209,8 +211,8 @@ export class ReplicaDirectory {
   }
 }
 
-/** Multiplied by the number of peers, so a room of any size relays about 30 greetings a second. */
-const RELAY_SPACING_MS = 30;
+/** Multiplied by the number of peers, so a room of any size sends about 30 paced greetings a second. */
+const GREETING_SPACING_MS = 30;
 const PROBE_MS = 500;
 /** Probes back off once the member counts as hung. */
 const MAX_PROBE_MS = 4000;

@@ -11,6 +11,11 @@ export class Retry {
     this.#env = env;
   }
 
+  /** Whether the next attempt would be a retransmission. */
+  get hasStarted(): boolean {
+    return this.#dueAt > -Infinity;
+  }
+
   /**
    * Returns whether to transmit now, and if so schedules the next attempt.
    *

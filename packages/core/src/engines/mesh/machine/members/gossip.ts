@@ -1,15 +1,17 @@
 // Spreads member records until rosters converge. Each link starts with a hello that carries the
 // sender's identity, election fingerprint and recent records. Where SWIM piggybacks updates on
 // pings, Doyen broadcasts them and repairs losses by comparing roster digests.
-import { backoffMs, violation, wake } from '../context.ts';
+import { violation, wake } from '../context.ts';
 import { bindLink, type Link } from '../links/links.ts';
 import * as wire from '../wire/message.ts';
 import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
+import { backoffMs } from './congestion.ts';
 import { noteHeard, noteUnheard } from './deafness.ts';
 import { merge } from './merge.ts';
 import { refuse, refuseDuplicate } from './refusals.ts';
 import {
   announce,
+  CROWD_SIZE,
   changeSelf,
   digestOf,
   entryOf,
@@ -26,7 +28,8 @@ export function pollHello(view: View, link: Link): void {
   if (view.now >= link.helloAt) {
     // A refused link is not pinged, so its hellos keep their pace and count as pings.
     if (link.refused) link.misses++;
-    const rounds = link.refused ? 0 : Math.floor(link.helloCount++ / HELLOS_PER_ROUND);
+    const perRound = view.links.size < CROWD_SIZE ? HELLOS_PER_ROUND : 1;
+    const rounds = link.refused ? 0 : Math.floor(++link.helloCount / perRound);
     link.helloAt = view.now + backoffMs(view, rounds);
     sendHello(view, link);
   }
@@ -81,8 +84,8 @@ export function pollSelfUpdate(view: View): void {
  */
 export function reconcile(view: View, digest: number, link: Link): void {
   if (digest === digestOf(view)) link.mismatches = 0;
-  else if (view.now >= link.recordsAt && view.reconciled.take(view.now, view.intervalMs)) {
-    link.recordsAt = view.now + view.intervalMs;
+  else if (view.now >= link.recordsAt && view.reconciled.take(view.now, backoffMs(view, 0))) {
+    link.recordsAt = view.now + backoffMs(view, 0);
     const rest = recentRecords(view, NEWEST_FACTOR ** ++link.mismatches);
     while (rest.length > 0) send(view, link, wire.asMessage(...rest.splice(0, wire.MAX_RECORDS)));
   }
@@ -136,5 +139,5 @@ const isLed = (records: readonly MemberRecord[]) => records.some(({ claimed }) =
 const NEWEST_FACTOR = 8;
 /** Covers a small cluster's whole roster. Without a cap, joining a large one would be quadratic. */
 const MAX_HELLO_RECORDS = 32;
-/** Hellos back off slowly, because repeating them is how a deaf node reveals itself (M20). */
+/** With few links, hellos back off slowly, because repeating them is how a deaf node reveals itself (M20). */
 const HELLOS_PER_ROUND = 5;

@@ -5,6 +5,7 @@ import { notePong } from '../links/pings.ts';
 import { type CodecError, VersionError } from '../wire/fields.ts';
 import { decode, type Message } from '../wire/message.ts';
 import { notePeerPing } from './beats.ts';
+import { noteReply } from './congestion.ts';
 import { noteHeard, noteUnheard } from './deafness.ts';
 import { confirmSuspicion, isKnownLost } from './detector.ts';
 import { handleHello, reconcile } from './gossip.ts';
@@ -20,7 +21,7 @@ type Arrival = [message: Message, from: string, link: Link];
 export function open(view: View, bytes: Uint8Array, link: Link): Arrival | undefined {
   const message = read(view, bytes, link);
   if (!message) return;
-  link.heardAt = view.now;
+  link.heardAt = view.heardAt = view.now;
   if (link.refused) link.misses = 0;
   if (message.type === 'hello') return void handleHello(view, message, link);
   // Ignore everything else until the peer's hello is accepted.
@@ -49,6 +50,7 @@ export function handlePing(
     const entry = entryOf(view, link.instance);
     if (entry && message.claim === claim) entry.alliedUntil = Infinity;
     notePong(link, sequence, view.now);
+    noteReply(view, link);
     alignPing(view, link);
     announce(view, link.instance);
   }

@@ -1,6 +1,6 @@
 // Probes members directly and indirectly (SWIM, section 3.1). Instead of SWIM's random targets,
 // each member has a fixed set of watchers on a ring.
-import { backoffMs, isDue, wake } from '../context.ts';
+import { isDue, wake } from '../context.ts';
 import { isAccepted, isIndirect, type Link, linksOf } from '../links/links.ts';
 import {
   dueAtOf,
@@ -12,9 +12,10 @@ import {
   timeoutOf,
 } from '../links/pings.ts';
 import { sendsBeats } from './beats.ts';
+import { backoffMs, isHeldUp } from './congestion.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { isConnecting } from './listing.ts';
-import { announce, digestOf, entryOf, others } from './roster.ts';
+import { announce, digestOf, entryOf, isCrowd, others } from './roster.ts';
 import { send } from './router.ts';
 import type { View } from './view.ts';
 
@@ -22,6 +23,7 @@ import type { View } from './view.ts';
 export function pollPing(view: View, link: Link): void {
   if (!isAccepted(link)) return;
   if (view.now >= dueAtOf(link)) {
+    if (isHeldUp(view, link)) return wake(view, view.now + RECHECK_MS);
     if (isPingDue(link, view.now)) {
       const sequence = ++view.sequence;
       const entry = entryOf(view, link.instance);
@@ -67,7 +69,7 @@ export function pollIndirectProbe(view: View, entry: Entry): void {
  * the few members that can relay. Until someone reports a problem, only the leader's routes matter (M23a).
  */
 function canAwaitLink(view: View, entry: Entry): boolean {
-  if (others(view).length <= MAX_WATCHERS || !isConnecting(view, entry.instance)) return false;
+  if (!isCrowd(view) || !isConnecting(view, entry.instance)) return false;
   // A failover would wait for a successor that nobody has noticed is gone too.
   const isLeaderLost = view.claim && entryOf(view, view.claim.instance)?.suspectedAt !== Infinity;
   return !isLeaderLost && entry.accusers.size === 0 && !involvesLeader(view, entry);
@@ -115,17 +117,20 @@ function pingTypeOf(view: View, link: Link, entry: Entry | undefined) {
 function intervalOf(view: View, link: Link, entry: Entry | undefined): number {
   if (!entry) return DEAD_PING_INTERVAL_MS;
   if (entry.hint === 'away' && !isSuspect(entry)) return AWAY_PING_INTERVAL_MS;
-  // Each indirect probe costs several relays and their replies. When half of a room locks its phones,
-  // that would be most of the traffic. A member that wakes pings everyone itself (M9, M23b).
-  if (isIndirect(link) && isSuspect(entry) && !involvesLeader(view, entry))
-    return backoffMs(view, link.misses);
   // Everyone watches an accused member, because each node reaches its own verdict.
   const isWatched = isSuspect(entry) || entry.accusers.size > 0 || watches(view, entry);
-  return isWatched ? view.intervalMs : UNWATCHED_PING_INTERVAL_MS;
+  if (!isWatched) return UNWATCHED_PING_INTERVAL_MS;
+  // Failover and the validity of a term depend on these pings, and there are few of them.
+  if (involvesLeader(view, entry)) return view.intervalMs;
+  // Each indirect probe costs several relays and their replies. When half of a room locks its phones,
+  // that would be most of the traffic. A member that wakes pings everyone itself (M9, M23b).
+  return backoffMs(view, isIndirect(link) && isSuspect(entry) ? link.misses : 0);
 }
 
 /** Direct misses before indirect probing starts, leaving time for a reply before suspicion. */
 const INDIRECT_PROBE_MISSES = 2;
+/** How often to check whether a ping that is held up has been overtaken. */
+const RECHECK_MS = 250;
 /** Watchers per member. In smaller clusters, everyone watches everyone. */
 const MAX_WATCHERS = 8;
 /** The leader has more watchers for faster failover. The cap limits its load. */

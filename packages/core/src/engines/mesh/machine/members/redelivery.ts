@@ -1,9 +1,10 @@
-import { backoffMs, isDue, wake } from '../context.ts';
+import { isDue, wake } from '../context.ts';
 import { bestLink, isUsable, type Link, linksOf } from '../links/links.ts';
 import { expedite, MAX_MISSES, MIN_PROBE_SEQUENCE, timeoutOf } from '../links/pings.ts';
 import { encode, MAX_DATA_BYTES } from '../wire/message.ts';
+import { backoffMs } from './congestion.ts';
 import type { Entry } from './entry.ts';
-import { digestOf, entryOf } from './roster.ts';
+import { digestOf, entryOf, isCrowd } from './roster.ts';
 import { routeTo, sendVia } from './router.ts';
 import type { View } from './view.ts';
 
@@ -48,7 +49,7 @@ export class Redelivery {
 
   /** Buffers a message that is about to be sent over `links`. */
   keep(bytes: Uint8Array, entry: Entry, links: Link[]): void {
-    const backlog = this.#backlogs.get(entry) ?? begin(this.#view);
+    const backlog = this.#backlogs.get(entry) ?? begin(this.#view, entry);
     this.#backlogs.set(entry, backlog);
     move(this.#view, entry.instance, backlog, links);
     const isFull = backlog.messages.length >= MAX_KEPT;
@@ -72,7 +73,7 @@ export class Redelivery {
     if (!backlog || sequence < MIN_PROBE_SEQUENCE) return;
     backlog.awaitedSince = Infinity;
     backlog.unanswered = 0;
-    backlog.probeAt = Math.min(backlog.probeAt, this.#view.now + PROBE_INTERVAL_MS);
+    backlog.probeAt = Math.min(backlog.probeAt, nextProbeAt(this.#view, entry));
     wake(this.#view, backlog.probeAt);
     backlog.messages = backlog.messages.filter(({ number }) => number > sequence);
     backlog.sizeBytes = backlog.messages.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -90,8 +91,14 @@ export class Redelivery {
   }
 }
 
-function begin(view: View): Backlog {
-  const probeAt = view.now + PROBE_INTERVAL_MS;
+/** Only a second link makes a probe urgent. In a crowd, prompt ones would outnumber the messages themselves. */
+function nextProbeAt(view: View, { instance }: Entry): number {
+  const canWait = isCrowd(view) && linksOf(view, instance).length < 2;
+  return view.now + (canWait ? backoffMs(view, 1) : PROBE_INTERVAL_MS);
+}
+
+function begin(view: View, entry: Entry): Backlog {
+  const probeAt = nextProbeAt(view, entry);
   wake(view, probeAt);
   return { route: [], messages: [], sizeBytes: 0, probeAt, awaitedSince: Infinity, unanswered: 0 };
 }

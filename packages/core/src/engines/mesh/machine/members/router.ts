@@ -8,7 +8,7 @@ import { bestLink, isAccepted, isIndirect, isUsable, type Link, linksOf } from '
 import { dueAtOf, expedite, MAX_MISSES, MAX_TIMEOUT_MS } from '../links/pings.ts';
 import { encode, type Message } from '../wire/message.ts';
 import { hasBeenLinked, isSuspect } from './entry.ts';
-import { entryOf, others } from './roster.ts';
+import { entryOf, isCrowd, others } from './roster.ts';
 import type { View } from './view.ts';
 
 /** Sends a message to an instance if a route exists. */
@@ -26,7 +26,7 @@ export function send(view: View, link: Link, message: Message): void {
 export function broadcast(view: View, message: Message): void {
   sendBytes(view, [...view.links.values()].filter(isAccepted), encode(message), 'control');
   for (const { instance, indirect } of others(view)) {
-    if (bestLink(view, instance)) continue;
+    if (!needsRelay(view, instance)) continue;
     // Limit amplification: a hostile peer could fill the roster with fake members, then trigger
     // broadcasts. Members skipped here catch up through reconciliation.
     if (view.relayed.take(view.now, view.intervalMs)) send(view, indirect, message);
@@ -41,8 +41,22 @@ export function broadcast(view: View, message: Message): void {
 export function routeTo(view: View, instance: string): Link[] {
   const direct = bestLink(view, instance);
   if (direct) return [direct];
-  const isHeard = (link: Link) => !link.refused && view.now < link.heardAt + MAX_TIMEOUT_MS;
-  return [...linksOf(view, instance).filter(isHeard), ...nextHops(view, instance)];
+  const links = linksOf(view, instance).filter(isAccepted);
+  if (!needsRelay(view, instance)) return links;
+  const isHeard = (link: Link) => view.now < link.heardAt + MAX_TIMEOUT_MS;
+  return [...links.filter(isHeard), ...nextHops(view, instance)];
+}
+
+/**
+ * Whether relays may reach a member better than its links. On a congested network every link misses
+ * its pings, and a relay would be slower still while doubling the load. A crowd therefore leaves an
+ * open link only once an indirect probe has overtaken it (M23d).
+ */
+function needsRelay(view: View, instance: string): boolean {
+  if (bestLink(view, instance)) return false;
+  if (!isCrowd(view)) return true;
+  const relayedAt = entryOf(view, instance)?.indirect.answeredAt ?? Infinity;
+  return linksOf(view, instance).every((link) => link.refused || link.answeredAt < relayedAt);
 }
 
 /** Sends an encoded message on each link of `route`, wrapped in a relay where necessary. */
@@ -113,13 +127,14 @@ function nextHops(view: View, target: string, from?: Link): Link[] {
   const known = learnedRoute(view, target, from) ?? introducerOf(view, target, from);
   if (known) return [known];
   const helpers = [...view.links.values()].filter((link) => canHelp(link, target, from));
-  if (helpers.length <= HELPERS_ALL) return helpers;
+  if (helpers.length <= HELPERS_ALL && !isCrowd(view)) return helpers;
   // The oldest link usually leads to a well-connected member, such as a server. The others vary with
   // the target and each missed probe, or the same few would carry every relay, and might all lack a route.
-  const rest = helpers.splice(1);
+  // One that is late itself would only add to a queue.
+  const rest = helpers.splice(1).filter(({ misses }) => misses === 0);
   const position = others(view).findIndex(({ instance }) => instance === target) + 1;
   const turn = position + (entryOf(view, target)?.indirect.misses ?? 0);
-  return [...helpers, ...rest.slice(turn % rest.length), ...rest].slice(0, MAX_HELPERS);
+  return [...helpers, ...rest.splice(turn % rest.length), ...rest].slice(0, MAX_HELPERS);
 }
 
 /** Returns the link that last relayed a message from `target`, if it is still usable. */
@@ -148,7 +163,7 @@ function canHelp(link: Link, target: string, from?: Link): boolean {
 const MAX_HOPS = 8;
 /** A flag added to `hops` for messages in the data lane. */
 const DATA_LANE = 128;
-/** Up to this many neighbors all get a copy. Beyond that, only `MAX_HELPERS` do (SWIM's k). */
+/** Outside a crowd, up to this many neighbors all get a copy. Otherwise only `MAX_HELPERS` do (SWIM's k). */
 const HELPERS_ALL = 8;
 const MAX_HELPERS = 3;
 /** The size of the relay deduplication window. Duplicates arrive within about a second. */

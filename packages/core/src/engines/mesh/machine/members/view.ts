@@ -36,6 +36,12 @@ export interface View extends Context, Links {
   readonly seen: Set<string>;
   readonly relayed: RateLimiter;
 
+  // congestion.ts
+  /** When any link last received a message. */
+  heardAt: number;
+  /** The most recently sent ping that has been answered, on any link. */
+  newestReply: { readonly sentAt: number; readonly rttMs: number };
+
   // detector.ts
   /** When this node started, or its last stall ended. */
   runningSince: number;
@@ -107,6 +113,8 @@ export function createView(options: NodeOptions): View {
     sequence: 0,
     seen: new Set(),
     relayed: new RateLimiter(MAX_RELAYED),
+    heardAt: now,
+    newestReply: { sentAt: -Infinity, rttMs: 0 },
     runningSince: now,
     graceSince: null,
     isIsolated: false,
