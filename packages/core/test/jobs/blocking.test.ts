@@ -5,6 +5,8 @@ import {
   leaderOf,
   nextLeader,
   others,
+  settle,
+  termOf,
 } from '../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 import { service } from '../../src/features/service/index.ts';
@@ -96,6 +98,18 @@ describe.each(MODES)('a blocked leader (%s)', (mode) => {
     await sim.run(2 * MINUTE);
     expect([rounds, faults]).toEqual([['n1'], []]);
   });
+
+  it.each([true, false])(
+    'J5: gets past sleep(0) only if it still leads (%s)',
+    async (isAllowed) => {
+      const { sim } = await start(mode, isAllowed ? remedy : {});
+      const { sleep } = await termOf(sim, 'n1');
+      sim.pause('n1');
+      await sim.run(10_000);
+      sim.resume('n1');
+      expect((await settle(sim, sleep(0))) === 'done').toBe(isAllowed);
+    },
+  );
 
   it('J7: reports nothing after a freeze, or as a follower', async () => {
     const { sim, faults } = await start(mode);
