@@ -55,7 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R2: promises do not bind',
     profile: 'quorum-lying',
-    seed: 6,
+    seed: 9,
     edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
   },
   {
@@ -160,7 +160,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R6: recovery counts the voters of the election',
     profile: 'quorum-lying',
-    seed: 3,
+    seed: 1,
     edits: [
       [
         DURABLE,
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R7: a call can overtake a lost one',
     profile: 'quorum-impatient',
-    seed: 1,
+    seed: 15,
     edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
   },
   {
@@ -408,7 +408,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 1,
+    seed: 3,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
