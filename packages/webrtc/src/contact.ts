@@ -14,6 +14,7 @@ export interface ContactHost {
   readonly handler: TransportHandler;
   /** Whether this node is connected to the signaling server. Otherwise its routes may be out of date. */
   readonly isInRoom: boolean;
+  readonly hasHealthyLink: boolean;
   /** When the newest of this node's links opened. */
   readonly linkedAtMs: number;
   /** Reserves capacity for a new connection, or returns false if there is none. */
@@ -403,7 +404,9 @@ export class Contact {
     this.#diagnosis = this.#attempt?.link.diagnosis;
     if (this.#diagnosis) this.#host.pathFailed();
     this.#endAttempt();
-    this.#dialLater(this.#diagnosis && cause === undefined ? this.#noPathBackoff : this.#backoff);
+    // Without another link to relay over, this node is cut off until the next attempt.
+    const canWait = this.#diagnosis && cause === undefined && this.#host.hasHealthyLink;
+    this.#dialLater(canWait ? this.#noPathBackoff : this.#backoff);
     this.#host.changed();
   }
 

@@ -78,6 +78,10 @@ export class Links implements ContactHost, AccessListener {
     return Math.max(...this.#all.map((contact) => contact.linkedAtMs));
   }
 
+  get hasHealthyLink(): boolean {
+    return this.#all.some((contact) => contact.isHealthy);
+  }
+
   /** Keys of the open links. */
   get keys(): readonly string[] {
     return this.#all.flatMap((contact) => contact.key ?? []);
@@ -139,8 +143,10 @@ export class Links implements ContactHost, AccessListener {
   }
 
   probeSignaling(onAnswer: () => void): void {
-    const hasNetwork = this.#all.some((contact) => contact.isHealthy);
-    this.#signaling.probe(hasNetwork ? PATIENT_PROBE_TIMEOUT_MS : PROBE_TIMEOUT_MS, onAnswer);
+    this.#signaling.probe(
+      this.hasHealthyLink ? PATIENT_PROBE_TIMEOUT_MS : PROBE_TIMEOUT_MS,
+      onAnswer,
+    );
   }
 
   pathFailed(): void {

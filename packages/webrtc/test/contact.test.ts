@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { FakeSocket } from '../../signaling/test/fake-socket.ts';
 import { PING, PONG } from '../src/heartbeat.ts';
+import { Links } from '../src/links.ts';
 import { answer, Connection, deliver, sent, startAs } from './scripted-peer.ts';
 import { run, startScripted } from './scripted-server.ts';
 
@@ -100,20 +101,26 @@ test('W5: the late answer of a peer that has woken skips the backoff', async () 
 });
 
 test.each([
-  ['offerer', 'offer'],
-  ['answerer', 'call'],
-] as const)('W5j: an %s that never finds a path backs off to a minute', async (role, kind) => {
-  await startAs(role);
-  let gapMs = 0;
-  for (let attempt = 1; attempt <= 10; attempt++) {
-    await (role === 'offerer' ? answer() : deliver('offer', { attempt }));
-    const { length } = sent(kind);
-    for (gapMs = 0; sent(kind).length === length && gapMs < 100_000; gapMs += 1_000)
-      await run(1_000);
-  }
-  expect(gapMs).toBeGreaterThanOrEqual(70_000);
-  expect(gapMs).toBeLessThan(75_000);
-});
+  ['offerer', 60, true, 'offer'],
+  ['answerer', 60, true, 'call'],
+  ['offerer', 10, false, 'offer'],
+] as const)(
+  'W5j: an %s that finds no path backs off to %i s (other links: %s)',
+  async (role, seconds, isLinked, kind) => {
+    const spy = vi.spyOn(Links.prototype, 'hasHealthyLink', 'get').mockReturnValue(isLinked);
+    onTestFinished(() => spy.mockRestore());
+    await startAs(role);
+    let gapMs = 0;
+    for (let attempt = 1; attempt <= 10; attempt++) {
+      await (role === 'offerer' ? answer() : deliver('offer', { attempt }));
+      const { length } = sent(kind);
+      for (gapMs = 0; sent(kind).length === length && gapMs < 100_000; gapMs += 1_000)
+        await run(1_000);
+    }
+    expect(gapMs).toBeGreaterThanOrEqual(1_000 * (seconds + 10));
+    expect(gapMs).toBeLessThan(1_000 * (seconds + 15));
+  },
+);
 
 test.each([
   ['replaces a dead signaling socket after a lock', 600_000, 2],
