@@ -149,3 +149,29 @@ it('E9a: a guest that cannot reach the host leads after 10 s', async () => {
   const { ms } = await crowd.run(() => node.leadership.isSelf, 0);
   expect(Math.round(ms / 1000)).toBe(10);
 });
+
+it('E9a: a guest whose phone locks while it is connecting does not lead when it wakes', async () => {
+  const { crowd, arrive, serve } = cinema({});
+  await arrive(3);
+  const { page } = crowd.open({ rttMs: 200 });
+  page.lock();
+  await crowd.run(() => page.condition === 'suspended', 12_000);
+  page.unlock();
+  expect((await serve()).terms).toBe(0);
+});
+
+it('M23c: guests with only one other link do not take a silent host for congestion', async () => {
+  const { crowd, serve } = cinema({});
+  for (let index = 0; index < 14; index++) {
+    crowd.open({ hasStrictNat: index !== 0 && index !== 12 });
+    await serve(undefined, 1000);
+  }
+  await serve(undefined, 10_000);
+  const host = crowd.leaders[0]?.node.id;
+  for (const { page } of crowd.leaders) page.lock();
+  const isSuspected = () =>
+    crowd.awake.every(({ node }) =>
+      node.members.some(({ id, status }) => id === host && status === 'suspect'),
+    );
+  expect((await crowd.run(isSuspected, 0)).ms).toBeLessThan(4000);
+});

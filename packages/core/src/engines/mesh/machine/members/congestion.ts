@@ -1,8 +1,9 @@
 // Tells a congested network from a failed member (M23c). A missed ping leads to more pings, to relays and
 // to accusations. When a crowd shares a slow network, every link misses at once, and that traffic would
 // keep them missing. So, like TCP's RACK (RFC 8985), a node judges a ping by the fate of later ones.
+import { wake } from '../context.ts';
 import type { Link } from '../links/links.ts';
-import { MAX_TIMEOUT_MS } from '../links/pings.ts';
+import { expedite, MAX_TIMEOUT_MS } from '../links/pings.ts';
 import { isCrowd } from './roster.ts';
 import type { View } from './view.ts';
 
@@ -21,6 +22,19 @@ export function isHeldUp(view: View, { pending, sent: [oldest] }: Link): boolean
   return isNextInLine || now < pending.at + patienceMs(view);
 }
 
+/**
+ * Makes sure that a ping that is held up has a later one to be judged by. The only link that still works may
+ * lead to an unwatched member, whose next ping would be up to 10 s away.
+ */
+export function awaitLaterPing(view: View, { sent: [oldest] }: Link): void {
+  wake(view, view.now + RECHECK_MS);
+  if (!oldest || view.newestReply.sentAt >= oldest.at) return;
+  const active = [...view.links.values()].find(({ heardAt }) => heardAt === view.heardAt);
+  if (!active || active.pending || active.pingAt <= view.now) return;
+  expedite(active, view.now);
+  wake(view);
+}
+
 /** How long to wait for an answer after `failures` unanswered attempts: up to eight intervals, and longer in congestion (M23b). */
 export function backoffMs(view: View, failures: number): number {
   return Math.max(view.intervalMs * Math.min(2 ** failures, 8), patienceMs(view));
@@ -32,3 +46,4 @@ function patienceMs(view: View): number {
 
 /** A node that can receive but not send would otherwise never notice. */
 const MAX_DELAY_MS = 15_000;
+const RECHECK_MS = 250;

@@ -49,7 +49,7 @@ export function awaitsElder(view: View): boolean {
   // A node that has restarted may still be listed as its previous instance.
   const isUnmet = ({ id, listedAt, isAway, instance }: Listed) =>
     listedAt === -Infinity && !isAway && !view.known.has(instance) && id !== view.options.id;
-  return [...view.listing.values()].some(isUnmet) && !isDue(view, view.options.now + ATTEMPT_MS);
+  return [...view.listing.values()].some(isUnmet) && !isDue(view, view.runningSince + ATTEMPT_MS);
 }
 
 /** Whether the cluster may be continuing among peers that this node cannot reach. */

@@ -12,7 +12,7 @@ import {
   timeoutOf,
 } from '../links/pings.ts';
 import { sendsBeats } from './beats.ts';
-import { backoffMs, isHeldUp } from './congestion.ts';
+import { awaitLaterPing, backoffMs, isHeldUp } from './congestion.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { isConnecting } from './listing.ts';
 import { announce, digestOf, entryOf, isCrowd, others } from './roster.ts';
@@ -23,7 +23,7 @@ import type { View } from './view.ts';
 export function pollPing(view: View, link: Link): void {
   if (!isAccepted(link)) return;
   if (view.now >= dueAtOf(link)) {
-    if (isHeldUp(view, link)) return wake(view, view.now + RECHECK_MS);
+    if (isHeldUp(view, link)) return awaitLaterPing(view, link);
     if (isPingDue(link, view.now)) {
       const sequence = ++view.sequence;
       const entry = entryOf(view, link.instance);
@@ -129,8 +129,6 @@ function intervalOf(view: View, link: Link, entry: Entry | undefined): number {
 
 /** Direct misses before indirect probing starts, leaving time for a reply before suspicion. */
 const INDIRECT_PROBE_MISSES = 2;
-/** How often to check whether a ping that is held up has been overtaken. */
-const RECHECK_MS = 250;
 /** Watchers per member. In smaller clusters, everyone watches everyone. */
 const MAX_WATCHERS = 8;
 /** The leader has more watchers for faster failover. The cap limits its load. */
