@@ -204,8 +204,8 @@ export const PROJECTS = [
   },
   {
     name: 'replication',
-    description: 'random schedules, mutants, slow links and lost devices of replicated()',
-    seconds: 135,
+    description: 'random schedules, mutants, crowds, slow links and lost devices of replicated()',
+    seconds: 170,
     workers: 2,
     isRandomized: true,
     include: [
