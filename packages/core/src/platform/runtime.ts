@@ -11,14 +11,9 @@ export function isBrowser(): boolean {
  * only the calling thread's locks, so each worker thread would find no peers and elect itself (B6a).
  */
 export function webLocks(): LockManager | undefined {
-  const { navigator, process } = globalThis as Globals;
-  // Deno exports its locks from the same module, but they do list those of other threads.
-  const isNode = navigator?.userAgent?.startsWith('Node.js');
-  const nodeLocks = isNode && process?.getBuiltinModule?.('node:worker_threads').locks;
-  return navigator?.locks === nodeLocks ? undefined : navigator?.locks;
-}
-
-interface Globals {
-  readonly navigator?: Partial<Navigator>;
-  readonly process?: { getBuiltinModule?(name: string): { readonly locks?: unknown } };
+  const navigator: Partial<Navigator> = globalThis.navigator ?? {};
+  // Node's is a getter on the prototype, which a polyfill shadows.
+  const isBuiltIntoNode =
+    navigator.userAgent?.startsWith('Node.js') && !Object.hasOwn(navigator, 'locks');
+  return isBuiltIntoNode ? undefined : navigator.locks;
 }

@@ -1,4 +1,3 @@
-import threads from 'node:worker_threads';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { join as joinTabs, tabKey } from '../../src/engines/tabs/index.ts';
 import { shared } from '../../src/features/shared/index.ts';
@@ -14,13 +13,10 @@ let builtIn: ReturnType<typeof createLocks>;
 
 // The globals of Node 26, whichever version runs this. threads.test.ts uses the real ones.
 beforeEach(() => {
-  const real = Reflect.get(threads, 'locks');
   builtIn = createLocks();
-  Reflect.set(threads, 'locks', builtIn);
-  vi.stubGlobal('navigator', { userAgent: 'Node.js/26', locks: builtIn });
+  vi.stubGlobal('navigator', Object.create({ userAgent: 'Node.js/26', locks: builtIn }));
   vi.stubGlobal('sessionStorage', { getItem: () => null, setItem: () => undefined });
   return () => {
-    Reflect.set(threads, 'locks', real);
     vi.unstubAllGlobals();
   };
 });
@@ -36,12 +32,12 @@ it("B6a: broadcastChannel() does not use Node's locks", async () => {
 });
 
 it.each([
-  ['a polyfill in Node', 'Node.js/26', createLocks],
-  ['Deno', 'Deno/2.9.6', () => builtIn],
-  ['an Electron renderer', 'Mozilla/5.0 Electron/40.0.0', createLocks],
-])('B6a: broadcastChannel() uses the locks of %s', async (_, userAgent, getLocks) => {
-  const locks = getLocks();
-  vi.stubGlobal('navigator', { userAgent, locks });
+  ['a polyfill in Node', 'Node.js/26', true],
+  ['Deno', 'Deno/2.9.6', false],
+  ['an Electron renderer', 'Mozilla/5.0 Electron/40.0.0', false],
+])('B6a: broadcastChannel() uses the locks of %s', async (_, userAgent, isOwn) => {
+  const locks = createLocks();
+  vi.stubGlobal('navigator', isOwn ? { userAgent, locks } : Object.create({ userAgent, locks }));
   await joinAndLeave();
   expect(locks.request).toHaveBeenCalled();
 });
