@@ -93,6 +93,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/replicated/versions.test.ts',
     'R14: a failed migration changes nothing and can be fixed (%s)',
   ),
+  'awaiting-server': recovers(
+    'core/test/replicated/server.test.ts',
+    'D22a: newcomers wait for the server, say why, and enter when it returns',
+  ),
   'outdated-version': recovers(
     'core/test/replicated/versions.test.ts',
     'R14: a rolled-back deploy leaves the state intact for the next one',

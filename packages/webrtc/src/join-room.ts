@@ -19,11 +19,11 @@ import {
   isBrowser,
   isWebSocketUrl,
   OBJECT,
+  openAsRoom,
   type Rules,
   roomServer,
   SIGNAL,
   shortHash,
-  showSavedCopy,
   withResolvers,
 } from '@doyen/core/internal';
 import {
@@ -47,8 +47,8 @@ export interface RoomOptions<State, A extends Actions<State>>
   /** A JSON object or array, used if the room has no state yet. */
   readonly initial: State;
   /**
-   * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object keeps
-   * the state between visits, and relays for browsers without WebRTC. It receives the `token`, and sees the
+   * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object runs
+   * the actions, saves the state before it confirms a call, and relays for browsers without WebRTC. It receives the `token`, and sees the
    * state, but not the `secret`. With `signaling` as well, devices carry on together while it is down.
    */
   readonly server?: string;
@@ -64,7 +64,7 @@ export interface RoomOptions<State, A extends Actions<State>>
   readonly onProgress?: (progress: number) => void;
   /**
    * For hot reloading: the room that the old code opened. If it is still open and has the same
-   * `cluster`, `secret` and `user`, it is returned with the new `actions`, `overwrite`, `version` and `migrate`.
+   * `cluster`, `secret`, `user` and `server`, it is returned with the new `actions`, `overwrite`, `version` and `migrate`.
    * Otherwise it leaves. `useRoom()` passes this for you.
    */
   readonly previous?: { readonly node: DoyenNode };
@@ -84,7 +84,7 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  *
  * Each device saves the state, so the room outlives its host and its pages. It stays available in a
  * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
- * rejected, so listen for `rollback`. Only `quorum()` makes a result final.
+ * rejected, so listen for `rollback`. With a `server`, a call that resolves while `status` is `connected` is final.
  *
  * Pages with different `user`s share no saved copies, and meet only over the network, even in one browser.
  * At logout, call `forgetAll()` from `@doyen/core/replicated`.
@@ -96,7 +96,7 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * `signaling`, `server` or both.
  * @returns The room, once it is ready or this device's saved copy has been read. That copy can be stale, so
  * await `ready()` before you act on `value`. A page that finds nobody continues from its copy, or
- * from `initial`. There is no timeout: pass `signal` to give up, or to leave later.
+ * from `initial` unless it has a `server`. There is no timeout: pass `signal` to give up, or to leave later.
  * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
  * @throws `DoyenError` as from `join()`, `replicated()` and `ready()`, such as `unsupported`,
  * `room-full`, `duplicate-id` or `migration-failed`. A rejected call leaves no new node open. If it has
@@ -119,8 +119,8 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   if (options.signaling === undefined && options.server === undefined)
     throw new TypeError(NO_SERVER);
   if ('secret' in options) checkSecret(options.secret, 'joinRoom()');
-  const { cluster, secret, user, initial, previous, signal } = options;
-  const identity = JSON.stringify([cluster, secret, user]);
+  const { cluster, secret, user, server, initial, previous, signal } = options;
+  const identity = JSON.stringify([cluster, secret, user, server]);
   const kept = previous && OPEN_ROOMS.get(previous.node);
   const isKept = kept?.identity === identity && !['left', 'failed'].includes(kept.node.state);
   // Wait, because the new node may have the same id.
@@ -144,10 +144,14 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
 /** Waits until the state is ready, or shows a saved copy (R36). */
 async function whenShown(
   state: Pick<Replicated<unknown>, 'progress' | 'ready' | 'subscribe'>,
-  { secret, signal, onProgress }: Pick<AnyOptions, 'secret' | 'signal' | 'onProgress'>,
+  options: Pick<AnyOptions, 'secret' | 'server' | 'signal' | 'onProgress'>,
 ): Promise<void> {
+  const { secret, server, signal, onProgress } = options;
   signal?.throwIfAborted();
-  const hasCopy = showSavedCopy(state, { isPublic: secret === undefined });
+  const hasCopy = openAsRoom(state, {
+    isPublic: secret === undefined,
+    hasServer: server !== undefined,
+  });
   const shown = withResolvers<void>();
   let reported = state.progress;
   const unsubscribe = state.subscribe(() => {

@@ -40,6 +40,8 @@
  * - `timer-failed`: an action that `call.after()` scheduled threw, and changed nothing. Check the `cause`.
  * - `migration-failed`: `migrate()` failed, so this member cannot use the state. Fix the `cause`.
  * - `outdated-version`: a newer member has migrated the state. Reload or upgrade this one.
+ * - `awaiting-server`: this page cannot act until the room's `server` answers, because it has no copy or has a
+ *   newer `version`. Check that the Worker is reachable and up to date.
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.
@@ -86,6 +88,7 @@ export type FaultCode =
   | 'timer-failed'
   | 'migration-failed'
   | 'outdated-version'
+  | 'awaiting-server'
   | 'no-web-locks'
   | 'no-worker-timers'
   | 'transport-failed'

@@ -23,8 +23,8 @@ import type {
 /**
  * Creates the Durable Object class for rooms that pages enter with `joinRoom({ server })`.
  *
- * The object is an ordinary member whose copy never expires. It is not a trusted authority: a browser can
- * host too. It stops 5 s after the last visitor has left, and `call.after()` timers then wait for the next one.
+ * The object runs the actions whenever it is reachable, and saves each result before it confirms it, so
+ * that result is final. It stops 5 s after the last visitor has left, and `call.after()` timers then wait for the next one.
  *
  * @param options - Returns the room's options. Called every time a room wakes up.
  * @returns A class for the Worker to export. Its constructor throws a `TypeError` or `RangeError` if an option

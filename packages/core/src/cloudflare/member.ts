@@ -1,6 +1,11 @@
+import { TIMED_OUT, within } from '../access/within.ts';
+import type { FaultCode } from '../base/fault.ts';
 import { SERVER_ID } from '../base/member.ts';
+import { withResolvers } from '../base/promise.ts';
+import { formatDuration } from '../base/validation.ts';
 import { join } from '../engines/mesh/join.ts';
 import { replicated } from '../features/replicated/replicated.ts';
+import type { DurableObjectStorage } from '../store/durable-object-storage.ts';
 import { durableObjectStore } from '../store/durable-object-store.ts';
 import type { Socket } from '../transport/websocket/socket.ts';
 import { websocket } from '../transport/websocket/websocket.ts';
@@ -22,7 +27,10 @@ export interface MemberListener {
   onError(error: unknown): void;
 }
 
-/** Joins the room as an ordinary member, whose copy is in the object's storage. */
+/**
+ * Joins the room as its server. Resolves once the state has been read, migrated and saved again. If visitors
+ * met a node that then failed, each reconnection would look like the end of the outage (D5).
+ */
 export async function joinAsMember(
   cluster: string,
   { storage }: ObjectContext,
@@ -31,22 +39,27 @@ export async function joinAsMember(
 ): Promise<Member> {
   const { initial, authorize, origins, onError, ...definition } = options;
   const transport = websocket();
-  const store = durableObjectStore(storage);
+  const store = durableObjectStore(withDeadlines(storage));
   // The visitor that woke the object is older. If it led, every departure would cause a failover.
   const node = await join({ cluster, id: SERVER_ID, startedAt: 1, transport, store });
   try {
     const state = replicated(node, 'room', initial, definition);
+    const failure = withResolvers<never>();
     node.addEventListener('memberjoin', listener.onMembersChange);
     node.addEventListener('memberleave', listener.onMembersChange);
-    node.addEventListener('statechange', () => node.state === 'failed' && listener.onFailure());
-    node.addEventListener('fault', ({ code, message, cause }) => {
-      listener.onError(Object.assign(new Error(message, { cause }), { code }));
-      // A member that cannot use its copy continues from `initial`, which visitors would take for the room.
-      const isUnusable = code === 'storage-failed' || code === 'outdated-version';
-      if (isUnusable && !state.isReady) listener.onFailure();
+    node.addEventListener('statechange', () => {
+      if (node.state === 'failed') failure.reject(new Error("The room's node has failed."));
     });
-    // No visitor may meet the node until that is known.
-    await state.loaded();
+    node.addEventListener('fault', ({ code, message, cause }) => {
+      const error = Object.assign(new Error(message, { cause }), { code });
+      if (FATAL_FAULTS.includes(code)) failure.reject(error);
+      else listener.onError(error);
+    });
+    await Promise.race([failure.promise, state.ready()]);
+    failure.promise.catch((error) => {
+      listener.onError(error);
+      listener.onFailure();
+    });
     return {
       get isAlone() {
         return node.members.length === 1;
@@ -60,3 +73,28 @@ export async function joinAsMember(
     throw error;
   }
 }
+
+/** An object whose storage hung would keep answering heartbeats, so its visitors would wait forever. */
+function withDeadlines(storage: DurableObjectStorage): DurableObjectStorage {
+  const limit = async <T>(operation: Promise<T>): Promise<T> => {
+    const result = await within(STORAGE_MS, operation);
+    if (result !== TIMED_OUT) return result;
+    throw new Error(`storage did not answer within ${formatDuration(STORAGE_MS)}`);
+  };
+  return {
+    get: (key) => limit(storage.get(key)),
+    put: (key, value) => limit(storage.put(key, value)),
+    delete: (key) => limit(storage.delete(key)),
+    transaction: (work) => limit(storage.transaction(work)),
+    sync: () => limit(storage.sync()),
+  };
+}
+
+/** After these, the object can confirm nothing. */
+const FATAL_FAULTS: readonly FaultCode[] = [
+  'storage-failed',
+  'storage-corrupt',
+  'outdated-version',
+  'migration-failed',
+];
+const STORAGE_MS = 5000;

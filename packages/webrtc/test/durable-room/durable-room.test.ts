@@ -66,7 +66,7 @@ test.concurrent('D1: a deploy in mid-game loses and repeats no call', async (con
     await expect.poll(() => room.value.toSorted(), SOON).toEqual(expected.sort());
 });
 
-test.concurrent('D1a: locked phones neither hold up the last visitor nor make the room provisional', async (context) => {
+test.concurrent('D21: locked phones neither hold up the last visitor nor make the room provisional', async (context) => {
   const { expect } = context;
   const edge = await startEdge(context);
   const phones = vanishing();
@@ -75,9 +75,8 @@ test.concurrent('D1a: locked phones neither hold up the last visitor nor make th
   const dan = await edge.visit('dan');
   phones.vanish();
   await Promise.all(gone.map(({ node }) => node.leave()));
-  // Evicting them takes over 20 s.
-  await dan.actions.add('dan', { timeoutMs: 16_000 });
-  await expect.poll(() => dan.status, SOON).toBe('connected');
+  await dan.actions.add('dan', { timeoutMs: 5000 });
+  expect(dan.status).toBe('connected');
 });
 
 test.concurrent('D1: a visitor whose token is slow gets the state, and not an empty room', async (context) => {
@@ -101,13 +100,15 @@ test.concurrent('D5: a Worker that was rolled back does not serve an empty room'
   await ann.actions.add('ann');
   await ann.node.leave();
   await edge.deploy();
-  expect((await edge.visit('bob')).status).toBe('provisional');
+  const signal = AbortSignal.timeout(9000);
+  await expect(edge.visit('bob', { signal })).rejects.toMatchObject({ name: 'TimeoutError' });
   expect(await edge.ask('errors')).toContain('outdated-version');
 });
 
 test.concurrent('D2: a visitor during an outage is provisional, and the object catches up', async (context) => {
   const { expect } = context;
   const edge = await startEdge(context);
+  await (await edge.visit('ann')).node.leave();
   await edge.kill();
   const ann = await edge.visit('ann');
   await ann.actions.add('offline');
@@ -137,12 +138,13 @@ test.concurrent.for([
   ['storage-corrupt', 'setEpoch', 'junk', '9'],
   ['storage-failed', 'setStorageDown', true, false],
 ] as const)(
-  'D5: after %s, no empty room is connected, and the node is replaced',
+  'D5: after %s, visitors carry on until the node has been replaced',
   async ([code, command, bad, good], context) => {
     const { expect } = context;
     const edge = await startEdge(context);
     const ann = await edge.visit('ann');
     await ann.actions.add('ann');
+    await (await edge.visit('bob')).node.leave();
     await ann.node.leave();
     await edge.deploy();
     await edge.ask(command, bad);
@@ -151,21 +153,27 @@ test.concurrent.for([
     expect(bob.status).toBe('provisional');
     expect(await edge.ask('errors')).toContain(code);
     await edge.ask(command, good);
-    await expect.poll(() => bob.value.toSorted(), SOON).toEqual(['ann', 'bob']);
+    await expect.poll(() => bob.status, SOON).toBe('connected');
+    expect((await edge.visit('cat')).value).toEqual(['ann', 'bob']);
   },
 );
 
-test.concurrent('D1: a running room reports failing storage, and saves once it works', async (context) => {
-  const { expect } = context;
-  const edge = await startEdge(context);
-  const ann = await edge.visit('ann');
-  await ann.actions.add('first');
-  await edge.ask('setStorageDown', true);
-  await ann.actions.add('unsaved');
-  await expect.poll(() => edge.ask('errors'), SOON).toContain('storage-failed');
-  await edge.ask('setStorageDown', false);
-  await expect.poll(() => edge.ask('stored'), SOON).toContain('unsaved');
-});
+test.concurrent.for(['failing', 'hanging'])(
+  'D20: %s storage confirms nothing, and is an ordinary outage',
+  async (how, context) => {
+    const { expect } = context;
+    const edge = await startEdge(context);
+    const ann = await edge.visit('ann');
+    await ann.actions.add('first');
+    await edge.ask('setStorageDown', how);
+    await ann.actions.add('unsaved');
+    expect(ann.status).toBe('provisional');
+    await expect.poll(() => edge.ask('errors'), SOON).toContain('storage-failed');
+    await edge.ask('setStorageDown', false);
+    await expect.poll(() => ann.status, SOON).toBe('connected');
+    expect(await edge.ask('stored')).toContain('unsaved');
+  },
+);
 
 test.concurrent('D3: a denied visitor is told, stores nothing, and enters with a fresh token', async (context) => {
   const { expect } = context;

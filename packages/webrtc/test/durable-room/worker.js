@@ -42,8 +42,10 @@ export class Room extends durableRoom((env) => ({
     super(ctx, env);
     skewMs = Number(env.DAYS ?? 0) * 86_400_000;
     const transaction = ctx.storage.transaction.bind(ctx.storage);
-    ctx.storage.transaction = (work) =>
-      isStorageDown ? Promise.reject(new Error('Disk error')) : transaction(work);
+    ctx.storage.transaction = (work) => {
+      if (isStorageDown === 'hanging') return new Promise(() => undefined);
+      return isStorageDown ? Promise.reject(new Error('Disk error')) : transaction(work);
+    };
   }
 
   async stored() {

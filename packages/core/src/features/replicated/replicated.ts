@@ -286,13 +286,9 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     );
   }
 
-  /** @internal Resolves once the saved copies have been read, or reported as unusable. */
-  async loaded(): Promise<void> {
-    await this.#driver.started;
-  }
-
-  /** @internal See `showSavedCopy()`. */
-  showSavedCopy(isPublic: boolean): () => boolean {
+  /** @internal See `openAsRoom()`. */
+  openAsRoom({ isPublic, hasServer }: RoomTraits): () => boolean {
+    this.#driver.expectsServer = hasServer;
     const { replica } = this.#driver;
     const { client } = replica;
     if (!client.published) client.savedView ??= new SavedView(this.#driver, isPublic);
@@ -375,6 +371,12 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     this.#readiness?.resolve();
     this.#readiness = null;
   }
+}
+
+/** What `joinRoom()` knows about a state from its own options. */
+export interface RoomTraits {
+  readonly isPublic: boolean;
+  readonly hasServer: boolean;
 }
 
 type VersionedValue = { readonly value: unknown; readonly version: number };

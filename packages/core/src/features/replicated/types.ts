@@ -130,10 +130,11 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
 
 /**
  * - `connecting`: the state is not ready, or no coordinator has a quorum, so calls wait.
- * - `connected`: calls commit. Only with `quorum()` or among tabs is their result final.
+ * - `connected`: calls commit. Their result is final with a `server`, with `quorum()` and among tabs.
  * - `provisional`: calls commit, but the room may be continuing elsewhere. This device has reached no
- *   server, or none of the members that it lists, or nobody who has met the first of them. Or at least as
+ *   signaling server, or none of the members that it lists, or nobody who has met the first of them. Or at least as
  *   many devices are missing as are present, which stops counting after a day, because they may never return.
+ *   With a `server`, it means that devices are running the calls, or that the server has yet to replay some.
  */
 export type ReplicatedStatus = 'connecting' | 'connected' | 'provisional';
 

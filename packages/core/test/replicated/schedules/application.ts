@@ -1,4 +1,6 @@
+import { SERVER_ID } from '../../../src/base/member.ts';
 import type { ActionContext, ActionOptions } from '../../../src/features/replicated/index.ts';
+import { openAsRoom } from '../../../src/features/replicated/open-as-room.ts';
 import type { SimNode } from '../../../src/testing/index.ts';
 import { noise } from '../noise.ts';
 import { hasTimer, idOfInput, Observer, type Receipt, timerOf } from './history.ts';
@@ -40,6 +42,10 @@ export class Application {
     if (!world.has('idle')) world.later(node, world.between(0, 500), () => this.#work());
   }
 
+  get isServer(): boolean {
+    return this.node.id === SERVER_ID;
+  }
+
   /** Opens the state or, like a hot reload, replaces its code. */
   open(version = this.version): void {
     if (this.#isForgetting) return;
@@ -51,6 +57,8 @@ export class Application {
     });
     if (this.state) return;
     this.state = state;
+    if (this.#world.has('server') && !this.isServer)
+      openAsRoom(state, { isPublic: true, hasServer: true });
     state.addEventListener('rollback', (event) => {
       const calls = event.calls.map(({ input, fate }) => `${idOfInput(String(input))} ${fate}`);
       const { sim, trace } = this.#world;
@@ -68,7 +76,7 @@ export class Application {
   async forget(): Promise<void> {
     const world = this.#world;
     const { state, observer } = this;
-    if (!state) return;
+    if (!state || this.isServer) return;
     this.state = null;
     this.#isForgetting = true;
     const release = () => {
@@ -86,7 +94,7 @@ export class Application {
   async call(action: 'add' | 'buy' | 'read' | 'fail'): Promise<boolean> {
     const { state, observer } = this;
     const world = this.#world;
-    if (!state) return false;
+    if (!state || this.isServer) return false;
     const id = observer.onCall();
     if (action === 'fail') world.history.withoutEffect.add(id);
     if (action === 'buy') world.history.seats.set(id, Math.floor(world.sim.now / SEAT_MS));
@@ -98,7 +106,9 @@ export class Application {
         : id;
       const result = state.actions[action](input, this.#callOptions());
       if (action === 'add' && world.chance(0.1)) this.#checkPreview(id);
-      observer.onResult(id, await result);
+      const receipt = await result;
+      observer.onResult(id, receipt);
+      if (world.has('server') && state.status === 'connected') observer.onConfirmed(receipt);
       this.successCount += 1;
       return true;
     } catch (error) {
@@ -114,7 +124,8 @@ export class Application {
     const world = this.#world;
     const { id, engine } = this.node;
     const name = `${id}#${world.history.observers.length}`;
-    return new Observer(world.history, name, engine.topology.device ?? id, !world.has('forking'));
+    const isStrict = this.isServer || !world.has('forking');
+    return new Observer(world.history, name, engine.topology.device ?? id, isStrict);
   }
 
   #checkPreview(expected?: string): void {

@@ -1,3 +1,4 @@
+import { SERVER_ID } from '../../../src/base/member.ts';
 import { LATEST_VERSION } from './application.ts';
 import type { World } from './world.ts';
 
@@ -47,6 +48,15 @@ export const FAULTS = {
     world.disks.delete(id);
     world.sim.restart(id, { amnesia: true });
   }),
+  deploy: ({ sim }) => void sim.restart(SERVER_ID),
+  outage({ sim }) {
+    if (sim.running.includes(SERVER_ID)) sim.crash(SERVER_ID);
+  },
+  /** Devices reach each other only through the server, as they do without signaling. */
+  star({ sim }) {
+    const visitors = sim.ids.filter((id) => id !== SERVER_ID);
+    for (const a of visitors) for (const b of visitors) if (a < b) sim.net.cut(a, b);
+  },
   wake({ sim }) {
     for (const id of sim.running) sim.resume(id);
   },

@@ -29,6 +29,7 @@ export class History {
   readonly violations: string[] = [];
   readonly counts = {
     writes: 0,
+    confirmed: 0,
     reads: 0,
     abandoned: 0,
     merges: 0,
@@ -96,6 +97,8 @@ export class Observer {
   readonly #notices = new Set<string>();
   /** The entries that this page has seen before a merge replaced them. */
   readonly #replaced = new Set<string>();
+  /** The writes that resolved while this page was connected to a server. */
+  readonly #confirmed: Receipt[] = [];
   #isTruncated = false;
   #callCount = 0;
 
@@ -127,6 +130,18 @@ export class Observer {
     this.#acknowledged.set(id, true);
   }
 
+  onConfirmed(receipt: Receipt): void {
+    if (!receipt.entry) return;
+    this.#history.counts.confirmed += 1;
+    this.#confirmed.push(receipt);
+  }
+
+  /** D20: a confirmed write keeps its position and its salt, so it has not even been replayed. */
+  #checkFinality(log: Log): void {
+    for (const { index, entry } of this.#confirmed)
+      this.#history.check(log[index] === entry, 'not-final', `${entry}`);
+  }
+
   /** The call has rejected because its seat was taken. */
   onRefusal(id: string): void {
     this.#acknowledged.set(id, false);
@@ -140,6 +155,7 @@ export class Observer {
       history.counts.merges += 1;
       history.check(!this.isStrict, 'rolled-back', this.name);
       history.checkLog(this.log);
+      this.#checkFinality(log);
       for (const entry of this.log) this.#replaced.add(entry);
     }
     this.log = log;
@@ -195,6 +211,7 @@ export class Observer {
   /** Every acknowledged call has the outcome that its author knows, or else the author was warned. */
   checkOutcomes(final: Log, isOpen: boolean): void {
     const history = this.#history;
+    this.#checkFinality(final);
     const ids = idsOf(final);
     const pages = history.pagesOf(this.device);
     if (pages.some((page) => page.#isTruncated)) return;

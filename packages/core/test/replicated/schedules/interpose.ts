@@ -1,5 +1,6 @@
 // Puts faulty disks, links and elections between a node and its replicated state.
 
+import { SERVER_ID } from '../../../src/base/member.ts';
 import type { Message } from '../../../src/features/replicated/protocol/messages.ts';
 import { REPLICATION_CHANNEL } from '../../../src/node/channel.ts';
 import type { Feature } from '../../../src/node/feature.ts';
@@ -20,9 +21,10 @@ function replaceDisk(world: World, node: SimNode): void {
   const place = topology.kind === 'tabs' ? 'browser' : (topology.device ?? node.id);
   const journals = world.disks.get(place) ?? new MemoryJournals();
   world.disks.set(place, journals);
+  const canFail = !world.has('server') || node.id === SERVER_ID;
   const access = async (ms: number) => {
     await new Promise<void>((resolve) => world.later(node, ms, resolve));
-    if (world.areDisksFailing && world.chance(0.15)) throw new Error('The disk failed.');
+    if (canFail && world.areDisksFailing && world.chance(0.15)) throw new Error('The disk failed.');
   };
   const disk: JournalDisk = async (_kind, operation) => {
     const isSlow = !world.script && world.chance(0.03);

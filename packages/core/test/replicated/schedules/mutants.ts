@@ -35,6 +35,7 @@ const STORAGE = 'runtime/storage.ts';
 const DURABLE = 'protocol/modes/durable.ts';
 const DEVICES = 'protocol/modes/devices.ts';
 const FORKS = 'protocol/modes/forks.ts';
+const SERVER = 'protocol/modes/server.ts';
 const PROPOSER = 'protocol/coordinator/proposer.ts';
 const RECOVERY = 'protocol/coordinator/recovery.ts';
 const EXECUTOR = 'protocol/coordinator/executor.ts';
@@ -461,5 +462,32 @@ export const MUTANTS: readonly Mutant[] = [
     profile: 'tabs',
     seed: 1,
     edits: [['protocol/client/preview.ts', 'id > replayedId', 'false']],
+  },
+  {
+    name: 'D20: the server adopts a history with a higher stake',
+    profile: 'server-outages',
+    seed: 1,
+    edits: [
+      [SERVER, 'head?.stake === 0', 'true'],
+      [SERVER, 'head.stake > 0 || !header ||', '!header || header.stake <= head.stake ||'],
+    ],
+  },
+  {
+    name: 'D20: the server confirms what it could not save',
+    profile: 'server-disks',
+    seed: 1,
+    edits: [[STORAGE, '{ ...this.#state, voter: null }', 'this.#state']],
+  },
+  {
+    name: 'D20a: a majority of devices is connected without the server',
+    profile: 'server-outages',
+    seed: 1,
+    edits: [[SERVER, 'this.env.expectsServer || super.isProvisional', 'super.isProvisional']],
+  },
+  {
+    name: 'D20b: offline work outweighs a confirmed call during an outage',
+    profile: 'server-outages',
+    seed: 1,
+    edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
 ];

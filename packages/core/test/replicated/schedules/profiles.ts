@@ -73,6 +73,12 @@ const forking = {
   play: chaos([...PROCESS, ...NETWORK, 'split', 'away', 'vanish'], [300, 6000, 30_000]),
 } as const;
 const room = { mode: 'devices', size: [2, 3], traits: ['forking'] } as const;
+const OUTAGES: Fault[] = ['deploy', 'deploy', 'outage', 'outage', 'revive', 'star'];
+const served = {
+  ...room,
+  traits: ['forking', 'server'],
+  play: chaos([...PAGES, ...PARTITIONS, ...OUTAGES, 'cut', 'noise'], [300, 8000, 25_000], 10),
+} as const;
 
 export const PROFILES = {
   tabs: { ...tabs, size: [1, 4] },
@@ -194,6 +200,19 @@ export const PROFILES = {
     traits: ['forking', 'chunked', 'short-log', 'lossy'],
     play: interruptedMerges,
   },
+
+  server: served,
+  'server-outages': {
+    ...served,
+    play: chaos([...OUTAGES, ...PARTITIONS, 'isolate', 'reload'], [20_000], 10),
+  },
+  'server-disks': {
+    ...served,
+    play: chaos(['disk', 'disk', 'deploy', 'deploy', 'reload'], [100, 8000]),
+  },
+  'server-selective': { ...served, traits: ['forking', 'server', 'selective', 'impatient'] },
+  'server-slow': { ...served, traits: ['forking', 'server', 'chunked', 'slow'] },
+  'server-versions': { ...served, traits: ['forking', 'server', 'versions'] },
 } satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof PROFILES;

@@ -79,7 +79,7 @@ function findVoter(world: World) {
 /** The members must converge without further calls, and then accept one call each. */
 async function checkOutcome(world: World): Promise<void> {
   const { history } = world;
-  const members = world.running.filter(({ state }) => state);
+  const members = world.running.filter(({ state, isServer }) => state && !isServer);
   const log = () => members[0]?.observer.log ?? [];
   const hasConverged = () =>
     members.every(

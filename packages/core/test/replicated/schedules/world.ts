@@ -1,3 +1,4 @@
+import { SERVER_ID } from '../../../src/base/member.ts';
 import type { Message } from '../../../src/features/replicated/protocol/messages.ts';
 import { highestId, oldestNode, quorum } from '../../../src/index.ts';
 import type { MemoryJournals } from '../../../src/store/memory-journal.ts';
@@ -21,6 +22,8 @@ export interface Profile {
 type Trait =
   /** Any member's calls may be replayed and rejected, as long as it is told. */
   | 'forking'
+  /** One more node is the room's server. It makes no calls, and only its disk can fail. */
+  | 'server'
   /** The log has small chunks, so a newcomer has several to fetch. */
   | 'chunked'
   /** A merge can come before a newcomer has its log. Calls may be lost, but not silently. */
@@ -96,6 +99,7 @@ export class World {
       started: (node) => this.applications.push(new Application(this, node)),
     });
     while (this.sim.ids.length < size) this.addNode();
+    if (this.has('server')) this.sim.add(SERVER_ID);
   }
 
   /** @param sibling - A node in whose browser the new one is another tab. */
@@ -104,7 +108,8 @@ export class World {
     const id = `n${sim.ids.length + 1}`;
     if (profile.mode === 'tabs') return sim.add(id).id;
     const listed = profile.devices?.[(sim.ids.length + sim.seed) % profile.devices.length];
-    const device = sibling ? this.on(sibling).observer.device : (listed ?? id);
+    const device =
+      sibling && sibling !== SERVER_ID ? this.on(sibling).observer.device : (listed ?? id);
     const jumpMs = this.#wallClocks.get(device) ?? this.between(0, 60_000);
     this.#wallClocks.set(device, jumpMs);
     return sim.add(id, { device, clock: { jumpMs } }).id;

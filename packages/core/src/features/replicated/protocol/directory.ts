@@ -43,6 +43,13 @@ export class ReplicaDirectory {
     return this.#env.members.filter(({ instance }) => this.profileOf(instance) !== null);
   }
 
+  /** The instances of the unsuspected members among `possibleReplicas`. */
+  get likelyReplicas(): string[] {
+    return this.possibleReplicas
+      .filter(({ status }) => status === 'alive')
+      .map(({ instance }) => instance);
+  }
+
   /** The instances of the unsuspected members that have the state, including this one. */
   get replicas(): string[] {
     return this.#env.members

@@ -19,6 +19,8 @@ export interface Environment {
   readonly members: readonly Member[];
   /** Survives the closing of the state, so that a replica that reopens it repeats no number. */
   readonly counters: Counters;
+  /** Whether the state is that of a `joinRoom()` with a `server`. */
+  readonly expectsServer: boolean;
   /** Whether this node leads and has no reason to doubt it. */
   readonly hasValidTerm: boolean;
   /** Monotonic milliseconds. */

@@ -120,6 +120,8 @@ export type TransferKind = (typeof TRANSFER_KINDS)[number];
 
 /** The messages that an acceptor answers. */
 export type Request = Message<'prepare' | 'accept' | 'fetch'>;
+export const isRequest = (message: Message): message is Request =>
+  message.type === 'prepare' || message.type === 'accept' || message.type === 'fetch';
 /** The messages that an acceptor applies. */
 export type Write = Request | Message<'chunk'>;
 

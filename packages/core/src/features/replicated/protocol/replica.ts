@@ -21,8 +21,7 @@ import { callerOf, type Definition, initialSnapshot, outdatedError } from './def
 import type { ReplicaDirectory } from './directory.ts';
 import type { Environment } from './environment.ts';
 import { isFull } from './log.ts';
-import type { Message, TransferKind, Write } from './messages.ts';
-import { compareHistories } from './modes/forks.ts';
+import { isRequest, type Message, type TransferKind, type Write } from './messages.ts';
 import type { Mode } from './modes/mode.ts';
 import { Retry } from './retry.ts';
 import type { Saved, Snapshot } from './snapshot.ts';
@@ -53,6 +52,7 @@ export class Replica {
   /** The last snapshot that was learned to be committed, even if it could not be published. */
   #committed: Snapshot | null = null;
   #leader: string | null = null;
+  #lastAppointed: string | null | undefined;
   /** The copy that this page started from. Like every copy, it was committed. */
   #resumed: Snapshot | null = null;
   #coordinator: Coordinator | null = null;
@@ -92,10 +92,17 @@ export class Replica {
     return this.client.savedView?.shown ?? null;
   }
 
+  /** The member that should be running the actions. */
+  get chosenCoordinator(): string | null {
+    const appointed = this.#appointed;
+    if (appointed !== undefined) return appointed;
+    return this.#leader && this.#directory.chooseCoordinator(this.#leader);
+  }
+
   get status(): ReplicatedStatus {
     const { current } = this;
     const { replicas } = this.#directory;
-    const coordinator = this.#chosenCoordinator;
+    const coordinator = this.chosenCoordinator;
     const isServed =
       current &&
       coordinator === ownerOf(current.ballot) &&
@@ -104,7 +111,9 @@ export class Replica {
       current.ballot === this.#acceptor.promised &&
       this.#mode.hasQuorum(current.voters, replicas);
     if (!isServed) return 'connecting';
-    return this.#mode.isCutOff(current.voters) || current.provisional ? 'provisional' : 'connected';
+    return this.#mode.isProvisional(current.voters) || current.provisional
+      ? 'provisional'
+      : 'connected';
   }
 
   /** The value, or `initialValue` without one, with the backlog and the pending calls applied (R22). */
@@ -135,8 +144,9 @@ export class Replica {
   get failure(): DoyenError | null {
     const error = this.#disqualification;
     if (error?.code !== 'outdated-version') return error;
-    // Old code can still call a newer member.
-    return this.#leader && !this.#chosenCoordinator && this.#directory.isComplete ? error : null;
+    // Old code can still call a newer member, or wait for its server.
+    if (this.#appointed !== undefined) return null;
+    return this.#leader && !this.chosenCoordinator && this.#directory.isComplete ? error : null;
   }
 
   /** Whether another member has migrated the state beyond this member's code (R14). */
@@ -173,7 +183,8 @@ export class Replica {
    * stopped. Their calls are inherited, but not their votes (R21).
    */
   inherit(copies: readonly Saved[]): void {
-    const ranked = [...copies].sort((a, b) => compareHistories(a.snapshot, b.snapshot));
+    const mode = this.#mode;
+    const ranked = [...copies].sort((a, b) => mode.compareHistories(a.snapshot, b.snapshot));
     const best = ranked.at(-1);
     if (!best) return;
     const { published, backlog } = this.client;
@@ -181,7 +192,10 @@ export class Replica {
     const head = this.#acceptor.history?.head;
     // A copy of this page's own fork is at most a few steps ahead, and the backlog now has their calls.
     // Resuming it would start a new fork for nothing.
-    if (!head || (head.fork !== best.snapshot.fork && compareHistories(best.snapshot, head) > 0))
+    if (
+      !head ||
+      (head.fork !== best.snapshot.fork && mode.compareHistories(best.snapshot, head) > 0)
+    )
       this.#resume(best);
     // This saves the new backlog together with the removal of the copies that it came from.
     else if (published) this.client.publish(published);
@@ -190,6 +204,7 @@ export class Replica {
   onLeaderChange(leader: string | null, reason: ChangeReason): void {
     if (this.#leader && this.#leader !== leader) this.client.onLeaderLost(this.#leader, reason);
     this.#leader = leader;
+    if (this.#appointed !== undefined) return;
     this.#coordinator = null;
     this.#nackRetry = new Retry(this.#env);
   }
@@ -200,9 +215,7 @@ export class Replica {
     const number = numberOf(message.ballot);
     if (number > 0 && !isPlausibleEpoch(number, this.#env.wallNow()))
       throw new RangeError(`ballot ${number} is implausibly high`);
-    const { type } = message;
-    const isRequest = type === 'prepare' || type === 'accept' || type === 'fetch';
-    if (isRequest && ownerOf(message.ballot) !== from)
+    if (isRequest(message) && ownerOf(message.ballot) !== from)
       throw new Error('the ballot belongs to another member');
     if (this.#mode.admits(from, message, this.#leader)) this.#dispatch(from, message);
     const { counters } = this.#env;
@@ -238,14 +251,15 @@ export class Replica {
   }
 
   poll(): void {
-    const canCoordinate = this.hasStorage && !this.#disqualification;
+    this.#pollMode();
+    const canCoordinate = this.#mode.canCoordinate && this.hasStorage && !this.#disqualification;
     // The user is known only once the device is, and the application can change it.
     this.#directory.advertise(canCoordinate ? this.#definition.version : null);
     const leader = this.#leader;
-    if (leader && this.#shouldCoordinate) this.#coordinate(leader);
+    if (this.#shouldCoordinate) this.#coordinate(leader ?? this.#env.self);
     else this.#coordinator = null;
-    const chosen = this.#chosenCoordinator;
-    this.#directory.poll(leader, chosen);
+    const chosen = this.chosenCoordinator;
+    this.#directory.poll(this.#appointed ?? leader, chosen);
     if (chosen && chosen !== this.#env.self) this.#follow(chosen);
     const { failure } = this;
     if (failure) this.client.rejectUnsent(failure);
@@ -255,6 +269,19 @@ export class Replica {
     if (!current) return;
     this.client.send(chosen);
     this.#logFetcher.poll(current, this.#directory.replicas);
+  }
+
+  #pollMode(): void {
+    const { unsettled, backlog, savedView } = this.client;
+    const head = this.#acceptor.history?.head;
+    const hasBacklog = backlog.calls.length > 0;
+    // Once per poll, and not on demand: code that awaits a call must still see the status that it settled in.
+    this.#mode.poll({ head, version: this.version, unsettled, hasBacklog });
+    if (!this.#mode.canCoordinate && this.#committed)
+      savedView?.follow(this.#committed, this.#definition);
+    const appointed = this.#appointed;
+    if (appointed !== this.#lastAppointed) this.#nackRetry = new Retry(this.#env);
+    this.#lastAppointed = appointed;
   }
 
   #dispatch(from: string, message: Extract<Message, { ballot: unknown }>): void {
@@ -312,13 +339,14 @@ export class Replica {
     if (completed && completed !== published) this.client.publish(completed);
   }
 
-  get #chosenCoordinator(): string | null {
-    return this.#leader && this.#directory.chooseCoordinator(this.#leader);
+  get #appointed(): string | null | undefined {
+    return this.#mode.appoint(this.#leader);
   }
 
   get #shouldCoordinate(): boolean {
     const env = this.#env;
-    if (this.#chosenCoordinator !== env.self) return false;
+    if (this.chosenCoordinator !== env.self) return false;
+    if (this.#appointed) return !this.#disqualification;
     // The replica is polled again when a term is confirmed.
     return this.#leader !== env.self || env.hasValidTerm;
   }
@@ -402,8 +430,9 @@ export class Replica {
 
   #explainDelay(): string {
     if (this.failure) return this.failure.message.replace(/\.$/, '');
+    if (this.#appointed !== undefined) return this.#mode.stallHint;
     if (!this.#leader) return 'The cluster has no leader';
-    const coordinator = this.#chosenCoordinator;
+    const coordinator = this.chosenCoordinator;
     if (!coordinator && !this.hasStorage) return this.#mode.stallHint;
     const { version } = this.#definition;
     if (!coordinator || (this.#directory.profileOf(coordinator)?.version ?? version) < version)

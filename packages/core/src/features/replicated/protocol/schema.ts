@@ -31,6 +31,7 @@ const header = v.object({
   fork: ballot,
   voters: cached(v.pipe(v.array(voterSet), v.minLength(1), v.maxLength(2))),
   version: count,
+  base: v.optional(v.object({ ...stamp.entries, chunk: count })),
 });
 
 /** What a call carries ends up in the log, where an oversized value would make every snapshot invalid. */

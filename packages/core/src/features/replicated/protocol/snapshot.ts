@@ -14,6 +14,8 @@ export type Header = Stamp & {
   /** One set, or the old and the new set during a reconfiguration (R6). */
   readonly voters: readonly VoterSet[];
   readonly version: number;
+  /** Where devices left the history of their server: its stamp, and the last chunk of its log (D20b). */
+  readonly base?: Stamp & { readonly chunk: number };
 };
 
 /** The single value that Paxos agrees on: the application's data and all that moves with it. */
@@ -136,8 +138,8 @@ export type Saved = {
 };
 
 export function headerOf(header: Header): Header {
-  const { ballot, step, fork, voters, version, index, stake } = header;
-  return { ballot, step, fork, voters, version, index, stake };
+  const { ballot, step, fork, voters, version, index, stake, base } = header;
+  return { ballot, step, fork, voters, version, index, stake, ...(base && { base }) };
 }
 
 /** The value and its timers, as JSON. With the caller table and the log, a snapshot fits into one message. */

@@ -20,9 +20,9 @@ import {
   type Transfer,
 } from '../protocol/environment.ts';
 import type { Message, Request, Write } from '../protocol/messages.ts';
-import { DevicesMode } from '../protocol/modes/devices.ts';
 import { quorumMode, tabsMode } from '../protocol/modes/durable.ts';
 import type { Mode } from '../protocol/modes/mode.ts';
+import { ServerMode, VisitorMode } from '../protocol/modes/server.ts';
 import { Replica } from '../protocol/replica.ts';
 import type { Saved } from '../protocol/snapshot.ts';
 import type { Frame } from '../transfer/frames.ts';
@@ -55,8 +55,7 @@ export class ReplicaDriver implements Environment {
   readonly directory: ReplicaDirectory;
   readonly replica: Replica;
   readonly counters: Counters;
-  /** Resolves once the saved copies have been read, or reported as unusable. */
-  started: Promise<void> | undefined;
+  expectsServer = false;
   device = '';
   listener: DriverListener | undefined;
   /** Set once the node has left or failed, or the state has been forgotten. */
@@ -64,6 +63,7 @@ export class ReplicaDriver implements Environment {
   /** Set once `forget()` has been called. */
   deletion: Promise<unknown> | undefined;
   readonly #node: FeatureHost;
+  readonly #mode: Mode;
   readonly #transfers: Transfers;
   readonly #ownStorage: Storage;
   readonly #sharedStorage: JournalStorage | null;
@@ -88,7 +88,7 @@ export class ReplicaDriver implements Environment {
     this.#departed = departed;
     this.#definition = definition;
     this.#copies =
-      topology.kind === 'devices'
+      topology.kind === 'devices' && !this.#isServer
         ? openCopies(node, definition, {
             onFailure: (code, cause) => this.#reportCopyError(code, cause),
             onLoaded: () => this.loop.schedule(),
@@ -100,16 +100,16 @@ export class ReplicaDriver implements Environment {
         ? this.#createSharedStorage(topology.journal ?? indexedDbJournal)
         : null;
     this.directory = new ReplicaDirectory(this);
-    const mode = this.#createMode(topology);
+    this.#mode = this.#createMode(topology);
     this.#transfers = new Transfers(this, {
-      isLarge: mode.isLarge,
+      isLarge: this.#mode.isLarge,
       sendPacket: (to, data) => {
         const member = this.#findMember(to);
         if (member) sendBytes(node, member, data);
       },
       onProgress: (peer, incoming) => this.replica.onProgress(peer, incoming),
     });
-    this.replica = new Replica(this, this.directory, mode, definition);
+    this.replica = new Replica(this, this.directory, this.#mode, definition);
     this.replica.onLeaderChange(leader?.instance ?? null, 'elected');
     this.loop = new Loop(host, () => {
       const isEmpty = !this.replica.client.published;
@@ -246,8 +246,7 @@ export class ReplicaDriver implements Environment {
 
   inspect(): InspectedReplica {
     const { published, pendingCount } = this.replica.client;
-    const leader = this.#node.engine.leader;
-    const coordinator = leader && this.directory.chooseCoordinator(leader.instance);
+    const coordinator = this.replica.chosenCoordinator;
     return {
       name: this.name,
       coordinator: (coordinator && this.#findMember(coordinator)?.id) ?? null,
@@ -304,7 +303,8 @@ export class ReplicaDriver implements Environment {
   }
 
   save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void {
-    void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs: this.#skewMs })).then(() => {
+    const copy = { ...saved, skewMs: this.#skewMs };
+    void Promise.resolve(this.#savedCopies?.save(copy, this.#mode)).then(() => {
       onSaved();
       this.listener?.onUpdate();
     });
@@ -355,7 +355,11 @@ export class ReplicaDriver implements Environment {
   #inheritCopies(hasStopped: (page: string) => boolean): void {
     const { version } = this.replica;
     const { savedView } = this.replica.client;
-    savedView?.offer(this.#savedCopies?.peek(savedView.isPublic) ?? [], this.#definition);
+    savedView?.offer(
+      this.#savedCopies?.peek(savedView.isPublic) ?? [],
+      this.#definition,
+      this.#mode,
+    );
     let newest = 0;
     const copies = this.#savedCopies?.take((page, { snapshot }) => {
       newest = Math.max(newest, snapshot.version);
@@ -378,10 +382,15 @@ export class ReplicaDriver implements Environment {
 
   // Setup
 
+  get #isServer(): boolean {
+    return this.#node.id === SERVER_ID;
+  }
+
   #createMode(topology: Topology): Mode {
     if (topology.kind === 'tabs') return tabsMode(this);
     if (topology.kind === 'quorum') return quorumMode(this, topology.voterIds);
-    return new DevicesMode(this, this.directory, topology);
+    if (this.#isServer) return new ServerMode(this, this.directory);
+    return new VisitorMode(this, this.directory, topology);
   }
 
   #createOwnStorage(topology: Topology): Storage {
@@ -389,9 +398,10 @@ export class ReplicaDriver implements Environment {
       onStored: (request, state) => this.loop.push(() => this.replica.onStored(request, state)),
       onInvalid: this.#onInvalid,
     };
-    if (topology.kind !== 'quorum' || !topology.store)
-      return memoryStorage(topology.kind === 'devices' ? this.self : null, listener);
-    const open = topology.store.journal?.bind(topology.store);
+    const store =
+      topology.kind === 'quorum' ? topology.store : this.#isServer && { journal: topology.journal };
+    if (!store) return memoryStorage(topology.kind === 'devices' ? this.self : null, listener);
+    const open = store.journal?.bind(store);
     if (!open) {
       throw new DoyenError(
         'unsupported',
@@ -401,7 +411,7 @@ export class ReplicaDriver implements Environment {
     return new JournalStorage({
       ...listener,
       open: () => open(`${this.#node.cluster}\n${this.#node.id}\n${this.name}`),
-      createVoter: () => `${this.self}.${++this.counters.journal}`,
+      createVoter: () => (this.#isServer ? SERVER_ID : `${this.self}.${++this.counters.journal}`),
       now: () => this.now(),
       onFailure: (code, cause) => this.#reportStorageError(code, cause),
     });

@@ -10,7 +10,7 @@ import type { Environment, Transfer } from '../environment.ts';
 import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
 import type { Mode } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
-import type { Call, Invocation, Snapshot } from '../snapshot.ts';
+import type { Call, Header, Invocation, Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
 import type { OwnCall } from './preview.ts';
 import type { SavedView } from './saved-view.ts';
@@ -54,14 +54,14 @@ export class ActionClient {
   /** In a room, what the application sees until the first snapshot is published. */
   savedView: SavedView | null = null;
   readonly backlog: Backlog;
+  /** For each call that settles once this device has saved its outcome, the snapshot that decided it. */
+  readonly unsettled: Header[] = [];
   readonly #env: Environment;
   readonly #mode: Mode;
   readonly #retry: Retry;
   /** Ordered by id. */
   readonly #pending = new Set<PendingCall>();
   #pendingBytes = 0;
-  /** How many calls have their outcome, and settle once this device has saved it. */
-  #unsavedCount = 0;
   /** The last call that was sent in the published ballot. */
   #sentId = 0;
   /** The last call that a `receipt` has been requested for, until one arrives. */
@@ -82,7 +82,7 @@ export class ActionClient {
 
   /** How many of this member's calls have not settled. */
   get pendingCount(): number {
-    return this.#pending.size + this.#unsavedCount;
+    return this.#pending.size + this.unsettled.length;
   }
 
   /** This member's calls that `published` does not contain. */
@@ -141,9 +141,9 @@ export class ActionClient {
     const settlements = this.#collectOutcomes(snapshot);
     // Only now, because a successor that has recovered a call's outcome can still report it.
     if (isNewBallot) this.#rejectPoison(ownerOf(snapshot.ballot));
-    this.#unsavedCount += settlements.length;
+    this.unsettled.push(...settlements.map(() => snapshot));
     this.#env.save({ snapshot, backlog: this.backlog.calls }, () => {
-      this.#unsavedCount -= settlements.length;
+      this.unsettled.splice(0, settlements.length);
       for (const settle of settlements) settle();
     });
     if (revision) this.#reportRevision(revision, (previous ?? snapshot).value);

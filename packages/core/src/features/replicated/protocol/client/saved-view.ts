@@ -1,8 +1,8 @@
 import { migrate } from '../actions.ts';
 import type { Definition } from '../definition.ts';
 import type { Environment } from '../environment.ts';
-import { compareHistories } from '../modes/forks.ts';
-import type { Saved } from '../snapshot.ts';
+import type { HistoryOrder } from '../modes/forks.ts';
+import type { Saved, Snapshot } from '../snapshot.ts';
 import { Backlog } from './backlog.ts';
 
 /**
@@ -23,17 +23,25 @@ export class SavedView {
   }
 
   /** Takes the first copies that this code can read, and ignores later ones. */
-  offer(copies: readonly Saved[], definition: Definition): void {
+  offer(copies: readonly Saved[], definition: Definition, order: HistoryOrder): void {
     if (this.#original) return;
     const ranked = copies
       .filter(({ snapshot }) => snapshot.version <= definition.version)
-      .sort((a, b) => compareHistories(a.snapshot, b.snapshot));
+      .sort((a, b) => order.compareHistories(a.snapshot, b.snapshot));
     const best = ranked.at(-1);
     if (!best) return;
     const backlog = new Backlog(this.#env);
     for (const copy of ranked) backlog.inherit(copy.snapshot, copy.backlog);
     backlog.reconcile(best.snapshot);
     this.#original = { ...best, backlog: backlog.calls };
+    this.define(definition);
+  }
+
+  /** Shows the room's current state instead, while it is older than this page's code (D24). */
+  follow(snapshot: Snapshot, definition: Definition): void {
+    if (snapshot === this.#original?.snapshot) return;
+    this.#original = { skewMs: 0, ...this.#original, snapshot, backlog: [] };
+    this.shown = null;
     this.define(definition);
   }
 

@@ -107,11 +107,11 @@ export class Recovery {
    * could still prefer a rival snapshot from a ballot in between (compare figure 8 of the Raft
    * paper).
    */
-  #adopt(found: Snapshot, { forkVoters, awaited = [] }: Choice): Snapshot {
+  #adopt(found: Snapshot, { forkVoters, awaited = [], amend }: Choice): Snapshot {
     const { ballot, definition } = this.#context;
     const fork = forkVoters && { fork: ballot, voters: [forkVoters], stake: this.#stakeOf(found) };
     const time = this.#timeSince(found);
-    const next = { ...found, ...fork, ballot, step: found.step + 1, time };
+    const next = { ...found, ...fork, ...amend?.(found), ballot, step: found.step + 1, time };
     return migrate(startProvisional(next, awaited), definition());
   }
 
@@ -121,8 +121,9 @@ export class Recovery {
    */
   #withoutLaggards(voters: VoterSet, history: History): VoterSet {
     const isLagging = (voter: string): boolean => {
-      const header = this.reports.get(voter)?.header ?? null;
-      if (this.#has(header)) return false;
+      const header = this.reports.get(voter)?.header;
+      // A voter without a report under its own name is a journal, which downloads nothing.
+      if (header === undefined || this.#has(header)) return false;
       const update = updateForFollower(history, stampOf(header), history.head.step);
       return this.#context.mode.isLarge(sizeOf(update));
     };

@@ -1,15 +1,17 @@
-import { type Member, SERVER_ID } from '../../../../base/member.ts';
+import type { Member } from '../../../../base/member.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
-import type { Message } from '../messages.ts';
+import { isRequest, type Message } from '../messages.ts';
 import type { Header } from '../snapshot.ts';
 import { hasVoter, isQuorum, type VoterSet } from '../voters.ts';
-import { type Fork, isContender, rankForks } from './forks.ts';
+import { compareStakes, type Fork, rankForks } from './forks.ts';
 import {
   type Choice,
   isLargeForNetwork,
   type Mode,
   type Participant,
+  type ReplicaView,
+  type Report,
   type Survey,
 } from './mode.ts';
 
@@ -25,25 +27,42 @@ export interface Presence {
  * Every member votes from memory. Members leave without notice and a room can shrink to one, so a
  * coordinator without a quorum eventually forks: it proceeds with the members that it has (R11).
  */
-export class DevicesMode implements Mode {
+export abstract class DevicesMode implements Mode {
   readonly keepsLog = true;
-  readonly stallHint = 'Check whether this device can reach the other members';
   readonly isLarge = isLargeForNetwork;
-  readonly isContender = isContender;
   /** About what a new connection sends before it waits for an acknowledgment (RFC 6928). */
   readonly smallUpdateBytes = 14 * 1024;
   readonly firstCallsMs = 50;
-  readonly #env: Environment;
-  readonly #directory: ReplicaDirectory;
+  protected readonly env: Environment;
+  protected readonly directory: ReplicaDirectory;
   readonly #presence: Presence;
   readonly #openedAt: number;
   #wasCutOff = false;
 
   constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
-    this.#env = env;
-    this.#directory = directory;
+    this.env = env;
+    this.directory = directory;
     this.#presence = presence;
     this.#openedAt = env.now();
+  }
+
+  // What depends on whether the room has a server. See `VisitorMode`.
+  abstract readonly canCoordinate: boolean;
+  abstract poll(view: ReplicaView): void;
+  abstract appoint(leader: string | null): string | null | undefined;
+  /** Whether to delay a fork in the hope that voters return. */
+  protected abstract readonly awaitsMissingVoters: boolean;
+
+  get stallHint(): string {
+    return 'Check whether this device can reach the other members';
+  }
+
+  compareHistories(a: Header, b: Header): number {
+    return compareStakes(a, b);
+  }
+
+  isContender({ header }: Report, head: Header): boolean {
+    return header !== null && header.fork !== head.fork && this.compareHistories(header, head) > 0;
   }
 
   /**
@@ -52,21 +71,20 @@ export class DevicesMode implements Mode {
    * coordinators take the members from each other before either has compared all forks.
    */
   admits(from: string, message: Message, leader: string | null): boolean {
-    const { type } = message;
-    if (type !== 'prepare' && type !== 'accept' && type !== 'fetch') return type !== 'refused';
-    if (from === this.#env.self) return true;
-    const isSameSide = type !== 'prepare' || message.leader === leader;
-    return isSameSide && leader !== null && from === this.#directory.chooseCoordinator(leader);
+    if (!isRequest(message)) return message.type !== 'refused';
+    if (from === this.env.self) return true;
+    const isSameSide = message.type !== 'prepare' || message.leader === leader;
+    return isSameSide && leader !== null && from === this.directory.chooseCoordinator(leader);
   }
 
   /**
-   * This lasts until the members that have been reached vote on the same state. A guest would otherwise be
+   * A member that is cut off stays provisional until the members that have been reached vote on the same state. A guest would otherwise be
    * `connected` to its own empty room from the moment that a link opens until the merge.
    */
-  isCutOff(voters: readonly VoterSet[]): boolean {
+  isProvisional(voters: readonly VoterSet[]): boolean {
     const isApart = ({ instance, status }: Member) =>
       status === 'alive' && !hasVoter(voters, instance);
-    const isMerging = this.#wasCutOff && this.#directory.possibleReplicas.some(isApart);
+    const isMerging = this.#wasCutOff && this.directory.possibleReplicas.some(isApart);
     this.#wasCutOff = isMerging || this.#presence.isCutOff();
     return this.#wasCutOff;
   }
@@ -79,9 +97,7 @@ export class DevicesMode implements Mode {
     // Recovery counts votes by device, so it needs an acceptor's profile along with its promise.
     if (isRecovering) return replicas;
     // A newcomer most likely has the state, and waiting for it to say so costs a round trip (R30).
-    return this.#directory.possibleReplicas
-      .filter(({ status }) => status === 'alive')
-      .map(({ instance }) => instance);
+    return this.directory.likelyReplicas;
   }
 
   /** Only recovery can fork (R11). A room that had lost most of its voters would otherwise wait forever. */
@@ -90,7 +106,7 @@ export class DevicesMode implements Mode {
     replicas: readonly string[],
     waitingSince: number,
   ): boolean {
-    return !isQuorum(voters, replicas) || this.#env.isDue(waitingSince + STALLED_MS);
+    return !isQuorum(voters, replicas) || this.env.isDue(waitingSince + STALLED_MS);
   }
 
   isLearner(): boolean {
@@ -102,26 +118,26 @@ export class DevicesMode implements Mode {
    * need not be committed yet, because no later step can overtake that one (R30).
    */
   canBeReady(voters: readonly VoterSet[]): boolean {
-    return hasVoter(voters, this.#env.self);
+    return hasVoter(voters, this.env.self);
   }
 
   /** A promise can arrive before its sender's profile, which names the device that it votes with. */
   desiredVoters(caughtUp: readonly Participant[], current: VoterSet): VoterSet {
-    const { replicas } = this.#directory;
+    const { replicas } = this.directory;
     const wanted = [...Object.keys(current), ...caughtUp.map(({ instance }) => instance)];
     return this.#voterSetOf(wanted.filter((voter) => replicas.includes(voter)));
   }
 
   choose(survey: Survey): Choice | null {
-    const env = this.#env;
+    const env = this.env;
     const reported = survey.reports.map(({ instance }) => instance);
-    const forks = rankForks(survey.reports);
+    const forks = rankForks(survey.reports, this);
     const [winner] = forks;
     // An ordinary failover waits only for a quorum.
     if (forks.length === 1 && winner?.hasQuorum && !survey.isMerging)
       return { header: winner.header };
 
-    const missing = this.#directory.possibleReplicas.filter(
+    const missing = this.directory.possibleReplicas.filter(
       ({ instance }) => !reported.includes(instance) && !this.#isGone(instance),
     );
     // No event reports that a member that is already a suspect now counts as lost.
@@ -131,17 +147,18 @@ export class DevicesMode implements Mode {
     // A healthy member that has yet to answer may hold the only copy, or the stronger fork. Without
     // this wait, a newcomer that leads would create the state again from its initial value.
     if (isAnswerExpected && !env.isDue(survey.startedAt + UNRESPONSIVE_MS)) return null;
-    const isConclusive = forks.every((fork) => this.#isAccountedFor(fork, reported));
+    const isConclusive =
+      !this.awaitsMissingVoters || forks.every((fork) => this.#isAccountedFor(fork, reported));
     if (!isConclusive && !env.isDue(survey.lastReportAt + PATIENCE_MS)) return null;
     if (winner?.hasQuorum) return { header: winner.header };
 
     const suspects = missing.filter(({ status }) => status === 'suspect');
     const mustWait = winner
-      ? this.#isOutnumbered(reported, suspects)
+      ? this.awaitsMissingVoters && this.#isOutnumbered(reported, suspects)
       : suspects.length > 0 || this.#isDiscovering();
     if (mustWait) return null;
     const awaited = votersOf(winner?.header)
-      .filter(([voter]) => !this.#directory.hasDeparted(voter))
+      .filter(([voter]) => !this.directory.hasDeparted(voter))
       .map(([, device]) => device);
     const forkVoters = this.#voterSetOf(reported);
     return { header: winner?.header ?? null, forkVoters, awaited: [...new Set(awaited)] };
@@ -152,7 +169,7 @@ export class DevicesMode implements Mode {
   }
 
   #isGone(instance: string): boolean {
-    return this.#directory.hasDeparted(instance) || this.#presence.isLost(instance);
+    return this.directory.hasDeparted(instance) || this.#presence.isLost(instance);
   }
 
   /** Whether waiting longer could not reveal a newer commit on this fork. */
@@ -162,9 +179,7 @@ export class DevicesMode implements Mode {
       reported.includes(voter) ||
       this.#isGone(voter) ||
       // An earlier page of a device that has answered, which started from that page's copy.
-      (devices.includes(device) && this.#directory.profileOf(voter) === undefined) ||
-      // An earlier visitor that never said goodbye, as is usual for phones.
-      (hasServer(devices) && this.#env.members.every(({ instance }) => instance !== voter));
+      (devices.includes(device) && this.directory.profileOf(voter) === undefined);
     return hasQuorum || votersOf(header).every(isKnown);
   }
 
@@ -174,27 +189,20 @@ export class DevicesMode implements Mode {
    */
   #isOutnumbered(reported: readonly string[], suspects: readonly Member[]): boolean {
     const here = new Set(reported.map(this.#deviceOf));
-    if (hasServer(here)) return false;
     const all = new Set([...here, ...suspects.map(({ instance }) => this.#deviceOf(instance))]);
     return all.size > 1 ? all.size > 2 * here.size : suspects.length > reported.length;
   }
 
   /** A node that is slow to connect leads alone at first, but the room may already have a state. */
   #isDiscovering(): boolean {
-    return this.#presence.isDiscovering() && !this.#env.isDue(this.#openedAt + DISCOVERY_MS);
+    return this.#presence.isDiscovering() && !this.env.isDue(this.#openedAt + DISCOVERY_MS);
   }
 
   #voterSetOf(instances: readonly string[]): VoterSet {
     return Object.fromEntries(instances.map((instance) => [instance, this.#deviceOf(instance)]));
   }
 
-  readonly #deviceOf = (instance: string): string => this.#directory.deviceOf(instance);
-}
-
-/** Whether these are a room's Durable Object and a visitor. Whoever is missing is then the one cut off (D1a). */
-function hasServer(devices: Iterable<string>): boolean {
-  const distinct = new Set(devices);
-  return distinct.has(SERVER_ID) && distinct.size > 1;
+  readonly #deviceOf = (instance: string): string => this.directory.deviceOf(instance);
 }
 
 function votersOf(header: Header | undefined): [voter: string, device: string][] {

@@ -1,5 +1,5 @@
 // The two linearizable modes. They never proceed without a quorum.
-import { ownerOf } from '../ballot.ts';
+import { compareStamps, ownerOf } from '../ballot.ts';
 import { type Environment, SHARED_STORAGE } from '../environment.ts';
 import type { Message } from '../messages.ts';
 import { isQuorum, type VoterSet } from '../voters.ts';
@@ -15,7 +15,11 @@ import {
 
 const NEVER_FORKS = {
   keepsLog: false,
-  isCutOff: () => false,
+  canCoordinate: true,
+  poll: () => undefined,
+  appoint: () => undefined,
+  compareHistories: compareStamps,
+  isProvisional: () => false,
   isContender: () => false,
   shouldRecover: () => false,
   smallUpdateBytes: 0,

@@ -1,5 +1,4 @@
 // Decides which history continues when forks meet. The calls of the others are replayed on it (R12).
-import { SERVER_ID } from '../../../../base/member.ts';
 import { compareStamps } from '../ballot.ts';
 import type { Header, Snapshot } from '../snapshot.ts';
 import { domainsOf, isQuorum, type VoterSet } from '../voters.ts';
@@ -11,12 +10,19 @@ export interface Fork {
   readonly hasQuorum: boolean;
 }
 
+export interface HistoryOrder {
+  /** Positive if `a` should continue rather than `b`. */
+  compareHistories(a: Header, b: Header): number;
+}
+
+export const BY_STAKE: HistoryOrder = { compareHistories: compareStakes };
+
 /**
  * Orders histories by what a replay would put at risk. Counting only calls would let one offline phone
  * overturn a busy room, and counting only devices would let two newcomers overturn a week of work.
  * Timers only break ties, or an idle member's repeating timer would beat real work.
  */
-export function compareHistories(a: Header, b: Header): number {
+export function compareStakes(a: Header, b: Header): number {
   return a.stake - b.stake || a.index - b.index || compareStamps(a, b);
 }
 
@@ -39,19 +45,14 @@ export function unconfirmedStake(previous: Header, head: Header): number {
 }
 
 /** Groups reports by fork, strongest first. */
-export function rankForks(reports: readonly Report[]): Fork[] {
+export function rankForks(reports: readonly Report[], order: HistoryOrder): Fork[] {
   const ids = new Set(reports.flatMap(({ header }) => header?.fork ?? []));
   const forks = [...ids].map((id): Fork => {
     const holders = reports.filter(({ header }) => header?.fork === id);
     const header = newestHeader(holders) as Header;
     return { header, hasQuorum: isQuorum(header.voters, votesOf(holders)) };
   });
-  return forks.sort((a, b) => compareHistories(b.header, a.header));
-}
-
-/** Whether a late report would have been chosen over `head`, so that it must not be overwritten. */
-export function isContender({ header }: Report, head: Header): boolean {
-  return header !== null && header.fork !== head.fork && compareHistories(header, head) > 0;
+  return forks.sort((a, b) => order.compareHistories(b.header, a.header));
 }
 
 /** Starts a provisional period for a new fork, unless it continues one. */
@@ -68,8 +69,7 @@ export function reviewProvisional(snapshot: Snapshot): Snapshot {
   if (!provisional) return snapshot;
   const voting = domainsOf(voters);
   const missing = provisional.devices.filter((device) => !voting.has(device));
-  // Every visitor that returns comes to the room's Durable Object, so nobody has to be waited for (D1a).
-  const isOver = voting.has(SERVER_ID) || voting.size > missing.length || time >= provisional.until;
+  const isOver = voting.size > missing.length || time >= provisional.until;
   return isOver ? { ...snapshot, provisional: null } : snapshot;
 }
 

@@ -1,6 +1,6 @@
 import { compareStamps, stampOf } from '../ballot.ts';
 import type { Message } from '../messages.ts';
-import type { Header } from '../snapshot.ts';
+import type { Header, Snapshot } from '../snapshot.ts';
 import type { VoterSet } from '../voters.ts';
 
 /** A replica, and its identity as a voter. */
@@ -29,20 +29,44 @@ export interface Choice {
   readonly forkVoters?: VoterSet;
   /** The devices of the previous voters that may be continuing the state elsewhere. */
   readonly awaited?: readonly string[];
+  /** Further changes to the recovered snapshot. */
+  readonly amend?: (found: Snapshot) => Partial<Snapshot>;
 }
 
-/** Everything that differs between tabs, devices and `quorum()`. */
+/** What a mode knows about its own replica. */
+export interface ReplicaView {
+  /** The snapshot that the acceptor holds. */
+  readonly head: Header | undefined;
+  /** The version of this member's code. */
+  readonly version: number;
+  /** The snapshots whose calls settle once this device has saved them. */
+  readonly unsettled: readonly Header[];
+  readonly hasBacklog: boolean;
+}
+
+/** Everything that differs between tabs, devices, a room with a server and `quorum()`. */
 export interface Mode {
   /** Whether calls are logged, so that a merge can replay them (R13). */
   readonly keepsLog: boolean;
   /** Explains to a caller what may be keeping the state from making progress. */
   readonly stallHint: string;
+  /** False while another member has to create or migrate the state. */
+  readonly canCoordinate: boolean;
+  /** Called at the start of each of the replica's polls. */
+  poll(view: ReplicaView): void;
+  /**
+   * Names the coordinator, which then needs no term, or returns `null` if there is none for now.
+   * `undefined` leaves the choice to the election (R17).
+   */
+  appoint(leader: string | null): string | null | undefined;
+  /** Positive if history `a` should continue rather than `b` (R12). */
+  compareHistories(a: Header, b: Header): number;
   /** Whether a message of this size travels in parts (R33). */
   isLarge(bytes: number): boolean;
   /** Whether a member that follows `leader` acts on a message, rather than ignoring it. */
   admits(from: string, message: Message, leader: string | null): boolean;
-  /** Whether the state may be continuing among members that this one cannot reach (R24a). */
-  isCutOff(voters: readonly VoterSet[]): boolean;
+  /** Whether a history elsewhere may overrule what these voters have committed (R24a, D20a). */
+  isProvisional(voters: readonly VoterSet[]): boolean;
   /** What the state's clock must at least read now (R10). */
   minTime(): number;
 

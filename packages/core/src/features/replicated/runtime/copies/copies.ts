@@ -1,6 +1,7 @@
 import { DoyenError } from '../../../../base/error.ts';
 import type { FeatureHost } from '../../../../node/feature.ts';
 import { EvictionError } from '../../../../store/eviction-error.ts';
+import { BY_STAKE, type HistoryOrder } from '../../protocol/modes/forks.ts';
 import type { Saved } from '../../protocol/snapshot.ts';
 import { browserJournals } from './browser.ts';
 import { fenced, hasStartedBetween, journalKey } from './generation.ts';
@@ -29,7 +30,7 @@ export interface Copies {
    * Saves this page's copy, which replaces the copies taken so far unless they are stronger. Saves
    * during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
    */
-  save(saved: Saved): Promise<void>;
+  save(saved: Saved, order?: HistoryOrder): Promise<void>;
   /** Saves the last copy again if the wall clock has been set since, which would mislead the next page. */
   correctSkew(skewMs: number): void;
   /** Lets queued writes finish. */
@@ -120,10 +121,10 @@ class DeviceCopies implements Copies {
     return this.#followScope() && (isPublic || this.#scope.isSettled) ? this.#offers.peek() : [];
   }
 
-  save(saved: Saved): Promise<void> {
+  save(saved: Saved, order = BY_STAKE): Promise<void> {
     if (this.#followScope()) this.#scope.isBound = true;
     // Decided now, because `saved` lacks the calls of a copy that is taken before the write starts.
-    this.#lastWrite = { saved, replaces: this.#offers.replacedBy(saved) };
+    this.#lastWrite = { saved, replaces: this.#offers.replacedBy(saved, order) };
     if (!this.#turns.isClosed) this.#upkeep.start();
     return this.#turns.request({ write: this.#lastWrite });
   }

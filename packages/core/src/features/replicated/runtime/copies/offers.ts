@@ -1,4 +1,4 @@
-import { compareHistories } from '../../protocol/modes/forks.ts';
+import type { HistoryOrder } from '../../protocol/modes/forks.ts';
 import type { Saved } from '../../protocol/snapshot.ts';
 import type { Copy } from './journal.ts';
 
@@ -29,9 +29,9 @@ export class Offers {
   }
 
   /** The copies that `saved` makes redundant: it has their calls, and is at least as strong. */
-  replacedBy({ snapshot }: Saved): Copy[] {
+  replacedBy({ snapshot }: Saved, order: HistoryOrder): Copy[] {
     return [...this.#taken.values()].filter(
-      (copy) => compareHistories(copy.saved.snapshot, snapshot) <= 0,
+      (copy) => order.compareHistories(copy.saved.snapshot, snapshot) <= 0,
     );
   }
 

@@ -1,4 +1,3 @@
-import { SERVER_ID } from '../../../../base/member.ts';
 import { pause } from '../../../../base/promise.ts';
 import { hasEnded } from '../../../../node/engine.ts';
 import type { FeatureHost } from '../../../../node/feature.ts';
@@ -38,8 +37,6 @@ export class Scope {
    */
   get isSettled(): boolean {
     const topology = this.#topology;
-    // A Durable Object's storage holds only its own room.
-    if (this.#node.id === SERVER_ID) return true;
     if (this.isBound || topology.scope() !== '' || !topology.isDiscovering()) return true;
     const { members, leader } = this.#node.engine;
     return members.length > 1 || leader !== null;
