@@ -1,5 +1,4 @@
-import type { SharedSecret } from '@doyen/core/internal';
-import { roomIdOf } from '@doyen/signaling';
+import { privateRoomIdOf, type SharedSecret } from '@doyen/core/internal';
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { Binding } from './binding.ts';
 import type { Room } from './room.ts';
@@ -18,7 +17,7 @@ export class PrivateRoom implements Room {
     this.#secret = secret;
     this.#cluster = cluster;
     this.#key = this.#secret.prove('signals', cluster);
-    this.id = roomIdOf(secret.roomKey(cluster));
+    this.id = privateRoomIdOf({ cluster, key: secret.roomKey(cluster) });
   }
 
   seal(text: string): string {

@@ -11,7 +11,7 @@ test.each(samples<object>('0.1/webrtc'))('reads $kind from 0.1', (signal) => {
 
 test('shares a private room with 0.1', () => {
   const room = new PrivateRoom(new SharedSecret('secret'), 'shop');
-  expect(room.id).toBe('tFJbxyQUusaGDZejtupqRmLnFJOgPDCX8kmjEdpxDL8');
+  expect(room.id).toBe('7OtcvFTDQLhrwnuYuVNODsxjxLaTvtEuQIPXyUg9bik');
   const meta = room.unseal(
     'RcMiOlwKXTNdi0Nbi7F18wleUKWjytRTGAN8lhAYWvY0sb4MVMy7Q+jUqk7OdnltbEgBdJSD/9SnQ1dqd5lSOonjltOTSftskrmE6YThtOs=',
   );

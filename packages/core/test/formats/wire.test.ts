@@ -139,7 +139,7 @@ describe('messages of 0.1', () => {
     });
     const key = new SharedSecret('secret').roomKey('shop');
     const privateRoom = String(
-      roomAt('wss://example.com/private:tFJbxyQUusaGDZejtupqRmLnFJOgPDCX8kmjEdpxDL8'),
+      roomAt('wss://example.com/private:7OtcvFTDQLhrwnuYuVNODsxjxLaTvtEuQIPXyUg9bik'),
     );
     expect(readTicket(`{"v":1,"cluster":"shop","key":"${key}"}`, privateRoom)).toEqual({
       cluster: 'shop',

@@ -1,5 +1,5 @@
 // How a page asks to enter a room's Durable Object. Once it is admitted, the socket is an ordinary link.
-import { isRoomId, roomIdOf } from '../../access/room-id.ts';
+import { isRoomId, privateRoomIdOf, roomIdOf } from '../../access/room-id.ts';
 import { isName } from '../../base/validation.ts';
 
 /** A visitor's first message. Servers and proxies log URLs, so the key and the token travel here. */
@@ -12,7 +12,9 @@ export interface Ticket {
 
 /** Returns the last segment of a room's URL. A public name cannot look private, because its colons are escaped. */
 export function segmentOf(cluster: string, key: string | undefined): string {
-  return key === undefined ? encodeURIComponent(cluster) : PRIVATE + roomIdOf(key);
+  return key === undefined
+    ? encodeURIComponent(cluster)
+    : PRIVATE + privateRoomIdOf({ cluster, key });
 }
 
 /** Returns the id of the room that a URL names, or `null`. */
@@ -40,9 +42,9 @@ export function readTicket(data: unknown, room: string): Ticket | null {
     const { v, cluster, key, token } = Object(JSON.parse(data));
     if (v !== VERSION || !isName(cluster)) return null;
     if (token !== undefined && typeof token !== 'string') return null;
-    // Otherwise a public room's name would pass as a key, and open its object under another cluster.
-    if (key !== undefined && (typeof key !== 'string' || !KEY.test(key))) return null;
-    return roomIdOf(key ?? cluster) === room ? { cluster, key, token } : null;
+    if (key !== undefined && typeof key !== 'string') return null;
+    const opened = key === undefined ? roomIdOf(cluster) : privateRoomIdOf({ cluster, key });
+    return opened === room ? { cluster, key, token } : null;
   } catch {
     // Text that is not JSON is refused like any other invalid ticket.
     return null;
@@ -51,6 +53,5 @@ export function readTicket(data: unknown, room: string): Ticket | null {
 
 const VERSION = 1;
 const PRIVATE = 'private:';
-const KEY = /^\d+(,\d+){31}$/;
 /** Fits a large JWT. */
 const MAX_TICKET_LENGTH = 16 * 1024;
