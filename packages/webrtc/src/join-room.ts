@@ -5,6 +5,7 @@
  */
 import {
   combine,
+  DoyenError,
   type DoyenNode,
   type JoinOptions,
   join,
@@ -33,8 +34,8 @@ import {
   replicated,
 } from '@doyen/core/replicated';
 import { broadcastChannel } from '@doyen/core/transport';
-import type { WebRtcOptions } from './options.ts';
-import { webrtc } from './transport.ts';
+import { checkOptions, type WebRtcOptions } from './options.ts';
+import { WebRtcTransport } from './transport.ts';
 
 export type { WebRtcOptions } from './options.ts';
 export type { RtcImplementation } from './rtc.ts';
@@ -101,6 +102,8 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * @throws `DoyenError` as from `join()`, `replicated()` and `ready()`, such as `unsupported`,
  * `room-full`, `duplicate-id` or `migration-failed`. A rejected call leaves no new node open. If it has
  * already resolved with a copy, `ready()` rejects instead, and the error is logged.
+ * @throws `DoyenError` `access-denied` if the `server` refuses the token, the `user` or the origin. A page that
+ * has a copy instead continues offline, and emits that code as a fault until it is admitted.
  * @example
  * const room = await joinRoom({
  *   cluster: 'counter',
@@ -125,10 +128,11 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   const isKept = kept?.identity === identity && !['left', 'failed'].includes(kept.node.state);
   // Wait, because the new node may have the same id.
   if (previous && !isKept) await previous.node.leave();
-  const node = isKept ? kept.node : await joinCluster(options);
+  const denial = withResolvers<string>();
+  const node = isKept ? kept.node : await joinCluster(options, denial.resolve);
   try {
     const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
-    await whenShown(state, options);
+    await whenShown(state, denial.promise, options);
     if (isKept) return state as Room<State, A>;
     if (!isBrowser() && !options.store && options.persist !== false) console.warn(NOT_SAVED);
     OPEN_ROOMS.set(node, { node, identity });
@@ -141,9 +145,10 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   }
 }
 
-/** Waits until the state is ready, or shows a saved copy (R36). */
+/** Waits until the state is ready, or shows a saved copy (R36). Without either, a denial ends the wait (D3e). */
 async function whenShown(
   state: Pick<Replicated<unknown>, 'progress' | 'ready' | 'subscribe'>,
+  denial: Promise<string>,
   options: Pick<AnyOptions, 'secret' | 'server' | 'signal' | 'onProgress'>,
 ): Promise<void> {
   const { secret, server, signal, onProgress } = options;
@@ -161,22 +166,37 @@ async function whenShown(
     onProgress?.(reported);
   });
   const ready = state.ready(signal && { signal }).finally(unsubscribe);
-  await Promise.race([ready, shown.promise]);
+  const denied = denial.then((message) => {
+    if (!hasCopy()) throw new DoyenError('access-denied', `joinRoom(): ${message}`);
+  });
+  await Promise.race([ready, shown.promise, denied]);
   // It is too late to reject, and a page that only renders would show its copy forever without a hint.
   ready.catch((error) => {
     if (!signal?.aborted && error.code !== 'left') console.warn(NOT_JOINED, error);
   });
 }
 
-function joinCluster<State, A extends Actions<State>>(options: RoomOptions<State, A>) {
-  const { server, signaling } = options;
+function joinCluster<State, A extends Actions<State>>(
+  options: RoomOptions<State, A>,
+  onDenied: (message: string) => void,
+) {
+  const { server, signaling, user } = options;
   const network = pick(options, WEBRTC_RULES);
+  const direct =
+    signaling === undefined ? null : new WebRtcTransport(checkOptions({ ...network, signaling }));
+  const access = {
+    onAdmitted: () => direct?.admit(),
+    onDenied(message: string) {
+      onDenied(message);
+      direct?.deny();
+    },
+  };
   const transport = combine(
     // A process has no other tabs, and `broadcastChannel()` would advise it to use HTTPS to get Web Locks.
-    ...(isBrowser() ? [tabsOf(options.user)] : []),
+    ...(isBrowser() ? [tabsOf(user)] : []),
     // Before WebRTC, so that the object counts as the room's first member (R24a).
-    ...(server === undefined ? [] : [roomServer({ ...network, server })]),
-    ...(signaling === undefined ? [] : [webrtc({ ...network, signaling })]),
+    ...(server === undefined ? [] : [roomServer({ ...network, ...access, server, user })]),
+    ...(direct ? [direct] : []),
   );
   return join({
     ...pick(options, JOIN_RULES),

@@ -35,10 +35,14 @@ export function webrtc(options: WebRtcOptions): Transport {
   return new WebRtcTransport(checkOptions(options));
 }
 
-class WebRtcTransport implements Transport {
+export class WebRtcTransport implements Transport {
   readonly #options: CheckedOptions;
   #links: Links | null = null;
   #end = new AbortController();
+  /** Set between `start()` and `close()`. */
+  #running: { readonly handler: TransportHandler; open(): Links } | null = null;
+  #isDenied = false;
+  #isPageHidden = false;
 
   constructor(options: CheckedOptions) {
     this.#options = options;
@@ -63,8 +67,27 @@ class WebRtcTransport implements Transport {
         ? openRoom(cluster)
         : new PrivateRoom(declareSecret(secret, instance, this.#end.signal), cluster);
     const open = () => new Links(this.#options, room, introduction, handler);
+    this.#running = { handler, open };
     this.#links = open();
-    this.#watchPage(handler, open);
+    this.#watchPage(handler);
+  }
+
+  /**
+   * Closes the links of a page that its room's `server` denies (D3d). It also leaves signaling, which may
+   * still admit it: its peers would otherwise keep dialing it, and count it as unreachable.
+   */
+  deny(): void {
+    if (this.#isDenied) return;
+    this.#isDenied = true;
+    for (const key of this.#disconnect()) this.#running?.handler.linkDown(key, 'closed');
+    // Otherwise a page that is still joining would wait for peers that it no longer dials.
+    this.#running?.handler.discovery(0, []);
+  }
+
+  /** Undoes `deny()`. The signaling server then makes its own decision. */
+  admit(): void {
+    this.#isDenied = false;
+    this.#reconnect();
   }
 
   send(peer: string, bytes: Uint8Array, lane: Lane): SendResult {
@@ -74,22 +97,36 @@ class WebRtcTransport implements Transport {
   async close(): Promise<void> {
     const links = this.#links;
     this.#links = null;
+    this.#running = null;
     this.#end.abort();
     await links?.close(LINGER_MS);
   }
 
+  /** Returns the keys of the links that were open, which the node has yet to be told about. */
+  #disconnect(): readonly string[] {
+    const keys = this.#links?.keys ?? [];
+    void this.#links?.close(0);
+    this.#links = null;
+    return keys;
+  }
+
+  #reconnect(): void {
+    if (this.#running && !this.#isDenied && !this.#isPageHidden)
+      this.#links ??= this.#running.open();
+  }
+
   /** Closes the links when the user leaves the page, and reconnects if it is restored. */
-  #watchPage(handler: TransportHandler, open: () => Links): void {
+  #watchPage(handler: TransportHandler): void {
     let closedKeys: readonly string[] = [];
     const hide = () => {
-      closedKeys = this.#links?.keys ?? [];
-      void this.#links?.close(0);
-      this.#links = null;
+      this.#isPageHidden = true;
+      closedKeys = this.#disconnect();
     };
     const show = () => {
       // Reported only now, because an unloading page must not react to losing its links.
       for (const key of closedKeys) handler.linkDown(key, 'closed');
-      this.#links ??= open();
+      this.#isPageHidden = false;
+      this.#reconnect();
     };
     // A wall-clock time, because `performance.now()` may stop while the device sleeps.
     let hiddenAt = Date.now();

@@ -7,6 +7,8 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * Nodes and leadership:
  * - `left`: the node has left the cluster. Call `join()` for a new one.
  * - `unsupported`: the runtime lacks a required API. Supply the one that the message names.
+ * - `access-denied`: a room's `server` refused the page's token, `user` or origin. Ask the user to sign in, or
+ *   correct the option that the message names.
  * - `not-leader`: only the leader can do this. Check `leadership.isSelf` first.
  * - `leadership-lost`: the term ended or could not be confirmed. Stop the leader's work.
  * - `work-failed`: a run of `lead()` work threw (`term.signal`). Release what that run has opened.
@@ -74,6 +76,7 @@ export type DoyenErrorCode =
   | 'migration-failed'
   | 'outdated-version'
   | 'unsupported'
+  | 'access-denied'
   | 'voters-refused'
   | 'bad-token'
   | 'busy'

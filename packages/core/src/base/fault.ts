@@ -60,7 +60,7 @@
  *   the server's allowed origins.
  * - `signaling-refused`: the signaling server refused this node, which retries unless it was removed. The
  *   message has the reason, such as its token, its origin or a limit.
- * - `access-denied`: the server has denied two tokens in a row, so this node is offline. Ask the user to sign in.
+ * - `access-denied`: the server has denied two tokens in a row, or the page's `user` or origin, so this node is offline. Ask the user to sign in, or correct the option that the message names.
  *   The node keeps retrying, and emits this for each denial.
  * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. The message names the cause, such as a missing TURN server.
  * - `ice-servers-failed`: the source of STUN and TURN servers failed and is retried, TURN rejected its credentials, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the list.

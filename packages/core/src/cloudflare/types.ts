@@ -12,7 +12,8 @@ export interface DurableRoomOptions<State, A extends Actions<State>>
   /**
    * Decides whether a visitor may enter, on every connection and before any state is read. It receives the
    * same request as a signaling server's `authorize`. Return `false` to deny access. If it throws or takes
-   * over 8 s, the visitor is not admitted either, but sees an outage. Pages retry in both cases.
+   * over 8 s, the visitor is not admitted either, but sees an outage. If it returns a `user`, the page must
+   * pass the same one to `joinRoom()`.
    */
   readonly authorize: (
     request: AuthorizeRequest,

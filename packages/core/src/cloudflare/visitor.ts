@@ -59,7 +59,7 @@ export class Visitor extends ForwardedSocket {
     if (this.stage !== 'authorizing') this.#reception.onGone();
   }
 
-  async #admit({ cluster, token }: Ticket): Promise<void> {
+  async #admit({ cluster, token, user }: Ticket): Promise<void> {
     // Not at the upgrade, whose status a browser cannot read.
     if (!this.#reception.isOriginAllowed)
       return this.close(CLOSE.otherOrigin, 'origin not allowed');
@@ -68,6 +68,9 @@ export class Visitor extends ForwardedSocket {
     const permission = await this.#authorize(token);
     const validMs = (permission?.expiresAt ?? Infinity) - Date.now();
     if (!permission || validMs <= 0) this.close(CLOSE.unauthenticated, 'unauthorized');
+    // A page without the right `user` shares its saved copy with whoever signs in next on that browser.
+    else if (permission.user !== undefined && permission.user !== user)
+      this.close(CLOSE.otherUser, 'not the user that authorize returned');
     if (this.isClosed) return this.#reception.onGone();
     this.stage = 'admitted';
     this.user = permission?.user;

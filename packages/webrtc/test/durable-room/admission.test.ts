@@ -1,8 +1,14 @@
 import { once } from 'node:events';
-import { test } from 'vitest';
+import { createSignalingServer } from '@doyen/signaling/node';
+import { type TestContext, test } from 'vitest';
+import { WebSocket } from 'ws';
 import { SharedSecret } from '../../../core/src/transport/proof.ts';
+import { createSecret } from '../../src/index.ts';
 import { PrivateRoom } from '../../src/private-room.ts';
+import { watchedRtc } from '../native/room.ts';
 import { startEdge } from './edge.ts';
+
+const SOON = { timeout: 20_000, interval: 100 };
 
 type Edge = Awaited<ReturnType<typeof startEdge>>;
 
@@ -13,6 +19,103 @@ async function knock(edge: Edge, fields: object, options?: Parameters<Edge['intr
   const answer = await Promise.race([code, once(socket, 'message').then(() => 'greeted')]);
   return { socket, code, answer };
 }
+
+/** A signaling server that decides independently of the object. */
+async function startSignaling({ onTestFinished }: TestContext) {
+  const gate = { isOpen: true, refusals: 0 };
+  const authorize = () => {
+    if (!gate.isOpen) gate.refusals += 1;
+    return gate.isOpen;
+  };
+  const server = createSignalingServer({ authorize });
+  const { url } = await server.listen({ port: 0, host: '127.0.0.1' });
+  onTestFinished(() => server.close());
+  return { signaling: url, gate };
+}
+
+class Foreign extends WebSocket {
+  constructor(url: string) {
+    super(url, { origin: 'https://other.example' });
+  }
+}
+
+test.concurrent('D3c, D3e: a denied newcomer is told what to correct, and stores nothing', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  for (const [options, remedy] of [
+    [{ token: () => 'stale' }, /sign in/],
+    [{ token: () => 'ann' }, /user is "eve". Pass joinRoom\(\) the same user/],
+    [{ WebSocket: Foreign }, /Add its origin to durableRoom\(\)'s origins/],
+  ] as const)
+    await expect(edge.visit('eve', options)).rejects.toMatchObject({
+      code: 'access-denied',
+      message: expect.stringMatching(remedy),
+    });
+  expect((await knock(edge, { token: 'ann' })).answer).toBe(4412);
+  expect((await knock(edge, { token: 'ann', user: ['ann'] })).answer).toBe(4400);
+  expect(await edge.ask('stored')).toBe('[]');
+});
+
+test.concurrent('D3e: a newcomer outlasts a failing token(), a login outage and one stale token', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const tokens = ['offline', 'throw', 'throw', 'stale'];
+  const ann = await edge.visit('ann', {
+    token() {
+      const token = tokens.shift() ?? 'ann';
+      if (token === 'offline') throw new Error('Failed to fetch');
+      return token;
+    },
+  });
+  await expect.poll(() => [ann.status, tokens], SOON).toEqual(['connected', []]);
+});
+
+test.concurrent('D3e: a denied page works on its copy, and enters with a fresh token', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const { signaling } = await startSignaling(context);
+  const options = { signaling, rtc: watchedRtc().rtc, secret: createSecret() };
+  const earlier = await edge.visit('eve', options);
+  await earlier.actions.add('before');
+  await earlier.node.leave();
+  let token = 'stale';
+  const eve = await edge.visit('eve', { ...options, token: () => token });
+  await eve.actions.add('offline');
+  await expect.poll(() => eve.events, SOON).toContain('access-denied');
+  expect(eve.status).toBe('provisional');
+  token = 'eve';
+  const ann = await edge.visit('ann', { secret: options.secret });
+  await expect
+    .poll(() => [eve.status, ann.value], SOON)
+    .toEqual(['connected', ['before', 'offline']]);
+});
+
+test.concurrent('D3d: a page has direct links only while both servers admit it', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const { signaling, gate } = await startSignaling(context);
+  const { rtc, connections } = watchedRtc();
+  const isLinked = () => connections.some(({ connectionState }) => connectionState === 'connected');
+  let token = 'brief';
+  const ann = await edge.visit('ann', { signaling, rtc: watchedRtc().rtc });
+  const eve = await edge.visit('eve', { signaling, rtc, token: () => token });
+  await expect.poll(isLinked, SOON).toBe(true);
+
+  token = 'stale';
+  await expect.poll(() => eve.events, SOON).toContain('access-denied');
+  await ann.actions.add('hidden');
+  await expect.poll(() => ann.online, SOON).toEqual(['ann']);
+  expect([isLinked(), eve.value, ann.unreachable]).toEqual([false, [], 0]);
+
+  gate.isOpen = false;
+  token = 'eve';
+  await expect.poll(() => eve.value, SOON).toEqual(['hidden']);
+  await expect.poll(() => gate.refusals, SOON).toBeGreaterThan(1);
+  expect(isLinked()).toBe(false);
+
+  gate.isOpen = true;
+  await expect.poll(isLinked, SOON).toBe(true);
+});
 
 test.concurrent('D4a: a key opens only its own cluster', async (context) => {
   const { expect } = context;

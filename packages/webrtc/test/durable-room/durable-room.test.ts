@@ -175,18 +175,6 @@ test.concurrent.for(['failing', 'hanging'])(
   },
 );
 
-test.concurrent('D3: a denied visitor is told, stores nothing, and enters with a fresh token', async (context) => {
-  const { expect } = context;
-  const edge = await startEdge(context);
-  let token = 'stale';
-  const eve = await edge.visit('eve', { token: () => token });
-  await eve.actions.add('eve');
-  await expect.poll(() => eve.events, SOON).toContain('access-denied');
-  expect([eve.status, await edge.ask('stored')]).toEqual(['provisional', '[]']);
-  token = 'eve';
-  await expect.poll(() => eve.status, SOON).toBe('connected');
-});
-
 test.concurrent('D3a: an expired permission and one stale token cause no fault', async (context) => {
   const { expect } = context;
   const edge = await startEdge(context);
@@ -297,7 +285,7 @@ test('D7: a flood is cut off', async (context) => {
   const { expect } = context;
   const edge = await startEdge(context);
   const ann = await edge.visit('ann');
-  const { socket, code } = await edge.intrude([ticket({ token: 'eve' })]);
+  const { socket, code } = await edge.intrude([ticket({ token: 'eve', user: 'eve' })]);
   await once(socket, 'message');
   socket.send(ticket({ id: 'eve', instance: 'eve' }));
   // On a slow machine, the flood would otherwise be spread over several windows.

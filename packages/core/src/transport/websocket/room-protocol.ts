@@ -8,6 +8,8 @@ export interface Ticket {
   /** Only in a private room. */
   readonly key: string | undefined;
   readonly token: string | undefined;
+  /** The name that the page calls actions and saves its copy under. */
+  readonly user: string | undefined;
 }
 
 /** Returns the last segment of a room's URL. A public name cannot look private, because its colons are escaped. */
@@ -39,12 +41,12 @@ export const encodeTicket = (ticket: Ticket): string => JSON.stringify({ v: VERS
 export function readTicket(data: unknown, room: string): Ticket | null {
   if (typeof data !== 'string' || data.length > MAX_TICKET_LENGTH) return null;
   try {
-    const { v, cluster, key, token } = Object(JSON.parse(data));
+    const { v, cluster, key, token, user } = Object(JSON.parse(data));
     if (v !== VERSION || !isName(cluster)) return null;
-    if (token !== undefined && typeof token !== 'string') return null;
-    if (key !== undefined && typeof key !== 'string') return null;
+    if ([key, token, user].some((text) => text !== undefined && typeof text !== 'string'))
+      return null;
     const opened = key === undefined ? roomIdOf(cluster) : privateRoomIdOf({ cluster, key });
-    return opened === room ? { cluster, key, token } : null;
+    return opened === room ? { cluster, key, token, user } : null;
   } catch {
     // Text that is not JSON is refused like any other invalid ticket.
     return null;

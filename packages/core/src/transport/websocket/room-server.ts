@@ -1,7 +1,7 @@
 import { SERVER_ID } from '../../base/member.ts';
 import { redactUrls } from '../../base/redact.ts';
 import { describeThrown } from '../../base/thrown.ts';
-import { checkValue, TEXT } from '../../base/validation.ts';
+import { checkValue, formatValue, TEXT } from '../../base/validation.ts';
 import { declareSecret } from '../declare-secret.ts';
 import type { Transport, TransportHandler } from '../transport.ts';
 import type { Endpoint } from './dialer.ts';
@@ -15,8 +15,12 @@ import { SocketTransport, type Start } from './transport.ts';
 export interface RoomServerOptions {
   readonly server: string;
   readonly secret?: string;
+  readonly user?: string | undefined;
   readonly token?: () => string | Promise<string>;
   readonly WebSocket?: new (url: string) => object;
+  /** Called for each attempt that the object denies, but not for an outage. */
+  onDenied(message: string): void;
+  onAdmitted(): void;
 }
 
 /** Creates the transport from a page to the Durable Object of its room. */
@@ -30,21 +34,21 @@ class RoomEndpoint implements Endpoint {
   readonly #url: URL;
   readonly #cluster: string;
   readonly #key: string | undefined;
-  readonly #token: RoomServerOptions['token'];
+  readonly #options: RoomServerOptions;
   readonly #handler: TransportHandler;
   readonly #startedAt = performance.now();
   #denials = 0;
   #isListed = false;
 
   constructor(options: RoomServerOptions, { handler, own }: Start) {
-    const { server, secret, token } = options;
+    const { server, secret } = options;
     const { cluster, instance, signal } = own;
     if (/^\.\.?$/.test(cluster))
       throw new RangeError(`joinRoom(): cluster "${cluster}" cannot be part of a URL. Rename it.`);
     this.#WebSocket = socketClassOf(options, 'joinRoom()');
     this.#cluster = cluster;
     this.#key = secret && declareSecret(secret, instance, signal).roomKey(cluster);
-    this.#token = token;
+    this.#options = options;
     this.#handler = handler;
     const url = new URL(server);
     this.label = `joinRoom(): cannot connect to ${url.href}`;
@@ -60,6 +64,7 @@ class RoomEndpoint implements Endpoint {
 
   onUp({ instance }: Greeting): void {
     this.#denials = 0;
+    this.#options.onAdmitted();
     this.#list(instance);
   }
 
@@ -70,14 +75,16 @@ class RoomEndpoint implements Endpoint {
       this.#handler.fail('removed', REMOVED);
       return 'stop';
     }
-    const isDenied = code === CLOSE.unauthenticated;
+    if (code === CLOSE.expired) return 'renew';
     // A phone that wakes often presents a stale token once, before its application has refreshed it.
-    if (code === CLOSE.expired || (isDenied && ++this.#denials === 1)) return 'renew';
-    // Every time, because an application cannot listen until `joinRoom()` has resolved.
-    if (isDenied) this.#handler.fault('access-denied', DENIED);
-    if (code === CLOSE.otherOrigin) this.#handler.fault('websocket-refused', OTHER_ORIGIN);
-    if (isDenied || code === CLOSE.otherOrigin || performance.now() - this.#startedAt > PATIENCE_MS)
-      this.#list(SERVER_ID);
+    if (code === CLOSE.unauthenticated && ++this.#denials === 1) return 'renew';
+    const denial = describeDenial(code, this.#options.user);
+    if (denial) {
+      this.#options.onDenied(denial);
+      // Every time, because an application cannot listen until `joinRoom()` has resolved.
+      this.#handler.fault('access-denied', denial);
+    }
+    if (denial || performance.now() - this.#startedAt > PATIENCE_MS) this.#list(SERVER_ID);
     return 'retry';
   }
 
@@ -93,9 +100,10 @@ class RoomEndpoint implements Endpoint {
 
   async #sendTicket(socket: Socket): Promise<void> {
     try {
-      const token = (await this.#token?.call(undefined)) ?? undefined;
+      const token = (await this.#options.token?.call(undefined)) ?? undefined;
       if (token !== undefined) checkValue('its result', token, TEXT);
-      const ticket = encodeTicket({ cluster: this.#cluster, key: this.#key, token });
+      const { user } = this.#options;
+      const ticket = encodeTicket({ cluster: this.#cluster, key: this.#key, token, user });
       if (socket.readyState === OPEN) socket.send(ticket);
     } catch (error) {
       if (socket.readyState !== OPEN) return;
@@ -106,10 +114,20 @@ class RoomEndpoint implements Endpoint {
   }
 }
 
+/** Returns the cause and the remedy, or `undefined` if the close code is not a denial. */
+function describeDenial(code: number, user: string | undefined): string | undefined {
+  switch (code) {
+    case CLOSE.unauthenticated:
+      return "The room's server has denied access. Ask the user to sign in, or check why durableRoom()'s authorize refuses this token or room.";
+    case CLOSE.otherOrigin:
+      return `The room's server refuses this page. Add ${globalThis.location?.origin ?? 'its origin'} to durableRoom()'s origins.`;
+    case CLOSE.otherUser:
+      return `The room's server refuses this page, whose user is ${formatValue(user)}. Pass joinRoom() the same user that durableRoom()'s authorize returns for its token.`;
+    default:
+      return undefined;
+  }
+}
+
 /** A visitor who arrives during a deploy waits this long, before it continues from its own copy. */
 const PATIENCE_MS = 3000;
-const OTHER_ORIGIN =
-  "The room's server refuses this page. Add its origin to durableRoom()'s origins.";
 const REMOVED = "The room's server has removed this member.";
-const DENIED =
-  "The room's server has denied access. Ask the user to sign in. Retrying with a fresh token.";

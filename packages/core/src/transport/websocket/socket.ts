@@ -53,6 +53,8 @@ export const CLOSE = {
   silent: 4408,
   itself: 4409,
   removed: 4410,
+  /** The ticket does not name the user that `authorize` has returned. */
+  otherUser: 4412,
   /** The visitor's permission has expired, so it must present a fresh token. */
   expired: 4419,
   flood: 4429,
