@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 
+export * from './access/address.ts';
 export * from './access/origins.ts';
 export * from './access/permission.ts';
 export * from './access/room-id.ts';

@@ -1,4 +1,5 @@
 import {
+  addressKey,
   base64url,
   checkOptions,
   checkOrigins,
@@ -9,7 +10,7 @@ import {
 } from '@doyen/core/internal';
 import { ACCESS, type AccessOptions, addressOf, authorizeClient, emitLog } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
-import { addressKey, earlyHelloOf } from '../hub/gate.ts';
+import { earlyHelloOf } from '../hub/gate.ts';
 import { type Effect, Hub, type HubMetrics, type HubState, LogEvent } from '../hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
 import { checkTurn } from '../hub/turn.ts';

@@ -8,6 +8,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import {
   type AuthorizeRequest,
+  addressKey,
   checkRemoval,
   isOriginAllowed,
   type Removal,
@@ -18,7 +19,7 @@ import type { Backplane } from '../cluster/backplane.ts';
 import { SharedHub } from '../cluster/shared-hub.ts';
 import { addressOf, authorizeClient, emitLog, report, warnIfTurnIsOpen } from '../hub/access.ts';
 import { deliver, type SendEffect } from '../hub/delivery.ts';
-import { addressKey, earlyHelloOf, pathOf, roomOf } from '../hub/gate.ts';
+import { earlyHelloOf, pathOf, roomOf } from '../hub/gate.ts';
 import { type Effect, Hub, type HubMetrics, type HubOptions, LogEvent } from '../hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../hub/limits.ts';
 import { spreadMsOf } from '../hub/spread.ts';
