@@ -4,6 +4,7 @@ import type { ServerSocket } from '../transport/websocket/forwarded-socket.ts';
 import { roomAt } from '../transport/websocket/room-protocol.ts';
 import { attempt, CLOSE } from '../transport/websocket/socket.ts';
 import { joinAsMember, type Member } from './member.ts';
+import { canAuthorize, displacedBy, hoarderAmong, oldestOfBusiest } from './shares.ts';
 import type { AnyOptions, DurableRoom, ObjectContext } from './types.ts';
 import { Visitor } from './visitor.ts';
 
@@ -89,18 +90,25 @@ export class RoomObject extends Base implements DurableRoom {
     return isOriginAllowed({ origin, host: new URL(url).host }, origins);
   }
 
-  /** Drops the oldest silent socket if necessary, or idle clients could lock everyone out. */
+  /** Drops a socket without a ticket if necessary, or idle clients could lock everyone out. */
   #makeRoom(): boolean {
     const isFull = () => this.#visitors.size >= MAX_VISITORS;
-    if (isFull()) this.#at('arrived')[0]?.close(CLOSE.full, 'full');
+    if (isFull()) oldestOfBusiest(this.#at('arrived'))?.close(CLOSE.full, 'full');
     return !isFull();
   }
 
   #receive(socket: ServerSocket, client: Omit<AuthorizeRequest, 'token'>, url: string): void {
-    const visitor = new Visitor(socket, client, {
+    const visitor: Visitor = new Visitor(socket, client, {
       isOriginAllowed: this.#allows(client.origin, url),
       authorize: this.#options.authorize,
+      canAuthorize: () => canAuthorize(visitor, this.#at('authorizing')),
+      onBuffered: () =>
+        hoarderAmong(this.#at('admitted'))?.close(CLOSE.flood, 'too many unfinished messages'),
       onAdmitted: (cluster) => {
+        displacedBy(visitor, this.#at('admitted'))?.close(
+          CLOSE.full,
+          'too many sockets of this user or address',
+        );
         this.#inTurn(() => this.#link(visitor, cluster)).catch((error) => {
           visitor.close(CLOSE.unavailable, FAILED);
           this.#report(error);

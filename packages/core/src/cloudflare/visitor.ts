@@ -1,9 +1,10 @@
+import { addressKey } from '../access/address.ts';
 import { type AuthorizeRequest, type Permission, readPermission } from '../access/permission.ts';
 import { TIMED_OUT, within } from '../access/within.ts';
 import { MAX_TIMER_MS } from '../base/clock.ts';
 import { RateLimiter } from '../base/rate-limiter.ts';
 import { formatDuration } from '../base/validation.ts';
-import { MAX_FRAME_BYTES } from '../transport/frames.ts';
+import { MAX_FRAME_BYTES, peekFrame } from '../transport/frames.ts';
 import { ForwardedSocket, type ServerSocket } from '../transport/websocket/forwarded-socket.ts';
 import { readTicket, type Ticket } from '../transport/websocket/room-protocol.ts';
 import { attempt, CLOSE } from '../transport/websocket/socket.ts';
@@ -12,7 +13,10 @@ import type { AnyOptions } from './types.ts';
 export interface Reception {
   readonly isOriginAllowed: boolean;
   readonly authorize: AnyOptions['authorize'];
+  canAuthorize(): boolean;
   onAdmitted(cluster: string): void;
+  /** One of the visitor's unfinished messages has grown. */
+  onBuffered(): void;
   /** The socket has closed, and no call of `authorize` is still running for it. */
   onGone(): void;
   onError(error: unknown): void;
@@ -23,6 +27,11 @@ export class Visitor extends ForwardedSocket {
   stage: 'arrived' | 'authorizing' | 'admitted' = 'arrived';
   isClosed = false;
   user: string | undefined;
+  /** Whose share this socket counts toward: its address, until `authorize` names a user. */
+  owner: string;
+  heardAt = Date.now();
+  /** The messages that the socket's link is still reassembling, by lane. */
+  readonly unfinished = new Map<number, { bytes: number; startedAt: number }>();
   readonly #client: Omit<AuthorizeRequest, 'token'>;
   readonly #reception: Reception;
   readonly #rate = new RateLimiter(MAX_VISITOR_MESSAGES);
@@ -31,6 +40,7 @@ export class Visitor extends ForwardedSocket {
 
   constructor(socket: ServerSocket, client: Omit<AuthorizeRequest, 'token'>, reception: Reception) {
     super(socket);
+    this.owner = `address ${addressKey(client.address)}`;
     this.#client = client;
     this.#reception = reception;
     this.#timer = setTimeout(() => this.close(CLOSE.silent, 'no ticket'), TICKET_MS);
@@ -38,14 +48,15 @@ export class Visitor extends ForwardedSocket {
 
   override onMessage(data: string | ArrayBuffer): void {
     if (this.isClosed) return;
+    this.heardAt = Date.now();
     if (this.stage !== 'admitted') {
       const ticket = this.stage === 'arrived' && readTicket(data, this.#client.room);
       if (ticket) void this.#admit(ticket);
       else this.close(CLOSE.malformed, 'invalid ticket');
     } else if (!this.#rate.take(Date.now(), RATE_WINDOW_MS)) this.close(CLOSE.flood, 'flood');
-    else if (typeof data !== 'string' && data.byteLength > MAX_FRAME_BYTES)
-      this.close(CLOSE.malformed, 'no frame');
-    else super.onMessage(data);
+    else if (typeof data === 'string') super.onMessage(data);
+    else if (data.byteLength > MAX_FRAME_BYTES) this.close(CLOSE.malformed, 'no frame');
+    else this.#onFrame(data);
   }
 
   /** Does not wait for the other end, because a device that has vanished never answers. */
@@ -59,10 +70,21 @@ export class Visitor extends ForwardedSocket {
     if (this.stage !== 'authorizing') this.#reception.onGone();
   }
 
+  #onFrame(frame: ArrayBuffer): void {
+    const { lane, isLast } = peekFrame(new Uint8Array(frame));
+    super.onMessage(frame);
+    if (isLast) return void this.unfinished.delete(lane);
+    const { bytes = 0, startedAt = Date.now() } = this.unfinished.get(lane) ?? {};
+    this.unfinished.set(lane, { bytes: bytes + frame.byteLength, startedAt });
+    this.#reception.onBuffered();
+  }
+
   async #admit({ cluster, token, user }: Ticket): Promise<void> {
     // Not at the upgrade, whose status a browser cannot read.
     if (!this.#reception.isOriginAllowed)
       return this.close(CLOSE.otherOrigin, 'origin not allowed');
+    if (!this.#reception.canAuthorize())
+      return this.close(CLOSE.unavailable, 'too many arrivals from this address');
     clearTimeout(this.#timer);
     this.stage = 'authorizing';
     const permission = await this.#authorize(token);
@@ -74,6 +96,7 @@ export class Visitor extends ForwardedSocket {
     if (this.isClosed) return this.#reception.onGone();
     this.stage = 'admitted';
     this.user = permission?.user;
+    if (this.user !== undefined) this.owner = `user ${this.user}`;
     const expire = () => this.close(CLOSE.expired, 'permission expired');
     this.#timer = setTimeout(expire, Math.min(validMs, MAX_TIMER_MS));
     this.#reception.onAdmitted(cluster);

@@ -28,6 +28,12 @@ export function* cut(message: Uint8Array, lane: Lane): Generator<Uint8Array, voi
   } while (start < message.length);
 }
 
+/** Reads a frame's first byte without validating it. */
+export function peekFrame(frame: Uint8Array): { lane: number; isLast: boolean } {
+  const head = frame[0] ?? 0;
+  return { lane: head & 1, isLast: !(head & MORE) };
+}
+
 /**
  * Reassembles the frames that `Lanes` sends on one link. It buffers at most one maximum-size
  * message per lane, whatever the peer sends.

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { type TestContext, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -19,6 +20,16 @@ async function knock(edge: Edge, fields: object, options?: Parameters<Edge['intr
   const answer = await Promise.race([code, once(socket, 'message').then(() => 'greeted')]);
   return { socket, code, answer };
 }
+
+/** Opens a raw socket, and completes its handshake. */
+async function link(edge: Edge, user: string, address = '') {
+  const guest = await knock(edge, { token: user, user }, { address });
+  const id = crypto.randomUUID();
+  guest.socket.send(JSON.stringify({ v: 1, cluster: 'list', id, instance: id }));
+  return guest;
+}
+
+const isOpen = ({ socket }: { socket: WebSocket }) => socket.readyState === WebSocket.OPEN;
 
 /** A signaling server that decides independently of the object. */
 async function startSignaling({ onTestFinished }: TestContext) {
@@ -127,4 +138,58 @@ test.concurrent('D4a: a key opens only its own cluster', async (context) => {
   for (const fields of [{ key, cluster: 'other' }, { cluster: key }, { key }])
     answers.push((await knock(edge, { ...fields, token: 'eve', user: 'eve' }, { name })).answer);
   expect(answers).toEqual([4400, 4400, 'greeted']);
+});
+
+test.for([
+  ['eve', 32],
+  ['anyone', 128],
+] as const)('D7a: %s keeps %i sockets, and locks nobody out', async ([user, share], context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const ann = await edge.visit('ann');
+  const active = await link(edge, user, '2001:db8::');
+  const guests = [active];
+  while (guests.length < 256) {
+    active.socket.send('ping');
+    guests.push(await link(edge, user, `2001:db8::${guests.length}`));
+  }
+  expect(guests.filter(({ answer }) => answer !== 'greeted').length).toBe(0);
+  await expect.poll(() => guests.filter(isOpen).length, SOON).toBe(share);
+  expect([isOpen(active), ann.events]).toEqual([true, []]);
+  expect((await link(edge, 'bob', '2001:db8::')).answer).toBe('greeted');
+  expect((await link(edge, 'anyone', '192.0.2.1')).answer).toBe('greeted');
+});
+
+test('D7a: slow checks and silent sockets from one address do not displace another', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const ticket = (token: string) => JSON.stringify({ v: 1, cluster: 'list', token });
+  const { socket, code } = await edge.intrude([]);
+  for (const messages of [[ticket('hang')], []])
+    for (let count = 0; count < 256; count++)
+      await edge.intrude(messages, { address: '192.0.2.1' });
+  expect(await edge.ask('requests')).toHaveLength(64);
+  socket.send(ticket('anyone'));
+  expect(await Promise.race([code, once(socket, 'message').then(() => 'greeted')])).toBe('greeted');
+});
+
+test('D7b: abandoned messages are bounded, and make way for a larger one', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const [ann, bob] = [await edge.visit('ann'), await edge.visit('bob')];
+  const continued = new Uint8Array(65_536).fill(3);
+  const hoarders: Awaited<ReturnType<typeof link>>[] = [];
+  for (let count = 0; count < 8; count++) {
+    const hoarder = await link(edge, `eve${count}`);
+    for (let frames = 0; frames < 128; frames++) hoarder.socket.send(continued);
+    hoarders.push(hoarder);
+  }
+  await expect.poll(() => hoarders.filter(isOpen).length, SOON).toBe(4);
+  expect(await hoarders.find((hoarder) => !isOpen(hoarder))?.code).toBe(4429);
+  // Age is what tells these messages from an honest one.
+  await sleep(2000);
+  const received = once(bob.node.channel('files'), 'message');
+  await ann.node.channel('files').send('bob', new Uint8Array(10 * 1024 * 1024));
+  await received;
+  expect([hoarders.filter(isOpen).length, ann.events]).toEqual([2, []]);
 });

@@ -55,8 +55,12 @@ export async function startEdge({ onTestFinished }: TestContext) {
       return Object.assign(room, { events });
     },
     /** Opens a raw socket, and sends `messages`. */
-    async intrude(messages: (string | Uint8Array)[], { name = 'list', origin = '' } = {}) {
-      const socket = new WebSocket(`ws://${host}/${name}`, { origin });
+    async intrude(
+      messages: (string | Uint8Array)[],
+      { name = 'list', origin = '', address = '' } = {},
+    ) {
+      const headers = { 'cf-connecting-ip': address };
+      const socket = new WebSocket(`ws://${host}/${name}`, { origin, headers });
       const code = once(socket, 'close').then(([closeCode]) => closeCode);
       await once(socket, 'open');
       for (const message of messages) socket.send(message);

@@ -21,6 +21,7 @@ function authorize(request) {
   const { token } = request;
   requests.push(request);
   if (token === 'throw') throw new Error('The login server is down');
+  if (token === 'anyone') return true;
   if (token === 'hang') return new Promise(() => undefined);
   if (token === 'response') return new Response('Sign in');
   if (token?.startsWith('brief')) return { expiresAt: Date.now() + 1000 };
