@@ -88,6 +88,8 @@ const config :Workerd.Config = (
   services = [
     (name = "main", worker = .worker),
     (name = "storage", disk = (path = "${storage}", writable = true)),
+    # As with Wrangler, fetch() can reach a login server on this machine.
+    (name = "internet", network = (allow = ["local"])),
   ],
   sockets = [(name = "http", address = "${address}", http = (), service = "main")],
 );

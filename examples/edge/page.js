@@ -5,17 +5,21 @@ const token = location.hash.slice(1);
 const origin = location.origin.replace('http', 'ws');
 addEventListener('hashchange', () => location.reload()); // another user's link
 
+const DENIED = 'This link is not valid. Ask for a new one.';
+const seats = document.querySelector('#seats');
+const show = (id, text) => document.getElementById(id).replaceChildren(text);
+
 const room = await joinRoom({
   ...cinema,
   cluster: 'cinema',
   server: `${origin}/rooms`,
   signaling: `${origin}/v1`,
   token: () => token,
-  user: token.split('.')[0] || 'guest',
+  user: token.split('.')[0] || 'guest', // must be the user that authorize returns
+}).catch((error) => {
+  show('status', error.code === 'access-denied' ? DENIED : error.message);
+  throw error;
 });
-
-const seats = document.querySelector('#seats');
-const show = (id, text) => document.getElementById(id).replaceChildren(text);
 
 for (const seat of ['A1', 'A2', 'A3', 'A4', 'B1', 'B2', 'B3', 'B4']) {
   const onclick = () => room.actions.buy(seat).catch(({ message }) => show('error', message));
@@ -42,7 +46,8 @@ room.addEventListener('rollback', ({ calls }) => {
     if (fate === 'rejected') show('error', `Seat ${input} went to someone else.`);
 });
 room.node.addEventListener('fault', ({ code, message }) => {
-  if (code === 'access-denied') shutOut('This link is not valid. Ask for a new one.');
+  // A device that has a copy gets this fault instead of a rejection.
+  if (code === 'access-denied') shutOut(DENIED);
   else console.warn(message);
 });
 room.node.addEventListener('statechange', async ({ error }) => {

@@ -34,7 +34,7 @@ it('D1, D2, D3: the cinema outlives its visitors and an outage, and admits only 
   await sees(bob, 'A1: ann');
   await sees(bob, '(connected). Online: ann, bob');
   await sees(stranger, 'This link is not valid');
-  await sees(stranger, '(provisional). Online: ann\n');
+  expect(await stranger.locator('button').count()).toBe(0);
   await stranger.close();
   expect((await fetch(`${edge.origin}/users/eve`, { method: 'PUT' })).status).toBe(401);
 
