@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { combine, join, MemoryNetwork, memory, type Transport } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
 import { createSignalingServer } from '@doyen/signaling/node';
@@ -66,6 +67,23 @@ test('W20: a tab enters through its sibling, and later takes its slot', async ()
   expect(await second.actions.add()).toBe(1);
   await first.node.leave();
   expect(await second.actions.add()).toBe(2);
+});
+
+test('W20: a tab that has entered survives a refusal just before its sibling leaves', async () => {
+  const { open } = await roomForOne();
+  const tab = browser();
+  let onRefused: () => void = () => undefined;
+  class Watched extends WebSocket {
+    readonly watching = this.once('close', () => onRefused());
+  }
+  let token = Promise.resolve('valid');
+  const first = await open(tab);
+  const second = await open({ ...tab, WebSocket: Watched, token: () => token });
+  await expect(open()).rejects.toMatchObject(FULL);
+  await new Promise<void>((resolve) => (onRefused = resolve));
+  token = sleep(1000, 'valid');
+  await first.node.leave();
+  expect(await second.actions.add()).toBe(1);
 });
 
 test('W20a: a page with a server keeps waiting for it', async () => {

@@ -53,8 +53,8 @@ export class Machine {
   readonly #redelivery: Redelivery | undefined;
   #state: NodeState = 'joining';
   #isFrozen = false;
-  /** Set from a full room's refusal until this node is admitted or has found a leader. */
-  #turnedAway: { readonly failure: Failure; readonly at: number } | null = null;
+  /** Set from a full room's refusal until this node is admitted. `at` is `Infinity` once it has found a leader. */
+  #turnedAway: { readonly failure: Failure; at: number } | null = null;
 
   constructor(options: MachineOptions) {
     this.#view = createView(options);
@@ -147,7 +147,8 @@ export class Machine {
   #pollAdmission(view: View): void {
     const refusal = this.#turnedAway;
     if (!refusal || view.leave || !isDue(view, refusal.at + OTHER_WAY_IN_MS)) return;
-    if (this.leader) this.#turnedAway = null;
+    // If each retry started the wait again, a sibling that left just after one would take this tab with it.
+    if (this.leader) refusal.at = Infinity;
     else if (!others(view).some(({ record }) => record.candidate)) this.fail(refusal.failure);
   }
 
