@@ -87,6 +87,14 @@ describe('frames', () => {
     expect(await add(followers[0], 'a')).toBe(1);
   });
 
+  test('D7b: the unfinished messages of all members share one limit', async () => {
+    const { sim, leader, followers } = await room('devices', { nodes: 5 });
+    const wire = new Wiretap(sim);
+    for (const id of followers) wire.inject(id, leader, part({ total: 16 * MiB }));
+    await sim.run(1000);
+    expect(wire.packets.filter(({ text }) => text.includes('part-ack'))).toHaveLength(2);
+  });
+
   test('R18: random frames never throw, and large calls work afterward', async () => {
     const { sim, list, leader, followers } = await room('devices', { nodes: 2 });
     const wire = new Wiretap(sim);
@@ -124,9 +132,10 @@ describe('frames', () => {
 
 describe('R18: unfinished downloads', () => {
   function receiver() {
-    const peer = new TransferPeer({ now: () => 0 } as Environment, {
+    const peer: TransferPeer = new TransferPeer({ now: () => 0 } as Environment, {
       sendFrame: () => undefined,
       onProgress: () => undefined,
+      allDownloads: () => [...peer.downloads.values()],
     });
     const receive = (kind: TransferKind, offset: number, length: number) => {
       const bytes = new Uint8Array(length);

@@ -29,6 +29,8 @@ export interface PeerListener {
   sendFrame(header: Header, bytes?: Uint8Array): void;
   /** @param incoming - `null` for an upload. */
   onProgress(incoming: TransferKind | null): void;
+  /** The downloads from every member. They share one limit, or a few visitors could fill a server's memory. */
+  allDownloads(): Download[];
 }
 
 export interface Download {
@@ -188,7 +190,7 @@ export class TransferPeer {
       return known;
     }
     this.downloads.delete(kind);
-    const unfinished = [...this.downloads.values()].filter((each) => each.received < each.total);
+    const unfinished = this.#listener.allDownloads().filter((each) => each.received < each.total);
     const reserved = unfinished.reduce((sum, each) => sum + each.total, total);
     // The sender keeps asking, and continues once the other transfers have ended.
     if (reserved > 2 * MAX_TRANSFER_BYTES) return undefined;

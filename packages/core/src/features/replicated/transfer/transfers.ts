@@ -88,6 +88,8 @@ export class Transfers {
       new TransferPeer(env, {
         sendFrame: (header, bytes) =>
           this.#options.sendPacket(instance, encodeFrame(env.name, header, bytes)),
+        allDownloads: () =>
+          [...this.#peers.values()].flatMap(({ downloads }) => [...downloads.values()]),
         onProgress: (incoming) => this.#options.onProgress(instance, incoming),
       });
     this.#peers.set(instance, peer);
