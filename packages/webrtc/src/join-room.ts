@@ -25,6 +25,7 @@ import {
   roomServer,
   SIGNAL,
   shortHash,
+  whenCopiesLoaded,
   withResolvers,
 } from '@doyen/core/internal';
 import {
@@ -166,7 +167,8 @@ async function whenShown(
     onProgress?.(reported);
   });
   const ready = state.ready(signal && { signal }).finally(unsubscribe);
-  const denied = denial.then((message) => {
+  // The server can answer sooner than the disk, and a signed-out user must still get their copy.
+  const denied = Promise.all([denial, whenCopiesLoaded(state)]).then(([message]) => {
     if (!hasCopy()) throw new DoyenError('access-denied', `joinRoom(): ${message}`);
   });
   await Promise.race([ready, shown.promise, denied]);

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { memoryStore } from '@doyen/core/store';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { type TestContext, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -85,11 +86,20 @@ test.concurrent('D3e: a denied page works on its copy, and enters with a fresh t
   const { expect } = context;
   const edge = await startEdge(context);
   const { signaling } = await startSignaling(context);
-  const options = { signaling, rtc: watchedRtc().rtc, secret: createSecret() };
+  const store = memoryStore();
+  const options = { store, signaling, rtc: watchedRtc().rtc, secret: createSecret() };
   const earlier = await edge.visit('eve', options);
   await earlier.actions.add('before');
   await earlier.node.leave();
   let token = 'stale';
+  // The denial arrives before this disk has been read.
+  const delays = [1500];
+  const open = store.journal.bind(store);
+  store.journal = (key) => {
+    const journal = open(key);
+    const read = journal.read.bind(journal);
+    return Object.assign(journal, { read: () => sleep(delays.pop() ?? 0).then(read) });
+  };
   const eve = await edge.visit('eve', { ...options, token: () => token });
   await eve.actions.add('offline');
   await expect.poll(() => eve.events, SOON).toContain('access-denied');

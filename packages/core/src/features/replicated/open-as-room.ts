@@ -9,3 +9,8 @@ import type { Replicated, RoomTraits } from './replicated.ts';
 export function openAsRoom(state: object, traits: RoomTraits): () => boolean {
   return (state as Replicated<unknown>).openAsRoom(traits);
 }
+
+/** Resolves once this device's copies have been read, so that a state that shows none has none. */
+export function whenCopiesLoaded(state: object): Promise<void> {
+  return (state as Replicated<unknown>).loaded();
+}

@@ -286,6 +286,11 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     );
   }
 
+  /** @internal See `whenCopiesLoaded()`. */
+  async loaded(): Promise<void> {
+    await this.#driver.started;
+  }
+
   /** @internal See `openAsRoom()`. */
   openAsRoom({ isPublic, hasServer }: RoomTraits): () => boolean {
     this.#driver.expectsServer = hasServer;

@@ -128,6 +128,6 @@ function describeDenial(code: number, user: string | undefined): string | undefi
   }
 }
 
-/** A visitor who arrives during a deploy waits this long, before it continues from its own copy. */
+/** A visitor who arrives during a deploy waits this long, before it counts the object as missing. */
 const PATIENCE_MS = 3000;
 const REMOVED = "The room's server has removed this member.";

@@ -487,7 +487,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20b: offline work outweighs a confirmed call during an outage',
     profile: 'server-outages',
-    seed: 1,
+    seed: 7,
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
 ];

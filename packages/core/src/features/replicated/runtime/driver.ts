@@ -55,6 +55,8 @@ export class ReplicaDriver implements Environment {
   readonly directory: ReplicaDirectory;
   readonly replica: Replica;
   readonly counters: Counters;
+  /** Resolves once the saved copies have been read, or reported as unusable. */
+  started: Promise<void> | undefined;
   expectsServer = false;
   device = '';
   listener: DriverListener | undefined;

@@ -68,7 +68,7 @@ class Registry implements Feature {
     this.#drivers.set(definition.name, driver);
     if (hasEnded(this.#node.engine.state)) driver.close(leftError());
     // A deletion that is still under way would otherwise remove what the new replica saves.
-    void Promise.allSettled([known?.deletion]).then(() => driver.start(this.#device));
+    driver.started = Promise.allSettled([known?.deletion]).then(() => driver.start(this.#device));
     return driver;
   }
 
