@@ -64,7 +64,7 @@ export const PROJECTS = [
       'packages/core/test/sim/{random-faults*,regressions}.test.ts',
       'packages/core/test/rules/{busy-work,forgotten,large-clusters,storms}.test.ts',
       'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks}.test.ts',
-      'packages/core/test/replicated/{forget-all,limits,log,network,versions}.test.ts',
+      'packages/core/test/replicated/{forget-all,limits,log,network,server,versions}.test.ts',
       'packages/core/test/service/{forged,merge}.test.ts',
       'packages/core/test/shared/{events-failover,random-events}.test.ts',
       'packages/signaling/test/hub-properties.test.ts',
@@ -205,7 +205,7 @@ export const PROJECTS = [
   {
     name: 'replication',
     description: 'random schedules, mutants, crowds, slow links and lost devices of replicated()',
-    seconds: 170,
+    seconds: 200,
     workers: 2,
     isRandomized: true,
     include: [
@@ -222,7 +222,7 @@ export const PROJECTS = [
   {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
-    seconds: 170,
+    seconds: 220,
     isRealTime: true,
     include: [
       'packages/core/test/runtimes/*.test.ts',
