@@ -11,6 +11,8 @@ import type { Snapshot } from '../snapshot.ts';
 export class LogFetcher {
   readonly #env: Environment;
   #request: { readonly key: string; readonly retry: Retry; attempts: number } | undefined;
+  /** Moves on only after a timeout, or another newcomer would cost a timeout for every chunk. */
+  #turn = 0;
 
   constructor(env: Environment) {
     this.#env = env;
@@ -34,7 +36,8 @@ export class LogFetcher {
     );
     // If nobody has the chunk, asking forever would keep an idle room busy (R19).
     if (request.attempts >= ROUNDS * sources.length || !request.retry.attempt(CHUNK_BYTES)) return;
-    const source = sources[request.attempts++ % sources.length] as string;
+    if (request.attempts++ > 0) this.#turn += 1;
+    const source = sources[this.#turn % sources.length] as string;
     env.send(source, { type: 'fetch-chunk', ballot, number });
   }
 }
