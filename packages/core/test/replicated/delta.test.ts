@@ -49,7 +49,7 @@ function record(
     ...failure,
   };
   const next = withRecord(snapshot, { instance, id, index, time, outcomes });
-  return { ...next, log: appendToLog(next.log, call) };
+  return { ...next, log: appendToLog(next.log, call, 'recent') ?? next.log };
 }
 
 /** Sends each step to a replica that lacks all but the open chunk of the log, and to one that has it all. */

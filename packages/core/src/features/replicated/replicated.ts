@@ -168,7 +168,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** How many of this page's calls have not settled, plus the calls that it is replaying after a merge. */
   get pending(): number {
     const { closed, replica } = this.#driver;
-    const backlog = replica.shownCopy?.backlog ?? replica.client.backlog.calls;
+    const backlog = (replica.shownCopy ?? replica.client).backlog.calls;
     return closed ? 0 : replica.client.pendingCount + backlog.length;
   }
 

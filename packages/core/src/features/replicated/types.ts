@@ -189,7 +189,8 @@ export interface RollbackEvent<State, A = unknown> extends Event {
   readonly calls: readonly RolledBackCallOf<A>[];
   /**
    * Whether calls, by any user, may have been lost or changed without being listed. That takes more than
-   * 2,000 calls or 4 MB of inputs on one side of a merge, or calls from 8,000 page loads.
+   * 4 MB of calls on one side of a merge, 2,000 calls on a side with several devices, or calls from 8,000
+   * page loads.
    */
   readonly isTruncated: boolean;
 }

@@ -434,7 +434,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R21: the backlog is not saved',
     profile: 'rooms-backlogs',
     seed: 3,
-    edits: [[CLIENT, 'backlog: this.backlog.calls }', 'backlog: [] }']],
+    edits: [[CLIENT, 'backlog: this.backlog.chunks }', 'backlog: [] }']],
   },
   {
     name: 'R21: only the strongest copy is inherited',
@@ -455,7 +455,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R22: the preview lacks the backlog',
     profile: 'rooms-merges',
     seed: 1,
-    edits: [[REPLICA, 'current ? backlog.calls : []', '[]']],
+    edits: [[REPLICA, 'current ? backlog : null', 'null']],
   },
   {
     name: 'R22: the preview lacks pending calls',

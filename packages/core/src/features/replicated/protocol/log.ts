@@ -8,19 +8,28 @@ import type { Caller, Chunk, Log, LoggedCall, Snapshot } from './snapshot.ts';
 
 export const EMPTY_LOG: Log = { first: 0, last: 0, chunks: {}, callers: [] };
 
-export function appendToLog(log: Log, call: LoggedCall): Log {
+/**
+ * Which calls a log keeps, always within `MAX_LOG_BYTES`: the latest `MAX_LOGGED_CALLS`, or all that fit.
+ * With `fromChunk` it also keeps all that fit, but drops only earlier chunks to make room (R13a, R13b).
+ */
+export type LogRetention = 'recent' | 'all' | { readonly fromChunk: number };
+
+/** Returns `null` if the call fits only by dropping a chunk that must be kept. */
+export function appendToLog(log: Log, call: LoggedCall, retention: LogRetention): Log | null {
   let next = appendToChunk(log, call);
   const { last } = next;
   // Counting the calls takes a while, and a chunk can become dispensable only when another one starts.
-  if (last > log.last) next = dropOldChunks({ ...next, first: firstNeededChunk(next) });
+  if (last > log.last) next = dropOldChunks({ ...next, first: firstNeededChunk(next, retention) });
   while (next.first < last && sizeOf(next) > MAX_LOG_BYTES)
     next = dropOldChunks({ ...next, first: next.first + 1 });
-  return next;
+  if (typeof retention === 'string') return next;
+  return next.first > Math.max(retention.fromChunk, log.first, 1) ? null : next;
 }
 
 /** A coordinator that has yet to fetch a chunk counts it as empty, and so keeps too many rather than too few. */
-function firstNeededChunk({ first, last, chunks }: Log): number {
+function firstNeededChunk({ first, last, chunks }: Log, retention: LogRetention): number {
   const oldest = Math.max(first, 1, last - MAX_LOG_CHUNKS + 1);
+  if (retention !== 'recent') return oldest;
   let callCount = 0;
   for (let number = last; number > oldest; number -= 1) {
     callCount += chunks[number]?.calls.length ?? 0;
@@ -58,9 +67,9 @@ export function dropOldChunks(log: Log): Log {
   return kept.length === entries.length ? log : { ...log, chunks: Object.fromEntries(kept) };
 }
 
-/** The calls since the newest missing chunk, oldest first. */
-export function callsOf(log: Log): LoggedCall[] {
-  return callsFrom(log, Math.max(log.first, (missingChunkOf(log) ?? 0) + 1));
+/** The calls since the newest missing chunk, oldest first. `ids` narrows them down, which is much faster. */
+export function callsOf(log: Log, ids?: ReadonlySet<number>): LoggedCall[] {
+  return callsFrom(log, Math.max(log.first, (missingChunkOf(log) ?? 0) + 1), ids);
 }
 
 /** The calls that were appended to `before`, or none if `after` has already dropped some of them. */
@@ -70,13 +79,32 @@ export function callsSince(before: Log, after: Log): LoggedCall[] {
   return start < after.first ? [] : callsFrom(after, start).slice(open?.calls.length);
 }
 
-function callsFrom(log: Log, start: number): LoggedCall[] {
-  const calls: LoggedCall[] = [];
-  for (let number = start; number <= log.last; number += 1) {
-    const { callers = [], calls: entries = [] } = log.chunks[number] ?? {};
-    for (const entry of entries) calls.push({ ...entry, from: callers[entry.from] as Caller });
-  }
-  return calls;
+function callsFrom({ chunks, last }: Log, start: number, ids?: ReadonlySet<number>): LoggedCall[] {
+  const numbers = Array.from({ length: last - start + 1 }, (_, at) => start + at);
+  return unpackCalls(
+    numbers.flatMap((number) => chunks[number] ?? []),
+    ids,
+  );
+}
+
+export function unpackCalls(chunks: readonly Chunk[], ids?: ReadonlySet<number>): LoggedCall[] {
+  return chunks.flatMap(({ callers, calls }) =>
+    calls
+      .filter(({ id }) => ids?.has(id) ?? true)
+      .map((entry) => ({ ...entry, from: callers[entry.from] as Caller })),
+  );
+}
+
+/** Makes calls about as small as they were in a log. A caller can be many times the size of its call. */
+export function packCalls(calls: readonly LoggedCall[]): Chunk[] {
+  return Array.from({ length: Math.ceil(calls.length / CHUNK_CALLS) }, (_, at) => {
+    const callers: Caller[] = [];
+    const entries = calls.slice(at * CHUNK_CALLS, (at + 1) * CHUNK_CALLS).map((call) => ({
+      ...call,
+      from: positionOf(callers, call.from) ?? callers.push(call.from) - 1,
+    }));
+    return { callers, calls: entries };
+  });
 }
 
 /** The number of the newest chunk that the log should have, but lacks. */
@@ -127,5 +155,5 @@ export const CHUNK_BYTES = 16 * 1024;
 const MAX_LOGGED_CALLS = 2048;
 export const MAX_RECENT_CALLERS = 128;
 const MAX_LOG_BYTES = 4 * 1024 * 1024;
-/** Never binds first: chunks that are full of calls or of bytes reach one of the other limits. */
-export const MAX_LOG_CHUNKS = MAX_LOGGED_CALLS / CHUNK_CALLS + MAX_LOG_BYTES / CHUNK_BYTES + 1;
+/** Never binds first, because a logged call takes more than 32 bytes. */
+export const MAX_LOG_CHUNKS = MAX_LOG_BYTES / (32 * CHUNK_CALLS);

@@ -100,8 +100,11 @@ interface Messages {
   receipt: { ballot: Ballot; lastId: number; isStaging: boolean };
   /** A large input, ahead of the step that refers to it (R31). */
   input: { ballot: Ballot; input: Json };
-  /** The call did not fit into the shared journal, and this ballot will never run it (R20a). */
-  refused: { ballot: Ballot; id: number; reason: string };
+  /**
+   * The call did not fit into the shared journal (R20a) or the log (R13b), and this ballot will never run
+   * it. Without an `id`, the recipient's replay did not fit.
+   */
+  refused: { ballot: Ballot; id?: number; reason: string };
   /** The oldest calls that the sender has seen run, and that this ballot lacks. */
   replay: { ballot: Ballot; calls: readonly LoggedCall[] };
 

@@ -16,6 +16,7 @@ import {
 import { ActionClient } from './client/client.ts';
 import { LogFetcher } from './client/log-fetcher.ts';
 import { Preview } from './client/preview.ts';
+import type { ShownCopy } from './client/saved-view.ts';
 import { Coordinator } from './coordinator/coordinator.ts';
 import { callerOf, type Definition, initialSnapshot, outdatedError } from './definition.ts';
 import type { ReplicaDirectory } from './directory.ts';
@@ -88,7 +89,7 @@ export class Replica {
   }
 
   /** The saved copy that stands in for `current`, if there is one (R36). */
-  get shownCopy(): Saved | null {
+  get shownCopy(): ShownCopy | null {
     return this.client.savedView?.shown ?? null;
   }
 
@@ -132,7 +133,7 @@ export class Replica {
     return this.#preview.valueOf({
       base,
       definition,
-      backlog: shownCopy?.backlog ?? (current ? backlog.calls : []),
+      backlog: shownCopy?.backlog ?? (current ? backlog : null),
       pending,
       self: callerOf(member, user),
       online: this.#directory.online,

@@ -101,7 +101,7 @@ export const snapshotSchema = v.object({
 });
 export const savedSchema = v.object({
   snapshot: snapshotSchema,
-  backlog: cached(v.array(cached(v.strictObject({ ...logged, from: caller })))),
+  backlog: cached(v.array(chunk)),
   skewMs: v.number(),
 });
 
@@ -169,7 +169,7 @@ const messageSchema = v.variant('type', [
   }),
   message('receipt', { ballot, lastId: count, isStaging: v.boolean() }),
   message('input', { ballot, input: payload(MAX_ACTION_BYTES) }),
-  message('refused', { ballot, id: count, reason: text }),
+  message('refused', { ballot, id: v.optional(count), reason: text }),
   message('replay', {
     ballot,
     calls: v.pipe(

@@ -132,7 +132,7 @@ export type Chunk = {
 /** What one page keeps on its device. */
 export type Saved = {
   readonly snapshot: Snapshot;
-  readonly backlog: readonly LoggedCall[];
+  readonly backlog: readonly Chunk[];
   /** The state's clock minus the wall clock, so that the clock can resume. */
   readonly skewMs: number;
 };

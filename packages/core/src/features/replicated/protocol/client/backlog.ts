@@ -1,11 +1,11 @@
 import { sizeOf } from '../../value/json.ts';
 import { type Ballot, ownerOf } from '../ballot.ts';
-import { containsCall } from '../callers.ts';
+import { containsCall, findCaller } from '../callers.ts';
 import type { Environment } from '../environment.ts';
-import { callsOf } from '../log.ts';
+import { callsOf, packCalls, unpackCalls } from '../log.ts';
 import { MAX_REPLAYED_ID, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
-import type { LoggedCall, Saved, Snapshot } from '../snapshot.ts';
+import type { Chunk, LoggedCall, Saved, Snapshot } from '../snapshot.ts';
 import {
   hasForgottenCalls,
   hasUnloggedCalls,
@@ -28,7 +28,14 @@ export interface Revision {
  */
 export class Backlog {
   /** In the order in which they ran, which is in order of id for each caller. */
-  calls: readonly LoggedCall[] = NO_CALLS;
+  calls: readonly LoggedCall[] = [];
+  /** The same calls in the same order, as they are saved. */
+  chunks: readonly Chunk[] = [];
+  /**
+   * Set from when there are too many calls to preview until none is left. `former` is a history that
+   * shows their effect, if this page has seen one (R22a).
+   */
+  longReplay: { readonly former: Snapshot | undefined } | null = null;
   readonly #env: Environment;
   readonly #retry: Retry;
   /**
@@ -36,7 +43,7 @@ export class Backlog {
    * current history probably contains most of it, and a preview would apply those calls twice.
    */
   #formers: Omit<Saved, 'skewMs'>[] = [];
-  #sent: { readonly ballot: Ballot; readonly first: LoggedCall } | null = null;
+  #sent: { readonly ballot: Ballot; readonly last: LoggedCall } | null = null;
   #sendAt = -Infinity;
   #isTransferring = false;
 
@@ -46,7 +53,7 @@ export class Backlog {
   }
 
   /** Takes on the calls of a history that this member is leaving, or of a copy that it has found. */
-  inherit(former: Snapshot, backlog: readonly LoggedCall[] = []): void {
+  inherit(former: Snapshot, backlog: readonly Chunk[] = []): void {
     this.#formers.push({ snapshot: former, backlog });
   }
 
@@ -55,42 +62,68 @@ export class Backlog {
     const inherited = this.#formers.splice(0);
     if (this.calls.length === 0 && inherited.length === 0) return null;
     const formers = inherited.map(({ snapshot }) => snapshot);
-    const awaited = [...this.calls, ...inherited.flatMap(({ backlog }) => backlog)];
+    const awaited = [
+      // During a replay, every step comes here, so it examines only the calls that the step has decided.
+      ...(formers.length > 0 ? this.calls : this.#removeDecided(next)),
+      ...inherited.flatMap(({ backlog }) => unpackCalls(backlog)),
+    ];
     const all = orderByCaller([
       ...formers.reverse().flatMap(({ log }) => callsOf(log)),
       ...awaited,
     ]);
-    const missing = all.filter((call) => containsCall(next, call) === false);
-    if (missing.length === all.length && formers.length === 0) return null;
+    const missing = all.filter(isMissingFrom(next));
     const { user } = this.#env;
     const own = all.filter(({ from }) => from.user === user);
-    const logged = own.length > 0 ? callsOf(next.log) : [];
+    const logged = own.length > 0 ? callsOf(next.log, new Set(own.map(({ id }) => id))) : [];
     const seen = new Set(own.map((call) => keyOf(call, hasFailed(call))));
     const calls = logged.filter((call) => seen.has(keyOf(call, !hasFailed(call))));
-    const kept = truncate(missing);
+    if (formers.length > 0) this.#replace(missing, formers);
+    if (this.calls.length === 0) this.longReplay = null;
     const hasGap = formers.some((former) => hasUnloggedCalls(former, next, missing));
     // Replaying a later call makes the earlier ones impossible, and another member may still have them.
     if (hasGap) this.#sendAt = this.#env.now() + GAP_WAIT_MS;
     const suspects = [...awaited, ...formers.flatMap((former) => revisableCalls(former, next))];
     const isTruncated =
       hasGap ||
-      kept.length < missing.length ||
+      this.calls.length < missing.length ||
       hasForgottenCalls(next, awaited) ||
       formers.some((former) => hasUnloggedReplays(former, next)) ||
       hasUnloggedRevisions(next, suspects, user, logged);
-    this.calls = kept.length > 0 ? kept : NO_CALLS;
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;
   }
 
-  /** Sends the oldest calls, and the next ones as soon as any of those has been committed. */
+  #replace(missing: readonly LoggedCall[], formers: readonly Snapshot[]): void {
+    // The coordinator would refuse every message with a higher id, and the backlog would never drain.
+    this.chunks = truncate(packCalls(missing.filter(({ id }) => id <= MAX_REPLAYED_ID)));
+    this.calls = unpackCalls(this.chunks);
+    const last = this.calls.at(-1);
+    if (!last || this.calls.length <= MAX_PREVIEWED_REPLAYS) return;
+    const former = formers.find((each) => containsCall(each, last));
+    this.longReplay = { former: former ?? this.longReplay?.former };
+  }
+
+  /** Removes and returns the calls that `next` contains, or may contain. */
+  #removeDecided(next: Snapshot): LoggedCall[] {
+    const isMissing = this.calls.map(isMissingFrom(next));
+    const decided = this.calls.filter((_, at) => !isMissing[at]);
+    if (decided.length === 0) return decided;
+    let position = 0;
+    this.chunks = filterChunks(this.chunks, () => isMissing[position++] === true);
+    this.calls = this.calls.filter((_, at) => isMissing[at]);
+    // The coordinator is still working through what it was sent.
+    this.#retry.restart(sizeOf(windowOf(this.calls, sizeOf)));
+    return decided;
+  }
+
+  /** Sends the oldest calls, and the next ones as soon as those have been committed. */
   send(ballot: Ballot): void {
     const calls = windowOf(this.calls, sizeOf);
-    const [first] = calls;
-    if (!first || this.#isTransferring || !this.#env.isDue(this.#sendAt)) return;
-    if (this.#sent?.ballot !== ballot || this.#sent.first !== first)
+    const last = calls.at(-1);
+    if (!last || this.#isTransferring || !this.#env.isDue(this.#sendAt)) return;
+    if (this.#sent?.ballot !== ballot || !calls.includes(this.#sent.last))
       this.#retry.restart(sizeOf(calls));
     else if (!this.#retry.attempt(sizeOf(calls))) return;
-    this.#sent = { ballot, first };
+    this.#sent = { ballot, last };
     const transfer = this.#env.send(ownerOf(ballot), { type: 'replay', ballot, calls }, () => {
       this.#isTransferring = false;
       this.#retry.restart(sizeOf(calls));
@@ -111,13 +144,39 @@ function orderByCaller(all: readonly LoggedCall[]): LoggedCall[] {
   return calls.map(({ from }) => queues.get(from.instance)?.pop() as LoggedCall);
 }
 
+/** Searches the caller table once for each caller, rather than for each of thousands of calls. */
+function isMissingFrom(next: Snapshot): (call: LoggedCall) => boolean {
+  const tables = new Map<string, Snapshot>();
+  return (call) => {
+    const { instance } = call.from;
+    let table = tables.get(instance);
+    if (!table) {
+      const record = findCaller(next, instance);
+      table = { ...next, callers: record ? [record] : [], retired: [] };
+      tables.set(instance, table);
+    }
+    return containsCall(table, call) === false;
+  };
+}
+
 /** Keeps the oldest calls, because later ones may depend on them. */
-function truncate(calls: readonly LoggedCall[]): LoggedCall[] {
+function truncate(chunks: readonly Chunk[]): Chunk[] {
   let bytes = 0;
-  return calls.filter((call) => {
-    bytes += sizeOf(call);
-    // The coordinator would refuse every message with such an id, and the backlog would never drain.
-    return bytes <= MAX_BACKLOG_BYTES && call.id <= MAX_REPLAYED_ID;
+  return filterChunks(chunks, (call, { calls, callers }) => {
+    bytes += sizeOf(call) + (call === calls[0] ? sizeOf(callers) : 0);
+    return bytes <= MAX_BACKLOG_BYTES;
+  });
+}
+
+/** A chunk that loses nothing keeps its identity, so that saving the backlog skips it. */
+function filterChunks(
+  chunks: readonly Chunk[],
+  isKept: (call: LoggedCall<number>, chunk: Chunk) => boolean,
+): Chunk[] {
+  return chunks.flatMap((chunk) => {
+    const calls = chunk.calls.filter((call) => isKept(call, chunk));
+    if (calls.length === 0) return [];
+    return calls.length === chunk.calls.length ? chunk : { ...chunk, calls };
   });
 }
 
@@ -125,6 +184,7 @@ const keyOf = ({ from, id }: LoggedCall, isFailure: boolean) =>
   `${id} ${isFailure} ${from.instance}`;
 const hasFailed = ({ error }: LoggedCall): boolean => error !== undefined;
 
-const NO_CALLS: readonly LoggedCall[] = [];
+/** A preview runs them all again after every step, in one task. */
+const MAX_PREVIEWED_REPLAYS = 256;
 const GAP_WAIT_MS = 3000;
 const MAX_BACKLOG_BYTES = 6 * 1024 * 1024;

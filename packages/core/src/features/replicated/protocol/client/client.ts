@@ -4,7 +4,7 @@ import type { ChangeReason } from '../../../../base/reasons.ts';
 import { deserializeThrown, type Thrown } from '../../../../base/thrown.ts';
 import type { RolledBackCall } from '../../types.ts';
 import { type Json, mutableCopy, sizeOf } from '../../value/json.ts';
-import { ownerOf } from '../ballot.ts';
+import { type Ballot, ownerOf } from '../ballot.ts';
 import { findCaller, remembersSince } from '../callers.ts';
 import type { Environment, Transfer } from '../environment.ts';
 import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
@@ -70,6 +70,8 @@ export class ActionClient {
   #upload: Transfer | null = null;
   /** When a transfer last made progress, here or from the coordinator to other members. */
   #movedAt = -Infinity;
+  /** The ballot whose log has no room for the backlog. Only the server, in another ballot, makes room (R13b). */
+  #fullBallot: Ballot | null = null;
   #nextDeadline = Infinity;
   #activeAt = Infinity;
 
@@ -142,7 +144,7 @@ export class ActionClient {
     // Only now, because a successor that has recovered a call's outcome can still report it.
     if (isNewBallot) this.#rejectPoison(ownerOf(snapshot.ballot));
     this.unsettled.push(...settlements.map(() => snapshot));
-    this.#env.save({ snapshot, backlog: this.backlog.calls }, () => {
+    this.#env.save({ snapshot, backlog: this.backlog.chunks }, () => {
       this.unsettled.splice(0, settlements.length);
       for (const settle of settlements) settle();
     });
@@ -154,7 +156,7 @@ export class ActionClient {
     const { published } = this;
     if (!published || ownerOf(published.ballot) !== coordinator) return;
     // A new call that overtook an older one of the same caller would keep it from being replayed.
-    if (this.backlog.calls.length > 0) return this.backlog.send(published.ballot);
+    if (this.backlog.calls.length > 0) return this.#sendBacklog(published.ballot);
     // An upload whose calls have all been abandoned would only hold up later ones.
     if (this.#sentId <= this.settledId) this.#upload?.cancel();
     if (this.#pending.size === 0 || this.#upload) return;
@@ -211,11 +213,9 @@ export class ActionClient {
   onRefused({ ballot, id, reason }: Message<'refused'>): void {
     // The call may have been sent to a newer ballot since, which decides for itself.
     if (ballot !== this.published?.ballot) return;
+    if (id === undefined) this.#fullBallot = ballot;
     const pending = [...this.#pending].find(({ call }) => call.id === id);
-    if (!pending) return;
-    const message = `${this.#describe(pending.call)} did not take effect, because it exceeds the browser's storage quota. Store less, or free up space and call it again.`;
-    const cause = new DOMException(reason, 'QuotaExceededError');
-    this.#remove(pending).reject(new DoyenError('storage-failed', message, { cause }));
+    if (pending) this.#remove(pending).reject(this.#refusalError(pending, reason));
   }
 
   /** Rejects overdue calls. `explain` returns a sentence about the likely cause. */
@@ -259,6 +259,14 @@ export class ActionClient {
       const isRemembered = remembersSince(snapshot, pending.firstSend.time);
       pending.sentAfterIndex = isRemembered ? snapshot.horizon : 0;
     }
+  }
+
+  #sendBacklog(ballot: Ballot): void {
+    if (ballot !== this.#fullBallot) return this.backlog.send(ballot);
+    // These would wait behind the backlog until they time out.
+    for (const pending of this.#pending)
+      if (pending.sentAfterIndex === null)
+        this.#remove(pending).reject(this.#refusalError(pending));
   }
 
   /** Small calls are simply sent again. Large ones are more likely slow than lost, so it asks first. */
@@ -348,6 +356,23 @@ export class ActionClient {
       const message = `${this.#describe(call)} failed, and its error could not be deserialized.`;
       return new DoyenError('invalid-value', message, { cause });
     }
+  }
+
+  #refusalError({ call, firstSend }: PendingCall, reason?: string): DoyenError {
+    const operation = this.#describe(call);
+    if (!this.#mode.keepsLog) {
+      const message = `${operation} did not take effect, because it exceeds the browser's storage quota. Store less, or free up space and call it again.`;
+      const cause = new DOMException(reason, 'QuotaExceededError');
+      return new DoyenError('storage-failed', message, { cause });
+    }
+    const problem = "the calls that the room's server has yet to see would exceed 4 MiB";
+    // An earlier ballot may have run the call on another fork, from where a merge would bring it back.
+    if (firstSend && firstSend.ballot !== this.published?.ballot) {
+      const message = `${operation} may have run on an earlier host, and cannot run on this one, because ${problem}. Check the state once status is 'connected'.`;
+      return new DoyenError('interrupted', message);
+    }
+    const message = `${operation} did not take effect, because ${problem}. Call it again once status is 'connected'.`;
+    return new DoyenError('too-large', message);
   }
 
   #forgottenError(call: Call): DoyenError {

@@ -1,7 +1,9 @@
 import type { Json } from '../../value/json.ts';
 import { replayAction, runAction, sealActions } from '../actions.ts';
+import { findCaller } from '../callers.ts';
 import type { Definition } from '../definition.ts';
 import type { Call, Caller, LoggedCall, OpenSnapshot, Snapshot } from '../snapshot.ts';
+import type { Backlog } from './backlog.ts';
 
 /** A pending call of this member, and the user who made it. */
 export interface OwnCall {
@@ -13,7 +15,7 @@ export interface OwnCall {
 export interface PreviewInput {
   readonly base: Snapshot;
   readonly definition: Definition;
-  readonly backlog: readonly LoggedCall[];
+  readonly backlog: Backlog | null;
   readonly pending: readonly OwnCall[];
   readonly self: Caller;
   readonly online: readonly string[];
@@ -27,12 +29,17 @@ export interface PreviewInput {
 export class Preview {
   #last: { base: Snapshot; user: string; calls: readonly Call[]; result: Snapshot } | undefined;
 
-  valueOf({ base, definition, backlog, pending, self, online, time }: PreviewInput): Json {
-    // A call of this page is also in the backlog if a sibling tab saw it commit before a merge.
-    const replayedId = backlog.findLast(({ from }) => from.instance === self.instance)?.id ?? 0;
+  valueOf(input: PreviewInput): Json {
+    const { definition, backlog, pending, self, online, time } = input;
+    const former = backlog?.longReplay?.former;
+    const base = former?.version === definition.version ? former : input.base;
+    const replays = backlog && !backlog.longReplay ? backlog.calls : [];
+    // A call of this page is also among the replays, or in `former`, if a sibling tab saw it commit before a merge.
+    const replayed = replays.findLast(({ from }) => from.instance === self.instance);
+    const replayedId = (replayed ?? findCaller(base, self.instance))?.id ?? 0;
     const users = new Map(pending.map(({ call, user }) => [call, user]));
     const calls: readonly (Call | LoggedCall)[] = [
-      ...backlog.filter(({ error }) => error === undefined),
+      ...replays.filter(({ error }) => error === undefined),
       ...[...users.keys()].filter(({ id }) => id > replayedId),
     ];
     const last = this.#last;

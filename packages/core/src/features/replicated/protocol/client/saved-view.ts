@@ -5,17 +5,19 @@ import type { HistoryOrder } from '../modes/forks.ts';
 import type { Saved, Snapshot } from '../snapshot.ts';
 import { Backlog } from './backlog.ts';
 
+export type ShownCopy = Omit<Saved, 'backlog'> & { readonly backlog: Backlog };
+
 /**
  * What a room shows of its device's copies until it is ready (R36). The protocol never reads it, so
  * showing a copy affects neither who hosts nor what is saved.
  */
 export class SavedView {
   /** The strongest copy in the current code's version, with the calls that it lacks as its backlog. */
-  shown: Saved | null = null;
+  shown: ShownCopy | null = null;
   /** Whether the room has no secret, so that there is none to wait for. */
   readonly isPublic: boolean;
   readonly #env: Environment;
-  #original: Saved | null = null;
+  #original: ShownCopy | null = null;
 
   constructor(env: Environment, isPublic: boolean) {
     this.#env = env;
@@ -33,14 +35,14 @@ export class SavedView {
     const backlog = new Backlog(this.#env);
     for (const copy of ranked) backlog.inherit(copy.snapshot, copy.backlog);
     backlog.reconcile(best.snapshot);
-    this.#original = { ...best, backlog: backlog.calls };
+    this.#original = { ...best, backlog };
     this.define(definition);
   }
 
   /** Shows the room's current state instead, while it is older than this page's code (D24). */
   follow(snapshot: Snapshot, definition: Definition): void {
     if (snapshot === this.#original?.snapshot) return;
-    this.#original = { skewMs: 0, ...this.#original, snapshot, backlog: [] };
+    this.#original = { skewMs: 0, ...this.#original, snapshot, backlog: new Backlog(this.#env) };
     this.shown = null;
     this.define(definition);
   }

@@ -1,4 +1,5 @@
 import type { Member } from '../../../../base/member.ts';
+import { maxSizeOf } from '../../value/draft.ts';
 import { sizeOf } from '../../value/json.ts';
 import { messageOf, replayAction, runAction, sealActions } from '../actions.ts';
 import {
@@ -44,14 +45,14 @@ export class Executor {
   readonly #staging: Staging;
   /** The nonempty queues by instance, in round-robin order. */
   readonly #queues = new Map<string, Queue>();
-  /** Each member's latest `replay` message. What does not fit into a step is sent again. */
+  /** What has yet to run of each member's latest `replay` message. */
   readonly #replays = new Map<string, readonly LoggedCall[]>();
   /** The id up to which each caller no longer needs its outcomes. It outlives the caller's membership. */
   readonly #settledIds = new Map<string, number>();
   /** What the latest step has run. */
   #step = { calls: [] as QueuedCall[], hasTimers: false };
-  /** Each caller's last call that did not fit into the journal. */
-  readonly #refusals = new Map<string, Message<'refused'>>();
+  /** Each caller's last call that did not fit into the journal or the log. */
+  readonly #refusals = new Map<string, Required<Message<'refused'>>>();
   /** How many more calls get a step of their own, to find the one that does not fit. */
   #suspects = 0;
   #pausedUntil = -Infinity;
@@ -109,16 +110,12 @@ export class Executor {
    * itself is refused. Other calls run again one at a time, and timers wait for room (R20a).
    */
   undo(reason: string): void {
-    const { env, ballot } = this.#context;
+    const { env } = this.#context;
     const { calls, hasTimers } = this.#step;
     const [first] = calls;
     if (!first) this.#pausedUntil = env.now() + PAUSE_MS;
-    else if (calls.length === 1 && !hasTimers) {
-      const refusal = { type: 'refused', ballot, id: first.call.id, reason } as const;
-      const [oldest] = this.#refusals.set(first.from.instance, refusal).keys();
-      if (oldest && this.#refusals.size > MAX_CALLER_RECORDS) this.#refusals.delete(oldest);
-      env.send(first.from.instance, refusal);
-    } else {
+    else if (calls.length === 1 && !hasTimers) this.#refuse(first, reason);
+    else {
       this.#suspects = calls.length;
       for (const queued of calls.reverse()) {
         const queue = this.#queues.get(queued.from.instance) ?? { calls: [], bytes: 0 };
@@ -151,8 +148,17 @@ export class Executor {
       hasCalls || !this.#isPresent(record.instance) ? this.#settledIdOf(record, start) : 0,
     );
     if (!hasCalls) return snapshot;
-    const budget = new StepBudget(this.#context);
-    return trimCallers(this.#runQueues(this.#runReplays(snapshot, budget), budget));
+    return trimCallers(this.#runQueues(this.#runReplays(snapshot)));
+  }
+
+  #refuse({ call, from }: QueuedCall, reason: string): void {
+    const { env, ballot } = this.#context;
+    const refusal = { type: 'refused', ballot, id: call.id, reason } as const;
+    const [oldest] = this.#refusals.set(from.instance, refusal).keys();
+    if (oldest && this.#refusals.size > MAX_CALLER_RECORDS) this.#refusals.delete(oldest);
+    env.send(from.instance, refusal);
+    // No step may follow, whose commit would get the remaining calls their turn.
+    env.wakeAt(env.now());
   }
 
   /** A timer is removed in the step that runs it, so it takes effect once (R10). */
@@ -179,19 +185,34 @@ export class Executor {
   }
 
   /** Several members usually send the same calls, and the caller table lets each run once (R13). */
-  #runReplays(start: OpenSnapshot, budget: StepBudget): OpenSnapshot {
+  #runReplays(start: OpenSnapshot): OpenSnapshot {
+    const { env, ballot } = this.#context;
+    const budget = new StepBudget(this.#context, REPLAY_STEP_MS);
     let snapshot = start;
-    for (const call of [...this.#replays.values()].flat()) {
-      if (budget.isSpent) break;
-      if (containsCall(snapshot, call) !== false) continue;
-      snapshot = this.#runCall(snapshot, call, { isReplay: true });
-      budget.spend(sizeOf(call));
+    for (const [sender, calls] of this.#replays) {
+      for (const [at, call] of calls.entries()) {
+        if (containsCall(snapshot, call) !== false) continue;
+        if (budget.isSpent) {
+          this.#replays.set(sender, calls.slice(at));
+          return snapshot;
+        }
+        const after = this.#runCall(snapshot, call, { isReplay: true });
+        if (!after) {
+          // The call stays in its sender's backlog. Running a later, smaller one would shut it out.
+          env.send(sender, { type: 'refused', ballot, reason: LOG_IS_FULL });
+          break;
+        }
+        snapshot = after;
+        budget.spend(sizeOf(call), maxSizeOf(snapshot.value));
+      }
+      this.#replays.delete(sender);
     }
-    this.#replays.clear();
     return snapshot;
   }
 
-  #runQueues(start: OpenSnapshot, budget: StepBudget): OpenSnapshot {
+  /** These have a budget of their own, or a long replay would hold up everyone else's calls. */
+  #runQueues(start: OpenSnapshot): OpenSnapshot {
+    const budget = new StepBudget(this.#context);
     let snapshot = start;
     // A queue that is set again goes to the back, where this loop visits it again.
     for (const [instance, queue] of this.#queues) {
@@ -213,7 +234,10 @@ export class Executor {
       // Another member may have replayed the call while it was queued.
       if (record && next.call.id <= record.id) continue;
       const call = { ...next.call, from: next.from, time: snapshot.time };
-      snapshot = this.#runCall(snapshot, call, { isReplay: false });
+      const after = this.#runCall(snapshot, call, { isReplay: false });
+      // A recorded failure would make the caller table name a call that no log has, which looks like a loss.
+      if (after) snapshot = after;
+      else this.#refuse(next, LOG_IS_FULL);
       budget.spend(sizeOf(next.call) + sizeOf(findCaller(snapshot, instance)?.outcomes.at(-1)));
       this.#step.calls.push(next);
       if (this.#suspects === 0) continue;
@@ -223,12 +247,15 @@ export class Executor {
     return snapshot;
   }
 
-  /** The outcome enters the snapshot together with the change, so it survives a failover too. */
+  /**
+   * The outcome enters the snapshot together with the change, so it survives a failover too. Returns
+   * `null` if the log has no room for the call (R13b).
+   */
   #runCall(
     before: OpenSnapshot,
     call: LoggedCall,
     { isReplay }: { isReplay: boolean },
-  ): OpenSnapshot {
+  ): OpenSnapshot | null {
     const { directory, mode } = this.#context;
     const { id, name, input, from, time } = call;
     const origin = { id: `${from.instance}/${id}`, from, online: directory.online };
@@ -264,7 +291,8 @@ export class Executor {
     };
     const entry = { id, name, from, time, ...optional, ...failure };
     const stake = snapshot.stake + (failure ? 0 : stakeOfCall(snapshot.voters, isReplay));
-    return { ...recorded, stake, log: appendToLog(snapshot.log, entry) };
+    const log = appendToLog(snapshot.log, entry, mode.logRetention(snapshot));
+    return log && { ...recorded, stake, log };
   }
 
   /**
@@ -293,17 +321,27 @@ export class Executor {
 class StepBudget {
   isSpent = false;
   readonly #context: BallotContext;
-  readonly #deadline: number;
+  readonly #limitMs: number;
+  readonly #startedAt: number;
   #bytes = 0;
+  #estimatedMs = 0;
 
-  constructor(context: BallotContext) {
+  constructor(context: BallotContext, limitMs = STEP_MS) {
+    this.#limitMs = limitMs;
     this.#context = context;
-    this.#deadline = context.env.now() + STEP_MS;
+    this.#startedAt = context.env.now();
   }
 
-  spend(bytes: number): void {
+  /**
+   * @param stateBytes - The most that the action can have copied. In a Cloudflare Worker the clock does not
+   * advance during a task, so the time is estimated from this. The estimate is capped, because most
+   * actions touch little of a large state.
+   */
+  spend(bytes: number, stateBytes = 0): void {
     this.#bytes += bytes;
-    this.isSpent = this.#bytes >= STEP_BYTES || this.#context.env.now() >= this.#deadline;
+    this.#estimatedMs += Math.min(stateBytes / COPIED_BYTES_PER_MS, SLOW_ACTION_MS);
+    const elapsedMs = this.#context.env.now() - this.#startedAt || this.#estimatedMs;
+    this.isSpent = this.#bytes >= STEP_BYTES || elapsedMs >= this.#limitMs;
   }
 }
 
@@ -316,8 +354,13 @@ function recordTimeOf(snapshot: OpenSnapshot, call: LoggedCall): number {
   return roundRecordTime(time);
 }
 
+const LOG_IS_FULL = 'the log is full';
+const COPIED_BYTES_PER_MS = 128 * 1024;
+const SLOW_ACTION_MS = 4;
 const PAUSE_MS = 1000;
 const STEP_MS = 25;
+/** Sealing, sending and saving a wide record takes longer than `STEP_MS`, and would dominate a long replay. */
+const REPLAY_STEP_MS = 100;
 const STEP_BYTES = 256 * 1024;
 const MAX_FORK_SKEW_MS = 86_400_000;
 const ABSENT_OUTCOME_MS = 600_000;

@@ -1,9 +1,11 @@
 import type { Member } from '../../../../base/member.ts';
+import { ownerOf } from '../ballot.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
+import type { LogRetention } from '../log.ts';
 import { isRequest, type Message } from '../messages.ts';
-import type { Header } from '../snapshot.ts';
-import { hasVoter, isQuorum, type VoterSet } from '../voters.ts';
+import type { Header, OpenSnapshot } from '../snapshot.ts';
+import { domainsOf, hasVoter, isQuorum, type VoterSet } from '../voters.ts';
 import { compareStakes, type Fork, rankForks } from './forks.ts';
 import {
   type Choice,
@@ -71,7 +73,7 @@ export abstract class DevicesMode implements Mode {
    * coordinators take the members from each other before either has compared all forks.
    */
   admits(from: string, message: Message, leader: string | null): boolean {
-    if (!isRequest(message)) return message.type !== 'refused';
+    if (!isRequest(message)) return message.type !== 'refused' || from === ownerOf(message.ballot);
     if (from === this.env.self) return true;
     const isSameSide = message.type !== 'prepare' || message.leader === leader;
     return isSameSide && leader !== null && from === this.directory.chooseCoordinator(leader);
@@ -87,6 +89,11 @@ export abstract class DevicesMode implements Mode {
     const isMerging = this.#wasCutOff && this.directory.possibleReplicas.some(isApart);
     this.#wasCutOff = isMerging || this.#presence.isCutOff();
     return this.#wasCutOff;
+  }
+
+  /** A device that works alone may have to replay all of that work, and nobody is downloading its log. */
+  logRetention({ voters }: OpenSnapshot): LogRetention {
+    return domainsOf(voters).size === 1 ? 'all' : 'recent';
   }
 
   minTime(): number {

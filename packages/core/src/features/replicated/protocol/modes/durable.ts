@@ -15,6 +15,7 @@ import {
 
 const NEVER_FORKS = {
   keepsLog: false,
+  logRetention: () => 'recent' as const,
   canCoordinate: true,
   poll: () => undefined,
   appoint: () => undefined,

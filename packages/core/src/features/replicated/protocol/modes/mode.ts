@@ -1,6 +1,7 @@
 import { compareStamps, stampOf } from '../ballot.ts';
+import type { LogRetention } from '../log.ts';
 import type { Message } from '../messages.ts';
-import type { Header, Snapshot } from '../snapshot.ts';
+import type { Header, OpenSnapshot, Snapshot } from '../snapshot.ts';
 import type { VoterSet } from '../voters.ts';
 
 /** A replica, and its identity as a voter. */
@@ -48,6 +49,8 @@ export interface ReplicaView {
 export interface Mode {
   /** Whether calls are logged, so that a merge can replay them (R13). */
   readonly keepsLog: boolean;
+  /** Which calls the log keeps when another is appended to this snapshot (R13a). */
+  logRetention(snapshot: OpenSnapshot): LogRetention;
   /** Explains to a caller what may be keeping the state from making progress. */
   readonly stallHint: string;
   /** False while another member has to create or migrate the state. */

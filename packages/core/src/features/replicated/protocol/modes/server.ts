@@ -4,8 +4,9 @@ import { SERVER_ID } from '../../../../base/member.ts';
 import { compareStamps, NO_STAMP, type Stamp, stampOf } from '../ballot.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
+import type { LogRetention } from '../log.ts';
 import { isRequest, type Message } from '../messages.ts';
-import type { Header, Snapshot } from '../snapshot.ts';
+import type { Header, OpenSnapshot, Snapshot } from '../snapshot.ts';
 import { hasVoter, type VoterSet } from '../voters.ts';
 import { DevicesMode } from './devices.ts';
 import { compareStakes } from './forks.ts';
@@ -30,6 +31,7 @@ export class ServerMode implements Mode {
   readonly appoint = () => this.#env.self;
   readonly isLearner = (instance: string) => instance !== this.#env.self;
   readonly desiredVoters = () => SERVER_VOTERS;
+  readonly logRetention = () => 'recent' as const;
   readonly hasQuorum = () => true;
   readonly canBeReady = () => true;
   readonly isProvisional = () => false;
@@ -159,6 +161,12 @@ export class VisitorMode extends DevicesMode {
   override isProvisional(voters: readonly VoterSet[]): boolean {
     if (isConfirmed(voters)) return this.#isSettling;
     return this.env.expectsServer || super.isProvisional(voters);
+  }
+
+  /** Whatever a device runs will have to be replayed on the server (R13b). */
+  override logRetention(snapshot: OpenSnapshot): LogRetention {
+    if (!this.env.expectsServer) return super.logRetention(snapshot);
+    return { fromChunk: snapshot.base?.chunk ?? 0 };
   }
 
   override hasQuorum(voters: readonly VoterSet[], instances: readonly string[]): boolean {
