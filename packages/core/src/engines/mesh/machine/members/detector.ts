@@ -11,6 +11,7 @@ import { asMessage } from '../wire/message.ts';
 import type { MemberRecord } from '../wire/record.ts';
 import { type Entry, isAlly, isAway, isSuspect } from './entry.ts';
 import { answeredAt, pingNow, pollIndirectProbe, routesTo, watches } from './pinger.ts';
+import { isAccusedByServer, isLeftToServer, isServer } from './room-server.ts';
 import { announce, entryOf, others, removeMember, unsuspected } from './roster.ts';
 import { post, send } from './router.ts';
 import { isLost } from './suspicion.ts';
@@ -129,7 +130,7 @@ export function beginGracePeriod(view: View, gapMs: number): void {
   view.graceSince = view.runningSince = view.now;
   for (const link of view.links.values()) restartPings(link, view.now);
   for (const entry of others(view)) {
-    restartPings(entry.indirect, view.now);
+    if (!isLeftToServer(view, entry)) restartPings(entry.indirect, view.now);
     entry.heardAt += gapMs;
     entry.suspectedAt += gapMs;
     entry.awayAt += gapMs;
@@ -156,7 +157,9 @@ function pollGracePeriod(view: View): void {
   const since = view.graceSince;
   if (since === null) return;
   // Include suspects: a member that was silent before the stall may reply now.
-  const isAnswered = others(view).every((entry) => answeredAt(view, entry) >= since);
+  const isAnswered = others(view).every(
+    (entry) => isLeftToServer(view, entry) || answeredAt(view, entry) >= since,
+  );
   if (isAnswered || isDue(view, since + MAX_TIMEOUT_MS)) view.graceSince = null;
 }
 
@@ -175,11 +178,16 @@ function quietAt(view: View, entry: Entry): number {
 }
 
 /** Whether pings fail on every route. The member may still be heard over a one-way link. */
-function isSilent(view: View, { instance, indirect }: Entry): boolean {
-  const links = linksOf(view, instance);
-  // If direct links have already failed, one missed indirect probe is enough.
-  const maxMisses = links.length > 0 ? 1 : MAX_MISSES;
-  return indirect.misses >= maxMisses && links.every(({ misses }) => misses >= MAX_MISSES);
+function isSilent(view: View, entry: Entry): boolean {
+  const hasFailed = linksOf(view, entry.instance).every(({ misses }) => misses >= MAX_MISSES);
+  return hasFailed && entry.indirect.misses >= maxIndirectMisses(view, entry);
+}
+
+function maxIndirectMisses(view: View, entry: Entry): number {
+  // If direct pings have already failed, here or at the server, one missed indirect probe is enough.
+  if (linksOf(view, entry.instance).length > 0 || isAccusedByServer(view, entry)) return 1;
+  // After a socket has closed, the last probe is the one that each visitor adds (M24a).
+  return isServer(view.self) && entry.lastPeer !== null ? MAX_MISSES - 1 : MAX_MISSES;
 }
 
 function suspect(view: View, entry: Entry): void {
@@ -190,7 +198,10 @@ function suspect(view: View, entry: Entry): void {
   for (const link of routesTo(view, entry)) send(view, link, accusation);
   // Only the suspect's watchers notify everyone, which limits duplicate accusations.
   if (!watches(view, entry)) return;
-  for (const { instance } of unsuspected(view)) post(view, instance, accusation);
+  // A server notifies its visitors itself, but only their confirmations shorten a failover (M16).
+  const isLeader = entry.instance === view.claim?.instance;
+  for (const other of unsuspected(view))
+    if (isLeader || !isLeftToServer(view, other)) post(view, other.instance, accusation);
   checkUnwatched(view);
 }
 

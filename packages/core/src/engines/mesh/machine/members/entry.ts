@@ -68,7 +68,8 @@ export function createEntry(
     // The roster replaces this for all but this node's own entry.
     member: memberOf(record, 'alive', 'self'),
     heardAt: now,
-    indirect: createLink('', Infinity, now, record.instance),
+    // The next poll decides whether to probe it (M24).
+    indirect: { ...createLink('', Infinity, now, record.instance), pingAt: Infinity },
     introducer: '',
     suspectedAt: Infinity,
     alliedUntil: before?.alliedUntil ?? -Infinity,

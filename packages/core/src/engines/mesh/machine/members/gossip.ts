@@ -9,6 +9,7 @@ import { backoffMs } from './congestion.ts';
 import { noteHeard, noteUnheard } from './deafness.ts';
 import { merge } from './merge.ts';
 import { refuse, refuseDuplicate } from './refusals.ts';
+import { isServer } from './room-server.ts';
 import {
   announce,
   CROWD_SIZE,
@@ -84,11 +85,16 @@ export function pollSelfUpdate(view: View): void {
  */
 export function reconcile(view: View, digest: number, link: Link): void {
   if (digest === digestOf(view)) link.mismatches = 0;
-  else if (view.now >= link.recordsAt && view.reconciled.take(view.now, backoffMs(view, 0))) {
+  else if (view.now >= link.recordsAt && takeTurn(view)) {
     link.recordsAt = view.now + backoffMs(view, 0);
     const rest = recentRecords(view, NEWEST_FACTOR ** ++link.mismatches);
     while (rest.length > 0) send(view, link, wire.asMessage(...rest.splice(0, wire.MAX_RECORDS)));
   }
+}
+
+/** A few peers usually spread an update further, but a server's visitors may have no other link (M24b). */
+function takeTurn(view: View): boolean {
+  return isServer(view.self) || view.reconciled.take(view.now, backoffMs(view, 0));
 }
 
 /**

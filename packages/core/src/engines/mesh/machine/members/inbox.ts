@@ -10,6 +10,7 @@ import { noteHeard, noteUnheard } from './deafness.ts';
 import { confirmSuspicion, isKnownLost } from './detector.ts';
 import { handleHello, reconcile } from './gossip.ts';
 import { alignPing } from './pinger.ts';
+import { isServer, retryThroughServer } from './room-server.ts';
 import { announce, digestOf, entryOf, markAlive } from './roster.ts';
 import { forward, isNew, post, send } from './router.ts';
 import { claimHashOf, type View } from './view.ts';
@@ -49,6 +50,7 @@ export function handlePing(
     markAlive(view, link.instance);
     const entry = entryOf(view, link.instance);
     if (entry && message.claim === claim) entry.alliedUntil = Infinity;
+    if (entry && isServer(entry)) retryThroughServer(view, link);
     notePong(link, sequence, view.now);
     noteReply(view, link);
     alignPing(view, link);

@@ -15,6 +15,13 @@ import { sendsBeats } from './beats.ts';
 import { awaitLaterPing, backoffMs, isHeldUp } from './congestion.ts';
 import { type Entry, isSuspect } from './entry.ts';
 import { isConnecting } from './listing.ts';
+import {
+  isLeftToServer,
+  isServer,
+  leaveToServer,
+  repeatAccusations,
+  startProbes,
+} from './room-server.ts';
 import { announce, digestOf, entryOf, isCrowd, others } from './roster.ts';
 import { send } from './router.ts';
 import type { View } from './view.ts';
@@ -30,6 +37,7 @@ export function pollPing(view: View, link: Link): void {
       notePing(link, { sequence, at: view.now }, intervalOf(view, link, entry));
       const type = pingTypeOf(view, link, entry);
       send(view, link, { type, sequence, digest: digestOf(view) });
+      if (type !== 'unheard') repeatAccusations(view, link);
     }
     announce(view, link.instance);
   }
@@ -59,9 +67,11 @@ export function alignPing(view: View, link: Link): void {
 /** Pings a member through others once its direct links start failing, like SWIM's ping-req. */
 export function pollIndirectProbe(view: View, entry: Entry): void {
   const { instance, indirect } = entry;
+  startProbes(view, entry);
   const isAnswered = linksOf(view, instance).some(({ misses }) => misses < INDIRECT_PROBE_MISSES);
   if (isAnswered) restartPings(indirect, view.now);
   else if (!canAwaitLink(view, entry)) pollPing(view, indirect);
+  leaveToServer(view, entry);
 }
 
 /**
@@ -82,6 +92,8 @@ function involvesLeader({ claim, self }: View, { instance }: Entry): boolean {
 /** Schedules an immediate ping on every route to `entry`, or on all links if it is omitted. */
 export function pingNow(view: View, entry?: Entry): void {
   for (const link of entry ? routesTo(view, entry) : view.links.values()) expedite(link, view.now);
+  // A leader that asks for confirmation needs these replies too, and no routine probe would bring them.
+  if (!entry) for (const each of others(view)) if (isLeftToServer(view, each)) pingNow(view, each);
   wake(view);
 }
 
@@ -104,6 +116,7 @@ export function routesTo(view: View, { instance, indirect }: Entry): Link[] {
 
 /** Whether this node is one of the member's watchers, which broadcast their suspicions (M13). */
 export function watches(view: View, entry: Entry): boolean {
+  if (isServer(view.self)) return true;
   const isLeader = entry.instance === view.claim?.instance;
   return others(view).indexOf(entry) < (isLeader ? MAX_LEADER_WATCHERS : MAX_WATCHERS);
 }
@@ -119,7 +132,7 @@ function intervalOf(view: View, link: Link, entry: Entry | undefined): number {
   if (entry.hint === 'away' && !isSuspect(entry)) return AWAY_PING_INTERVAL_MS;
   // Everyone watches an accused member, because each node reaches its own verdict.
   const isWatched = isSuspect(entry) || entry.accusers.size > 0 || watches(view, entry);
-  if (!isWatched) return UNWATCHED_PING_INTERVAL_MS;
+  if (!isWatched && !isServer(entry)) return UNWATCHED_PING_INTERVAL_MS;
   // Failover and the validity of a term depend on these pings, and there are few of them.
   if (involvesLeader(view, entry)) return view.intervalMs;
   // Each indirect probe costs several relays and their replies. When half of a room locks its phones,

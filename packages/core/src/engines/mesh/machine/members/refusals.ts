@@ -9,6 +9,7 @@ import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
 import { accusationOf } from './detector.ts';
 import type { Entry } from './entry.ts';
 import { answeredAt, pingNow } from './pinger.ts';
+import { isLeftToServer } from './room-server.ts';
 import { addMember, removeMember, store } from './roster.ts';
 import { post, send } from './router.ts';
 import type { View } from './view.ts';
@@ -47,6 +48,8 @@ export function handleRival(view: View, member: Entry, rival: MemberRecord): voi
   const silentAt = member.heardAt + Math.max(REPLACE_AFTER_MS, 2 * timeoutOf(link));
   if (member.rival?.instance !== rival.instance) {
     member.rival = { instance: rival.instance, at: view.now };
+    // Its silence so far means nothing, and would get it replaced before it could answer (M24).
+    if (isLeftToServer(view, member)) member.heardAt = view.now;
     pingNow(view, member);
   } else if (answeredAt(view, member) >= member.rival.at) {
     // Both are alive. The rival's birth is self-reported, so an earlier one needs `vouch()`.
