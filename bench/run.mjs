@@ -15,6 +15,7 @@ const PARTS = [
   'crashes',
   'connect',
   'crowd',
+  'server',
   'networks',
   'tabs',
   'takeover',

@@ -330,7 +330,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect and networks only as root)',
-    seconds: 190,
+    seconds: 205,
     isRealTime: true,
     programs: [
       chromium,
