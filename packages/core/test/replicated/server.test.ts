@@ -46,6 +46,9 @@ function cinema({ hasSignaling = false } = {}) {
         note(seats, text: string) {
           seats[text.trim()] = 'noted';
         },
+        count(seats) {
+          seats['count'] = String(Number(seats['count'] ?? 0) + 1);
+        },
         host: () => id,
       },
     });
@@ -261,6 +264,33 @@ it('D22a: a newcomer continues from the copy of a peer, even if it leads', async
   open('ann');
   await dan.buy('A1');
   expect([dan.value, dan.status]).toEqual([{ old: 'ann', A1: 'dan' }, 'provisional']);
+});
+
+it('R13a: the server gets all of 10,000 calls that were made offline', async () => {
+  const { sim, connect, server, ann, bob } = await busyCinema();
+  sim.net.partition([['bob']]);
+  await ann.buy('A1');
+  await bob.buy('first');
+  await drive(sim, Promise.all(range(10_000).map(() => bob.actions.count())));
+  connect();
+  await sim.runUntil(() => bob.status === 'connected', { withinMs: 30_000 });
+  expect([server.value, bob.undone]).toEqual([
+    { old: 'ann', A1: 'ann', first: 'bob', count: '10000' },
+    [],
+  ]);
+});
+
+it('R13b: only calls that the server has yet to see can fill the log', async () => {
+  const { sim, connect, server, bob } = await busyCinema();
+  const note = (key: string) => outcomeOf(drive(sim, bob.actions.note(key.padEnd(1e6))));
+  for (const key of 'abc') await note(key);
+  sim.net.partition([['bob']]);
+  for (const key of 'defg') await note(key);
+  expect(await note('h')).toBe('too-large');
+  connect();
+  await sim.runUntil(() => bob.status === 'connected', { withinMs: 60_000 });
+  await note('i');
+  expect([Object.keys(server.value), bob.undone]).toEqual([['old', ...'abcdefgi'], []]);
 });
 
 describe('a room that gains a server', () => {

@@ -144,6 +144,8 @@ test.concurrent.for([
     const edge = await startEdge(context);
     const ann = await edge.visit('ann');
     await ann.actions.add('ann');
+    // Calls do not wait for the election, and until that ends, the object has no epoch to damage.
+    await expect.poll(() => ann.node.leadership.current?.id, SOON).toBe('doyen:server');
     await (await edge.visit('bob')).node.leave();
     await ann.node.leave();
     await edge.deploy();
