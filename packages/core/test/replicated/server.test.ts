@@ -285,7 +285,7 @@ it('R13b: only calls that the server has yet to see can fill the log', async () 
   const note = (key: string) => outcomeOf(drive(sim, bob.actions.note(key.padEnd(1e6))));
   for (const key of 'abc') await note(key);
   sim.net.partition([['bob']]);
-  for (const key of 'defg') await note(key);
+  for (const key of 'defg') expect(await note(key), key).toBeUndefined();
   expect(await note('h')).toBe('too-large');
   connect();
   await sim.runUntil(() => bob.status === 'connected', { withinMs: 60_000 });

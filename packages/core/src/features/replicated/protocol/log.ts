@@ -41,7 +41,7 @@ function firstNeededChunk({ first, last, chunks }: Log, retention: LogRetention)
 /** Appends without dropping old chunks, so it has the same effect on a replica that lacks some. */
 export function appendToChunk(log: Log, call: LoggedCall): Log {
   const open = openChunkOf(log);
-  const last = open ? log.last : log.last + 1;
+  const last = nextChunkOf(log);
   const { callers, calls } = open ?? { callers: [], calls: [] };
   const position = positionOf(callers, call.from);
   const chunk = {
@@ -75,7 +75,7 @@ export function callsOf(log: Log, ids?: ReadonlySet<number>): LoggedCall[] {
 /** The calls that were appended to `before`, or none if `after` has already dropped some of them. */
 export function callsSince(before: Log, after: Log): LoggedCall[] {
   const open = openChunkOf(before);
-  const start = open ? before.last : before.last + 1;
+  const start = nextChunkOf(before);
   return start < after.first ? [] : callsFrom(after, start).slice(open?.calls.length);
 }
 
@@ -144,6 +144,9 @@ export function positionOf(callers: readonly Caller[], caller: Caller): number |
   );
   return position < 0 ? undefined : position;
 }
+
+/** The number of the chunk that the next call goes into. */
+export const nextChunkOf = (log: Log): number => (openChunkOf(log) ? log.last : log.last + 1);
 
 function openChunkOf({ chunks, last }: Log): Chunk | undefined {
   const chunk = chunks[last];

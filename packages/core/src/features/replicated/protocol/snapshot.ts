@@ -14,7 +14,7 @@ export type Header = Stamp & {
   /** One set, or the old and the new set during a reconfiguration (R6). */
   readonly voters: readonly VoterSet[];
   readonly version: number;
-  /** Where devices left the history of their server: its stamp, and the last chunk of its log (D20b). */
+  /** Where devices left the history of their server: its stamp, and the chunk with their first call (D20b). */
   readonly base?: Stamp & { readonly chunk: number };
 };
 

@@ -4,7 +4,7 @@ import { SERVER_ID } from '../../../../base/member.ts';
 import { compareStamps, NO_STAMP, type Stamp, stampOf } from '../ballot.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
-import type { LogRetention } from '../log.ts';
+import { type LogRetention, nextChunkOf } from '../log.ts';
 import { isRequest, type Message } from '../messages.ts';
 import type { Header, OpenSnapshot, Snapshot } from '../snapshot.ts';
 import { hasVoter, type VoterSet } from '../voters.ts';
@@ -147,7 +147,7 @@ export class VisitorMode extends DevicesMode {
     if (!choice?.header) return this.env.expectsServer ? null : choice;
     if (!isConfirmed(choice.header.voters)) return choice;
     const amend = (found: Snapshot) => ({
-      base: { ...lastConfirmed(found), chunk: found.log.last },
+      base: { ...lastConfirmed(found), chunk: nextChunkOf(found.log) },
     });
     return { ...choice, amend };
   }
