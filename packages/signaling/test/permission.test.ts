@@ -22,8 +22,11 @@ async function verdictOn(value: unknown) {
 test.each<[unknown, string]>([
   ['yes', 'authorize() must return a boolean or { user, expiresAt }, got "yes"'],
   [new Response(), 'authorize() must return a boolean or { user, expiresAt }, got an object'],
-  [{ user: undefined }, 'user must be 1 to 256 characters, got undefined'],
-  [{ user: 'x'.repeat(257) }, `user must be 1 to 256 characters, got "${'x'.repeat(64)}"`],
+  [{ user: undefined }, 'user must be a string of 1 to 256 characters, got undefined'],
+  [
+    { user: 'x'.repeat(257) },
+    `user must be a string of 1 to 256 characters, got "${'x'.repeat(64)}"`,
+  ],
   [{ name: 'alice' }, 'unknown option "name"'],
   [{ expiresAt: 1_800_000_000 }, 'expiresAt must be a time in ms since 1970, got 1800000000'],
 ])('S28: admits nobody and reports an error when authorize returns %o', async (value, message) => {
@@ -43,7 +46,7 @@ test('S28: remove() requires a valid selector', async () => {
   for (const [who, message] of [
     [undefined, 'remove() requires at least one of { room, user, peer }, got undefined'],
     [{}, 'remove() requires at least one of { room, user, peer }, got an object'],
-    [{ user: undefined }, 'user must be 1 to 256 characters, got undefined'],
+    [{ user: undefined }, 'user must be a string of 1 to 256 characters, got undefined'],
     [{ id: 'x' }, 'unknown option "id"'],
     [{ room: 'x' }, 'room must be 22 to 64 characters of base64url, got "x"'],
   ] as const)

@@ -41,7 +41,7 @@ const MIN_TIME_MS = 10 ** 11;
 
 const NAME: Rule = {
   type: 'string',
-  expected: `1 to ${MAX_USER_LENGTH} characters`,
+  expected: `a string of 1 to ${MAX_USER_LENGTH} characters`,
   isMet: (name) => typeof name === 'string' && name !== '' && name.length <= MAX_USER_LENGTH,
 };
 

@@ -67,7 +67,7 @@ export function stateLimits(operation: string): JsonLimits {
 export function outdatedError({ name, version }: Definition, stateVersion: number): DoyenError {
   return new DoyenError(
     'outdated-version',
-    `${formatValue(name)} is at version ${stateVersion}, but this member's code is version ${version}. Reload or upgrade it.`,
+    `${formatValue(name)} is at version ${stateVersion}, but this member's code is version ${version}. Reload or upgrade it. To roll back a deploy, raise version instead of lowering it.`,
   );
 }
 
