@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { roomIdOf } from '@doyen/core/cloudflare';
 import { transform } from 'esbuild';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { startWorkerd } from '../../../../scripts/workerd.mjs';
 import { root } from '../../../../scripts/workspace.mjs';
@@ -56,7 +56,7 @@ async function open(
   const { code } = await transform(page, { loader: 'ts' });
   const run = new Function(
     ...Object.keys(scope),
-    `return (async () => { ${code}; return room; })()`,
+    `return (async () => { ${code}; return Object.assign(room, typeof buy === 'function' && { buy }); })()`,
   );
   const room = await run(...Object.values(scope));
   onTestFinished(() => room.node.leave());
@@ -65,13 +65,15 @@ async function open(
 
 test("D4: the guide's private room needs no login server", async () => {
   const site = { port: await serve(WORKER), origin: 'http://localhost:5173' };
+  const notify = vi.fn();
   const visit = (location: { hash: string }) => {
     const replaceState = (_: null, __: string, hash: string) => Object.assign(location, { hash });
-    return open('location.hash', site, { location, history: { replaceState } });
+    return open('location.hash', site, { notify, location, history: { replaceState } });
   };
   const link = { hash: '' };
   const first = await visit(link);
-  await first.actions.buy('A1');
+  await first.buy('A1');
+  expect(notify.mock.calls).toEqual([['A1 is yours.']]);
   await first.node.leave();
   await expect((await visit(link)).actions.buy('A1')).rejects.toThrow('Seat taken');
   expect((await visit({ hash: '' })).value).toEqual({ sold: {} });
