@@ -190,6 +190,18 @@ it("D24: an older page's call outlasts a deploy", async () => {
   expect(await drive(sim, host)).toBe(SERVER_ID);
 });
 
+it('D22: a crowd on a slow network does not take an outage for congestion', async () => {
+  const { sim, open, ann } = await busyCinema();
+  for (const at of range(8)) open(`guest${at}`);
+  await sim.run(12_000);
+  sim.net.latency([600, 600]);
+  await sim.run(8000);
+  sim.crash(SERVER_ID);
+  const start = sim.now;
+  await ann.buy('A1');
+  expect(sim.now - start).toBeLessThan(13_000);
+});
+
 it('D20a: a call that a device ran never resolves as connected, however slow its disk', async () => {
   const { sim, connect, diskMs, ann, bob } = await busyCinema();
   sim.net.partition([['bob']]);

@@ -1,6 +1,7 @@
 // Tells a congested network from a failed member (M23c). A missed ping leads to more pings, to relays and
 // to accusations. When a crowd shares a slow network, every link misses at once, and that traffic would
 // keep them missing. So, like TCP's RACK (RFC 8985), a node judges a ping by the fate of later ones.
+import { SERVER_ID } from '../../../../base/member.ts';
 import { wake } from '../context.ts';
 import type { Link } from '../links/links.ts';
 import { expedite, MAX_TIMEOUT_MS } from '../links/pings.ts';
@@ -18,7 +19,10 @@ export function isHeldUp(view: View, { pending, sent: [oldest] }: Link): boolean
   const { now, newestReply, heardAt } = view;
   if (!isCrowd(view) || !pending || !oldest || now >= oldest.at + MAX_DELAY_MS) return false;
   // If nothing arrives at all, the network is down rather than slow.
-  const isNextInLine = newestReply.sentAt < oldest.at && now < heardAt + MAX_TIMEOUT_MS;
+  const isSilent = now >= heardAt + MAX_TIMEOUT_MS;
+  // A room's server pings every second. One slow reply would otherwise hide its outage for 15 s (D22).
+  if (isSilent && view.alive.has(SERVER_ID)) return false;
+  const isNextInLine = newestReply.sentAt < oldest.at && !isSilent;
   return isNextInLine || now < pending.at + patienceMs(view);
 }
 
